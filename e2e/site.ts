@@ -43,8 +43,15 @@ async function fileFor(folder: string, path: string): Promise<string | undefined
   return file;
 }
 
+/** How a host differs from the plain one. */
+export interface Host {
+  /** Redirects `index.html` to its folder, as Cloudflare Pages does. */
+  redirectsIndex?: boolean;
+  cacheControl?: string;
+}
+
 /** Serves a folder on 127.0.0.1. */
-export async function serve(folder: string): Promise<Site> {
+export async function serve(folder: string, host: Host = {}): Promise<Site> {
   const root = resolve(folder);
   await stat(join(root, 'index.html')).catch(() => {
     throw new Error(`${root} holds no built page: run \`cargo xtask test browser\``);
@@ -57,6 +64,10 @@ export async function serve(folder: string): Promise<Site> {
         response.writeHead(204).end();
         return;
       }
+      if (host.redirectsIndex && path === `${BASE}index.html`) {
+        response.writeHead(308, { location: BASE }).end();
+        return;
+      }
       const file = await fileFor(root, path);
       const body = file === undefined ? undefined : await readFile(file).catch(() => undefined);
       if (file === undefined || body === undefined) {
@@ -64,7 +75,7 @@ export async function serve(folder: string): Promise<Site> {
         return;
       }
       const type = TYPES[extname(file).toLowerCase()] ?? 'application/octet-stream';
-      response.writeHead(200, { 'content-type': type, 'cache-control': 'no-store' }).end(body);
+      response.writeHead(200, { 'content-type': type, 'cache-control': host.cacheControl ?? 'no-store' }).end(body);
     } catch {
       response.writeHead(400).end();
     }

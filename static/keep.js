@@ -1,22 +1,56 @@
-// The service worker: keeps every file of the site, so that a page once opened works without a network. A site that has changed is
-// fetched whole beside the old one, and shown when no page is open any more or somebody asks for it: files of two versions never mix.
+// The service worker: caches every file of the site, so that a page opened once works offline. A new version is cached beside the
+// old one and used when no tab is open or the user asks for it. Each tab keeps getting the files of the version that it started with.
 importScripts('./files.js');
 
-const OURS = 'lightcone ';
-const CACHE = OURS + self.registration.scope + ' ' + self.VERSION;
-const page = new URL('./index.html', self.location).href;
+const { scope } = self.registration;
+const PREFIX = `lightcone ${scope} `;
+const CACHE = PREFIX + self.VERSION;
+// Holds `{ active, tabs }`: the cache of the active version, and by client id those of the tabs that were open before it.
+// A variable would not do, because the browser stops idle workers.
+const STATE = `lightcone-tabs ${scope}`;
+
+const versions = async () => (await caches.keys()).filter((name) => name.startsWith(PREFIX));
+const openTabs = () => self.clients.matchAll({ includeUncontrolled: true });
+const readState = async () => (await caches.match(scope, { cacheName: STATE }))?.json() ?? { tabs: {} };
+
+async function rememberTabs() {
+  const before = await readState();
+  const previous = before.active ?? (await versions())[0];
+  const ours = (await openTabs()).filter((tab) => tab.url.startsWith(scope));
+  const tabs = Object.fromEntries(ours.map(({ id }) => [id, before.tabs[id] ?? previous]));
+  await (await caches.open(STATE)).put(scope, new Response(JSON.stringify({ active: CACHE, tabs })));
+}
+
+async function deleteUnusedVersions() {
+  const [names, open] = [await versions(), await openTabs()];
+  // No tab uses the next version's cache yet, but it must stay.
+  if (self.registration.installing || self.registration.waiting) return;
+  const { tabs } = await readState();
+  const used = [CACHE, ...open.map(({ id }) => tabs[id])];
+  await Promise.all(names.filter((name) => !used.includes(name)).map((name) => caches.delete(name)));
+}
+
+async function answer({ request, clientId }) {
+  const address = request.url.split(/[?#]/)[0];
+  const file = address === scope ? `${scope}index.html` : address;
+  const own = request.mode === 'navigate' ? CACHE : ((await readState()).tabs[clientId] ?? CACHE);
+  // A tab's worker is a client of its own. It asks for files with a hash in their names, which only the right version has.
+  for (const cacheName of [own, ...(await versions())]) {
+    const cached = await caches.match(file, { cacheName });
+    // Some hosts redirect /index.html to /, and browsers refuse a redirected response to a navigation.
+    if (cached) return cached.redirected ? new Response(cached.body, cached) : cached;
+  }
+  return fetch(request);
+}
 
 self.addEventListener('install', (event) => {
-  // Past the browser's own cache: an old file in it would be kept for ever.
+  // Bypass the HTTP cache: an old file from it would be kept for ever.
   const files = self.FILES.map((file) => new Request(file, { cache: 'reload' }));
   event.waitUntil(caches.open(CACHE).then((cache) => cache.addAll(files)));
 });
 
 self.addEventListener('activate', (event) => {
-  const old = (name) => name.startsWith(OURS + self.registration.scope + ' ') && name !== CACHE;
-  event.waitUntil(
-    caches.keys().then((names) => Promise.all(names.filter(old).map((name) => caches.delete(name)))),
-  );
+  event.waitUntil(rememberTabs().then(deleteUnusedVersions).then(() => self.clients.claim()));
 });
 
 self.addEventListener('message', (event) => {
@@ -25,11 +59,7 @@ self.addEventListener('message', (event) => {
 
 self.addEventListener('fetch', (event) => {
   const { request } = event;
-  if (request.method !== 'GET' || !request.url.startsWith(self.registration.scope)) return;
-  // The folder is the page, whatever is asked behind it.
-  const address = request.url.split(/[?#]/)[0];
-  const wanted = address === self.registration.scope ? page : address;
-  event.respondWith(
-    caches.open(CACHE).then((cache) => cache.match(wanted)).then((kept) => kept || fetch(request)),
-  );
+  if (request.method !== 'GET' || !request.url.startsWith(scope)) return;
+  event.respondWith(answer(event));
+  if (request.mode === 'navigate') event.waitUntil(deleteUnusedVersions());
 });

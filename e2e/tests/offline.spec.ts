@@ -29,30 +29,49 @@ test('a page once opened works without a network', async ({ page, context }) => 
   await expect(page.locator('section.guide')).toContainText('Nobody leads yet');
 });
 
-test('a newer page is offered and never forced', async ({ browser }, info) => {
-  const folder = info.outputPath('site');
-  cpSync(SITE_FOLDER, folder, { recursive: true });
-  const site = await serve(folder);
+test('a host that redirects index.html can be visited again', async ({ browser }) => {
+  const site = await serve(SITE_FOLDER, { redirectsIndex: true });
   const page = await browser.newPage({ serviceWorkers: 'allow' });
   await page.goto(site.url);
-  await ready(page);
   await kept(page);
-  // Only the second visit is served by what was kept.
-  await page.reload();
-  await ready(page);
-  const list = join(folder, 'files.js');
-  writeFileSync(list, readFileSync(list, 'utf8').replace(/VERSION = '[^']+'/, "VERSION = 'newer'"));
-  const index = join(folder, 'index.html');
-  writeFileSync(index, readFileSync(index, 'utf8').replace('<html ', '<html data-newer '));
-  await page.evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
-  const note = page.locator('#newer');
-  await expect(note).toContainText('There is a newer Lightcone.');
-  const newer = page.locator('html[data-newer]');
-  await expect(newer).toHaveCount(0);
-  await note.getByRole('button', { name: 'Load it' }).click();
-  await expect(newer).toHaveCount(1);
-  await ready(page);
+  for (const file of ['index.html', '']) {
+    expect((await page.goto(site.url + file))!.fromServiceWorker()).toBe(true);
+    await ready(page);
+  }
   await page.close();
+  await site.close();
+});
+
+test('a newer version is offered, and other tabs keep their files until they load it', async ({ browser }, info) => {
+  const folder = info.outputPath('site');
+  cpSync(SITE_FOLDER, folder, { recursive: true });
+  const site = await serve(folder, { cacheControl: 'max-age=86400' });
+  const context = await browser.newContext({ serviceWorkers: 'allow' });
+  const tabs = [await context.newPage(), await context.newPage()] as const;
+  for (const tab of tabs) {
+    await tab.goto(`${site.url}#lab=vector-clocks&moment=1`);
+    await ready(tab);
+    await kept(tab);
+  }
+  const edit = (file: string, from: RegExp, to: string) => writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(from, to));
+  edit('files.js', /VERSION = '[^']+'/, "VERSION = 'newer'");
+  edit('index.html', /<html /, '<html data-newer ');
+  edit('worker.js', /^/, '// newer\n');
+  const getsNewFiles = (tab: Page) => tab.evaluate(async () => (await (await fetch('worker.js')).text()).startsWith('// newer'));
+  await tabs[0].evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
+  for (const tab of tabs) await expect(tab.locator('#newer')).toBeVisible();
+  for (const tab of tabs) {
+    await expect(tab.locator('html[data-newer]')).toHaveCount(0);
+    expect(await getsNewFiles(tab)).toBe(false);
+    await tab.getByRole('button', { name: 'Load it' }).click();
+    await expect(tab.locator('html[data-newer]')).toHaveCount(1);
+    await ready(tab);
+    expect(await getsNewFiles(tab)).toBe(true);
+  }
+  await tabs[0].reload();
+  const versions = () => tabs[0].evaluate(async () => (await caches.keys()).filter((name) => name.startsWith('lightcone ')));
+  await expect.poll(versions).toEqual([`lightcone ${site.url} newer`]);
+  await context.close();
   await site.close();
   rmSync(folder, { recursive: true });
 });
