@@ -1,0 +1,23 @@
+// Every part of an embedded page is large enough to use, in narrow and wide frames.
+import { expect, test } from '../fixtures.ts';
+import { frames, start } from '../helpers.ts';
+
+const selector = (part: string) => ({ diagram: '#diagram', lab: '.card.below' })[part] ?? `[data-slot="${part}"]`;
+
+for (const parts of ['lab', 'network', 'faults', 'setup', 'inspect', 'act,network,rules', 'lab,faults,inspect']) {
+  test(`embed=${parts}`, async ({ page }) => {
+    await start(page, `?embed=diagram,transport,${parts}#lab=raft-lock&moment=leads`);
+    for (const [width, height] of [[600, 640], [920, 420], [1400, 640]] as const) {
+      await page.setViewportSize({ width, height });
+      await frames(page);
+      for (const part of ['diagram', ...parts.split(',')]) {
+        const visible = await page.locator(selector(part)).evaluate((element) => {
+          element.scrollIntoView({ block: 'nearest' });
+          return new Promise<DOMRectReadOnly>((done) => new IntersectionObserver(([seen]) => done(seen!.intersectionRect.toJSON())).observe(element));
+        });
+        expect.soft(visible.width, `${part} at ${width}`).toBeGreaterThan(220);
+        expect.soft(visible.height, `${part} at ${width}`).toBeGreaterThan(part === 'diagram' ? 180 : 110);
+      }
+    }
+  });
+}
