@@ -71,7 +71,12 @@ impl Scenario {
     /// The built-in scenarios of its lab, each played for as long as this one: that is no part of what a scenario is.
     fn builtins(&self) -> impl Iterator<Item = (&'static Builtin, Scenario)> {
         self.lab.spec().scenarios.iter().filter_map(|builtin| {
-            let found = Scenario::parse(&builtin.json(), &[self.lab]).ok()?;
+            let mut found = Scenario::parse(&builtin.json(), &[self.lab]).ok()?;
+            // What the lanes show changes nothing that happens.
+            let spec = self.lab.spec();
+            if let Some(field) = spec.shows {
+                found.setup.fields.set_or_leave(spec.setup, field, self.setup.fields.value(spec.setup, field));
+            }
             Some((builtin, Scenario { until_us: self.until_us, ..found }))
         })
     }

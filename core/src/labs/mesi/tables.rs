@@ -58,7 +58,7 @@ pub(super) static SETUP: [Param; 16] = [
         "show",
         Takes::Text { max_bytes: KEY_BYTES_MAX },
         "\"\"",
-        "The key whose line the lanes show; empty: the one that each cache touched last.",
+        "The key that the lanes show. If empty, each lane shows the key that its cache accessed last.",
     ),
     Param::new("memory", Takes::Json, "{}", "What is in memory at the start, by key: {\"user_1\": \"Ada\"}."),
     Param::new(

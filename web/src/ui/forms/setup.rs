@@ -17,10 +17,12 @@ pub(crate) fn SetupPanel(props: &Props) -> Html {
         let on = props.on.reform(move |value: String| Command::Setup(p.name, value));
         html! { <Field param={p} {value} {on} /> }
     };
+    // What the lanes show comes first: it is the one setting that users change in the middle of a run.
+    let (shows, others): (Vec<_>, Vec<_>) = spec.setup.iter().partition(|p| spec.shows == Some(p.name));
     html! {
         <section class="card setup">
             <h2>{ "Set-up" }</h2>
-            { for spec.setup.iter().map(field) }
+            { for shows.into_iter().chain(others).map(field) }
             <Seed model={props.model.clone()} on={props.on.clone()} />
         </section>
     }
