@@ -235,13 +235,15 @@ pub(super) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
 
 /// The lab's panels.
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
-    vec![
+    let mut panels = vec![
         queue::panel(ctx, seen),
         queue::tree(ctx, seen),
-        file::accesses(ctx, seen),
         file::text(ctx, seen),
         sessions::panel(ctx, seen),
         ensemble::logs(ctx, seen),
         ensemble::epochs(ctx, seen),
-    ]
+    ];
+    // A rejection must be visible without scrolling.
+    panels.insert(if file::has_stale_access(ctx, seen) { 0 } else { 2 }, file::accesses(ctx, seen));
+    panels
 }

@@ -2,7 +2,6 @@
 
 use super::{Saw, file_of};
 use crate::base::json::JsonObject;
-use crate::base::json::millis_text;
 use crate::labs::kit::words::message;
 use crate::labs::zk_lock::Ctx;
 use crate::labs::zk_lock::file::{File, Past};
@@ -18,40 +17,44 @@ fn file<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<&'a File> {
     file_of(seen.get(usize::from(ctx.setup.file_node()))?)
 }
 
-/// Its history by token: what was accepted, and what was rejected.
+/// Whether the file has seen an access with an outdated token.
+pub(super) fn has_stale_access(ctx: &Ctx, seen: &[Saw<'_>]) -> bool {
+    file(ctx, seen).is_some_and(|file| file.past.iter_from(0).any(is_stale))
+}
+
+fn is_stale(past: &Past) -> bool {
+    past.old || !past.accepted
+}
+
+/// The newest accesses. Those with an outdated token come first, because they are what fencing is about.
 pub(super) fn accesses(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
-    let title = "File: who was there".to_string();
-    let file = file(ctx, seen).filter(|file| !file.past.is_empty());
-    let Some(file) = file else {
+    let title = "File access log".to_string();
+    let Some(file) = file(ctx, seen).filter(|file| !file.past.is_empty()) else {
         let says = "Nobody has used the file.".into();
         return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
     };
-    let skip = file.past.len().saturating_sub(PAST_MAX);
     let row = |(i, past): (usize, &Past)| {
-        let deed = deed_text(&past.access.deed, &mut JsonObject::new());
-        let (word, mark) = match past.accepted {
+        let (result, mark) = match past.accepted {
             true if past.old => ("accepted, though old", Mark::Bad),
             true => ("accepted", Mark::Plain),
-            false => ("rejected", Mark::Behind),
+            false => ("rejected", Mark::Missing),
         };
         let cells = vec![
-            Cell::plain(format!("{} ms", millis_text(past.at_us / 1000 * 1000))),
+            Cell::marked(result, mark),
             Cell::plain(ctx.name(past.by)),
             Cell::marked(past.access.token.to_string(), if past.old { Mark::Behind } else { Mark::Plain }),
-            Cell::plain(deed),
-            Cell::marked(word, mark),
+            Cell::plain(deed_text(&past.access.deed, &mut JsonObject::new())),
+            Cell::plain((past.at_us / 1000).to_string()),
         ];
-        ((skip + i + 1).to_string(), cells)
+        ((i + 1).to_string(), cells)
     };
-    let mut rows: Vec<_> = file.past.iter_from(skip).enumerate().map(row).collect();
-    rows.reverse();
+    let newest = || (0..file.past.len()).rev().map(|i| (i, file.past.at(i)));
+    let stale = newest().filter(|(_, past)| is_stale(past)).take(PAST_MAX / 2);
     Panel::Table {
         title,
-        says: "Each access with the token of its lock, the newest first. The file rejects a token that is lower than one that \
-               it has seen; reads count too."
-            .into(),
-        columns: ["when", "who", "token", "what", "result"].map(String::from).to_vec(),
-        rows,
+        says: "Accesses with an outdated token first, then the newest.".into(),
+        columns: ["result", "client", "token", "access", "ms"].map(String::from).to_vec(),
+        rows: stale.chain(newest().filter(|(_, past)| !is_stale(past))).take(PAST_MAX).map(row).collect(),
     }
 }
 
