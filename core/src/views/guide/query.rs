@@ -148,7 +148,15 @@ impl Query {
                 if node == NO_NODE {
                     return Err("this event happens at no process".into());
                 }
-                return Ok(Answer::Choice(whole.names().to_vec(), usize::from(node)));
+                let processes = whole.scenario().processes();
+                let right = &processes[usize::from(node)];
+                if choices.is_empty() {
+                    // A client is no plausible answer to a question about servers.
+                    let is_only = processes.iter().filter(|p| p.role == right.role).count() == 1;
+                    let plausible = processes.iter().filter(|p| is_only || p.role == right.role);
+                    return choice(plausible.map(|p| p.name.clone()).collect(), &right.name);
+                }
+                right.name.clone()
             }
             Query::Count(e) => return Ok(Answer::Number(e.all(whole).len() as u64)),
             Query::Exists(e) => {
