@@ -66,9 +66,10 @@ fn wrong_places(run: &Run, index: &Index, view: &View, scene: &Scene) -> Vec<Str
     }
     for item in &scene.items {
         match &item.shape {
-            Shape::Text { at, text, size, .. } if view.axis != Axis::Logical && !item.clipped => {
-                // With a plus it is the length of a fold.
-                let time = text.strip_suffix(" ms").filter(|ms| !ms.starts_with('+'));
+            Shape::Text { at, text, size, .. }
+                if view.axis != Axis::Logical && !item.clipped && item.ink == Ink::Muted =>
+            {
+                let time = text.strip_suffix(" ms");
                 let Some(ms) = time.and_then(|ms| ms.parse::<f64>().ok()) else { continue };
                 // Downwards a tick's text is written beside it: its baseline is below its middle.
                 let middle = if view.orientation == Orientation::Down { at.1 - size * 0.35 } else { at.0 };

@@ -3,7 +3,7 @@
 //! a → b exactly when b's stamp knows a's own event: `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So
 //! each question costs one comparison, and a light cone is one pass over what is visible.
 
-use crate::base::clock::{Relation, compare};
+use crate::base::clock::Relation;
 use crate::trace::{Kind, LAYER_LINK, MessageId, NO_NODE, NONE, Record, RecordId, Trace};
 
 /// Whether a record has a place in the happened-before order.
@@ -22,22 +22,35 @@ pub fn reaches(trace: &Trace, a: &Record, b: &Record) -> bool {
     trace.component(b, own) >= trace.component(a, own)
 }
 
-/// How two records of processes stand to each other; `None` where one belongs to the network.
+/// Whether program order and messages lead from record `a` to record `b`.
 ///
-/// Records that do not tick share the stamp of the last event of their process, and are ordered within it
-/// by their ids.
+/// A record that does not tick has the stamp of the event before it. Other processes can learn of it only through a
+/// later event, so comparing the two stamps is not enough.
+#[must_use]
+pub fn happened_before(trace: &Trace, a: RecordId, b: RecordId) -> bool {
+    let (first, second) = (trace.record(a), trace.record(b));
+    if a >= b || first.node == NO_NODE || second.node == NO_NODE {
+        return false;
+    }
+    let own = usize::from(first.node);
+    let needed = || trace.component(first, own) + u32::from(!is_event(first));
+    first.node == second.node || (first.stamp != NONE && trace.component(second, own) >= needed())
+}
+
+/// How two records are related; `None` if one of them has no stamp.
 #[must_use]
 pub fn relation(trace: &Trace, a: RecordId, b: RecordId) -> Option<Relation> {
-    let (ra, rb) = (trace.record(a), trace.record(b));
-    let (va, vb) = (trace.vector(ra)?, trace.vector(rb)?);
-    if ra.node == rb.node {
-        return Some(match a.cmp(&b) {
-            std::cmp::Ordering::Less => Relation::Before,
-            std::cmp::Ordering::Equal => Relation::Equal,
-            std::cmp::Ordering::Greater => Relation::After,
-        });
+    if trace.record(a).stamp == NONE || trace.record(b).stamp == NONE {
+        None
+    } else if a == b {
+        Some(Relation::Equal)
+    } else if happened_before(trace, a, b) {
+        Some(Relation::Before)
+    } else if happened_before(trace, b, a) {
+        Some(Relation::After)
+    } else {
+        Some(Relation::Concurrent)
     }
-    Some(compare(&va, &vb))
 }
 
 /// The record before this one at the same process that has a place in the order, if there is one.
@@ -55,7 +68,7 @@ pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
 #[must_use]
 pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     let start = trace.record(a);
-    if a > b || start.node == NO_NODE || !reaches(trace, start, trace.record(b)) {
+    if start.node == NO_NODE || (a != b && !happened_before(trace, a, b)) {
         return Vec::new();
     }
     let mut path = vec![b];
@@ -69,7 +82,7 @@ pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
         }
         let by_message = (record.kind == Kind::Receive && record.cause != NONE)
             .then_some(record.cause)
-            .filter(|&send| send >= a && reaches(trace, start, trace.record(send)));
+            .filter(|&send| send == a || happened_before(trace, a, send));
         let Some(next) = by_message.or_else(|| previous_event(trace, here)) else { return Vec::new() };
         path.push(next);
         here = next;

@@ -118,13 +118,13 @@ fn components_are_found_and_measured() {
     assert_eq!(components(text), [("Row".to_string(), 3), ("Big".to_string(), 7)]);
 }
 
-/// Most files that one folder has beside its subfolders: a list that one can take in at a glance.
+/// Most files that one folder has beside its subfolders and tests: a list that one can take in at a glance.
 const FOLDER_FILES_MAX: usize = 14;
 
 #[test]
 fn no_folder_is_a_long_list() {
     let mut counts = BTreeMap::new();
-    for (name, _) in sources(&ALL) {
+    for (name, _) in sources(&ALL).into_iter().filter(|(name, _)| !name.ends_with("/tests.rs")) {
         let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder).to_string();
         *counts.entry(folder).or_insert(0usize) += 1;
     }

@@ -377,6 +377,13 @@ impl Index {
         self.story.folds(from, to)
     }
 
+    /// The same, including the gap that is still growing at the end of a run known up to `known_us`.
+    #[must_use]
+    pub fn gaps(&self, from: f64, to: f64, known_us: u64) -> Vec<Fold> {
+        let last = self.story.fold_until(known_us, self.story.place_at(known_us as f64));
+        self.folds(from, to).iter().copied().chain(last.filter(|gap| gap.from <= to && from <= gap.to)).collect()
+    }
+
     /// Step of a record on the logical axis, counted from 1.
     #[must_use]
     pub fn step(&self, id: RecordId) -> u32 {

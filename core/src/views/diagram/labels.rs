@@ -169,6 +169,15 @@ impl Room {
         self.place_first(&mut candidates.into_iter())
     }
 
+    /// Takes the first place that covers no mark, arrowhead or text. For opaque tags, which may cover lines.
+    pub(super) fn place_over_lines(&mut self, mut candidates: impl Iterator<Item = Rect>) -> Option<Rect> {
+        let apart = |rect: &Rect| Rect { x: rect.x - 1.0, w: rect.w + 2.0, ..*rect };
+        let rect =
+            candidates.find(|rect| self.is_inside(rect) && !self.meets(&apart(rect), |by| by == Taken::Whole))?;
+        self.take(rect);
+        Some(rect)
+    }
+
     fn place_first(&mut self, candidates: &mut dyn Iterator<Item = Rect>) -> Option<Rect> {
         let apart = |rect: &Rect| Rect { x: rect.x - APART, w: rect.w + 2.0 * APART, ..*rect };
         let places = candidates.flat_map(|rect| iter::once(rect).chain(self.off_hatching(rect)));

@@ -13,7 +13,10 @@ mod log;
 mod names;
 mod requests;
 mod rhythm;
+mod ruler;
 mod stacks;
+#[cfg(test)]
+mod tests;
 
 pub use history::{HistoryLook, HistoryMap, lay_out_history, shown_of_history};
 pub use log::{LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap, lay_out_log};
@@ -24,7 +27,7 @@ use super::scene::{Anchor, Item, Part, Point, Rect, Scene, Shape, turned};
 use super::theme::{Ink, TONES};
 use super::{Axis, LINK_LAYER, LOGICAL_STEP, Orientation, View, font, lane_order, sort_of_record};
 use crate::engine::Run;
-use crate::trace::causality::reaches;
+use crate::trace::causality::happened_before;
 use crate::trace::frame::Frame;
 use crate::trace::{Kind, MessageId, NodeId, Record, RecordId, Trace};
 use std::rc::Rc;
@@ -49,10 +52,10 @@ const THIN: [f32; 2] = [17.0, 36.0];
 const OUT: f32 = -1_000.0;
 /// Size of clock labels and message labels.
 pub(super) const SMALL: f32 = 11.0;
-/// With more visible events than this, lanes show density instead of marks: on a screen, where one can come nearer, and in a picture,
+/// With more marks than this, lanes show density instead of marks: on a screen, where one can come nearer, and in a picture,
 /// which has to show what it is asked for.
-const MARKS_MAX: u32 = 4_000;
-const PICTURE_MARKS_MAX: u32 = 50_000;
+const MARKS_MAX: usize = 4_000;
+const PICTURE_MARKS_MAX: usize = 50_000;
 
 /// How a record stands to the event whose cones are shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,8 +109,8 @@ pub(super) struct Sheet<'a> {
     bands: Vec<bands::Stretch>,
     /// Where the letters of the chosen events stand.
     letters: Vec<(RecordId, Rect)>,
-    /// The records in sight that have a mark, once they were asked for.
-    drawn: Option<Rc<[(RecordId, Record)]>>,
+    /// The visible records that have a mark. In a dense view, only the first of them.
+    drawn: Rc<[(RecordId, Record)]>,
     /// How far off their lanes marks stand that would lie on one another.
     stacks: stacks::Stacks,
     /// What is being drawn.
@@ -133,15 +136,14 @@ pub(super) fn height_max(run: &Run, index: &Index, view: &View) -> f32 {
     TOP + BOTTOM + GAP_MAX[0] * open as f32 + THIN[0] * thin as f32
 }
 
-fn marks_max(view: &View) -> u32 {
+fn marks_max(view: &View) -> usize {
     if view.now_us.or(view.seen_us).is_some() { MARKS_MAX } else { PICTURE_MARKS_MAX }
 }
 
 /// Whether a view shows so many events that its lanes show how many there are, and no marks and messages.
 #[must_use]
 pub fn is_dense(run: &Run, index: &Index, view: &View) -> bool {
-    let (first, end) = visible(run.trace(), index, view);
-    end - first > marks_max(view)
+    Sheet::new(run, index, view, &run.frame()).is_dense()
 }
 
 /// First record that a view shows, and the one after the last.
@@ -153,7 +155,7 @@ pub fn visible(trace: &Trace, index: &Index, view: &View) -> (RecordId, RecordId
 
 impl<'a> Sheet<'a> {
     fn draw(&mut self) {
-        self.draw_grid();
+        self.draw_ruler();
         self.draw_partitions();
         self.draw_cones();
         self.draw_bands();
@@ -163,6 +165,8 @@ impl<'a> Sheet<'a> {
         if self.is_dense() {
             self.draw_density();
             self.draw_changes();
+            self.draw_density_note();
+            self.draw_band_words();
         } else {
             self.stack_marks();
             self.reserve_marks();
@@ -170,12 +174,12 @@ impl<'a> Sheet<'a> {
             self.place_letters();
             self.draw_holds();
             self.draw_path();
+            self.draw_ballots();
             self.draw_status_labels();
             self.draw_request_words();
             self.draw_band_words();
             self.draw_rhythm();
             self.draw_events();
-            self.draw_ballots();
             self.draw_counts();
             self.draw_clock_labels();
             self.draw_arrow_labels();
@@ -208,7 +212,7 @@ impl<'a> Sheet<'a> {
         let stretch_us = stretch(trace, index, view);
         let room = Room::new(Rect { x: plot.x, y: top - 4.0, w: plot.w, h: plot.h + 8.0 });
         let r = (gap / 7.0).clamp(2.2, 5.2);
-        Sheet {
+        let mut sheet = Sheet {
             run,
             trace,
             index,
@@ -227,10 +231,12 @@ impl<'a> Sheet<'a> {
             status_labels: Vec::new(),
             bands: Vec::new(),
             letters: Vec::new(),
-            drawn: None,
+            drawn: Rc::default(),
             stacks: stacks::Stacks::default(),
             part: None,
-        }
+        };
+        sheet.drawn = sheet.marked().take(marks_max(view) + 1).collect();
+        sheet
     }
 
     pub(super) fn put(&mut self, shape: Shape, ink: Ink, alpha: f32) {
@@ -283,7 +289,7 @@ impl<'a> Sheet<'a> {
 
     /// Whether there is so much in sight that lanes show density instead of marks.
     pub(super) fn is_dense(&self) -> bool {
-        self.visible.1 - self.visible.0 > marks_max(self.view)
+        self.drawn.len() > marks_max(self.view)
     }
 
     /// Whether a lane is only a thin line.
@@ -361,21 +367,16 @@ impl<'a> Sheet<'a> {
     }
 
     /// How a record stands to the event whose cones are shown.
-    pub(super) fn cone(&self, id: RecordId, record: &Record) -> Cone {
+    pub(super) fn cone(&self, id: RecordId) -> Cone {
         let Some(focus) = self.view.focus.filter(|&f| self.has_lane(f)) else { return Cone::None };
         if focus == id {
-            return Cone::Own;
-        }
-        let centre = self.trace.record(focus);
-        let (earlier, later) = if record.node == centre.node {
-            (id < focus, id > focus)
+            Cone::Own
+        } else if happened_before(self.trace, id, focus) {
+            Cone::Past
+        } else if happened_before(self.trace, focus, id) {
+            Cone::Future
         } else {
-            (reaches(self.trace, record, centre), reaches(self.trace, centre, record))
-        };
-        match (earlier, later) {
-            (true, _) if self.trace.component(record, usize::from(record.node)) > 0 => Cone::Past,
-            (_, true) => Cone::Future,
-            _ => Cone::Outside,
+            Cone::Outside
         }
     }
 

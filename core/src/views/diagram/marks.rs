@@ -1,4 +1,6 @@
 //! One shape for each kind of event: told apart without their colours.
+//!
+//! No mark at the end of a message is a triangle, which would look like a second arrowhead.
 
 use super::scene::{Point, Shape};
 use super::theme::Ink;
@@ -21,12 +23,11 @@ const ROUND: [Point; 10] = [
 /// How far a mark reaches to its sides, along the lane and below it, and above, in radii.
 pub(super) fn reach(kind: Kind) -> (f32, f32) {
     match kind {
-        Kind::Request => (1.0, 2.8),
-        Kind::Reply => (1.0, 2.7),
+        Kind::Request | Kind::Reply => (1.3, 3.0),
         Kind::Restart => (1.25, 2.0),
         Kind::Deliver => (1.35, 1.35),
         Kind::Crash => (1.4, 1.4),
-        Kind::Receive | Kind::Send | Kind::Timeout => (1.2, 1.2),
+        Kind::Local | Kind::Receive | Kind::Send | Kind::Timeout => (1.2, 1.2),
         _ => (1.0, 1.0),
     }
 }
@@ -37,12 +38,9 @@ pub(in crate::views) fn mark(kind: Kind, at: Point, r: f32) -> Vec<(Shape, Optio
     let own = |shape| (shape, None);
     let line = |from, to, width| Shape::Line { from, to, width, dash: None };
     match kind {
-        Kind::Local => vec![own(Shape::Disc { at, r: r * 0.9 })],
-        Kind::Send => vec![own(Shape::Polygon(vec![(x - r * 0.8, y - r), (x + r * 1.1, y), (x - r * 0.8, y + r)]))],
-        Kind::Receive => vec![own(Shape::Outline {
-            points: vec![(x + r * 0.9, y - r), (x - r * 1.0, y), (x + r * 0.9, y + r)],
-            width: 1.7,
-        })],
+        Kind::Local => vec![own(Shape::Ring { at, r, width: 1.2, filled: true }), own(Shape::Disc { at, r: r * 0.55 })],
+        Kind::Send => vec![own(Shape::Disc { at, r: r * 0.85 })],
+        Kind::Receive => vec![own(Shape::Ring { at, r: r * 0.75, width: 1.7, filled: true })],
         Kind::Deliver => {
             vec![own(Shape::Polygon(vec![(x, y - r * 1.3), (x + r * 1.3, y), (x, y + r * 1.3), (x - r * 1.3, y)]))]
         }
@@ -51,16 +49,11 @@ pub(in crate::views) fn mark(kind: Kind, at: Point, r: f32) -> Vec<(Shape, Optio
             own(line((x, y - r * 0.65), at, 1.4)),
             own(line(at, (x + r * 0.5, y + r * 0.2), 1.4)),
         ],
-        Kind::Request => {
-            let top = y - r * 2.6;
-            vec![own(Shape::Outline {
-                points: vec![(x - r * 0.75, top), (x + r * 0.75, top), (x, top + r * 1.2)],
-                width: 1.3,
-            })]
-        }
-        Kind::Reply => {
-            let top = y - r * 1.5;
-            vec![own(Shape::Polygon(vec![(x - r * 0.7, top), (x + r * 0.7, top), (x, top - r * 1.1)]))]
+        Kind::Request | Kind::Reply => {
+            let (top, bottom, right) = (y - r * 2.9, y - r * 2.0, x + r * 1.25);
+            let points = vec![(x, top), (right, top), (right, bottom), (x, bottom)];
+            let flag = if kind == Kind::Reply { Shape::Polygon(points) } else { Shape::Outline { points, width: 1.2 } };
+            vec![own(line((x, top), (x, y - r * 0.9), 1.2)), own(flag)]
         }
         Kind::State => vec![own(Shape::Outline { points: square(at, r * 0.8), width: 1.5 })],
         Kind::Persist => vec![own(Shape::Polygon(square(at, r * 0.6)))],
@@ -122,4 +115,21 @@ pub(in crate::views) fn short_of(from: Point, to: Point, pixels: f32) -> Point {
     }
     let t = (length - pixels) / length;
     (from.0 + dx * t, from.1 + dy * t)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn marks_at_the_ends_of_messages_differ_from_arrowheads_and_from_each_other() {
+        let kinds = [Kind::Local, Kind::Send, Kind::Receive, Kind::Deliver, Kind::Request, Kind::Reply, Kind::Timeout];
+        let marks = kinds.map(|kind| mark(kind, (0.0, 0.0), 5.0));
+        let is_triangle = |shape: &Shape| matches!(shape, Shape::Polygon(points) | Shape::Outline { points, .. } if points.len() == 3);
+        assert!(is_triangle(&head((0.0, 0.0), (9.0, 9.0), 5.0)));
+        for (i, shapes) in marks.iter().enumerate() {
+            assert!(!shapes.iter().any(|(shape, _)| is_triangle(shape)), "{:?}", kinds[i]);
+            assert!(!marks[..i].contains(shapes), "{:?}", kinds[i]);
+        }
+    }
 }

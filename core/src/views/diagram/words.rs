@@ -2,9 +2,10 @@
 
 use super::Index;
 use super::scene::ArrowPlace;
-use crate::base::clock;
+use crate::base::clock::{self, Relation};
 use crate::base::json::millis_text;
 use crate::engine::Run;
+use crate::trace::causality::relation;
 use crate::trace::{Kind, MessageId, NO_NODE, NONE, RecordId};
 
 /// An event in a few words.
@@ -47,6 +48,36 @@ pub fn own_clock(run: &Run, id: RecordId) -> Option<String> {
     Some(format!("{name}{} → {}", clock::short(&before), clock::short(&after)))
 }
 
+/// Why two records, called a and b, are ordered or concurrent. `None` if one of them has no clock.
+#[must_use]
+pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
+    let trace = run.trace();
+    let (ra, rb) = (trace.record(a), trace.record(b));
+    let by_clocks = clock::compare(&trace.vector(ra)?, &trace.vector(rb)?);
+    let (first, second) = if a < b { ("a", "b") } else { ("b", "a") };
+    let misleading = |which: &str| {
+        format!(
+            "No chain of messages leads from one to the other. The clocks cannot show this, because {which} the clock."
+        )
+    };
+    Some(match (relation(trace, a, b)?, by_clocks) {
+        (Relation::Equal, _) => "a and b are the same event.".into(),
+        (Relation::Concurrent, Relation::Concurrent) => {
+            "Neither knew of the other: each has a component in which it is ahead.".into()
+        }
+        (Relation::Concurrent, Relation::Equal) => misleading("neither event increments"),
+        (Relation::Concurrent, Relation::Before) => misleading("a does not increment"),
+        (Relation::Concurrent, Relation::After) => misleading("b does not increment"),
+        (_, Relation::Equal) => format!(
+            "The clocks are equal, because {second} does not increment the clock. Both happen at {}, where {first} comes first.",
+            run.names()[usize::from(ra.node)]
+        ),
+        _ => format!(
+            "{first} happened before {second}: no component of {first} is larger than {second}'s, and at least one is smaller."
+        ),
+    })
+}
+
 /// A message, and between whom it travels.
 #[must_use]
 pub fn message(run: &Run, id: MessageId) -> String {
@@ -80,4 +111,48 @@ pub fn arrow_lines(run: &Run, arrow: &ArrowPlace) -> Vec<String> {
         Some(id) => format!("received at {} ms", at(id)),
     };
     vec![format!("{what}{copy}"), format!("{sent}, {end}")]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::labs::{self, LABS};
+    use std::collections::BTreeSet;
+
+    /// For each record, everything from which program order and messages lead to it. Uses no clocks.
+    fn pasts(run: &Run) -> Vec<BTreeSet<RecordId>> {
+        let (trace, mut pasts) = (run.trace(), Vec::<BTreeSet<RecordId>>::new());
+        for id in 0..trace.len() {
+            let record = trace.record(id);
+            let previous = (0..id).rfind(|&other| trace.record(other).node == record.node);
+            let causes = previous.into_iter().chain((record.kind == Kind::Receive).then_some(record.cause));
+            pasts.push(causes.flat_map(|cause| pasts[cause as usize].iter().copied().chain([cause])).collect());
+        }
+        pasts
+    }
+
+    #[test]
+    fn records_that_do_not_tick_are_compared_correctly() {
+        let mut equal_clocks = 0;
+        for lab in LABS {
+            let mut run = Run::new(labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+            run.seek(90);
+            let (trace, pasts) = (run.trace(), pasts(&run));
+            for (a, b) in (0..trace.len()).flat_map(|b| (0..b).map(move |a| (a, b))) {
+                let Some(sentence) = comparison(&run, a, b) else { continue };
+                let before = pasts[b as usize].contains(&a);
+                let equal = trace.vector(trace.record(a)) == trace.vector(trace.record(b));
+                let what = format!("{} {a} {b}: {sentence}", lab.spec().id);
+                assert_eq!(
+                    relation(trace, a, b),
+                    Some(if before { Relation::Before } else { Relation::Concurrent }),
+                    "{what}"
+                );
+                assert_eq!(sentence.contains("one is smaller"), before && !equal, "{what}");
+                assert_eq!(sentence.contains("clocks are equal"), before && equal, "{what}");
+                equal_clocks += usize::from(equal);
+            }
+        }
+        assert!(equal_clocks > 100);
+    }
 }

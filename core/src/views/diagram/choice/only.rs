@@ -2,7 +2,7 @@
 //! the picture is laid out anew.
 
 use crate::engine::Run;
-use crate::trace::causality::reaches;
+use crate::trace::causality::happened_before;
 use crate::trace::{Kind, NO_NODE, NONE, NodeId, RecordId};
 
 /// What is kept of a run.
@@ -31,13 +31,8 @@ impl Only {
     pub fn past_of(run: &Run, events: &[RecordId]) -> Only {
         let trace = run.trace();
         Only::of(run, |id| {
-            let record = trace.record(id);
-            events.iter().filter(|&&event| event < trace.len()).any(|&event| {
-                let last = trace.record(event);
-                let before = id <= event && record.node == last.node && record.node != NO_NODE;
-                let knows = || record.stamp != NONE && reaches(trace, record, last);
-                record.kind != Kind::Boot && id <= event && (before || knows())
-            })
+            let mut known = events.iter().filter(|&&event| event < trace.len() && trace.record(event).node != NO_NODE);
+            trace.record(id).kind != Kind::Boot && known.any(|&event| id == event || happened_before(trace, id, event))
         })
     }
 

@@ -18,8 +18,8 @@ fn sent(record: &Record) -> impl Iterator<Item = MessageId> + use<> {
 pub(in crate::views::diagram) struct Routine {
     /// For each record.
     records: Vec<bool>,
-    /// Each message that is routine.
-    messages: BTreeSet<MessageId>,
+    /// For each message.
+    messages: Vec<bool>,
     /// Those whose loss made a timer run out.
     missed: BTreeSet<MessageId>,
     /// For each process, whether what it took in last was routine.
@@ -42,7 +42,7 @@ impl Routine {
         match record.kind {
             Kind::Link | Kind::Violation => true,
             Kind::Timeout => run.timer_of(record).is_some_and(|timer| spec.quiet_timers.contains(&timer)),
-            Kind::Receive | Kind::Drop if record.message != NONE => self.messages.contains(&record.message),
+            Kind::Receive | Kind::Drop if record.message != NONE => self.has_message(record.message),
             Kind::Send => self.judge_send(run, record),
             _ => sort_of_record(run, record).is_some_and(|sort| sort == LINK_LAYER || spec.quiet.contains(&sort)),
         }
@@ -52,12 +52,11 @@ impl Routine {
     fn judge_send(&mut self, run: &Run, send: &Record) -> bool {
         let spec = run.scenario().lab.spec();
         let answers = self.last_in.get(usize::from(send.node)).copied().unwrap_or_default();
-        let before = self.messages.len();
-        self.messages.extend(sent(send).filter(|&message| {
+        self.messages.extend(sent(send).map(|message| {
             let sort = run.message_kind(message);
             spec.quiet.contains(&sort) || (answers && spec.quiet_answers.contains(&sort))
         }));
-        self.messages.len() - before == usize::from(send.count)
+        sent(send).all(|message| self.has_message(message))
     }
 
     fn follow(&mut self, run: &Run, record: &Record, is_routine: bool) {
@@ -90,7 +89,7 @@ impl Routine {
 
     /// Whether a message does.
     pub(in crate::views::diagram) fn has_message(&self, message: MessageId) -> bool {
-        self.messages.contains(&message)
+        self.messages.get(message as usize).copied().unwrap_or_default()
     }
 
     /// Whether the loss of a routine message made a timer run out.

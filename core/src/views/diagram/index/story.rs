@@ -98,19 +98,17 @@ impl Story {
                 place = place.max(*last + self.unit * APART);
                 *last = place;
             }
-            self.fold_before(record.at_us, place);
+            self.folds.extend(self.fold_until(record.at_us, place));
             let open = self.opened.contains(&record.at_us);
             self.beats.push(Beat { id, at_us: record.at_us, place, open });
         }
         self.places.push(place);
     }
 
-    fn fold_before(&mut self, at_us: u64, place: f64) {
-        let Some(beat) = self.beats.last() else { return };
-        if (at_us - beat.at_us) as f64 >= MARKED * self.unit {
-            let (from, to) = (beat.place + KEPT * self.unit, place);
-            self.folds.push(Fold { from_us: beat.at_us, to_us: at_us, from, to, open: beat.open });
-        }
+    /// The gap between the last beat and a time with its place, if it is long enough to be marked.
+    pub(super) fn fold_until(&self, to_us: u64, to: f64) -> Option<Fold> {
+        let beat = self.beats.last().filter(|beat| to_us.saturating_sub(beat.at_us) as f64 >= MARKED * self.unit)?;
+        Some(Fold { from_us: beat.at_us, to_us, from: beat.place + KEPT * self.unit, to, open: beat.open })
     }
 
     /// Where a time after a beat stands, when nothing else has happened since.

@@ -70,7 +70,7 @@ impl Sheet<'_> {
             return None;
         }
         let message = self.trace.message(arrow.message);
-        let cone = self.cone(message.send, self.trace.record(message.send));
+        let cone = self.cone(message.send);
         let faint = self.is_collapsed(message.from) || self.is_collapsed(message.to);
         let middle = f32::midpoint(arrow.from.0, arrow.to.0);
         let in_sight = middle >= self.plot.x && middle <= self.plot.x + self.plot.w;

@@ -9,6 +9,7 @@ use super::{Cone, Sheet};
 use crate::trace::causality::path;
 use crate::trace::frame::FlightFrame;
 use crate::trace::{Kind, MessageId, NONE, NodeId, RecordId};
+use std::collections::BTreeMap;
 
 /// How strongly an arrow is drawn that begins or ends on a collapsed lane.
 const FAINT: f32 = 0.35;
@@ -32,14 +33,18 @@ struct Line {
 
 impl Sheet<'_> {
     pub(super) fn draw_arrows(&mut self) {
-        let arrows: Vec<Arrow> = self.index.arrows_between(self.stretch_us.0, self.stretch_us.1).copied().collect();
+        let arrows = self.index.arrows_between(self.stretch_us.0, self.stretch_us.1);
         let seen = |f: &&FlightFrame| {
             let message = f.message.unwrap_or(NONE);
             self.shows(f.link, message) && !self.is_folded_message(message) && !self.index.leaves_out(f.origin)
         };
         let flights: Vec<FlightFrame> = self.frame.in_flight.iter().filter(seen).cloned().collect();
-        let mut lines: Vec<Line> = arrows.iter().filter_map(|a| self.ended(a)).collect();
-        lines.extend(flights.iter().map(|f| self.under_way(f)));
+        let mut lines: Vec<Line> = arrows.filter_map(|a| self.ended(a)).collect();
+        let key = |line: &Line| (line.place.origin, line.place.message, line.place.copy);
+        let to_come = lines.iter().filter(|line| line.place.end.is_some_and(|end| self.is_ahead(end)));
+        let ends: BTreeMap<_, Point> = to_come.map(|line| (key(line), line.to)).collect();
+        let end_of = |f: &FlightFrame| ends.get(&(f.origin, f.message.unwrap_or(NONE), f.copy)).copied();
+        lines.extend(flights.iter().map(|f| self.under_way(f, end_of(f))));
         for line in &lines {
             self.room.take_line(line.from, line.to, (line.place.message, line.place.copy));
         }
@@ -52,8 +57,8 @@ impl Sheet<'_> {
     }
 
     fn ended(&self, arrow: &Arrow) -> Option<Line> {
-        if !self.shows(arrow.link, arrow.message)
-            || self.is_folded_message(arrow.message)
+        if self.is_folded_message(arrow.message)
+            || !self.shows(arrow.link, arrow.message)
             || self.index.leaves_out(arrow.origin)
             || self.index.leaves_out(arrow.end)
             || (self.is_ahead(arrow.origin) && self.is_ahead(arrow.end) && self.shown_us().is_none())
@@ -81,9 +86,9 @@ impl Sheet<'_> {
             (self.x_of(arrow.end), goal)
         };
         let cone = if lost {
-            self.cone(arrow.origin, &send)
+            self.cone(arrow.origin)
         } else {
-            let (a, b) = (self.cone(arrow.origin, &send), self.cone(arrow.end, &end));
+            let (a, b) = (self.cone(arrow.origin), self.cone(arrow.end));
             if a == Cone::Outside || b == Cone::Outside || (a == Cone::Past && b == Cone::Future) {
                 Cone::Outside
             } else {
@@ -142,15 +147,18 @@ impl Sheet<'_> {
         false
     }
 
-    fn under_way(&self, flight: &FlightFrame) -> Line {
+    /// A message in transit. If its `end` is known, it moves along the faint arrow that leads there.
+    fn under_way(&self, flight: &FlightFrame, end: Option<Point>) -> Line {
         let from = self.place_of(flight.origin);
         let goal = self.lane(flight.to);
         let now_us = self.shown_us().unwrap_or(self.frame.at_us).max(flight.sent_us);
         let length = (flight.arrive_us.max(flight.sent_us + 1) - flight.sent_us) as f32;
         let share = ((now_us - flight.sent_us) as f32 / length).clamp(0.02, 0.97);
         let x = self.x_of_now().unwrap_or_else(|| self.x_of_time(self.frame.at_us)).max(from.0 + 0.5);
+        let along = |end: Point| (end.1, ((x - from.0) / (end.0 - from.0)).clamp(0.02, 0.97));
+        let (goal, share) = end.filter(|end| end.0 > from.0).map_or((goal, share), along);
         let to = (x, from.1 + (goal - from.1) * share);
-        let cone = self.cone(flight.origin, self.trace.record(flight.origin));
+        let cone = self.cone(flight.origin);
         let place = ArrowPlace {
             message: flight.message.unwrap_or(NONE),
             copy: flight.copy,
@@ -185,8 +193,8 @@ impl Sheet<'_> {
         self.part = Some(Part::Arrow(self.scene.arrows.len()));
         if line.place.in_flight {
             self.put(Shape::Line { from: start, to: line.to, width, dash: line.dash }, ink, alpha);
-            self.put(Shape::Disc { at: line.to, r: r * 0.7 }, ink, alpha);
-            self.reserve(line.to, r * 0.9);
+            self.put(head(line.from, line.to, r * 1.7), ink, alpha);
+            self.reserve(short_of(line.from, line.to, r * 0.9), r * 1.3);
         } else if line.lost {
             let dash = Some((4.0, 3.0));
             self.put(Shape::Line { from: start, to: line.to, width: 1.4, dash }, ink, alpha * 0.9);
@@ -211,7 +219,7 @@ impl Sheet<'_> {
     }
 
     /// Keeps labels off a place.
-    fn reserve(&mut self, (x, y): Point, r: f32) {
+    pub(super) fn reserve(&mut self, (x, y): Point, r: f32) {
         self.room.take(Rect { x: x - r, y: y - r, w: 2.0 * r, h: 2.0 * r });
     }
 

@@ -1,4 +1,4 @@
-//! Who was for whom: where a vote arrives, the name of whoever gave it, with a hook or a cross.
+//! Votes: a tag with the voter's name and a tick or a cross, attached to the candidate's lane and in its colour.
 
 use super::super::font::text_width;
 use super::super::scene::{Anchor, Point, Rect, Shape, turned};
@@ -12,21 +12,19 @@ const NAME: Face = Face { size: 10.0, bold: true, anchor: Anchor::Start, ..PLAIN
 /// Room for a hook or a cross before the name, and around both, in pixels.
 const SIGN: f32 = 9.0;
 const AROUND: f32 = 3.0;
-/// Lanes nearer than this leave no room for ballots, in pixels.
-const GAP_LEAST: f32 = 30.0;
+/// How far the middle of a tag may be above and below its lane, as a share of the distance between lanes.
+/// Less below, because readers take what is written above a lane to belong to it.
+const REACH: (f32, f32) = (0.4, 0.25);
 
 impl Sheet<'_> {
     /// The ballots in sight, each as near to where it arrived as there is room.
     pub(super) fn draw_ballots(&mut self) {
-        if self.gap < GAP_LEAST {
-            return;
-        }
         let all = self.drawn();
         // What others say is news, and gets its room first; that who stands is for itself goes without saying.
         for kind in [Kind::Receive, Kind::Send] {
             for &(id, record) in all.iter().filter(|(_, record)| record.kind == kind) {
                 if let Some((voter, yes)) = self.ballot(&record).filter(|_| !self.is_ahead(id)) {
-                    let alpha = self.alpha(self.cone(id, &record), false);
+                    let alpha = self.alpha(self.cone(id), false);
                     self.draw_ballot(id, voter, yes, alpha);
                 }
             }
@@ -49,19 +47,19 @@ impl Sheet<'_> {
         let high = NAME.size + AROUND;
         let (w, h) = if self.down { (high, long) } else { (long, high) };
         let (x, y) = self.place_of(id);
-        let off = self.r + 3.0;
-        // Under the mark first, where the eye goes on reading; then over it, and along the lane.
-        let row = |k: f32| if k > 0.0 { off + (k - 1.0) * (h + 1.0) } else { (k + 1.0) * (h + 1.0) - off - h };
-        let rows = [1.0, 2.0, -1.0, -2.0, 3.0, -3.0, 4.0, -4.0].map(row);
-        // Nearer to its own lane than to any other: it is a vote for whoever stands there.
-        let is_own = |dy: &f32| (dy + h / 2.0).abs() < self.gap * 0.5;
-        let rows: Vec<f32> = rows.into_iter().filter(is_own).collect();
-        // Whatever arrives comes from the left.
-        let shares = [0.05, 0.3, -0.5, 0.6, 1.0, -1.0, 1.4, -1.5, 1.9, -2.0, 2.4, -2.5, 2.9, -3.0].into_iter();
-        let places = shares.flat_map(|share| rows.iter().map(move |dy| Rect { x: x + w * share, y: y + dy, w, h }));
-        let Some(place) = self.room.place(places) else { return };
+        let candidate = self.trace.record(id).node;
+        let (lane, off) = (self.lane(candidate), self.r * 1.2 + 0.1);
+        let rows = [(lane - off - h, REACH.0), (lane + off, REACH.1)];
+        let rows = rows.map(|(y, reach)| (off + h / 2.0 <= self.gap * reach).then_some(y));
+        // Centred on the mark if possible, else further and further along the lane, alternating sides.
+        let shifts = (0..16).map(|step| step as f32 * w / 5.0).flat_map(|shift| [shift, -shift]);
+        let places =
+            shifts.flat_map(|shift| rows.into_iter().flatten().map(move |y| Rect { x: x + shift - w / 2.0, y, w, h }));
+        let Some(place) = self.room.place_over_lines(places) else { return };
         self.scene.ballots.push((place, id));
-        let ink = Self::word_ink(voter);
+        let ink = Self::word_ink(candidate);
+        let nearest = (x.clamp(place.x, place.x + w), y.clamp(place.y, place.y + h));
+        self.put(Shape::Line { from: (x, y), to: nearest, width: 1.2, dash: None }, ink, alpha);
         // What has stepped back is outlined: pale letters on a pale ground could not be read.
         let filled = yes && alpha >= 1.0;
         let (ground, on) = if filled { (ink, Ink::Paper) } else { (Ink::Paper, ink) };

@@ -25,9 +25,6 @@ impl Sheet<'_> {
 
     /// The bands, under everything that happens on their lanes.
     pub(super) fn draw_bands(&mut self) {
-        if self.is_dense() {
-            return;
-        }
         let end = self.plot.x + self.plot.w;
         let now = self.x_of_now().unwrap_or(f32::MAX);
         let half = self.band_half();

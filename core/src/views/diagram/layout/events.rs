@@ -21,15 +21,20 @@ const LETTER_OFF: [f32; 4] = [6.0, 15.0, 24.0, 34.0];
 const HITS_MAX: usize = 400;
 
 impl Sheet<'_> {
-    /// The records in sight that have a mark. Found once for a layout: several of its parts go through them.
-    pub(super) fn drawn(&mut self) -> Rc<[(RecordId, Record)]> {
-        if self.drawn.is_none() {
-            let (first, end) = self.visible;
-            let all = (first..end).map(|id| (id, *self.trace.record(id)));
-            let seen = |r: &Record| is_drawn(r.kind) && !self.is_hidden(r) && !self.is_collapsed(r.node);
-            self.drawn = Some(all.filter(|(id, r)| seen(r) && self.stands(*id, r)).collect());
-        }
-        self.drawn.clone().expect("it was just found")
+    /// The visible records that get a mark: those that are neither folded nor hidden.
+    pub(super) fn marked(&self) -> impl Iterator<Item = (RecordId, Record)> {
+        let all = (self.visible.0..self.visible.1).map(|id| (id, *self.trace.record(id)));
+        all.filter(|(id, record)| self.stands(*id, record) && self.is_on_open_lane(record))
+    }
+
+    /// Whether a record is of a kind that is shown, on a lane that is not collapsed.
+    pub(super) fn is_on_open_lane(&self, record: &Record) -> bool {
+        is_drawn(record.kind) && !self.is_hidden(record) && !self.is_collapsed(record.node)
+    }
+
+    /// A handle to the marks that stays usable while shapes are added.
+    pub(super) fn drawn(&self) -> Rc<[(RecordId, Record)]> {
+        Rc::clone(&self.drawn)
     }
 
     /// How far a ring around an event stands off its mark, where it has one that stays.
@@ -90,12 +95,14 @@ impl Sheet<'_> {
         for id in self.index.changes().to_vec() {
             let record = *self.trace.record(id);
             if is_drawn(record.kind) && !self.is_collapsed(record.node) {
+                self.reserve(self.place_of(id), 2.0 * self.r);
                 self.draw_event(id, &record);
             }
         }
         for id in self.view.hits.iter().copied().take(HITS_MAX) {
             let record = *self.trace.record(id);
             if is_drawn(record.kind) && !self.is_collapsed(record.node) {
+                self.reserve(self.place_of(id), 2.0 * self.r);
                 self.draw_event(id, &record);
             }
         }
@@ -103,7 +110,7 @@ impl Sheet<'_> {
 
     fn draw_event(&mut self, id: RecordId, record: &Record) {
         let at = self.place_of(id);
-        let cone = self.cone(id, record);
+        let cone = self.cone(id);
         let alpha = self.alpha(cone, self.is_ahead(id));
         let ink = Self::ink_of(record.node);
         let dim = match record.kind {
@@ -184,7 +191,7 @@ impl Sheet<'_> {
             if self.is_ahead(id) && self.view.veil != Some(id) {
                 continue;
             }
-            let cone = self.cone(id, &record);
+            let cone = self.cone(id);
             let Some(text) = self.clock_text(id, &record) else { continue };
             // What the protocol itself believes, where that is not what has happened.
             let wrong =

@@ -29,7 +29,7 @@ impl Sheet<'_> {
                 (x - w / 2.0, over - h),
             ];
             let Some(rect) = self.room.place(places.map(|(x, y)| Rect { x, y, w, h })) else { continue };
-            let alpha = self.alpha(self.cone(id, &record), false);
+            let alpha = self.alpha(self.cone(id), false);
             self.write(rect, text, LABEL, Self::word_ink(record.node), alpha);
         }
     }

@@ -87,7 +87,8 @@ impl Sheet<'_> {
         let view = self.view;
         let pointed = |id| view.focus == Some(id) || view.chosen.contains(&Some(id));
         // Whoever shows the link layer wants to see it.
-        let is_link = || sort_of_record(self.run, record) == Some(LINK_LAYER);
+        let is_link =
+            || matches!(record.kind, Kind::Link | Kind::Drop) && sort_of_record(self.run, record) == Some(LINK_LAYER);
         self.view.folded
             && self.index.is_routine(id)
             && !is_link()
@@ -108,15 +109,21 @@ impl Sheet<'_> {
             return;
         }
         let (first, end) = self.visible;
+        // A gap can hold hours of heartbeats, far more than it has pixels.
+        let apart = if (end - first) as usize > super::MARKS_MAX { 1.0 } else { 0.0 };
+        let mut last = vec![f32::MIN; self.scene.lanes.len()];
         for id in first..end {
-            let record = *self.trace.record(id);
-            let seen = is_drawn(record.kind) && !self.is_hidden(&record) && !self.is_collapsed(record.node);
-            if !seen || !self.is_folded(id, &record) || self.index.leaves_out(id) {
+            let (record, x) = (*self.trace.record(id), self.x_of(id));
+            let Some(last) = last.get_mut(usize::from(record.node)).filter(|last| x >= **last + apart) else {
+                continue;
+            };
+            if !self.is_on_open_lane(&record) || !self.is_folded(id, &record) || self.index.leaves_out(id) {
                 continue;
             }
-            let at = (self.x_of(id), self.lane(record.node));
+            *last = x;
+            let at = (x, self.lane(record.node));
             let half = self.r * STROKE;
-            let alpha = 0.5 * self.alpha(self.cone(id, &record), self.is_ahead(id));
+            let alpha = 0.5 * self.alpha(self.cone(id), self.is_ahead(id));
             self.part = Some(Part::Event(id));
             let stroke = Shape::Line { from: (at.0, at.1 - half), to: (at.0, at.1 + half), width: 1.4, dash: None };
             self.put(stroke, Self::ink_of(record.node), alpha);
