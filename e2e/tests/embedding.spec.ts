@@ -175,3 +175,22 @@ test('a grader reads the violations of an assignment', async ({ page }, info) =>
   expect(found!.explain).not.toBe('');
   expect(found!.events.length).toBeGreaterThan(0);
 });
+
+test('on a slow connection, every way of waiting for the simulator works', async ({ page }) => {
+  let arrive = () => {};
+  const arrived = new Promise<void>((done) => (arrive = done));
+  await page.route(/\.wasm$/, (route) => arrived.then(() => route.fallback()));
+  await page.goto('./lightcone/', { waitUntil: 'commit' });
+  await page.waitForFunction(() => 'lightcone' in window);
+  const waiting = await page.evaluateHandle(() => {
+    const early = window.lightcone;
+    early.load({ format: 'lightcone/1', lab: 'mesi' });
+    const polls = async () => {
+      while (!window.lightcone) await new Promise((done) => setTimeout(done, 10));
+      return window.lightcone.scenario()['lab'];
+    };
+    return [polls(), early.ready.then(() => early.scenario()['lab']), Promise.resolve(early.scenario()).then((s) => s['lab'])];
+  });
+  arrive();
+  expect(await waiting.evaluate((all) => Promise.all(all))).toEqual(['mesi', 'mesi', 'mesi']);
+});

@@ -243,12 +243,8 @@ test('before an audience one key does it all', { tag: '@phone' }, async ({ page 
   // A question is answered first, and then comes the next step.
   await page.keyboard.press('PageDown');
   await expect(guide(page).locator('.ask.over')).toContainText('It is (2,1,0)');
-  await expect
-    .poll(async () => {
-      await page.keyboard.press('ArrowRight');
-      return heading(page).textContent();
-    })
-    .toBe(read.steps[3]!.title);
+  await page.keyboard.press('ArrowRight');
+  await expect(heading(page)).toHaveText(read.steps[3]!.title);
   await page.keyboard.press('PageUp');
   await expect(heading(page)).toHaveText(read.steps[2]!.title);
   await page.locator('#diagram').locator('..').click({ position: { x: 40, y: 40 } });

@@ -1,11 +1,13 @@
 //! What a process can be asked for, and with which arguments where nobody says any: the same for the form, for many
 //! requests, and for a line that is drawn from lane to lane.
 
+use crate::model::command::DrawnArrow;
 use crate::model::session::Session;
 use lightcone_core::base::json::{JsonObject, Payload, quote};
+use lightcone_core::engine::Run;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Operation, Param, Takes};
-use lightcone_core::trace::{Act, NodeId};
+use lightcone_core::trace::{Act, NodeId, Surgery, Which};
 
 /// Records that a request is followed for: what it sends at once is among the first.
 const TRIAL_MAX: u32 = 1000;
@@ -161,10 +163,7 @@ pub(crate) fn leading(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
 /// was.
 #[must_use]
 pub(crate) fn heard_by(s: &Session, from: NodeId, act: &Act) -> Option<NodeId> {
-    let mut trial = s.run().fork();
-    let (position, now_us) = (trial.position(), s.view_us() as u64);
-    trial.act(act.clone(), now_us);
-    trial.seek_time(now_us, TRIAL_MAX);
+    let (position, trial) = (s.run().position(), tried(s, act));
     let trace = trial.trace();
     let mut heard = None;
     for message in (0..trace.message_count()).rev().map(|id| trace.message(id)).filter(|m| m.from == from) {
@@ -174,6 +173,27 @@ pub(crate) fn heard_by(s: &Session, from: NodeId, act: &Act) -> Option<NodeId> {
         heard = Some(message.to);
     }
     heard
+}
+
+/// A copy of the run in which an act has had its immediate effects.
+fn tried(s: &Session, act: &Act) -> Run {
+    let (mut trial, now_us) = (s.run().fork(), s.view_us() as u64);
+    trial.act(act.clone(), now_us);
+    trial.seek_time(now_us, TRIAL_MAX);
+    trial
+}
+
+/// Makes a request. If it sends a message along the arrow at once, that message arrives where the arrow ends.
+pub(crate) fn send(s: &mut Session, request: Act, arrow: DrawnArrow) {
+    let retime = arrow.arrives_us.and_then(|arrives_us| {
+        let mut flights = tried(s, &request).frame().in_flight.into_iter();
+        let flight =
+            flights.find(|f| !f.link && f.origin >= s.run().position() && (f.from, f.to) == (arrow.from, arrow.to))?;
+        let surgery = Surgery::DeliverIn(arrives_us.saturating_sub(flight.sent_us).max(1));
+        Some(Act::Message { which: Which::Id(flight.message?), surgery })
+    });
+    let words = s.act_words(&request);
+    s.act_all([request].into_iter().chain(retime).collect(), &words);
 }
 
 #[cfg(test)]
@@ -212,6 +232,29 @@ mod tests {
             let n = s.run().names().len() as NodeId;
             let some = (0..n).any(|from| (0..n).any(|to| !between(&s, from, to).is_empty()));
             assert!(some, "{}: no line from lane to lane means anything", lab.spec().id);
+        }
+    }
+
+    #[test]
+    fn a_drawn_message_arrives_where_its_arrow_ends_and_is_one_step_to_undo() {
+        for (lab, from, to) in
+            [("vector-clocks", 0, 2), ("total-order", 0, 1), ("causal-multicast", 1, 0), ("causal-kv", 3, 1)]
+        {
+            let text = format!(r#"{{"format":"lightcone/1","lab":"{lab}","until_ms":200}}"#);
+            let mut s = Session::new(labs::parse(&text).expect("a scenario"));
+            s.seek_time(10_000.0);
+            let request = leading(&s, from, to).remove(0).act;
+            send(&mut s, request, DrawnArrow { from, to, arrives_us: Some(43_210) });
+            s.seek_time(200_000.0);
+            let replay = lightcone_core::engine::run(s.scenario());
+            assert_eq!(replay.hash(), s.run().hash(), "{lab}");
+            let mut records = replay.trace().records.iter_from(0);
+            assert!(
+                records.any(|r| (r.kind, r.node, r.at_us) == (lightcone_core::trace::Kind::Receive, to, 43_210)),
+                "{lab}"
+            );
+            s.travel(true);
+            assert_eq!(s.scenario().acts, []);
         }
     }
 }

@@ -147,15 +147,19 @@ pub(crate) enum Command {
     Back(MessageId, Surgery),
     /// One process is asked for what leads to another one, perhaps at an earlier instant, in microseconds; the place is
     /// where a menu stands if there is a choice.
-    Ask(NodeId, NodeId, Option<f64>, (i32, i32)),
+    Ask(DrawnArrow, Option<f64>, (i32, i32)),
+    /// A request whose message arrives where the arrow ends.
+    Send(Act, DrawnArrow),
     /// An act as a form with fields to type in has it: in the scenario's form, still to be read.
     Written(String),
     /// One of the lab's situations is brought about, by its place.
     Situation(usize),
     /// To an instant, in microseconds, and to stay there.
     Visit(f64),
-    /// The same, where it is decided who leads: and it is said who was for whom.
-    Election(f64),
+    /// Stops just after a record and shows it in the inspector.
+    VisitRecord(RecordId),
+    /// Goes to the record that decided an election, and lists the votes.
+    Election(RecordId),
     /// To the next or previous moment of a scenario that is told step by step.
     Moment(bool),
     /// The moments that are still to come are wanted.
@@ -239,6 +243,15 @@ impl Command {
     }
 }
 
+/// An arrow that the user has drawn from one lane to another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct DrawnArrow {
+    pub from: NodeId,
+    pub to: NodeId,
+    /// When its message arrives; `None` leaves that to the network.
+    pub arrives_us: Option<u64>,
+}
+
 /// What a context menu is about.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Target {
@@ -247,7 +260,7 @@ pub(crate) enum Target {
     /// A message, and which of its copies.
     Message(u32, u16),
     /// What one process can be asked for that leads to another one.
-    Offers(u16, u16),
+    Offers(DrawnArrow),
     /// A link, from one process to another.
     Link(u16, u16),
 }

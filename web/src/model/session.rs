@@ -9,6 +9,7 @@ mod kept;
 mod load;
 pub(crate) mod look;
 mod moments;
+mod present;
 mod read;
 mod show;
 #[cfg(test)]
@@ -17,11 +18,12 @@ mod window;
 mod wishes;
 
 pub(crate) use acts::{ActRow, read_millis};
+pub(crate) use branching::History;
 pub(crate) use kept::Kept;
 
 use crate::model::branches::{BranchId, Compare, Tree};
 use crate::model::load::Load;
-use branching::{Alive, History};
+use branching::Alive;
 use consequence::Consequence;
 use lightcone_core::base::clock::Relation;
 use lightcone_core::base::json::InputError;
@@ -396,7 +398,11 @@ impl Session {
         self.part_from_future(&acts);
         // Without what a person did later: that was taken back, and nothing prevented it.
         let without = compares.then(|| self.run.fork());
-        for act in &acts {
+        for (i, act) in acts.iter().enumerate() {
+            if i > 0 && matches!(act, Act::Message { .. }) {
+                // The act before this one may still have to send the message.
+                self.run.seek_time(self.view_us as u64, u32::MAX);
+            }
             self.run.act(act.clone(), self.view_us as u64);
         }
         // What was asked for is seen to happen, and not only to have been asked for.

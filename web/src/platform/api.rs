@@ -102,23 +102,13 @@ fn add_moves(api: &Api) {
     });
 }
 
-/// Tells those who wait for `window.lightcone` that it answers.
-pub(crate) fn tell_ready() {
-    let tell = Reflect::get(&window(), &"lightconeStarted".into()).and_then(|tell| tell.dyn_into::<Function>());
-    if let Ok(tell) = tell {
-        let _ = tell.call0(&JsValue::NULL);
-    }
-}
-
 /// Puts `window.lightcone` in place. `changed` is called after every change; `place` finds an event on the screen.
 pub(crate) fn install_api(
     session: &Shared,
     changed: impl Fn() + 'static,
     place: impl Fn(u32) -> Option<(f64, f64)> + 'static,
 ) {
-    // The page has put it there, so that scripts can wait for it.
-    let object = Reflect::get(&window(), &"lightcone".into()).ok().and_then(|there| there.dyn_into::<Object>().ok());
-    let api = Api { object: object.unwrap_or_default(), session: Rc::clone(session), changed: Rc::new(changed) };
+    let api = Api { object: Object::new(), session: Rc::clone(session), changed: Rc::new(changed) };
     api.changes("load", |session, scenario| {
         let scenario = labs::parse(&as_text(&scenario)?).map_err(|e| error(&e))?;
         let next = Session::new(scenario);
@@ -161,5 +151,8 @@ pub(crate) fn install_api(
         Ok(JsValue::UNDEFINED)
     });
     put(&api.object, "version", env!("CARGO_PKG_VERSION"));
-    put(&window(), "lightcone", api.object);
+    // index.html publishes the object and tells the scripts that wait for it.
+    if let Ok(started) = Reflect::get(&window(), &"lightconeStarted".into()).and_then(JsCast::dyn_into::<Function>) {
+        let _ = started.call1(&JsValue::NULL, &api.object);
+    }
 }

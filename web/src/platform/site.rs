@@ -42,15 +42,6 @@ pub(crate) fn tell_parent(json: &str, origin: &str) {
     }
 }
 
-/// Takes what stands before `#` out of the address.
-pub(crate) fn forget_query() {
-    let location = window().location();
-    let address = format!("{}{}", location.pathname().unwrap_or_default(), location.hash().unwrap_or_default());
-    if let Ok(history) = window().history() {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
-    }
-}
-
 /// Sets a link's target to this very page without what stands between `?` and `#`; called when it is used.
 pub(crate) fn aim_link(event: &web_sys::MouseEvent) {
     let link = event.target().and_then(|t| t.dyn_into::<web_sys::HtmlAnchorElement>().ok());

@@ -243,18 +243,6 @@ pub(crate) fn hash() -> String {
     window().location().hash().unwrap_or_default().trim_start_matches('#').to_string()
 }
 
-/// Changes the part of the address after `#`: as a new step in the browser's history, or in the place of the last one.
-pub(crate) fn set_hash(hash: &str, as_step: bool) {
-    if let Ok(history) = window().history() {
-        let address = format!("#{hash}");
-        let _ = if as_step {
-            history.push_state_with_url(&JsValue::NULL, "", Some(&address))
-        } else {
-            history.replace_state_with_url(&JsValue::NULL, "", Some(&address))
-        };
-    }
-}
-
 /// The whole address.
 pub(crate) fn address() -> String {
     window().location().href().unwrap_or_default()

@@ -14,6 +14,7 @@ mod memory;
 mod menu;
 mod mode;
 mod opening;
+mod present;
 mod room;
 mod working;
 
@@ -39,7 +40,7 @@ use crate::ui::diagram::{CutBar, Diagram, Overview, SceneRef, Tip, Toolbar, pain
 use crate::ui::history::paint_history;
 use crate::ui::panels::{CompareBar, Spoken};
 use crate::ui::words::Glossed;
-use address::{linked, opened};
+use address::opened;
 use commands::{first_theme, hidden_clock};
 use gloo_timers::callback::{Interval, Timeout};
 use lightcone_core::views::diagram::lay_out;
@@ -111,6 +112,8 @@ pub(crate) struct App {
     matcher: Option<Matcher>,
     guide: Option<PlayerRef>,
     goal: Option<Goal>,
+    /// Where the cursor was before each step of a presentation.
+    presented: Vec<Goal>,
     mode: Mode,
     /// Who is told where the run is, by its origin, and what it was told last.
     telling: Option<(String, RefCell<Told>)>,
@@ -150,8 +153,8 @@ pub(crate) enum Msg {
     Word(working::From, Word),
     /// Time to write the address.
     Address,
-    /// The address was changed by hand.
-    HashChanged,
+    /// The user has gone back or forward, or changed the address.
+    Navigated,
     /// The panels may be drawn again.
     Panels,
     /// What the words of the field mean.
@@ -213,6 +216,7 @@ impl Component for App {
             matcher: None,
             guide: None,
             goal: None,
+            presented: Vec::new(),
             mode: Mode::Usual,
             telling: None,
             hints: hints::Hints::new(),
@@ -234,9 +238,6 @@ impl Component for App {
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        if matches!(msg, Msg::HashChanged) {
-            self.address.take_over();
-        }
         match msg {
             Msg::Frame(ms) => return self.frame(ctx, ms) | std::mem::take(&mut self.resized),
             Msg::Hidden => {
@@ -257,6 +258,7 @@ impl Component for App {
             Msg::Do(command) if command.only_looks() => {
                 // The diagram follows at once; what stands around it only so many times a second.
                 self.carry_out(ctx, command);
+                self.watch_guide();
                 self.frames.ask();
                 self.plan_address(ctx);
                 return self.panels_are_due(ctx);
@@ -277,33 +279,16 @@ impl Component for App {
                 self.panels_timer = None;
                 return self.panels_are_due(ctx);
             }
-            Msg::HashChanged => match linked() {
-                Some(Ok((session, trouble))) => {
-                    address::leave_run();
-                    let way = session.look().orientation;
-                    self.open(session, "open a link".into());
-                    self.store.change(|s| s.turn(way));
-                    if let Some(trouble) = trouble {
-                        self.say(ctx, trouble, true);
-                    }
-                    self.leave_guide();
-                    self.open_linked_guide(ctx);
-                    self.open_linked_exercise();
-                }
-                Some(Err(what)) => self.say(ctx, what, true),
-                None => return false,
-            },
+            Msg::Navigated => self.follow_address(ctx),
         }
+        self.watch_guide();
         self.frames.ask();
         self.plan_address(ctx);
         true
     }
 
-    fn rendered(&mut self, _ctx: &Context<Self>, first: bool) {
+    fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         self.sizes.watch(self.canvas.cast());
-        if first {
-            platform::tell_ready();
-        }
         let drawn = (self.store.read().compare().is_some(), self.alone, self.log.read().open, self.presented_px());
         if std::mem::replace(&mut self.drawn, drawn) != drawn {
             // The diagrams have another size now.
@@ -324,7 +309,7 @@ impl Component for App {
         let glossed = Glossed { glossary: self.glossary.clone(), lab: self.store.read().lab().spec().id };
         html! {
             <ContextProvider<Glossed> context={glossed}>
-            <div class={self.page_class()} data-tab={self.tab.id()} data-beside={self.beside.id()} data-middle={self.middle.id()} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
+            <div class={self.page_class()} data-tab={self.tab.id()} data-beside={self.beside.id()} data-middle={(!self.alone).then(|| self.middle.id())} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
                 <button class="skip sr" onclick={|_: MouseEvent| platform::focus("#diagram")}>{ "To the diagram" }</button>
                 <Spoken model={model.clone()} on={on.clone()} />
                 <Header model={model.clone()} dark={self.theme == Theme::Dark} layout={self.layout.clone()} guide={self.guide.is_some()} on={on.clone()} />
@@ -349,7 +334,7 @@ impl Component for App {
                 <Console model={model.clone()} log={self.lines.clone()} open={self.console} on={on.clone()} />
                 { self.load_view(&model, &on) }
                 <Transport {model} on={on.clone()} />
-                { self.embed_foot(&on) }
+                { self.way_out(&on) }
                 if self.help { <Help on={on.clone()} /> }
                 if let Some(first) = self.leaving { <Leaving model={self.store.model()} {first} seen={self.seen()} on={on.clone()} /> }
                 { self.exercise_view(&on) }{ self.working_view(&on) }{ self.notice_view(&on) }
@@ -391,7 +376,7 @@ fn listen(link: &html::Scope<App>) -> Callback<()> {
     let c = changed.clone();
     platform::on_window("resize", move |_: web_sys::Event| c.emit(()));
     let l = link.clone();
-    platform::on_window("hashchange", move |_: web_sys::Event| l.send_message(Msg::HashChanged));
+    platform::on_window("popstate", move |_: web_sys::Event| l.send_message(Msg::Navigated));
     keys::listen(link.clone());
     close_when_left();
     opening::log::listen_to_pastes(link.clone());
@@ -564,6 +549,10 @@ impl App {
         session.fit_to(self.wide());
         // Whatever a guide was on the way to belongs to the run that is left.
         self.goal = None;
+        self.presented.clear();
+        if self.mode == Mode::Present {
+            session.wait_at_start();
+        }
         let (before, lab) = (self.store.read().lab().spec().id, session.lab().spec().id);
         if before != lab && self.mode == Mode::Usual {
             self.layout = room::kept(lab);

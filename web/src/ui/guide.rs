@@ -5,4 +5,4 @@ mod panel;
 mod present;
 
 pub(crate) use panel::GuidePanel;
-pub(crate) use present::{Presented, next_worth_seeing};
+pub(crate) use present::Presented;

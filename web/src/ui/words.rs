@@ -49,16 +49,23 @@ impl Glossed {
     }
 }
 
-/// Properties of a text.
-#[derive(Properties, PartialEq)]
-pub(crate) struct TextProps {
-    /// What it says.
-    pub text: AttrValue,
+/// A text in which the first occurrence of each term has an explanation.
+pub(crate) fn explained(text: impl Into<AttrValue>) -> Html {
+    let text = text.into();
+    // Yew may let the browser paint before a child has received new properties, which would mix two sentences.
+    // It never does so before a new child is rendered, and the key makes each text a new child.
+    html! { <Words key={text.as_str()} text={text.clone()} /> }
 }
 
-/// A text in which each term is marked where it comes first.
+/// Properties of a text.
+#[derive(Properties, PartialEq)]
+struct TextProps {
+    /// What it says.
+    text: AttrValue,
+}
+
 #[component]
-pub(crate) fn Words(props: &TextProps) -> Html {
+fn Words(props: &TextProps) -> Html {
     let glossed = use_context::<Glossed>();
     let Some((glossary, lab)) = glossed.and_then(|g| Some((g.glossary?, g.lab))) else {
         return html! { { &props.text } };
@@ -76,8 +83,7 @@ pub(crate) fn Words(props: &TextProps) -> Html {
         end = place.end;
     }
     parts.push(html! { { &text[end..] } });
-    // Another text has terms of its own: one that is explained just now does not become another term.
-    html! { <key={text}>{ for parts }</> }
+    parts.into_iter().collect()
 }
 
 /// Properties of a term.

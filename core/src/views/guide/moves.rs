@@ -230,6 +230,16 @@ impl Condition {
         })
     }
 
+    /// Why the selected pair is not what the task asks for, if it asks for a pair and this one is wrong.
+    #[must_use]
+    pub fn objection(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> Option<String> {
+        let (Condition::Chosen(_), [Some(a), Some(b)]) = (self, chosen) else { return None };
+        if a.max(b) >= run.trace().len() || self.holds(run, chosen) {
+            return None;
+        }
+        crate::views::diagram::words::comparison(run, a, b)
+    }
+
     /// Whether it holds at the cursor, with the events that are chosen.
     #[must_use]
     pub fn holds(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> bool {

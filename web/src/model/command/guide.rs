@@ -25,6 +25,15 @@ pub(crate) enum Wish {
     Panel(String),
     /// Large type and one key, or not.
     Present(bool),
-    /// The one key: true forward.
-    Onward(bool),
+    /// Moves through a presentation.
+    Slide(Slide),
+}
+
+/// Where a key leads in a presentation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Slide {
+    First,
+    Previous,
+    Next,
+    Last,
 }

@@ -32,11 +32,17 @@ impl Goal {
         Goal { at_us: run.trace().record(id).at_us, position: Some(id + 1), choose: [None, None] }
     }
 
+    /// Where the cursor is now.
+    pub(crate) fn cursor(session: &Session) -> Goal {
+        let (run, at_us) = (session.run(), session.view_us() as u64);
+        Goal { at_us, position: Some(run.position()), choose: [None, None] }
+    }
+
     /// Goes there at once.
     pub(crate) fn reach(self, session: &mut Session) {
         session.pause();
         session.seek_time(self.at_us as f64);
-        if let Some(position) = self.position {
+        if let Some(position) = self.position.filter(|&position| position != session.run().position()) {
             session.seek_event(position.saturating_sub(1));
         }
         if self.choose[0].is_some() {
@@ -345,6 +351,11 @@ impl Player {
         let progress = &mut self.progress[self.at];
         let holds = |check: &lightcone_core::views::guide::Check| check.until.holds(s.run(), s.chosen());
         progress.done |= step.check.as_ref().is_some_and(holds);
+    }
+
+    /// Whether the step's question has been answered or its task done.
+    pub(crate) fn is_solved(&self) -> bool {
+        self.progress[self.at].verdict.is_over() || self.progress[self.at].done
     }
 
     /// Whether the step asks for something that was neither done nor shown yet.

@@ -46,7 +46,7 @@ impl Moment {
 }
 
 /// What was done and can be taken back, and what was taken back and can be done again.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct History {
     past: Vec<Moment>,
     future: Vec<Moment>,
@@ -181,6 +181,11 @@ impl Session {
         let compared = self.compare.take().map(|c| c.other).filter(|_| next.tree.origin == self.tree.origin);
         *self = next;
         self.compare_with(compared);
+    }
+
+    /// Replaces what can be undone and redone.
+    pub(crate) fn set_history(&mut self, history: History) {
+        self.history = history;
     }
 
     /// Whether acting now would change a future that is known.
@@ -370,7 +375,9 @@ impl Session {
     /// Looks at the run as a link does.
     pub(crate) fn look_as(&mut self, link: &Link) -> Option<String> {
         let trouble = self.set_from_link(|key| link.value(key));
+        let chosen = self.chosen;
         let moment = link.value("moment").and_then(|asked| self.seek_named_moment(&asked).err());
+        self.chosen = chosen;
         sentences([trouble, moment])
     }
 
@@ -415,7 +422,7 @@ impl Session {
     }
 
     /// The words of an act, for the list and the names of branches.
-    pub(super) fn act_words(&self, act: &Act) -> String {
+    pub(crate) fn act_words(&self, act: &Act) -> String {
         let trace = self.run.trace();
         let label = |id| if id < trace.message_count() { self.run.message_label(id) } else { id.to_string() };
         act.words_with(self.run.names(), &label)

@@ -152,7 +152,7 @@ pub(crate) fn carry_out(s: &mut Session, wish: Wish) {
 fn open_break(s: &mut Session, at: Option<u64>) {
     let now = s.now_units();
     let nearest = || {
-        let folds = s.index.folds(s.window.0, s.window.1).iter();
+        let folds = s.index.gaps(s.window.0, s.window.1, s.run.trace().last_us().max(s.view_us as u64)).into_iter();
         let far = |fold: &Fold| (f64::midpoint(fold.from, fold.to) - now).abs();
         folds.min_by(|a, b| far(a).total_cmp(&far(b))).map(|fold| fold.from_us)
     };

@@ -3,6 +3,7 @@
 
 use super::Session;
 use lightcone_core::tables::Step;
+use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{ProcessFrame, Sign};
 use lightcone_core::views::diagram::Moment;
 
@@ -24,7 +25,10 @@ impl Session {
     pub(crate) fn chapters(&self) -> Vec<Moment> {
         let told = self.moments();
         if !told.is_empty() {
-            return told.iter().map(|m| Moment { at_us: m.at_us, words: format!("{} {}", m.name, m.says) }).collect();
+            return told
+                .iter()
+                .map(|m| Moment { at_us: m.at_us, record: None, words: format!("{} {}", m.name, m.says) })
+                .collect();
         }
         self.index.moments(&self.run)
     }
@@ -59,7 +63,7 @@ impl Session {
             let asked: String = asked.chars().take(ASKED_MAX).collect();
             return Err(format!("There is no moment “{asked}”: this run has {}{first}.", all.len()));
         };
-        self.visit(found.at_us as f64);
+        self.visit_moment(found);
         Ok(())
     }
 
@@ -75,7 +79,7 @@ impl Session {
         } else {
             chapters.into_iter().rev().find(|m| m.at_us < here)
         }?;
-        self.visit(next.at_us as f64);
+        self.visit_moment(&next);
         Some(next.words)
     }
 
@@ -98,6 +102,19 @@ impl Session {
     /// Lets play stop, once, at the moment that a built-in scenario is about.
     pub(crate) fn rest_at_its_moment(&mut self) {
         self.rests_at = self.builtin().map(|builtin| builtin.stop_us as f64);
+    }
+
+    fn visit_moment(&mut self, moment: &Moment) {
+        match moment.record {
+            Some(id) => self.visit_record(id),
+            None => self.visit(moment.at_us as f64),
+        }
+    }
+
+    /// Stops just after a record and clears the selection, so that the inspector explains this record.
+    pub(crate) fn visit_record(&mut self, id: RecordId) {
+        self.chosen = [None, None];
+        self.seek_event(id);
     }
 
     /// To an instant, in microseconds, and stays there.
@@ -161,6 +178,21 @@ mod tests {
             let e = s.seek_named_moment(wrong).expect_err(wrong);
             assert!(e.contains("There is no moment") && e.contains("the first is"), "{e}");
             assert_eq!(s.view_us, crash, "nothing is lost");
+        }
+    }
+
+    #[test]
+    fn a_new_leader_is_shown_at_the_vote_that_completes_its_majority() {
+        let lab = labs::find("raft-lock").expect("it is there");
+        for (id, vote) in [
+            ("split-vote", "S4 receives vote yes term 2 from S1"),
+            ("first-election", "S2 receives vote yes term 1 from S3"),
+        ] {
+            let builtin = lab.spec().scenario(id).expect("it is there");
+            let mut s = Session::new(labs::parse(&builtin.json()).expect("it is fine"));
+            s.choose(Some(0));
+            s.seek_named_moment("leads").expect("a leader is elected");
+            assert_eq!(s.shown().map(|id| crate::model::words::words(&s, id)).as_deref(), Some(vote));
         }
     }
 }

@@ -25,6 +25,7 @@ impl Session {
                 self.seek_far(to);
             }
             Command::Visit(us) => self.visit(us),
+            Command::VisitRecord(id) => self.visit_record(id),
             Command::SeekEvent(id) => self.seek_event(id),
             Command::Hover(event) => self.hover = event,
             Command::Choose(event) => self.choose(event),

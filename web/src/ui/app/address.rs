@@ -3,12 +3,12 @@
 use super::{App, Msg, SAVE_FILE};
 use crate::model::branches::Saved;
 use crate::model::link::{self, Asked, Link, sentences};
-use crate::model::session::{Session, first_scenario, first_sight};
-use crate::platform;
+use crate::model::session::{History, Session, first_scenario, first_sight};
+use crate::platform::{self, EntryId};
 use gloo_timers::callback::Timeout;
 use lightcone_core::labs;
 use lightcone_core::tables::Builtin;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use yew::prelude::*;
 
 /// Milliseconds after the last change until the address is written.
@@ -19,6 +19,8 @@ const IN_STORAGE: &str = "s=stored";
 const STORED: &str = "lightcone.run";
 /// Where a tab keeps the run that was left last: the browser's way back leads to it with all its branches.
 const LEFT: &str = "lightcone.left";
+/// Number of history entries whose runs stay in memory. Browsers keep about as many entries.
+const ENTRIES_MAX: usize = 50;
 
 /// Where a run is kept for a reload.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -35,8 +37,10 @@ pub(super) enum Kept {
 pub(super) struct Known {
     /// As the page wrote or read it last.
     hash: RefCell<String>,
-    /// Whether the next one is a step of its own in the browser's history.
-    pub(super) new_entry: Cell<bool>,
+    /// The entry of the browser's history that the open run belongs to.
+    entry: EntryId,
+    /// The runs of the entries left most recently, oldest first, each with its own undo history.
+    left: Vec<(EntryId, Saved, History)>,
     /// Until it is written.
     timer: Option<Timeout>,
     /// Whether the person was told that this run is kept nowhere.
@@ -45,17 +49,76 @@ pub(super) struct Known {
 
 impl Known {
     pub(super) fn new() -> Known {
-        let (hash, new_entry) = (RefCell::new(platform::hash()), Cell::new(false));
-        Known { hash, new_entry, timer: None, told_lost: false }
+        let (hash, entry) = (RefCell::new(platform::hash()), platform::identify_entry());
+        Known { hash, entry, left: Vec::new(), timer: None, told_lost: false }
     }
 
     /// Takes it as the browser has it, which may write some characters in another way.
-    pub(super) fn take_over(&self) {
+    fn take_over(&self) {
         *self.hash.borrow_mut() = platform::hash();
+    }
+
+    /// Whether the browser has moved to another address or entry that the page has not opened yet.
+    fn is_outdated(&self) -> bool {
+        platform::hash() != *self.hash.borrow() || platform::entry_id().is_some_and(|id| id != self.entry)
     }
 }
 
 impl App {
+    /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be the very next thing.
+    pub(super) fn open_in_new_entry(&mut self, session: Session, what: String) {
+        self.write_address();
+        platform::push_entry();
+        self.leave_entry();
+        self.open(session, what);
+        self.write_address();
+    }
+
+    /// Keeps the open run for Back and Forward, after the browser has moved to another entry.
+    fn leave_entry(&mut self) {
+        platform::keep_here(LEFT, platform::kept_here(STORED).as_deref());
+        let entry = std::mem::replace(&mut self.address.entry, platform::identify_entry());
+        self.address.left.push(self.store.change(|s| (entry, s.saved(String::new()), s.history().clone())));
+        if self.address.left.len() > ENTRIES_MAX {
+            self.address.left.remove(0);
+        }
+        self.address.take_over();
+    }
+
+    /// Opens what the address asks for after Back, Forward or a link.
+    pub(super) fn follow_address(&mut self, ctx: &Context<Self>) {
+        if !self.address.is_outdated() {
+            return;
+        }
+        let revisited = platform::entry_id().filter(|id| *id != self.address.entry);
+        let left = self.address.left.extract_if(.., |(id, ..)| Some(*id) == revisited).last();
+        // Following a link can be undone. Back and Forward cannot: undo continues where it was in that entry.
+        let (asked, history) = match left {
+            Some((_, saved, history)) => (Some(Ok((Session::restored(saved), None))), Some(history)),
+            None => (linked(), revisited.map(|_| History::default())),
+        };
+        self.leave_entry();
+        let (session, trouble) = match asked {
+            Some(Ok(opened)) => opened,
+            Some(Err(what)) => return self.say(ctx, what, true),
+            None => return,
+        };
+        let way = session.look().orientation;
+        self.open(session, "open a link".into());
+        self.store.change(|s| s.turn(way));
+        if let Some(history) = history {
+            self.store.change(|s| s.set_history(history));
+        }
+        // A notice may offer to undo something in the run that was left.
+        self.notice = None;
+        if let Some(trouble) = trouble {
+            self.say(ctx, trouble, true);
+        }
+        self.leave_guide();
+        self.open_linked_guide(ctx);
+        self.open_linked_exercise();
+    }
+
     pub(super) fn plan_address(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
         platform::set_title(&format!("{} · Lightcone", self.store.read().title()));
@@ -80,7 +143,7 @@ impl App {
 
     /// Writes the address and keeps everything for a reload.
     pub(super) fn write_address(&self) -> Kept {
-        if platform::hash() != *self.address.hash.borrow() {
+        if self.address.is_outdated() {
             // Somebody has just typed another one: it is read in a moment, and is not to be written over.
             return Kept::InLink;
         }
@@ -101,7 +164,7 @@ impl App {
         let here = !self.mode.is_embedded()
             && (platform::keep(STORED, &self.store.change(|s| s.saved(hash.into())).to_json())
                 || platform::keep(STORED, &link));
-        platform::set_hash(hash, self.address.new_entry.take());
+        platform::set_hash(hash);
         self.address.take_over();
         match (fits, here) {
             (true, _) => Kept::InLink,
@@ -109,11 +172,6 @@ impl App {
             _ => Kept::Nowhere,
         }
     }
-}
-
-/// Another run takes the place of the one that is kept.
-pub(super) fn leave_run() {
-    platform::keep_here(LEFT, platform::kept_here(STORED).as_deref());
 }
 
 /// What the address, the last visit or nobody asks for.
@@ -129,7 +187,7 @@ pub(super) fn opened() -> (Session, Option<String>) {
 type Linked = Result<(Session, Option<String>), String>;
 
 /// What the address asks for, if it asks for anything.
-pub(super) fn linked() -> Option<Linked> {
+fn linked() -> Option<Linked> {
     let mut hash = platform::hash();
     if hash.is_empty() {
         return None;

@@ -3,14 +3,13 @@
 use super::address::Kept;
 use super::{App, Msg, SAVE_FILE};
 use crate::model::command::possible::why_not;
-use crate::model::command::{Command, Menu, Target};
+use crate::model::command::{Command, DrawnArrow, Menu, Target};
 use crate::model::session::Session;
 use crate::model::{ask, look};
 use crate::platform;
 use crate::ui::diagram::cut_at_pointer;
 use gloo_timers::callback::Interval;
-use lightcone_core::base::json::InputError;
-use lightcone_core::trace::{Act, NodeId};
+use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::theme::Theme;
 use yew::html::Scope;
 use yew::prelude::*;
@@ -55,6 +54,7 @@ impl App {
             // What was offered before would take this back.
             self.notice = None;
         }
+        self.alone &= !needs_panels(&command);
         self.note_hint(&command);
         let left = self.store.change(|s| s.carry_out(command));
         match left {
@@ -64,21 +64,11 @@ impl App {
         }
     }
 
-    fn act(&mut self, ctx: &Context<Self>, act: Result<Act, InputError>) {
+    /// Acts on the run, and reports a refusal or a new branch.
+    fn act(&mut self, ctx: &Context<Self>, act: impl FnOnce(&mut Session)) {
         let before = self.store.read().tree().current().id;
-        let done = act.map(|act| self.store.change(|s| s.act(act)));
-        match done {
-            // What could not be read can still be corrected where it was typed.
-            Err(e) => self.say(ctx, e.to_string(), true),
-            Ok(()) => {
-                self.menu = None;
-                self.say_done(ctx, before);
-            }
-        }
-    }
-
-    /// After an act: that it was refused, or that it has begun a branch.
-    fn say_done(&mut self, ctx: &Context<Self>, before: u32) {
+        self.store.change(act);
+        self.menu = None;
         let refusal = self.store.read().refusal();
         match refusal {
             Some(refusal) => self.say(ctx, refusal, true),
@@ -87,7 +77,8 @@ impl App {
     }
 
     /// A line was drawn from one process to another: what can be asked there is asked, or offered where it is several things.
-    fn ask(&mut self, ctx: &Context<Self>, (from, to): (NodeId, NodeId), at_us: Option<f64>, at: (i32, i32)) {
+    fn ask(&mut self, ctx: &Context<Self>, arrow: DrawnArrow, at_us: Option<f64>, at: (i32, i32)) {
+        let DrawnArrow { from, to, .. } = arrow;
         let before_us = at_us.map(|at_us| {
             let before_us = self.store.read().view_us();
             self.store.change(|s| s.visit(at_us));
@@ -119,34 +110,34 @@ impl App {
                 };
                 self.say(ctx, text, false);
             }
-            1 => self.act(ctx, Ok(offers.remove(0).act)),
-            _ => self.carry_out_outside(ctx, Command::Menu(Some(Menu { target: Target::Offers(from, to), at }))),
+            1 => self.carry_out_outside(ctx, Command::Send(offers.remove(0).act, arrow)),
+            _ => self.carry_out(ctx, Command::Menu(Some(Menu { target: Target::Offers(arrow), at }))),
         }
     }
 
     /// Wishes that concern more than the session.
     fn carry_out_outside(&mut self, ctx: &Context<Self>, command: Command) {
         match command {
-            Command::Act(act) => self.act(ctx, Ok(act)),
+            Command::Act(act) => self.act(ctx, |s| s.act(act)),
             Command::Written(json) => {
                 let read = self.store.read().run().scenario().read_act(&json);
-                self.act(ctx, read);
+                match read {
+                    Ok(act) => self.act(ctx, |s| s.act(act)),
+                    // The menu stays open, so that the text can be corrected.
+                    Err(e) => self.say(ctx, e.to_string(), true),
+                }
             }
-            Command::Back(message, surgery) => {
-                let before = self.store.read().tree().current().id;
-                self.store.change(|s| s.act_at_sending(message, surgery));
-                self.menu = None;
-                self.say_done(ctx, before);
-            }
-            Command::Ask(from, to, at_us, place) => self.ask(ctx, (from, to), at_us, place),
+            Command::Back(message, surgery) => self.act(ctx, |s| s.act_at_sending(message, surgery)),
+            Command::Ask(arrow, at_us, place) => self.ask(ctx, arrow, at_us, place),
+            Command::Send(request, arrow) => self.act(ctx, |s| ask::send(s, request, arrow)),
             Command::Moment(forward) => {
                 let words = self.store.change(|s| s.seek_moment(forward));
                 let none =
                     if forward { "No moment of this run is later." } else { "No moment of this run is earlier." };
                 self.say(ctx, words.unwrap_or_else(|| none.into()), false);
             }
-            Command::Election(us) => {
-                self.store.change(|s| s.visit(us));
+            Command::Election(id) => {
+                self.store.change(|s| s.visit_record(id));
                 let words = self.store.read().election_words();
                 if let Some(words) = words {
                     self.say(ctx, words, false);
@@ -204,6 +195,15 @@ impl App {
 
 /// Whether the person moves the cursor: then nothing that was going on stops the run.
 fn moves_time(command: &Command) -> bool {
-    use Command::{Edge, Election, Moment, Seek, SeekEvent, Skip, Step, Visit};
-    matches!(command, Step(_) | Moment(_) | Visit(_) | Election(_) | Edge(_) | Seek(_) | Skip(_) | SeekEvent(_))
+    use Command::{Edge, Election, Moment, Seek, SeekEvent, Skip, Step, Visit, VisitRecord};
+    matches!(
+        command,
+        Step(_) | Moment(_) | Visit(_) | VisitRecord(_) | Election(_) | Edge(_) | Seek(_) | Skip(_) | SeekEvent(_)
+    )
+}
+
+/// Whether a command opens something that is hidden while only the diagram is shown.
+fn needs_panels(command: &Command) -> bool {
+    use Command::{Console, Find, Help, Menu, Stage};
+    matches!(command, Stage(_) | Help(true) | Console(true) | Find | Menu(Some(_)))
 }

@@ -3,8 +3,8 @@
 use super::mode::Mode;
 use super::{App, Msg};
 use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::guide::{Goal, Player, PlayerRef, TOUR, Wish};
+use crate::model::command::{Command, Tab};
+use crate::model::guide::{Player, PlayerRef, TOUR, Wish};
 use crate::model::session::Session;
 use crate::platform;
 use crate::ui::guide::{GuidePanel, Presented};
@@ -18,7 +18,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// Whether moving is welcome.
-fn may_move() -> bool {
+pub(super) fn may_move() -> bool {
     !platform::prefers("(prefers-reduced-motion: reduce)")
 }
 
@@ -104,6 +104,7 @@ impl App {
             }
             Wish::Present(true) => {
                 self.mode = Mode::Present;
+                self.show_tab(Tab::Lab);
                 Ok(())
             }
             Wish::Present(false) => {
@@ -111,23 +112,22 @@ impl App {
                 platform::forget_query();
                 Ok(())
             }
-            Wish::Onward(forward) => self.onward(forward),
+            Wish::Slide(slide) => self.go_to_slide(slide),
         };
         self.last_ms = None;
         if let Err(what) = done {
             self.say(ctx, format!("The guide cannot go on: {what}."), true);
         }
-        self.watch_guide();
     }
 
     /// Lets the guide's player look at the session.
-    fn with_player<T>(&self, then: impl FnOnce(&mut Player, &Session) -> T) -> Option<T> {
+    pub(super) fn with_player<T>(&self, then: impl FnOnce(&mut Player, &Session) -> T) -> Option<T> {
         let player = self.guide.as_ref()?;
         Some(then(&mut player.0.borrow_mut(), &self.store.read()))
     }
 
     /// Lets the guide's player move the session.
-    fn move_by_player<T>(&self, then: impl FnOnce(&mut Player, &mut Session) -> T) -> Option<T> {
+    pub(super) fn move_by_player<T>(&self, then: impl FnOnce(&mut Player, &mut Session) -> T) -> Option<T> {
         let player = self.guide.as_ref()?;
         Some(self.store.change(|s| then(&mut player.0.borrow_mut(), s)))
     }
@@ -163,7 +163,7 @@ impl App {
         self.enter(step)
     }
 
-    fn enter(&mut self, step: usize) -> Result<(), String> {
+    pub(super) fn enter(&mut self, step: usize) -> Result<(), String> {
         self.notice = None;
         self.uncover_diagram();
         // In a lab that the person has opened meanwhile the guide's scenarios are not known.
@@ -194,7 +194,7 @@ impl App {
         self.store.change(|s| s.point_at(Vec::new(), None));
     }
 
-    fn show_me(&mut self) -> Result<(), String> {
+    pub(super) fn show_me(&mut self) -> Result<(), String> {
         let goal = self.move_by_player(|player, s| player.show(s, may_move()));
         self.goal = goal.transpose()?.flatten();
         // An audience cannot scroll to it.
@@ -228,38 +228,6 @@ impl App {
             ("faults", _) => sight::bring("[data-slot=faults]"),
             _ => sight::raise_tabs(),
         }
-    }
-
-    /// The one key: what moves comes to its end, what is asked is answered, then the next step or event.
-    fn onward(&mut self, forward: bool) -> Result<(), String> {
-        if let Some(goal) = self.goal.take().filter(|_| forward) {
-            self.store.change(|s| goal.reach(s));
-            return Ok(());
-        }
-        let here = self.with_player(|player, _| (player.at, player.guide.steps.len(), player.waits()));
-        match here {
-            Some((_, _, true)) if forward => self.show_me(),
-            Some((at, count, _)) if forward && at + 1 < count => self.enter(at + 1),
-            Some((at, _, _)) if !forward && at > 0 => self.enter(at - 1),
-            Some(_) => Ok(()),
-            None => {
-                self.next_event(forward);
-                Ok(())
-            }
-        }
-    }
-
-    fn next_event(&mut self, forward: bool) {
-        self.goal = self.store.change(|session| {
-            session.choose_both([None, None]);
-            if !forward {
-                session.step(false);
-                return None;
-            }
-            session.pause();
-            let id = crate::ui::guide::next_worth_seeing(session)?;
-            Goal::event(&whole(session.run()), id).start(session, may_move())
-        });
     }
 
     /// After every frame: stops where a guide wants it, and notices what the person has done.

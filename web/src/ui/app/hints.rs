@@ -15,14 +15,14 @@ const HINTS: [Hint; 3] = [
     Hint {
         class: "at-message",
         title: "A message on its way.",
-        mouse: "Drag its head along the time, or click it to lose it.",
-        touch: "Drag its head along the time, or tap it to lose it.",
+        mouse: "Drag its arrowhead to change when it arrives, or click it for options.",
+        touch: "Drag its arrowhead to change when it arrives, or tap it for options.",
     },
     Hint {
         class: "at-lane",
         title: "Break something.",
-        mouse: "Click a process's name and crash it; the others go on.",
-        touch: "Tap a process's name and crash it; the others go on.",
+        mouse: "Click a process's name, then choose “crash” from its menu.",
+        touch: "Tap a process's name, then choose “crash” from its menu.",
     },
     Hint {
         class: "at-time",

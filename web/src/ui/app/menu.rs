@@ -3,7 +3,7 @@
 
 use crate::model::Model;
 use crate::model::command::possible::{step_lane, why_not};
-use crate::model::command::{Command, Menu, Target};
+use crate::model::command::{Command, DrawnArrow, Menu, Target};
 use crate::model::session::Session;
 use crate::model::{ask, look};
 use crate::platform;
@@ -63,7 +63,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     let (title, entries) = match props.menu.target {
         Target::Node(node) => node_entries(&s, node, props.menu),
         Target::Message(id, copy) => message_entries(&s, id, copy),
-        Target::Offers(from, to) => offer_entries(&s, from, to),
+        Target::Offers(arrow) => offer_entries(&s, arrow),
         Target::Link(..) => ("Settings of a link".to_string(), Vec::new()),
     };
     // Whoever has opened it on a lane, somewhere in the past, may mean that instant.
@@ -122,7 +122,7 @@ fn is_there(s: &Session, target: Target) -> bool {
     match target {
         Target::Node(node) => has(node),
         Target::Message(id, _) => id < s.run().trace().message_count(),
-        Target::Offers(from, to) | Target::Link(from, to) => has(from) && has(to),
+        Target::Offers(DrawnArrow { from, to, .. }) | Target::Link(from, to) => has(from) && has(to),
     }
 }
 
@@ -207,9 +207,10 @@ fn arrived_entries(s: &Session, id: u32) -> (String, Vec<Entry>) {
 }
 
 /// What one process can be asked for that leads to another one.
-fn offer_entries(s: &Session, from: u16, to: u16) -> (String, Vec<Entry>) {
+fn offer_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<Entry>) {
+    let DrawnArrow { from, to, .. } = arrow;
     let name = |node: u16| &s.run().names()[usize::from(node)];
     let refuse = why_not(s.status(usize::from(from)), "request");
-    let entry = |offer: ask::Offer| Entry::act(offer.words, offer.act, refuse);
+    let entry = |offer: ask::Offer| Entry { text: offer.words, wish: Command::Send(offer.act, arrow), why_not: refuse };
     (format!("{} → {}", name(from), name(to)), ask::leading(s, from, to).into_iter().map(entry).collect())
 }

@@ -9,8 +9,6 @@ use crate::platform;
 use crate::ui::forms::has_situations;
 use lightcone_core::views::guide::CLUSTER;
 use std::cell::RefCell;
-use wasm_bindgen::JsCast;
-use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 /// How much larger the diagram is drawn for an audience: so that its smallest type has 18 pixels at least, and 24 where the window
@@ -61,6 +59,7 @@ impl App {
     pub(super) fn enter_mode(&mut self, ctx: &Context<Self>) {
         if platform::query("present").is_some() {
             self.mode = Mode::Present;
+            self.store.change(Session::wait_at_start);
         } else if let Some(list) = platform::query("embed") {
             let found = parts(&list).unwrap_or_else(|name| {
                 let text = format!("There is no part “{name}” to embed; there are diagram, {}.", PARTS.join(", "));
@@ -112,13 +111,17 @@ impl App {
         let chosen = self.mode == Mode::Usual && self.guide.is_none() && self.store.read().chosen()[0].is_some();
         class.push(chosen.then_some("chosen"));
         // An opened history is no part of the run: it has the room of the diagram.
-        class.push((self.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"));
+        class.push(
+            (!self.alone && self.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"),
+        );
         class.push(self.layout.is_sized().then_some("sized"));
         class.push(self.layout.is_bare().then_some("bare"));
         class.push(self.alone.then_some("alone"));
         class.push(self.store.read().compare().is_some().then_some("comparing"));
         class.push(has_situations(&self.store.read()).then_some("situated"));
         match self.layout.stage {
+            // These modes have no buttons that would bring the diagram back.
+            _ if self.alone || self.mode != Mode::Usual => {}
             Stage::Diagram => {}
             Stage::Views => class.push("swapped"),
             Stage::Whole => class.push("whole"),
@@ -146,8 +149,11 @@ impl App {
         canvas.map_or(0, |canvas| canvas.client_height())
     }
 
-    /// A way from an embedded page to the whole one; and before an audience one back, for those without an Escape key.
-    pub(super) fn embed_foot(&self, on: &Callback<Command>) -> Html {
+    /// The control that leads from a reduced page to the whole one.
+    pub(super) fn way_out(&self, on: &Callback<Command>) -> Html {
+        if self.alone {
+            return html! { <button class="alone-end" onclick={on.reform(|_| Command::Alone)}>{ "Show all panels" }</button> };
+        }
         if self.mode == Mode::Present {
             let onclick = on.reform(|_: MouseEvent| Command::Guide(Wish::Present(false)));
             return html! { <button class="present-end" {onclick} aria-label="Leave the presentation">{ "×" }</button> };
@@ -160,46 +166,6 @@ impl App {
                 <a href="./" target="_blank" rel="noopener" onclick={|e: MouseEvent| platform::aim_link(&e)}>{ "open in Lightcone" }</a>
             </nav>
         }
-    }
-
-    /// Before an audience a click anywhere goes on.
-    pub(super) fn on_present(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
-        let link = ctx.link().clone();
-        (self.mode == Mode::Present).then(|| {
-            Callback::from(move |e: MouseEvent| {
-                let element = e.target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
-                let used = element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
-                if !used {
-                    link.send_message(Msg::Do(Command::Guide(Wish::Onward(true))));
-                }
-            })
-        })
-    }
-
-    /// What a key means before an audience.
-    pub(super) fn present_key(&self, e: &KeyboardEvent) -> Option<Wish> {
-        let key = e.key();
-        if self.mode != Mode::Present || e.ctrl_key() || e.meta_key() || e.alt_key() {
-            return None;
-        }
-        if key == "Escape" {
-            return Some(Wish::Present(false));
-        }
-        let writes = platform::is_typing(e.target());
-        match key.as_str() {
-            "PageDown" => Some(Wish::Onward(true)),
-            "PageUp" => Some(Wish::Onward(false)),
-            _ if writes => None,
-            " " | "Enter" if platform::is_button(e.target()) => None,
-            " " | "ArrowRight" | "Enter" => Some(Wish::Onward(true)),
-            "ArrowLeft" => Some(Wish::Onward(false)),
-            _ => None,
-        }
-    }
-
-    /// Whether a key is left alone: what it means elsewhere has nothing to show before an audience but surprises.
-    pub(super) fn is_key_shut(&self, e: &KeyboardEvent) -> bool {
-        self.mode == Mode::Present && e.key() != "t"
     }
 
     /// The panel of a part that is pointed at, where panels are tabs.

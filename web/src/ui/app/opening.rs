@@ -4,7 +4,6 @@ pub(super) mod kept;
 pub(super) mod log;
 
 use super::App;
-use super::address::leave_run;
 use crate::model::branches;
 use crate::model::command::{Command, Tab};
 use crate::model::console::{Log, LogRef};
@@ -141,15 +140,11 @@ impl App {
         match labs::parse(text) {
             Ok(scenario) => {
                 self.notice = None;
-                // The browser's way back leads to what was open, as it is now.
-                let _ = self.write_address();
-                leave_run();
-                self.address.new_entry.set(true);
                 let mut next = Session::new(scenario);
                 next.rest_at_its_moment();
                 let what = format!("open {}", next.title());
                 let own = self.store.read().scenario().builtin().is_none();
-                self.open(next, what);
+                self.open_in_new_entry(next, what);
                 if own {
                     self.say(ctx, "The run that was open is kept: one step back opens it again.".into(), false);
                     self.offer = BACK_TO_IT;

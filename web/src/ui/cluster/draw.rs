@@ -4,7 +4,7 @@ use super::place::{Measure, Point, Room, Spot, beside, between, grounds, lane, l
 use super::signs;
 use super::tokens::Token;
 use crate::model::session::Session;
-use crate::ui::words::Words;
+use crate::ui::words::explained;
 use lightcone_core::base::json::{Doc, millis_text};
 use lightcone_core::tables::Delay;
 use lightcone_core::trace::frame::{LinkFrame, ProcessFrame, Status};
@@ -194,7 +194,7 @@ impl Picture<'_> {
             } else {
                 (sort_class(look), SHAPES[look % SHAPES.len()])
             };
-            html! { <span><svg viewBox="-8 -8 16 16" aria-hidden="true"><g {class}><path {d} /></g></svg><Words text={kind} /></span> }
+            html! { <span><svg viewBox="-8 -8 16 16" aria-hidden="true"><g {class}><path {d} /></g></svg>{ explained(kind) }</span> }
         };
         let entries: Vec<Html> = shown.into_iter().map(entry).collect();
         if entries.len() < 2 {

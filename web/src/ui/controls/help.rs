@@ -59,12 +59,12 @@ const KEYS: [(&str, &str); 29] = [
 
 /// What the marks mean, and records of which kinds have them.
 pub(crate) const MARKS: [(&str, &str, &[Kind]); 13] = [
-    ("●", "local event", &[Kind::Local]),
-    ("▶", "send", &[Kind::Send]),
-    ("◁", "receive", &[Kind::Receive]),
-    ("▽", "request from outside", &[Kind::Request]),
+    ("◉", "local event", &[Kind::Local]),
+    ("●", "send", &[Kind::Send]),
+    ("○", "receive", &[Kind::Receive]),
+    ("⚐", "request from outside", &[Kind::Request]),
     ("◆", "delivery", &[Kind::Deliver]),
-    ("▲", "answer to a request", &[Kind::Reply]),
+    ("⚑", "answer to a request", &[Kind::Reply]),
     ("◷", "a timer runs out", &[Kind::Timeout]),
     ("□", "the state changes", &[Kind::State]),
     ("■", "something is written to disk", &[Kind::Persist]),
@@ -100,8 +100,8 @@ pub(crate) fn Help(props: &Props) -> Html {
                     <li>{ "Play, or drag the time at the foot: every message, every clock and every process is shown as it was then." }</li>
                     <li>{ "Click an event to see its light cone, what may have caused it and what it may affect; click a second one, and the page says \
                            how the two stand." }</li>
-                    <li>{ "Break something (a click on a message loses it, one on a name crashes its process): the run goes on from \
-                           there, the old future stays, and the link holds all of it." }</li>
+                    <li>{ "Break something: click a message or the name of a process to open its menu, then drop the message or crash the \
+                           process. The original run is kept as a branch." }</li>
                 </ol>
                 <nav class="parts" aria-label="Parts of the help">
                     if !words.is_empty() { { to(".dialog .of-words", "Words") } }{ to(".dialog .of-keys", "Keys") }{ to(".dialog .of-marks", "Marks") }

@@ -15,10 +15,10 @@ pub(crate) fn MomentsMenu(props: &Props) -> Html {
     let all = use_memo(s.known_mark(), |_| s.chapters());
     let here = all.partition_point(|m| m.at_us <= view_us).checked_sub(1);
     let item = |(i, moment): (usize, &Moment)| {
-        let at_us = moment.at_us as f64;
+        let visit = moment.record.map_or(Command::Visit(moment.at_us as f64), Command::VisitRecord);
         let onclick = props.on.reform(move |e: MouseEvent| {
             close(&e);
-            Command::Visit(at_us)
+            visit.clone()
         });
         let pressed = (Some(i) == here).to_string();
         html! { <button aria-pressed={pressed} {onclick}><span>{ format!("{} ms", millis_text(moment.at_us)) }</span><b>{ &moment.words }</b></button> }

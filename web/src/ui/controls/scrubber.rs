@@ -202,7 +202,7 @@ fn tape(s: &Session, end_us: u64, on: &Callback<Command>) -> Html {
         let width = percent(to_us.saturating_sub(phase.from_us), end_us);
         let leader = phase.leader.map(|leader| s.run().names()[usize::from(leader)].as_str());
         let tone = phase.leader.map_or("nobody".into(), |leader| format!("tone{}", leader % 7));
-        let decided = s.index().decided_us(s.run(), i).map(|us| us.to_string());
+        let decided = s.index().deciding(s.run(), i).map(|id| id.to_string());
         html! {
             <li class={tone} data-decided={decided} style={format!("left:{};width:{width}", percent(phase.from_us, end_us))} title={phase.text(&spec, s.run().names())}>
                 <span class="long">{ format!("{} {}{}", spec.word, phase.number, leader.map(|l| format!(" · {l}")).unwrap_or_default()) }</span>
@@ -223,8 +223,8 @@ fn tape(s: &Session, end_us: u64, on: &Callback<Command>) -> Html {
         let phase = under.closest(if small { "[data-decided]" } else { "[data-decided] > span" }).ok().flatten();
         let words = if small { phase } else { phase.and_then(|words| words.parent_element()) };
         let decided = words.and_then(|phase| phase.get_attribute("data-decided")?.parse().ok());
-        if let Some(us) = decided {
-            on.emit(Command::Election(us));
+        if let Some(id) = decided {
+            on.emit(Command::Election(id));
         } else if let Some(tape) = under.closest(".tape").ok().flatten() {
             let rect = tape.get_bounding_client_rect();
             let share = (f64::from(e.client_x()) - rect.left()) / rect.width().max(1.0);

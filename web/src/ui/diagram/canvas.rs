@@ -55,7 +55,7 @@ struct Down {
     crossed: bool,
     /// The lane whose name it has.
     lane: Option<NodeId>,
-    /// The lane on which it went down.
+    /// The lane on which it went down, until the drag turns out to be a pan.
     on: Option<NodeId>,
     pace: Pace,
 }
@@ -163,7 +163,7 @@ impl Component for Diagram {
                 oncontextmenu={asked(link)} onkeydown={pressed}
                 onblur={link.callback(|_| Msg::Blur)}
             />
-            { super::scale::word(&session, &ctx.props().on) }
+            { super::scale::switch(&session, &ctx.props().on) }
             { self.over(ctx, &session) }
             </div>
         }
@@ -321,9 +321,9 @@ impl Diagram {
         if !down.moved && (at.0 - down.start.0).abs().max((at.1 - down.start.1).abs()) < CLICK_PX {
             return;
         }
-        let first = !std::mem::replace(&mut down.moved, true);
+        down.moved = true;
         self.press = None;
-        if down.cuts.is_none() && others.is_empty() && self.draws(ctx, e.pointer_id(), first, at) {
+        if down.cuts.is_none() && others.is_empty() && self.draws(ctx, e, at) {
             return;
         }
         let Some(down) = self.downs.iter().find(|d| d.id == e.pointer_id()).copied() else { return };
@@ -337,6 +337,7 @@ impl Diagram {
             return;
         }
         (self.lane, self.line) = (None, None);
+        self.downs.iter_mut().for_each(|down| down.on = None);
         match others.first() {
             None => on.emit(ctx.props().scene.dragged(before, at)),
             Some(other) => {
@@ -366,12 +367,19 @@ impl Diagram {
             }
             return true;
         }
+        let ends_on = ctx.props().scene.0.borrow().lane_at(down.last);
+        if down.moved && down.cuts.is_none() && down.on.is_some() && down.on == ends_on {
+            // It never left its lane, so it was a pan after all.
+            self.line = None;
+            ctx.props().on.emit(ctx.props().scene.dragged(down.start, down.last));
+            return true;
+        }
         if let Some(line) = self.line.take() {
             let client = (e.client_x(), e.client_y());
             let lets_go =
                 e.type_() == "pointerup" && !(e.pointer_type() == "touch" && down.pace.is_flick(e.time_stamp()));
-            let wish = send::dropped(&ctx.props().scene.0.borrow(), &line, client).filter(|_| lets_go);
-            if let Some(wish) = wish {
+            let wish = send::dropped(&ctx.props().model.get(), &ctx.props().scene.0.borrow(), &line, client);
+            if let Some(wish) = wish.filter(|_| lets_go) {
                 ctx.props().on.emit(wish);
             }
             return true;
@@ -409,15 +417,21 @@ impl Diagram {
         false
     }
 
-    /// Whether a pull is a line from lane to lane: then it follows the pointer.
-    fn draws(&mut self, ctx: &Context<Self>, pointer: i32, first: bool, at: Point) -> bool {
-        let Some(down) = self.downs.iter().find(|d| d.id == pointer).copied() else { return false };
+    /// Handles a drag that started on a lane and may become a message. False for any other drag.
+    fn draws(&mut self, ctx: &Context<Self>, e: &PointerEvent, at: Point) -> bool {
+        let Some(down) = self.downs.iter_mut().find(|d| d.id == e.pointer_id()) else { return false };
+        let Some(from) = down.on else { return false };
         if let Some(line) = &mut self.line {
             line.at = at;
             return true;
         }
         let (s, scene) = (ctx.props().model.get(), ctx.props().scene.0.borrow());
-        let Some(from) = down.on.filter(|_| first && send::is_across(&scene, down.start, at)) else { return false };
+        let Some(gesture) = send::gesture(&s, &scene, (down.start, at), &e.pointer_type()) else { return true };
+        if gesture == send::Gesture::Pan {
+            down.on = None;
+            ctx.props().on.emit(ctx.props().scene.dragged(down.start, at));
+            return true;
+        }
         self.line = Some(send::begun(&s, &scene, from, down.start, at));
         let plays = s.is_playing();
         drop((s, scene));

@@ -1,20 +1,20 @@
-//! Whether time is drawn to scale: said in the corner of a diagram whose axis can bend, and changed by a click there.
+//! The switch in the diagram's corner that shows and sets whether time is drawn to scale.
 
 use crate::model::command::Command;
 use crate::model::session::Session;
-use lightcone_core::views::diagram::{Axis, Orientation};
+use lightcone_core::views::diagram::Axis;
 use yew::prelude::*;
 
-const BENT: &str = "Nothing happens for a while: that stretch is folded. Much happens at once: it is opened. For all lanes alike. Click for even time.";
-const EVEN: &str = "A millisecond is as long everywhere. Click to fold idle stretches and to open busy moments.";
-
-/// The words in the corner, where the lab's runs are uneven or somebody has bent the axis.
-pub(super) fn word(s: &Session, on: &Callback<Command>) -> Html {
-    let bent = s.axis() == Axis::Story;
-    let matters = bent || (s.axis() == Axis::Time && s.lab().spec().uneven);
-    if !matters || s.look().orientation == Orientation::Down {
-        return html! {};
+/// The switch.
+pub(super) fn switch(s: &Session, on: &Callback<Command>) -> Html {
+    let to_scale = s.axis() == Axis::Time;
+    let (title, next) = if to_scale {
+        ("Time is drawn to scale. Switch off to shorten idle periods and spread out busy ones.", Axis::Story)
+    } else {
+        ("Time is not drawn to scale. Switch on to give every millisecond the same length.", Axis::Time)
+    };
+    html! {
+        <button class="to-scale" role="switch" aria-checked={to_scale.to_string()} {title}
+            onclick={on.reform(move |_: MouseEvent| Command::Axis(next))}>{ "to scale" }</button>
     }
-    let (text, title, next) = if bent { ("not to scale", BENT, Axis::Time) } else { ("to scale", EVEN, Axis::Story) };
-    html! { <button class="to-scale" {title} onclick={on.reform(move |_: MouseEvent| Command::Axis(next))}>{ text }</button> }
 }

@@ -3,10 +3,11 @@
 
 use super::retime::{place_at, us_at};
 use crate::model::ask;
-use crate::model::command::Command;
+use crate::model::command::{Command, DrawnArrow};
 use crate::model::session::Session;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::NodeId;
+use lightcone_core::views::diagram::Axis;
 use lightcone_core::views::diagram::scene::{Point, Scene};
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
@@ -17,8 +18,17 @@ const REACH: f32 = 9.0;
 const NOW_REACH: f32 = 16.0;
 /// How large a ring is where there is room for it, in pixels.
 const RING: f32 = 26.0;
-/// A pull is one across the lanes, and not along the time, when it goes so many times as far across.
-const STEEP: f32 = 1.5;
+/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this far along them, in pixels.
+const MOUSE_PX: (f32, f32) = (4.0, 64.0);
+/// The same for a finger, which swipes less straight.
+const TOUCH_PX: (f32, f32) = (10.0, 30.0);
+
+/// What a drag from a lane means.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Gesture {
+    Message,
+    Pan,
+}
 
 /// A line that is being drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -28,6 +38,8 @@ pub(super) struct Line {
     /// The instant at which it begins, where that is not the cursor's, in microseconds.
     at_us: Option<f64>,
     start: Point,
+    /// Where the pointer went down along the axis; `start` may have snapped to the cursor.
+    pressed: f32,
     /// Where the pointer is with it.
     pub at: Point,
 }
@@ -38,10 +50,16 @@ pub(super) fn lane_of(scene: &Scene, at: Point) -> Option<NodeId> {
     ((scene.lanes[usize::from(node)] - scene.along(at).1).abs() <= REACH).then_some(node)
 }
 
-/// Whether a pull goes across the lanes.
-pub(super) fn is_across(scene: &Scene, start: Point, at: Point) -> bool {
+/// What a drag from a lane means; `None` while it is too short to tell.
+pub(super) fn gesture(s: &Session, scene: &Scene, (start, at): (Point, Point), pointer_type: &str) -> Option<Gesture> {
     let (a, b) = (scene.along(start), scene.along(at));
-    (b.1 - a.1).abs() > STEEP * (b.0 - a.0).abs()
+    let limits = if pointer_type == "touch" { TOUCH_PX } else { MOUSE_PX };
+    let (across, along) = ((b.1 - a.1).abs() / limits.0, (b.0 - a.0).abs() / limits.1);
+    if ring_at(s, scene, start).is_some() || across >= along.max(1.0) {
+        Some(Gesture::Message)
+    } else {
+        (along >= 1.0).then_some(Gesture::Pan)
+    }
 }
 
 /// The line that begins where a lane was pressed.
@@ -50,7 +68,13 @@ pub(super) fn begun(s: &Session, scene: &Scene, from: NodeId, start: Point, at: 
     let is_past = along < place_at(s, scene.stretch(), s.now_units()) - NOW_REACH;
     let past = is_past.then(|| us_at(s, scene.stretch(), along).clamp(0.0, s.view_us()));
     let along = if past.is_some() { along } else { now_along(s, scene).unwrap_or(along) };
-    Line { from, at_us: past, start: scene.along((along, scene.lanes[usize::from(from)])), at }
+    Line {
+        from,
+        at_us: past,
+        pressed: scene.along(start).0,
+        start: scene.along((along, scene.lanes[usize::from(from)])),
+        at,
+    }
 }
 
 /// Where the cursor stands along the time, if it is in sight.
@@ -65,10 +89,24 @@ fn goal(scene: &Scene, line: &Line) -> Option<NodeId> {
     scene.lane_at(line.at).filter(|to| *to != line.from)
 }
 
-/// What a line asks for that is let go where the pointer is.
-pub(super) fn dropped(scene: &Scene, line: &Line, client: (i32, i32)) -> Option<Command> {
-    let to = goal(scene, line)?;
-    Some(Command::Ask(line.from, to, line.at_us, client))
+/// When a slanted line's message arrives, in microseconds. A line straight across leaves that to the network.
+fn arrival_us(s: &Session, scene: &Scene, line: &Line) -> Option<u64> {
+    let (stretch, end) = (scene.stretch(), scene.along(line.at).0);
+    if s.axis() == Axis::Logical || end < line.pressed + NOW_REACH {
+        return None;
+    }
+    // After the last event, a compressed axis would turn a few pixels into seconds: continue it evenly instead.
+    let known_us = s.view_us().max(s.run().trace().last_us() as f64);
+    let known = place_at(s, stretch, s.index().units_at(s.axis(), s.run().trace(), known_us).max(s.now_units()));
+    let us_per_px = (s.window().1 - s.window().0) / f64::from(stretch.1);
+    let us = if end <= known { us_at(s, stretch, end) } else { known_us + f64::from(end - known) * us_per_px };
+    (us >= line.at_us.unwrap_or(s.view_us()) + 1.0).then_some(us as u64)
+}
+
+/// What a line asks for when it is released.
+pub(super) fn dropped(s: &Session, scene: &Scene, line: &Line, client: (i32, i32)) -> Option<Command> {
+    let arrow = DrawnArrow { from: line.from, to: goal(scene, line)?, arrives_us: arrival_us(s, scene, line) };
+    Some(Command::Ask(arrow, line.at_us, client))
 }
 
 /// The line, and what it would mean.
@@ -82,12 +120,15 @@ pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
             // What is done at once is said before; of several things one is chosen then.
             let offers = ask::between(s, line.from, to);
             let what = if let [only] = &*offers { format!(": {}", only.words) } else { String::new() };
-            format!("{} → {}{what}{when}", name(line.from), name(to))
+            let arrives =
+                arrival_us(s, scene, line).map(|us| format!(", arrives at {} ms", millis_text(us))).unwrap_or_default();
+            format!("{} → {}{what}{when}{arrives}", name(line.from), name(to))
         }
         None => format!("from {} to another lane{when}", name(line.from)),
     };
     let right = scene.plot.map_or(scene.width, |p| p.x + p.w);
-    let (anchor, x) = if end.0 > right - 190.0 { ("end", end.0 - 12.0) } else { ("start", end.0 + 12.0) };
+    let (anchor, x) =
+        if end.0 > (right - 380.0).max(right / 2.0) { ("end", end.0 - 12.0) } else { ("start", end.0 + 12.0) };
     html! {
         <>
             <line class="moved" x1={n(line.start.0)} y1={n(line.start.1)} x2={n(end.0)} y2={n(end.1)} />
@@ -142,11 +183,18 @@ mod tests {
         let before = (rings[0].0 - 60.0, rings[0].1);
         let line = begun(&s, &scene, 0, before, (before.0, rings[1].1));
         assert!(line.at_us.is_some_and(|us| us > 0.0 && us < 60_000.0), "{line:?}");
-        assert!(matches!(dropped(&scene, &line, (0, 0)), Some(Command::Ask(0, 1, Some(_), _))));
-        assert_eq!(dropped(&scene, &Line { at: before, ..line }, (0, 0)), None);
+        assert!(matches!(
+            dropped(&s, &scene, &line, (0, 0)),
+            Some(Command::Ask(DrawnArrow { from: 0, to: 1, arrives_us: None }, Some(_), _))
+        ));
+        assert_eq!(dropped(&s, &scene, &Line { at: before, ..line }, (0, 0)), None);
         assert_eq!(lane_of(&scene, before), Some(0));
         assert_eq!(lane_of(&scene, (before.0, before.1 + 14.0)), None);
-        assert!(is_across(&scene, before, (before.0 + 5.0, before.1 + 20.0)));
-        assert!(!is_across(&scene, before, (before.0 + 20.0, before.1 + 5.0)));
+        let dragged = |start: Point, dx, dy| gesture(&s, &scene, (start, (start.0 + dx, start.1 + dy)), "mouse");
+        assert_eq!(
+            [dragged(before, 0.0, 20.0), dragged(before, 50.0, -5.0), dragged(rings[0], 90.0, 1.0)],
+            [Some(Gesture::Message); 3]
+        );
+        assert_eq!([dragged(before, 20.0, 1.0), dragged(before, -90.0, 3.0)], [None, Some(Gesture::Pan)]);
     }
 }

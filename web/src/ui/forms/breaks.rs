@@ -2,7 +2,7 @@
 
 use crate::model::command::Command;
 use crate::ui::controls::Props;
-use crate::ui::words::Words;
+use crate::ui::words::explained;
 use lightcone_core::tables::Switch;
 use yew::prelude::*;
 
@@ -19,7 +19,7 @@ pub(crate) fn Breaks(props: &Props) -> Html {
             <li>
                 <label class="switch"><input type="checkbox" checked={broken.contains(&sw.name)} {onchange} /><span>{ sw.name }</span></label>
                 <button class="link" aria-label={format!("see {} break", sw.name)} title="A run in which it shows" {onclick}>{ "see it" }</button>
-                <p><Words text={sw.says} /></p>
+                <p>{ explained(sw.says) }</p>
             </li>
         }
     };

@@ -5,6 +5,7 @@ use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::guide::Wish;
 use crate::model::guide::{Player, PlayerRef, TOUR};
+use crate::model::session::Session;
 use lightcone_core::views::guide::Check;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -69,7 +70,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
             if player.answer.is_some() {
                 <Question key={at} model={props.model.clone()} player={props.player.clone()} on={wish.clone()} />
             }
-            if let Some(check) = &step.check { { task(&player, check, &wish) } }
+            if let Some(check) = &step.check { { task(&s, &player, check, &wish) } }
             if player.is_left_alone(&s) {
                 <div class="alone" role="status">
                     <span>{ "You have taken over." }</span>
@@ -121,7 +122,7 @@ fn links(wish: &Callback<Wish>) -> Callback<MouseEvent> {
 }
 
 /// What the person is to do, and whether it is done.
-fn task(player: &Player, check: &Check, wish: &Callback<Wish>) -> Html {
+fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<Wish>) -> Html {
     let done = player.progress[player.at].done;
     let html = |text: &str| Html::from_html_unchecked(AttrValue::from(format!("<p>{text}</p>")));
     html! {
@@ -131,6 +132,9 @@ fn task(player: &Player, check: &Check, wish: &Callback<Wish>) -> Html {
                 { html(&check.done) }
             } else {
                 <b>{ "Your turn" }</b>
+                if let Some(why) = check.until.objection(s.run(), s.chosen()) {
+                    <p><b class="cross">{ "Not this pair." }</b>{ format!(" {why} Select two other events.") }</p>
+                }
                 { html(&check.hint) }
                 <div class="group wrap">
                     <button onclick={wish.reform(|_| Wish::ShowMe)}>{ "Show me" }</button>

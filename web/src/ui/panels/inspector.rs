@@ -4,12 +4,13 @@ use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::model::words::{own_clock, words};
-use crate::ui::words::Words;
+use crate::ui::words::explained;
 use lightcone_core::base::clock::Relation;
 use lightcone_core::base::json::{millis_text, pretty};
 use lightcone_core::tables::Labels;
 use lightcone_core::trace::causality::{path, previous_event};
 use lightcone_core::trace::{Kind, NONE, RecordId};
+use lightcone_core::views::diagram::words::comparison;
 use yew::prelude::*;
 
 /// Properties.
@@ -118,7 +119,7 @@ fn why(
                 { jump(of, format!("{}:", s.run().names()[usize::from(there)]), on) }
                 { " " }
             }
-            <Words {text} /><em>{ format!(" {source}") }</em>
+            { explained(text) }<em>{ format!(" {source}") }</em>
         </p>
     }
 }
@@ -131,7 +132,7 @@ fn process(s: &Session, id: RecordId) -> Html {
     };
     html! {
         <details class="data state" open=true><summary>{ format!("{} now", process.name) }</summary>
-            <dl>{ for process.fields.iter().map(|f| html! { <><dt><Words text={f.name.clone()} /></dt><dd>{ &f.value }</dd></> }) }</dl>
+            <dl>{ for process.fields.iter().map(|f| html! { <><dt>{ explained(f.name.clone()) }</dt><dd>{ &f.value }</dd></> }) }</dl>
         </details>
     }
 }
@@ -215,14 +216,13 @@ fn compared(s: &Session, a: RecordId, b: RecordId, relation: Relation, on: &Call
     let trace = s.run().trace();
     let (va, vb) =
         (trace.vector(trace.record(a)).unwrap_or_default(), trace.vector(trace.record(b)).unwrap_or_default());
-    let (sign, name, sentence) = match relation {
-        Relation::Before => ("a → b", "happened before", "a happened before b: no component of a is larger than b's."),
-        Relation::After => ("b → a", "happened before", "b happened before a: no component of b is larger than a's."),
-        Relation::Concurrent => {
-            ("a ∥ b", "concurrent", "Neither knew of the other: each has a component in which it is ahead.")
-        }
-        Relation::Equal => ("a = b", "equal", "The same event."),
+    let (sign, name) = match relation {
+        Relation::Before => ("a → b", "happened before"),
+        Relation::After => ("b → a", "happened before"),
+        Relation::Concurrent => ("a ∥ b", "concurrent"),
+        Relation::Equal => ("a = b", "equal"),
     };
+    let sentence = comparison(s.run(), a, b).unwrap_or_default();
     let row = |(i, name): (usize, &String)| {
         let sign = match va[i].cmp(&vb[i]) {
             std::cmp::Ordering::Less => "<",

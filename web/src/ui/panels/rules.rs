@@ -2,7 +2,7 @@
 
 use crate::model::Model;
 use crate::model::command::{Command, Tab};
-use crate::ui::words::Words;
+use crate::ui::words::explained;
 use yew::prelude::*;
 
 /// With no more rules than this, their sentences stand open.
@@ -40,10 +40,10 @@ pub(crate) fn Rules(props: &Props) -> Html {
                         <span class="sr">{ if violation.is_some() { " violated" } else { " holds" } }</span>
                     </summary>
                     if let Some(v) = violation {
-                        <p><Words text={v.explain.clone()} /></p>
+                        <p>{ explained(v.explain.clone()) }</p>
                         { show(v.events.last().copied().unwrap_or(v.id), &props.on) }
                     }
-                    <p class="rule"><Words text={says} /><em>{ format!(" {source}") }</em></p>
+                    <p class="rule">{ explained(says) }<em>{ format!(" {source}") }</em></p>
                 </details>
             </li>
         }

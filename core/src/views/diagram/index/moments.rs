@@ -5,6 +5,7 @@
 use super::super::words::event;
 use super::{Index, Phase};
 use crate::engine::Run;
+use crate::tables::Phases;
 use crate::trace::frame::Band;
 use crate::trace::{BandChange, Kind, NodeId, Record, RecordId};
 use std::collections::BTreeSet;
@@ -19,6 +20,8 @@ const WORDS_LONG: usize = 80;
 pub struct Moment {
     /// When, in microseconds.
     pub at_us: u64,
+    /// The record that it is mainly about; `None` for the end of the instant.
+    pub record: Option<RecordId>,
     /// What, in a few words.
     pub words: String,
 }
@@ -34,6 +37,8 @@ enum What {
     Milestone(&'static str),
     /// The first time that the band of a process says this.
     Says(NodeId, Band),
+    /// The outcome of an election.
+    Decided(Phase, Phases),
 }
 
 /// Follows the records and bands of a run.
@@ -112,6 +117,17 @@ impl Follower {
 }
 
 impl What {
+    /// Of several things in one instant, the cursor goes to the one with the highest rank.
+    fn rank(self) -> u8 {
+        match self {
+            What::First(_) => 0,
+            What::Says(..) => 1,
+            What::Milestone(_) => 2,
+            What::Decided(..) => 3,
+            What::Fault => 4,
+        }
+    }
+
     fn words(self, run: &Run, id: RecordId) -> String {
         match self {
             What::Fault => event(run, id),
@@ -126,18 +142,21 @@ impl What {
                 format!("first {noun}: {event}")
             }
             What::Says(node, band) => format!("{}: {}", run.names()[usize::from(node)], band.text()),
+            What::Decided(phase, spec) if phase.leader.is_some() => phase.text(&spec, run.names()),
+            What::Decided(phase, spec) => format!("{} {}: nobody wins", spec.word, phase.number),
         }
     }
 }
 
 impl Index {
-    /// When it is decided who leads in a phase, in microseconds: somebody does, or the last vote came and nobody has won.
+    /// The record that decides a phase: the one that makes its leader, or the last vote if nobody wins.
     #[must_use]
-    pub fn decided_us(&self, run: &Run, phase: usize) -> Option<u64> {
+    pub fn deciding(&self, run: &Run, phase: usize) -> Option<RecordId> {
         let phases = self.phases();
         let here = phases.get(phase)?;
         if here.leader.is_some() {
-            return Some(here.from_us);
+            // A leader that the run starts with is shown once all processes have started.
+            return Some(here.record.max(run.trace().count_until(0).saturating_sub(1)));
         }
         // Of the newest one it is the last vote so far.
         let next = phases.get(phase + 1);
@@ -152,38 +171,38 @@ impl Index {
         }
         let at_us = |id: &RecordId| run.trace().record(*id).at_us;
         let last = self.moments.votes.partition_point(|id| at_us(id) < end_us).checked_sub(1)?;
-        Some(at_us(&self.moments.votes[last])).filter(|&us| us >= here.from_us)
+        Some(self.moments.votes[last]).filter(|id| at_us(id) >= here.from_us)
     }
 
     /// The moments of a run as far as it is known, in the order of time.
     #[must_use]
     pub fn moments(&self, run: &Run) -> Vec<Moment> {
         let at_us = |id: RecordId| run.trace().record(id).at_us;
-        let known = self.moments.all.iter().filter(|(id, _)| *id < run.trace().len());
-        let mut all: Vec<Moment> =
-            known.map(|&(id, what)| Moment { at_us: at_us(id), words: what.words(run, id) }).collect();
+        let mut all: Vec<_> = self.moments.all.iter().copied().filter(|(id, _)| *id < run.trace().len()).collect();
         if let Some(spec) = run.scenario().lab.spec().phases {
-            let told = |(i, phase): (usize, &Phase)| {
+            let decided = |(i, phase): (usize, &Phase)| {
                 let is_open = phase.leader.is_none() && i + 1 == self.phases().len();
-                let at_us = self.decided_us(run, i).filter(|_| !is_open)?;
-                let words = match phase.leader {
-                    Some(_) => phase.text(&spec, run.names()),
-                    None => format!("{} {}: nobody wins", spec.word, phase.number),
-                };
-                Some(Moment { at_us, words })
+                Some((self.deciding(run, i).filter(|_| !is_open)?, What::Decided(*phase, spec)))
             };
-            all.extend(self.phases().iter().enumerate().filter_map(told).take(MOMENTS_MAX));
+            all.extend(self.phases().iter().enumerate().filter_map(decided).take(MOMENTS_MAX));
         }
-        all.sort_by_key(|m| m.at_us);
-        // What happens in one instant is one moment.
-        all.dedup_by(|next, first| {
-            let same = next.at_us == first.at_us;
-            if same && !first.words.contains(&next.words) && first.words.chars().count() < WORDS_LONG {
-                first.words = format!("{}; {}", first.words, next.words);
-            }
-            same
-        });
-        all.truncate(MOMENTS_MAX);
-        all
+        all.sort_by_key(|(id, _)| at_us(*id));
+        let instants = all.chunk_by(|a, b| at_us(a.0) == at_us(b.0));
+        instants.filter_map(|instant| merged(run, instant)).take(MOMENTS_MAX).collect()
     }
+}
+
+/// One moment for everything that happens in one instant.
+fn merged(run: &Run, instant: &[(RecordId, What)]) -> Option<Moment> {
+    let (main, &(record, _)) = instant.iter().enumerate().max_by_key(|(_, (id, what))| (what.rank(), *id))?;
+    let mut words = String::new();
+    for (i, &(id, what)) in instant.iter().enumerate() {
+        let next = what.words(run, id);
+        if !words.contains(&next) && (i == main || words.chars().count() < WORDS_LONG) {
+            words = if words.is_empty() { next } else { format!("{words}; {next}") };
+        }
+    }
+    let at_us = run.trace().record(record).at_us;
+    // Within the first instant, some processes have not started yet.
+    Some(Moment { at_us, record: (at_us > 0).then_some(record), words })
 }

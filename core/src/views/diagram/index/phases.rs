@@ -2,13 +2,15 @@
 
 use crate::tables::Phases;
 use crate::trace::frame::Band;
-use crate::trace::{BandChange, NodeId};
+use crate::trace::{BandChange, NodeId, RecordId};
 
 /// A stretch of a run with one number and one leader, or none. It goes until the next one begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Phase {
     /// When it begins, in microseconds.
     pub from_us: u64,
+    /// The record that starts it, such as the vote that completes a majority.
+    pub record: RecordId,
     /// Its number: the highest that any process had until then.
     pub number: u32,
     /// Who leads in it.
@@ -46,12 +48,13 @@ impl Follower {
         let number = numbers.chain(self.all.last().map(|phase| phase.number)).max().unwrap_or(0);
         let leads = |band: &Option<Band>| band.is_some_and(|b| b.word == spec.leads && b.number == Some(number));
         let leader = self.bands.iter().position(leads).map(|node| node as NodeId);
-        let phase = Phase { from_us: at_us, number, leader };
+        let phase = Phase { from_us: at_us, record: change.record, number, leader };
+        let is_same = |last: &Phase| (last.number, last.leader) == (number, leader);
         // What lasted for no time was none.
-        if self.all.last().is_some_and(|last| last.from_us == at_us) {
+        if self.all.last().is_some_and(|last| last.from_us == at_us && !is_same(last)) {
             self.all.pop();
         }
-        if self.all.last().is_none_or(|last| (last.number, last.leader) != (number, leader)) {
+        if !self.all.last().is_some_and(is_same) {
             self.all.push(phase);
         }
     }

@@ -59,12 +59,9 @@ impl App {
     pub(super) fn open_bad(&mut self, ctx: &Context<Self>, bad: &Bad) {
         match labs::parse(&bad.scenario) {
             Ok(scenario) => {
-                // The browser's way back leads to what was open.
-                let _ = self.write_address();
-                self.address.new_entry.set(true);
                 let mut session = Session::new(scenario);
                 session.go_to_violation(bad.settle);
-                self.open(session, "open a bad run".into());
+                self.open_in_new_entry(session, "open a bad run".into());
                 self.carry_out_opening(ctx, Command::Tab(Tab::Explore));
                 let says =
                     if bad.rule == CONDITION { bad.says() } else { format!("{} is broken. {}", bad.rule, bad.explain) };

@@ -3,7 +3,7 @@
 use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::work::challenge::{Challenge, HINTS_MAX, Machine, Taken, Wish, cards};
-use crate::ui::words::Words;
+use crate::ui::words::explained;
 use lightcone_core::labs;
 use yew::prelude::*;
 
@@ -34,7 +34,7 @@ pub(super) fn Cards(props: &Props) -> Html {
                     if solved { <span class="sr">{ " solved" }</span> }
                     if needed { <span class="needed">{ " ✓ needed" }</span> }
                 </p>
-                <p><Words text={switch.says} /></p>
+                <p>{ explained(switch.says) }</p>
                 { taken.map(about).unwrap_or_default() }
                 <div class="group wrap">
                     <button onclick={on.reform(move |_: MouseEvent| Wish::Try(name))}>{ if taken.is_some_and(|t| !t.holds) { "Begin anew" } else { "Try it" } }</button>
@@ -88,11 +88,11 @@ fn about(t: &Taken) -> Html {
                 <p class="open">{ "Open now: do something to it." }</p>
             }
             if t.hints > 0 {
-                if let Some(rule) = rule { <p class="clue"><b>{ format!("The rule to break is {}. ", rule.name) }</b><Words text={rule.says} /></p> }
+                if let Some(rule) = rule { <p class="clue"><b>{ format!("The rule to break is {}. ", rule.name) }</b>{ explained(rule.says) }</p> }
             }
             if t.hints > 1 {
                 if let Some((watch, kinds)) = t.way() {
-                    <p class="clue"><b>{ format!("It can be done with {}. ", kinds.join(", ")) }</b><Words text={watch} /></p>
+                    <p class="clue"><b>{ format!("It can be done with {}. ", kinds.join(", ")) }</b>{ explained(watch) }</p>
                 }
             }
             if t.hints >= HINTS_MAX { { machine(&t.machine) } }

@@ -4,7 +4,7 @@ use super::press;
 use crate::model::Model;
 use crate::model::work::explore::{Explorer, Going, Outcome, State, Wish};
 use crate::model::work::{Bad, Step};
-use crate::ui::words::Words;
+use crate::ui::words::explained;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
 use lightcone_core::engine::explore::CONDITION;
@@ -104,7 +104,7 @@ fn broke(bad: &Bad) -> Html {
             if bad.rule != CONDITION {
                 <p><b>{ format!("✕ {} breaks", bad.rule) }</b>{ if bad.settle { " once all faults have ended" } else { "" } }</p>
             }
-            <p><Words text={bad.explain.clone()} /></p>
+            <p>{ explained(bad.explain.clone()) }</p>
         </div>
     }
 }

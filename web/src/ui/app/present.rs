@@ -1,0 +1,123 @@
+//! Stepping through a presentation with keys and clicks.
+
+use super::guide::may_move;
+use super::mode::Mode;
+use super::{App, Msg};
+use crate::model::command::Command;
+use crate::model::guide::{Goal, Progress, Slide, Wish};
+use crate::platform;
+use wasm_bindgen::JsCast;
+use web_sys::KeyboardEvent;
+use yew::prelude::*;
+
+impl App {
+    /// Before an audience a click anywhere goes on.
+    pub(super) fn on_present(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
+        let link = ctx.link().clone();
+        (self.mode == Mode::Present).then(|| {
+            Callback::from(move |e: MouseEvent| {
+                let element = e.target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
+                let used = element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
+                if !used {
+                    link.send_message(Msg::Do(Command::Guide(Wish::Slide(Slide::Next))));
+                }
+            })
+        })
+    }
+
+    /// What a key means before an audience.
+    pub(super) fn present_key(&self, e: &KeyboardEvent) -> Option<Wish> {
+        let key = e.key();
+        if self.mode != Mode::Present || e.ctrl_key() || e.meta_key() || e.alt_key() {
+            return None;
+        }
+        if key == "Escape" {
+            return Some(Wish::Present(false));
+        }
+        let writes = platform::is_typing(e.target());
+        match key.as_str() {
+            "PageDown" => Some(Wish::Slide(Slide::Next)),
+            "PageUp" => Some(Wish::Slide(Slide::Previous)),
+            _ if writes => None,
+            " " | "Enter" if platform::is_button(e.target()) => None,
+            " " | "ArrowRight" | "Enter" => Some(Wish::Slide(Slide::Next)),
+            "ArrowLeft" => Some(Wish::Slide(Slide::Previous)),
+            "Home" => Some(Wish::Slide(Slide::First)),
+            "End" => Some(Wish::Slide(Slide::Last)),
+            _ => None,
+        }
+    }
+
+    /// Whether a key is left alone: what it means elsewhere has nothing to show before an audience but surprises.
+    pub(super) fn is_key_shut(&self, e: &KeyboardEvent) -> bool {
+        self.mode == Mode::Present && e.key() != "t"
+    }
+
+    /// Moves through the guide if one is open, else through the events of the run.
+    pub(super) fn go_to_slide(&mut self, slide: Slide) -> Result<(), String> {
+        let moving = self.goal.take();
+        if let Some(goal) = moving {
+            self.store.change(|s| goal.reach(s));
+        }
+        if self.guide.is_none() {
+            self.move_in_run(slide);
+        } else if moving.is_none() || slide != Slide::Next {
+            // A key that cuts an animation short must not reveal the answer as well.
+            return self.move_in_guide(slide);
+        }
+        Ok(())
+    }
+
+    fn move_in_guide(&mut self, slide: Slide) -> Result<(), String> {
+        let state = self.with_player(|p, _| (p.at, p.guide.steps.len() - 1, p.waits(), p.is_solved()));
+        let Some((at, last, waits, is_solved)) = state else { return Ok(()) };
+        let forget_from = |step: usize| self.with_player(|p, _| p.progress[step..].fill(Progress::default()));
+        match slide {
+            Slide::Next if waits => self.show_me(),
+            Slide::Next if at < last => self.enter(at + 1),
+            Slide::Previous if is_solved => {
+                forget_from(at);
+                self.return_to_step(at)
+            }
+            Slide::Previous if at > 0 => self.return_to_step(at - 1),
+            Slide::First => {
+                forget_from(0);
+                self.return_to_step(0)
+            }
+            Slide::Last => self.enter(last),
+            Slide::Next | Slide::Previous => Ok(()),
+        }
+    }
+
+    /// Shows a step as it was left, without playing it again.
+    fn return_to_step(&mut self, step: usize) -> Result<(), String> {
+        self.enter(step)?;
+        if let Some(goal) = self.goal.take() {
+            self.store.change(|s| goal.reach(s));
+        }
+        self.move_by_player(|p, s| if p.is_solved() { p.show(s, false) } else { Ok(None) }).transpose()?;
+        Ok(())
+    }
+
+    fn move_in_run(&mut self, slide: Slide) {
+        self.store.change(|s| {
+            s.pause();
+            s.choose_both([None, None]);
+            match slide {
+                Slide::Next => {
+                    let Some((id, at_us)) = s.next_highlight() else { return };
+                    self.presented.push(Goal::cursor(s));
+                    self.goal = Goal { at_us, position: Some(id + 1), choose: [None, None] }.start(s, may_move());
+                }
+                Slide::Previous => match self.presented.pop() {
+                    Some(before) => before.reach(s),
+                    None => s.seek_previous_highlight(),
+                },
+                Slide::First | Slide::Last => {
+                    self.presented.clear();
+                    s.carry_out(Command::Edge(slide == Slide::Last));
+                }
+            }
+        });
+    }
+}
