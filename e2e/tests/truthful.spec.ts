@@ -23,11 +23,11 @@ test('an explanation never mixes two sentences, however slow the machine', async
     const seen = new Set<string>();
     const whole = new Set([text()]);
     new MutationObserver(() => seen.add(text())).observe(document.body, { subtree: true, childList: true, characterData: true });
-    for (const id of [16, 25, 34, 59]) {
+    for (let id = 60; id < 92; id++) {
       window.lightcone.seek(id);
       while (!document.querySelector('.inspector .facts')!.textContent!.includes(`· event ${id} `)) await new Promise((done) => setTimeout(done));
       // Each turn of the event loop lets Yew update one more component.
-      for (let turn = 0; turn < 150; turn++) await new Promise((done) => setTimeout(done));
+      for (let turn = 0; turn < 25; turn++) await new Promise((done) => setTimeout(done));
       whole.add(text());
     }
     return [...seen].filter((sentence) => !whole.has(sentence));
