@@ -63,6 +63,7 @@ pub(crate) fn metrics(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(&'static str, u64)> {
         ("commands", commands),
         ("requests_between_servers", sum(|t| t.asked)),
         ("messages_a_command", mean(sum(|t| t.asked), commands)),
+        ("messages_a_command_percent", mean(100 * sum(|t| t.asked), commands)),
         ("availability_percent", mean(100 * sum(|t| t.led_us), seen_us).min(100)),
     ]
 }
