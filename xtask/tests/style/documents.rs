@@ -13,3 +13,16 @@ fn the_files_that_the_architecture_names_are_there() {
     let missing: Vec<&&str> = named.iter().filter(|path| !root().join(path).exists()).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
+
+/// They are copies because Git on Windows checks a symbolic link out as a one-line file.
+#[test]
+fn the_crates_and_the_site_include_the_licence_texts() {
+    let read = |path: &str| std::fs::read_to_string(root().join(path)).unwrap_or_else(|e| panic!("{path}: {e}"));
+    for name in ["LICENSE-MIT", "LICENSE-APACHE"] {
+        for copy in [format!("core/{name}"), format!("cli/{name}"), format!("static/{name}.txt")] {
+            assert!(read(&copy) == read(name), "{copy} differs from {name}");
+        }
+        assert!(read("index.html").contains(&format!("rel=\"copy-file\" href=\"static/{name}.txt\"")));
+    }
+    assert!(read("cli/LICENSE-FONT") == read("static/fonts/OFL.txt"), "the program embeds the typeface");
+}
