@@ -1,8 +1,10 @@
 //! `lightcone exercise`.
 
+use crate::input::scenario;
+use crate::output::{check_outputs, write_file};
 use crate::picture;
-use crate::terminal::{Failure, keep_apart, number, one_of, print, scenario, theme, unusable, write_file};
-use lexopt::prelude::*;
+use crate::terminal::{Failure, did_you_mean, unusable};
+use crate::values::{number, one_of, theme};
 use lightcone_core::engine::run;
 use lightcone_core::labs::{LABS, find};
 use lightcone_core::tables::ExerciseKind;
@@ -16,50 +18,73 @@ use std::path::{Path, PathBuf};
 /// Most sheets of one file.
 const SHEETS_MAX: u64 = 1_000;
 
-struct Options {
+#[derive(clap::Args)]
+#[command(after_help = "Example:\n  lightcone exercise vector-clocks --kind cut -o sheet.pdf --answers key.pdf")]
+pub(crate) struct Options {
+    /// Ask about a random run of this lab
     lab: Option<String>,
+    /// Ask about the start of this scenario instead
+    #[arg(long = "run", value_name = "SCENARIO", value_hint = clap::ValueHint::FilePath)]
     file: Option<String>,
+    /// Question type
+    #[arg(long, default_value = "clocks", value_parser = one_of(ExerciseKind::ALL.map(ExerciseKind::name), ExerciseKind::ALL))]
     kind: ExerciseKind,
+    /// 1: 8 events, messages in order; 2: 14 events, reordering; 3: 22 events, losses
+    #[arg(long, default_value = "1", value_parser = one_of(["1", "2", "3"], Level::ALL), hide_possible_values = true)]
     level: Level,
+    /// The same seed gives the same exercise
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = number(0, u64::MAX))]
     seed: u64,
-    json: bool,
-    /// The sheet, and the same with the answers.
-    sheets: [Option<PathBuf>; 2],
-    /// How many of them, each from the next seed.
+    /// Put N sheets with consecutive seeds into one PDF
+    #[arg(long = "sheets", value_name = "N", default_value_t = 1, value_parser = number(1, SHEETS_MAX))]
     count: u64,
+    /// Write the sheet (- for standard output)
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    /// Write the sheet with its answers
+    #[arg(long, value_name = "FILE")]
+    answers: Option<PathBuf>,
+    /// Print the exercise as JSON, with every correct answer
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    format: picture::FormatOption,
+    /// Colour theme
+    #[arg(long, default_value = "print", value_parser = theme())]
     theme: Theme,
 }
 
-pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
-    let options = read(args)?;
-    if !options.json && options.sheets.iter().all(Option::is_none) {
-        return Err(unusable("lightcone exercise needs -o FILE for a sheet, --answers FILE, or --json"));
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let sheets = [options.output.as_ref(), options.answers.as_ref()];
+    if !options.json && sheets.iter().all(Option::is_none) {
+        return Err(unusable("exercise needs -o FILE for a sheet, --answers FILE, or --json"));
     }
-    keep_apart(options.file.as_deref(), &options.sheets.each_ref().map(Option::as_ref))?;
-    for out in options.sheets.iter().flatten() {
-        if picture::form_of(out)? != Form::Pdf && options.count > 1 {
+    let stream = check_outputs(&options.file, &sheets)?;
+    for out in sheets.iter().flatten() {
+        if options.format.of(out)? != Form::Pdf && options.count > 1 {
             return Err(unusable(format!("{}: several sheets go into one PDF, other forms have one", out.display())));
         }
     }
     let seeds = options.seed..=options.seed.saturating_add(options.count - 1);
-    let exercises = seeds.map(|seed| make(&options, seed)).collect::<Result<Vec<_>, _>>()?;
-    for (out, with_answers) in options.sheets.iter().zip([false, true]) {
+    let exercises = seeds.map(|seed| make(options, seed)).collect::<Result<Vec<_>, _>>()?;
+    for (out, with_answers) in sheets.iter().zip([false, true]) {
         if let Some(out) = out {
-            draw(&exercises, with_answers, out, options.theme)?;
+            draw(&exercises, with_answers, out, options)?;
         }
     }
     for exercise in exercises.iter().filter(|_| options.json) {
-        print(&format!("{}\n", exercise.json().map_err(unusable)?));
+        stream.print(&format!("{}\n", exercise.json().map_err(unusable)?))?;
     }
     Ok(())
 }
 
 /// Writes sheets: a page for each in a PDF, one in the other forms.
-fn draw(exercises: &[Exercise], with_answers: bool, out: &Path, theme: Theme) -> Result<(), Failure> {
+fn draw(exercises: &[Exercise], with_answers: bool, out: &Path, options: &Options) -> Result<(), Failure> {
+    let (form, theme) = (options.format.of(out)?, options.theme);
     let title = exercises.first().map_or("", Exercise::title);
     let scenes: Vec<_> = exercises.iter().map(|exercise| exercise.sheet(with_answers)).collect();
     match scenes.as_slice() {
-        [scene] => picture::save(out, scene, theme, title, || svg::write_plain(scene, theme, title)),
+        [scene] => picture::save(out, form, scene, theme, title, || svg::write_plain(scene, theme, title)),
         scenes => write_file(out, &pdf::write_pages(scenes, theme, title, picture::FACES)),
     }
 }
@@ -69,13 +94,17 @@ fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let lab = options.lab.as_deref().map(|name| {
         find(name).ok_or_else(|| {
             let ids: Vec<&str> = LABS.iter().map(|lab| lab.spec().id).collect();
-            unusable(format!("there is no lab {name:?}; there are {}", ids.join(", ")))
+            unusable(format!(
+                "there is no lab {name:?}; there are {}{}",
+                ids.join(", "),
+                did_you_mean(name, ids.iter().copied())
+            ))
         })
     });
     let lab = lab.transpose()?;
     let Options { kind, level, .. } = *options;
     let Some(file) = options.file.as_deref() else {
-        let lab = lab.ok_or_else(|| unusable("lightcone exercise needs a lab, or --run SCENARIO"))?;
+        let lab = lab.ok_or_else(|| unusable("exercise needs a lab, or --run SCENARIO"))?;
         return Exercise::random(lab, kind, level, seed).map_err(unusable);
     };
     let scenario = scenario(file)?;
@@ -84,37 +113,4 @@ fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
         return Err(unusable(format!("--run: {file} is of the lab {found}, and {asked} was asked for")));
     }
     Exercise::of(&run(scenario), kind, level, seed).map_err(|what| unusable(format!("{file}: {what}")))
-}
-
-fn read(mut args: lexopt::Parser) -> Result<Options, Failure> {
-    let mut o = Options {
-        lab: None,
-        file: None,
-        kind: ExerciseKind::Clocks,
-        level: Level::One,
-        seed: 1,
-        json: false,
-        sheets: [None, None],
-        count: 1,
-        theme: Theme::Print,
-    };
-    while let Some(arg) = args.next()? {
-        match arg {
-            Long("kind") => {
-                let words = ExerciseKind::ALL.map(ExerciseKind::name);
-                o.kind = one_of(&args.value()?, "--kind", &words, &ExerciseKind::ALL)?;
-            }
-            Long("level") => o.level = one_of(&args.value()?, "--level", &["1", "2", "3"], &Level::ALL)?,
-            Long("seed") => o.seed = number(&args.value()?, "--seed", 0, u64::MAX)?,
-            Long("sheets") => o.count = number(&args.value()?, "--sheets", 1, SHEETS_MAX)?,
-            Long("run") => o.file = Some(args.value()?.to_string_lossy().into_owned()),
-            Long("json") => o.json = true,
-            Short('o') | Long("output") => o.sheets[0] = Some(PathBuf::from(args.value()?)),
-            Long("answers") => o.sheets[1] = Some(PathBuf::from(args.value()?)),
-            Long("theme") => o.theme = theme(&args.value()?)?,
-            Value(value) if o.lab.is_none() => o.lab = Some(value.to_string_lossy().into_owned()),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    Ok(o)
 }

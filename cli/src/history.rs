@@ -1,8 +1,10 @@
 //! `lightcone history`.
 
+use crate::input::{builtin, file_name, scenario, text};
+use crate::output::check_outputs;
 use crate::picture;
-use crate::terminal::{Failure, builtin, file_name, keep_apart, one_of, print, scenario, text, theme, unusable};
-use lexopt::prelude::*;
+use crate::terminal::{Failure, printable, unusable, warn};
+use crate::values::{number, one_of, theme};
 use lightcone_core::engine::run;
 use lightcone_core::histories::{
     Consistency, History, Judgement, Judging, Limits, LineError, Model, Verdict, guess, read, report, sentence,
@@ -14,23 +16,44 @@ use lightcone_core::views::export::picture::add_caption;
 use std::path::{Path, PathBuf};
 
 /// Most states that one may ask for: the number of an entry has 32 bits.
-const STATES_MAX: usize = 1_000_000_000;
+const STATES_MAX: u64 = 1_000_000_000;
 /// Most operations in a picture: a longer one is cut to what matters.
 const SHOWN_MAX: usize = 120;
 
-struct Options {
-    name: Option<String>,
+#[derive(clap::Args)]
+#[command(after_help = "\
+If the history is not linearizable (status 1), prints the longest linearizable prefix and the operation that breaks it.
+
+Example:
+  lightcone history history.edn --model cas-register -o chart.svg")]
+pub(crate) struct Options {
+    /// A history from Jepsen, Porcupine or `run --history`, a built-in scenario as LAB/ID, or - for standard input
+    #[arg(value_hint = clap::ValueHint::FilePath)]
+    file: String,
+    /// The object that the operations act on [default: the one that fits]
+    #[arg(long, value_parser = one_of(Model::ALL.map(Model::name), Model::ALL))]
     model: Option<Model>,
+    /// The guarantee to check
+    #[arg(long, value_name = "LEVEL", default_value = "linearizable")]
+    #[arg(value_parser = one_of(Consistency::ALL.map(Consistency::name), Consistency::ALL))]
     consistency: Consistency,
-    limits: Limits,
-    out: Option<PathBuf>,
+    /// Answer "unknown" (status 2) after searching N states
+    #[arg(long, value_name = "N", default_value_t = Limits::default().states as u64, value_parser = number(1, STATES_MAX))]
+    states: u64,
+    /// Draw the operations and the verdict (- for standard output)
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    #[command(flatten)]
+    format: picture::FormatOption,
+    /// Colour theme
+    #[arg(long, default_value = "light", value_parser = theme())]
     theme: Theme,
 }
 
-pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
-    let options = options(args)?;
-    let name = options.name.as_deref().ok_or_else(|| unusable("lightcone history needs a file"))?;
-    keep_apart(Some(name), &[options.out.as_ref()])?;
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let name = &options.file;
+    let stream = check_outputs([name], &[options.output.as_ref()])?;
+    let limits = Limits { states: options.states as usize, ..Limits::default() };
     let (model, history) = history(name, options.model)?;
     if options.consistency == Consistency::Causal && model == Model::Lock {
         return Err(unusable(
@@ -38,30 +61,32 @@ pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
         ));
     }
     for note in &history.notes {
-        eprintln!("lightcone: {name}: {note}");
+        warn(format!("{name}: {note}"));
     }
     let wrong = |e: LineError| unusable(format!("{name}: --consistency: {e}"));
-    let mut judging = Judging::new(&history, model, options.consistency, options.limits).map_err(wrong)?;
+    let mut judging = Judging::new(&history, model, options.consistency, limits).map_err(wrong)?;
     while judging.step(&history) {}
     let judgements = judging.judgements(&history);
     let worst = &judgements[0];
-    if let Some(out) = &options.out {
-        draw(&history, &judgements, name, out, options.theme)?;
+    if let Some(out) = &options.output {
+        draw(&history, &judgements, out, options)?;
     }
-    print(&report(&history, worst));
+    // The report quotes the file, whose lines may have tabs but must not control the terminal.
+    let safe = |line: &str| line.split('\t').map(printable).collect::<Vec<_>>().join("\t") + "\n";
+    stream.print(&report(&history, worst).lines().map(safe).collect::<String>())?;
     match worst.verdict {
         Verdict::Yes => Ok(()),
         Verdict::No => Err(Failure::Violated),
         Verdict::Unknown => Err(unusable(format!(
             "{name}: after {} states neither an order nor its absence was found; --states N allows more",
-            options.limits.states
+            limits.states
         ))),
     }
 }
 
 /// Reads a history: one of any notation, or that of a scenario's run. The model is the one that fits, if none is asked for.
 fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure> {
-    let (text, faults) = if builtin(name).is_some() && !Path::new(name).exists() {
+    let (text, faults) = if builtin(name)?.is_some() {
         let run = run(scenario(name)?);
         let lab = run.scenario().lab;
         if !lab.capabilities().history {
@@ -78,7 +103,7 @@ fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure
         Some(model) => (model, read(&text, model).map_err(wrong)?),
         None => {
             let (found, history) = guess(&text).map_err(wrong)?;
-            eprintln!("lightcone: {name}: read as a history of the model {}; --model names another one", found.name());
+            warn(format!("{name}: read as a history of the model {}; --model names another one", found.name()));
             (found, history)
         }
     };
@@ -87,7 +112,8 @@ fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure
 }
 
 /// Draws the operations with what was found.
-fn draw(history: &History, judgements: &[Judgement], name: &str, out: &Path, theme: Theme) -> Result<(), Failure> {
+fn draw(history: &History, judgements: &[Judgement], out: &Path, options: &Options) -> Result<(), Failure> {
+    let (name, form, theme) = (&options.file, options.format.of(out)?, options.theme);
     let (shown, left_out) = shown_of_history(history, judgements, SHOWN_MAX);
     let mut scene = lay_out_history(history, &shown);
     let worst = &judgements[0];
@@ -97,34 +123,5 @@ fn draw(history: &History, judgements: &[Judgement], name: &str, out: &Path, the
         if left_out == 0 { String::new() } else { format!(" {left_out} more operations are not in this picture.") };
     add_caption(&mut scene, &format!("{}: {verdict}. {}{cut}", file_name(name), sentence(history, worst)));
     let title = format!("{}: {verdict}", file_name(name));
-    picture::save(out, &scene, theme, &title, || svg::write_history(&scene, history, theme, &title))
-}
-
-fn options(mut args: lexopt::Parser) -> Result<Options, Failure> {
-    let (consistency, limits) = (Consistency::Linearizable, Limits::default());
-    let mut o = Options { name: None, model: None, consistency, limits, out: None, theme: Theme::Light };
-    while let Some(arg) = args.next()? {
-        match arg {
-            Long("model") => {
-                o.model = Some(one_of(&args.value()?, "--model", &Model::ALL.map(Model::name), &Model::ALL)?);
-            }
-            Long("consistency") => {
-                let names = Consistency::ALL.map(Consistency::name);
-                o.consistency = one_of(&args.value()?, "--consistency", &names, &Consistency::ALL)?;
-            }
-            Long("states") => o.limits.states = states(&args.value()?.to_string_lossy())?,
-            Short('o') | Long("output") => o.out = Some(PathBuf::from(args.value()?)),
-            Long("theme") => o.theme = theme(&args.value()?)?,
-            Value(value) if o.name.is_none() => o.name = Some(value.to_string_lossy().into_owned()),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    Ok(o)
-}
-
-fn states(text: &str) -> Result<usize, Failure> {
-    match text.parse() {
-        Ok(n) if (1..=STATES_MAX).contains(&n) => Ok(n),
-        _ => Err(unusable(format!("--states: expected a whole number from 1 to {STATES_MAX}, found {text:?}"))),
-    }
+    picture::save(out, form, &scene, theme, &title, || svg::write_history(&scene, history, theme, &title))
 }

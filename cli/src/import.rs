@@ -1,12 +1,14 @@
 //! `lightcone import`.
 
+use crate::input::{file_name, text};
+use crate::output::check_outputs;
 use crate::picture;
-use crate::terminal::{Failure, file_name, keep_apart, print, text, theme, unusable};
-use lexopt::prelude::*;
+use crate::terminal::{Failure, unusable, warn};
+use crate::values::{number, one_of, theme};
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::imports::{Clocks, Execution, Expression, Log, Regex, Remark, Upload, plain_lines, read};
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::diagram::{lay_out_log, svg};
+use lightcone_core::views::diagram::{Axis, lay_out_log, svg};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
@@ -17,23 +19,42 @@ const REMARKS_MAX: usize = 20;
 /// So long may somebody's own expression work.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-struct Options {
-    name: Option<String>,
+#[derive(clap::Args)]
+#[command(after_help = "\
+Prints one JSON object per execution. As in ShiViz, the log may have its parser on the first line and its delimiter on the second.
+
+Example:
+  lightcone import server.log -o server.svg")]
+pub(crate) struct Options {
+    /// A log in the style of ShiViz or GoVector, JSON lines with host, clock and event, or - for standard input
+    #[arg(value_hint = clap::ValueHint::FilePath)]
+    log: String,
+    /// A JavaScript regular expression with the groups host, clock and event [default: detected]
+    #[arg(long, value_name = "REGEX")]
     parser: Option<String>,
+    /// A regular expression that separates executions
+    #[arg(long, value_name = "REGEX")]
     delimiter: Option<String>,
-    out: Option<PathBuf>,
-    /// Which execution is drawn, counted from 1.
-    execution: usize,
+    /// Draw the space-time diagram (- for standard output)
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    #[command(flatten)]
+    format: picture::FormatOption,
+    /// Which execution to draw
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = number(1, usize::MAX as u64))]
+    execution: u64,
+    /// The story axis folds stretches without messages
+    #[arg(long, default_value = "logical", value_parser = one_of(["logical", "story"], [Axis::Logical, Axis::Story]))]
+    axis: Axis,
+    /// Colour theme
+    #[arg(long, default_value = "light", value_parser = theme())]
     theme: Theme,
-    /// Whether stretches without messages are folded.
-    story: bool,
 }
 
-pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
-    let options = options(args)?;
-    let name = options.name.as_deref().ok_or_else(|| unusable("lightcone import needs a log"))?;
-    keep_apart(Some(name), &[options.out.as_ref()])?;
-    let log = log(name, &options)?;
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let name = &options.log;
+    let stream = check_outputs([name], &[options.output.as_ref()])?;
+    let log = log(name, options)?;
     if log.executions.iter().all(|execution| execution.events.is_empty()) {
         let first = log.executions.iter().find_map(|execution| execution.impossible.first());
         let why =
@@ -41,31 +62,32 @@ pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
         return Err(unusable(format!("{name}: this log has no events: {why}")));
     }
     if let Some((line, count)) = log.left_over {
-        eprintln!("lightcone: {name}: line {line}: {} no event", belong(count));
+        warn(format!("{name}: line {line}: {} no event", belong(count)));
     }
     for (n, execution) in log.executions.iter().enumerate() {
         tell(name, n + 1, log.executions.len(), execution);
     }
-    if let Some(out) = &options.out {
+    if let Some(out) = &options.output {
         let count = log.executions.len();
-        let chosen = log.executions.get(options.execution - 1).ok_or_else(|| {
+        let chosen = log.executions.get(options.execution as usize - 1).ok_or_else(|| {
             unusable(format!("--execution: {name} has {count} executions, and {} was asked for", options.execution))
         })?;
-        draw(chosen, name, out, &options)?;
+        draw(chosen, name, out, options)?;
     }
     let lines: Vec<String> = log.executions.iter().map(line).collect();
-    print(&(lines.join("\n") + "\n"));
-    Ok(())
+    stream.print(&(lines.join("\n") + "\n"))
 }
 
-/// Draws an execution; the form follows the ending.
+/// Draws an execution.
 fn draw(execution: &Execution, name: &str, out: &Path, options: &Options) -> Result<(), Failure> {
     let title = match execution.label.as_str() {
         "" => file_name(name),
         label => label.to_string(),
     };
-    let (scene, theme) = (lay_out_log(execution, options.story), options.theme);
-    picture::save(out, &scene, theme, &title, || svg::write_log(&scene, execution, theme, &title))
+    let (scene, theme) = (lay_out_log(execution, options.axis == Axis::Story), options.theme);
+    picture::save(out, options.format.of(out)?, &scene, theme, &title, || {
+        svg::write_log(&scene, execution, theme, &title)
+    })
 }
 
 fn belong(count: usize) -> String {
@@ -78,9 +100,7 @@ fn in_time<T>(work: impl FnOnce() -> T) -> T {
     thread::spawn(move || {
         if waits.recv_timeout(PATIENCE) == Err(RecvTimeoutError::Timeout) {
             let seconds = PATIENCE.as_secs();
-            eprintln!(
-                "lightcone: no end after {seconds} s. An expression such as (a+)+ tries the same ways again and again."
-            );
+            warn(format!("no end after {seconds} s. An expression such as (a+)+ tries the same ways again and again."));
             process::exit(2);
         }
     });
@@ -127,62 +147,22 @@ fn tell(name: &str, number: usize, of: usize, execution: &Execution) {
     };
     let tell = |remarks: &[Remark]| {
         for remark in remarks.iter().take(REMARKS_MAX) {
-            eprintln!("lightcone: {name}: {which}line {}: {}", remark.line, remark.what);
+            warn(format!("{name}: {which}line {}: {}", remark.line, remark.what));
         }
         if let Some(more) = remarks.len().checked_sub(REMARKS_MAX).filter(|more| *more > 0) {
-            eprintln!("lightcone: {name}: {which}and {more} more like these");
+            warn(format!("{name}: {which}and {more} more like these"));
         }
     };
     match execution.clocks {
         Clocks::Vector => {}
-        Clocks::Messages => eprintln!(
-            "lightcone: {name}: {which}no vector clocks: the order follows from the messages that have ids, and from no other"
-        ),
-        Clocks::Lamport => eprintln!(
-            "lightcone: {name}: {which}Lamport clocks alone: of {} pairs of events they do not say whether one happened before the other",
+        Clocks::Messages => warn(format!(
+            "{name}: {which}no vector clocks: the order follows from the messages that have ids, and from no other"
+        )),
+        Clocks::Lamport => warn(format!(
+            "{name}: {which}Lamport clocks alone: of {} pairs of events they do not say whether one happened before the other",
             execution.pairs().open
-        ),
+        )),
     }
     tell(&execution.gaps);
     tell(&execution.impossible);
-}
-
-fn is_story(axis: &str) -> Result<bool, Failure> {
-    match axis {
-        "logical" => Ok(false),
-        "story" => Ok(true),
-        _ => Err(unusable(format!("--axis: a log has the axes logical and story, and not {axis}"))),
-    }
-}
-
-fn options(mut args: lexopt::Parser) -> Result<Options, Failure> {
-    let mut o = Options {
-        name: None,
-        parser: None,
-        delimiter: None,
-        out: None,
-        execution: 1,
-        theme: Theme::Light,
-        story: false,
-    };
-    while let Some(arg) = args.next()? {
-        match arg {
-            Long("parser") => o.parser = Some(args.value()?.to_string_lossy().into_owned()),
-            Long("delimiter") => o.delimiter = Some(args.value()?.to_string_lossy().into_owned()),
-            Short('o') | Long("output") => o.out = Some(PathBuf::from(args.value()?)),
-            Long("execution") => o.execution = execution(&args.value()?.to_string_lossy())?,
-            Long("axis") => o.story = is_story(&args.value()?.to_string_lossy())?,
-            Long("theme") => o.theme = theme(&args.value()?)?,
-            Value(value) if o.name.is_none() => o.name = Some(value.to_string_lossy().into_owned()),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    Ok(o)
-}
-
-fn execution(text: &str) -> Result<usize, Failure> {
-    match text.parse() {
-        Ok(n) if n > 0 => Ok(n),
-        _ => Err(unusable(format!("--execution: expected a whole number from 1 on, found {text:?}"))),
-    }
 }

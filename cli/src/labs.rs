@@ -1,29 +1,27 @@
 //! `lightcone labs`.
 
-use crate::terminal::{Failure, print};
-use lexopt::prelude::*;
+use crate::output::print;
+use crate::terminal::Failure;
 use lightcone_core::labs::LABS;
 use lightcone_core::tables::{LabSpec, Param, listing};
 use std::fmt::Write;
 
-pub(crate) fn command(mut args: lexopt::Parser) -> Result<(), Failure> {
-    let mut json = false;
-    while let Some(arg) = args.next()? {
-        match arg {
-            Long("json") => json = true,
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    if json {
-        print(&format!("{}\n", listing(LABS.iter().map(|lab| lab.spec()))));
-        return Ok(());
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    /// Print JSON, including the range and default of every setting
+    #[arg(long)]
+    json: bool,
+}
+
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    if options.json {
+        return print(&format!("{}\n", listing(LABS.iter().map(|lab| lab.spec()))));
     }
     let mut text = String::new();
     for lab in LABS {
         describe(lab.spec(), &mut text);
     }
-    print(&text);
-    Ok(())
+    print(&text)
 }
 
 fn describe(spec: &LabSpec, text: &mut String) {

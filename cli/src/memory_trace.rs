@@ -1,17 +1,17 @@
 //! `lightcone memory-trace`: a trace of memory accesses through coherent caches.
 
-use crate::terminal::{Failure, create_file, print, unusable};
-use lexopt::prelude::*;
+use crate::input;
+use crate::output::{Sink, check_outputs};
+use crate::terminal::{Failure, unusable};
+use crate::values::{count, one_of};
 use lightcone_core::base::json::list;
 use lightcone_core::base::sheet::csv_line;
 use lightcone_core::coherence::{
-    Access, BadLine, Geometry, LINE_BYTES_MAX, PROTOCOLS, Row, Rules, SUPPLIERS, System, TraceReader, WRITES, rules_of,
-    sheet,
+    Access, BadLine, Geometry, LINE_BYTES_MAX, Row, SUPPLIERS, System, TraceReader, WRITES, rules_of, sheet,
 };
 use std::collections::VecDeque;
-use std::ffi::{OsStr, OsString};
-use std::fs::File;
-use std::io::{BufWriter, Read, Write};
+use std::io::Read;
+use std::path::{Path, PathBuf};
 
 /// Most processors: more are on no bus.
 const CPUS_MAX: u64 = 64;
@@ -21,23 +21,70 @@ const PIECE_BYTES: usize = 256 << 10;
 const SMALL_PIECE_BYTES: usize = 16 << 10;
 const _: () = assert!(SMALL_PIECE_BYTES > 2 * LINE_BYTES_MAX, "a piece has room for a whole line");
 
-/// What was asked for.
-struct Wanted {
-    files: Vec<OsString>,
-    cpus: usize,
-    geometry: Geometry,
-    rules: Rules,
+/// The values of `--protocol`.
+const PROTOCOLS: [&str; 4] = ["mesi", "msi", "moesi", "mesif"];
+
+#[derive(clap::Args)]
+#[command(after_help = "\
+A line is `cpu r|w hexaddress`. P0 means cpu 0, Dinero's labels 0, 1 and 2 mean r, w and r, and #, // or ; starts a comment.
+
+Example:
+  lightcone memory-trace trace.txt --cpus 4 --size 8192 --ways 8 --line 64")]
+pub(crate) struct Options {
+    /// One trace (- for standard input), or one per processor without the cpu column; the processors then take turns
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    /// Number of processors, each with its own cache
+    #[arg(long, value_name = "N", value_parser = count(CPUS_MAX))]
+    cpus: u64,
+    /// Size of each cache
+    #[arg(long, value_name = "BYTES", value_parser = count(u64::MAX))]
+    size: u64,
+    /// Associativity
+    #[arg(long, value_name = "N", value_parser = count(u64::MAX))]
+    ways: u64,
+    /// Size of a cache line
+    #[arg(long, value_name = "BYTES", value_parser = count(u64::MAX))]
+    line: u64,
+    /// Coherence protocol
+    #[arg(long, default_value = PROTOCOLS[0], value_parser = one_of(PROTOCOLS, PROTOCOLS))]
+    protocol: &'static str,
+    /// Short for --protocol msi
+    #[arg(long, overrides_with = "protocol")]
+    msi: bool,
+    /// Write policy
+    #[arg(long, value_name = "POLICY", default_value = WRITES[0], value_parser = one_of(WRITES, WRITES))]
+    write: &'static str,
+    /// Who supplies a clean line that another cache holds
+    #[arg(long, default_value = SUPPLIERS[0], value_parser = one_of(SUPPLIERS, SUPPLIERS))]
+    supplier: &'static str,
+    /// Read addresses as decimal numbers
+    #[arg(long)]
     decimal: bool,
-    table: Option<OsString>,
+    /// Write one CSV row per access (- for standard output)
+    #[arg(long, value_name = "FILE")]
+    table: Option<PathBuf>,
 }
 
-pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
-    let Wanted { files, cpus, geometry, rules, decimal, table } = wanted(args)?;
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let (files, cpus) = (&options.files, options.cpus as usize);
+    let geometry = Geometry::new(options.size, options.ways, options.line)
+        .map_err(|what| unusable(format!("--size, --ways, --line: {what}")))?;
+    let rules = rules_of(if options.msi { "msi" } else { options.protocol }, options.write, options.supplier)
+        .map_err(|(which, what)| unusable(format!("{}: {what}", ["--protocol", "--write", "--supplier"][which])))?;
+    if files.len() > cpus {
+        let told = format!("{} files are one for each processor, and --cpus says that there are {cpus}", files.len());
+        return Err(unusable(told));
+    }
+    if files.iter().filter(|file| file.as_os_str() == "-").count() > 1 {
+        return Err(unusable("standard input can be one of the files only"));
+    }
+    let stream = check_outputs(files, &[options.table.as_ref()])?;
     let mut caches = Caches { system: System::new(cpus, geometry, rules), table: None, served: 0 };
-    if let Some(path) = &table {
+    if let Some(path) = &options.table {
         caches.open_table(path)?;
     }
-    let reader = TraceReader::new(cpus).decimal(decimal);
+    let reader = TraceReader::new(cpus).decimal(options.decimal);
     match &files[..] {
         [file] => {
             let mut source = Source::open(file, reader, PIECE_BYTES)?;
@@ -45,73 +92,11 @@ pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
         }
         files => take_turns(files, reader, &mut caches)?,
     }
-    if let Some(table) = &mut caches.table {
-        let name = table.name.clone();
-        table.file.flush().map_err(|e| unusable(format!("{name}: {e}")))?;
-        if let Some(what) = &table.failed {
-            return Err(unusable(format!("{name}: {what}")));
-        }
+    if let Some(table) = caches.table {
+        table.written?;
+        table.sink.finish()?;
     }
-    print(&format!("{}\n", list(caches.system.counters().iter().map(|c| c.json(rules.family)))));
-    Ok(())
-}
-
-fn wanted(mut args: lexopt::Parser) -> Result<Wanted, Failure> {
-    let (mut files, mut cpus, mut size, mut ways, mut line) = (Vec::new(), None, None, None, None);
-    let protocols = PROTOCOLS.map(|family| family.name().to_lowercase());
-    let (mut protocol, mut write, mut supplier) = (protocols[0].clone(), WRITES[0].into(), SUPPLIERS[0].into());
-    let (mut decimal, mut table) = (false, None);
-    while let Some(arg) = args.next()? {
-        match arg {
-            Long("cpus") => cpus = Some(number(&args.value()?, "--cpus", 1, CPUS_MAX)?),
-            Long("size") => size = Some(number(&args.value()?, "--size", 1, u64::MAX)?),
-            Long("ways") => ways = Some(number(&args.value()?, "--ways", 1, u64::MAX)?),
-            Long("line") => line = Some(number(&args.value()?, "--line", 1, u64::MAX)?),
-            Long("protocol") => protocol = choice(&args.value()?, "--protocol", &protocols)?,
-            Long("msi") => protocol = "msi".into(),
-            Long("write") => write = choice(&args.value()?, "--write", &WRITES)?,
-            Long("supplier") => supplier = choice(&args.value()?, "--supplier", &SUPPLIERS)?,
-            Long("decimal") => decimal = true,
-            Long("table") => table = Some(args.value()?),
-            Value(value) => files.push(value),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    let need = |value: Option<u64>, option| value.ok_or_else(|| unusable(format!("memory-trace needs {option}")));
-    if files.is_empty() {
-        return Err(unusable("memory-trace needs a file, or - for standard input"));
-    }
-    let cpus = need(cpus, "--cpus")? as usize;
-    let (size, ways, line) = (need(size, "--size")?, need(ways, "--ways")?, need(line, "--line")?);
-    let geometry =
-        Geometry::new(size, ways, line).map_err(|what| unusable(format!("--size, --ways, --line: {what}")))?;
-    let rules = rules_of(&protocol, &write, &supplier)
-        .map_err(|(which, what)| unusable(format!("{}: {what}", ["--protocol", "--write", "--supplier"][which])))?;
-    if files.len() > 1 && files.len() > cpus {
-        let told = format!("{} files are one for each processor, and --cpus says that there are {cpus}", files.len());
-        return Err(unusable(told));
-    }
-    if files.iter().filter(|file| *file == "-").count() > 1 {
-        return Err(unusable("standard input can be one of the files only"));
-    }
-    Ok(Wanted { files, cpus, geometry, rules, decimal, table })
-}
-
-fn choice(value: &OsStr, option: &str, names: &[impl AsRef<str>]) -> Result<String, Failure> {
-    let text = value.to_string_lossy();
-    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
-    let found = names.iter().find(|name| **name == text).map(|name| (*name).to_string());
-    found.ok_or_else(|| unusable(format!("{option}: expected one of {}, found {text:?}", names.join(", "))))
-}
-
-fn number(value: &std::ffi::OsStr, option: &str, min: u64, max: u64) -> Result<u64, Failure> {
-    let text = value.to_string_lossy();
-    // The parser would take a sign.
-    let digits = text.bytes().all(|b| b.is_ascii_digit()).then(|| text.parse::<u64>().ok()).flatten();
-    digits.filter(|n| (min..=max).contains(n)).ok_or_else(|| {
-        let most = if max == u64::MAX { String::new() } else { format!(" to {max}") };
-        unusable(format!("{option}: expected a whole number from {min}{most}, found {text:?}"))
-    })
+    stream.print(&format!("{}\n", list(caches.system.counters().iter().map(|c| c.json(rules.family)))))
 }
 
 /// The caches, and the file that gets a row for each access.
@@ -122,18 +107,15 @@ struct Caches {
 }
 
 struct Table {
-    name: String,
-    file: BufWriter<File>,
-    /// What went wrong while it was written.
-    failed: Option<String>,
+    sink: Sink,
+    /// The first write error, kept because the trace reader's callback cannot return it.
+    written: Result<(), Failure>,
 }
 
 impl Caches {
-    fn open_table(&mut self, path: &OsStr) -> Result<(), Failure> {
-        let name = path.to_string_lossy().into_owned();
-        let file = create_file(path.as_ref())?;
+    fn open_table(&mut self, path: &Path) -> Result<(), Failure> {
         let names: Vec<String> = (0..self.system.processors()).map(|p| format!("P{p}")).collect();
-        let mut table = Table { name, file: BufWriter::new(file), failed: None };
+        let mut table = Table { sink: Sink::create(path)?, written: Ok(()) };
         table.line(&sheet("access number", &names, false, &[]).columns);
         self.table = Some(table);
         Ok(())
@@ -150,10 +132,8 @@ impl Caches {
 
 impl Table {
     fn line(&mut self, cells: &[String]) {
-        if self.failed.is_none()
-            && let Err(e) = self.file.write_all(csv_line(cells).as_bytes())
-        {
-            self.failed = Some(e.to_string());
+        if self.written.is_ok() {
+            self.written = self.sink.write(csv_line(cells).as_bytes());
         }
     }
 }
@@ -170,13 +150,8 @@ struct Source {
 }
 
 impl Source {
-    fn open(file: &OsStr, reader: TraceReader, piece_bytes: usize) -> Result<Source, Failure> {
-        let name = if file == "-" { "standard input".into() } else { file.to_string_lossy().into_owned() };
-        let file: Box<dyn Read> = if file == "-" {
-            Box::new(std::io::stdin().lock())
-        } else {
-            Box::new(File::open(file).map_err(|e| unusable(format!("{name}: {e}")))?)
-        };
+    fn open(file: &Path, reader: TraceReader, piece_bytes: usize) -> Result<Source, Failure> {
+        let (name, file) = input::open(file)?;
         Ok(Source { name, file, reader, piece: vec![0; piece_bytes], held: 0, ended: false })
     }
 
@@ -207,7 +182,7 @@ impl Source {
 }
 
 /// Files of one processor each: they take turns, an access each, and who is at the end of his file is left out.
-fn take_turns(files: &[OsString], reader: TraceReader, caches: &mut Caches) -> Result<(), Failure> {
+fn take_turns(files: &[PathBuf], reader: TraceReader, caches: &mut Caches) -> Result<(), Failure> {
     let mut sources = Vec::new();
     for (processor, file) in files.iter().enumerate() {
         let source = Source::open(file, reader.clone().of(processor), SMALL_PIECE_BYTES)?;

@@ -1,12 +1,15 @@
 //! Scenes as files: SVG to PNG, and PDF, with the project's own typeface and no other.
 
-use crate::terminal::{Failure, unusable, write_file};
+use crate::output::{is_stdout, write_file};
+use crate::terminal::{Failure, unusable, warn};
+use crate::values::one_of;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::pdf::{self, Faces};
 use lightcone_core::views::export::picture::{tex, typst};
 use resvg::{tiny_skia, usvg};
+use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -36,9 +39,9 @@ pub(crate) fn unwritable(why: &dyn std::fmt::Display) -> Failure {
 /// A PDF of a picture. Letters that the typeface lacks are boxes in it, and that is said.
 pub(crate) fn pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
     if let Some(letter) = pdf::lacks(scene, REGULAR) {
-        eprintln!(
-            "lightcone: the PDF's typeface has no {letter:?} and perhaps others, which are boxes: .svg and .png have them"
-        );
+        warn(format!(
+            "the PDF's typeface has no {letter:?} and perhaps others, which are boxes: .svg and .png have them"
+        ));
     }
     pdf::write(scene, theme, title, FACES)
 }
@@ -80,11 +83,34 @@ pub(crate) fn paint(svg: &str, fonts: &Arc<usvg::fontdb::Database>, scale: f32) 
     Ok(pixmap)
 }
 
-/// The form of a picture, by the ending of its file.
-pub(crate) fn form_of(out: &Path) -> Result<Form, Failure> {
-    let ending = out.extension().map(|e| e.to_string_lossy().to_lowercase()).unwrap_or_default();
-    Form::of_ending(&ending).filter(|form| PICTURES.contains(form)).ok_or_else(|| {
-        let endings: Vec<String> = PICTURES.iter().map(|form| format!(".{}", form.ending())).collect();
+/// The help for `--format`.
+pub(crate) const FORMAT_HELP: &str = "File format [default: the file's extension, or svg for -]";
+
+// The `--format` option of the commands that write only pictures. A doc comment would end up in their help.
+#[derive(clap::Args)]
+pub(crate) struct FormatOption {
+    #[arg(long, help = FORMAT_HELP, value_parser = one_of(PICTURES.map(Form::ending), PICTURES))]
+    format: Option<Form>,
+}
+
+impl FormatOption {
+    /// The format in which to write a picture to `out`.
+    pub(crate) fn of(&self, out: &Path) -> Result<Form, Failure> {
+        form_of(out, self.format, &PICTURES)
+    }
+}
+
+/// The format in which to write `out`: the chosen one, or else the one of `allowed` that matches the file's extension.
+pub(crate) fn form_of(out: &Path, chosen: Option<Form>, allowed: &[Form]) -> Result<Form, Failure> {
+    if is_stdout(out) {
+        if matches!(chosen, Some(Form::Png | Form::Pdf)) && std::io::stdout().is_terminal() {
+            return Err(unusable("--format: a terminal cannot show binary data; redirect it to a file or a pipe"));
+        }
+        return Ok(chosen.unwrap_or(Form::Svg));
+    }
+    let by_extension = out.extension().and_then(|ending| Form::of_ending(&ending.to_string_lossy()));
+    chosen.or(by_extension).filter(|form| allowed.contains(form)).ok_or_else(|| {
+        let endings: Vec<String> = allowed.iter().map(|form| format!(".{}", form.ending())).collect();
         unusable(format!("{}: the ending must be one of {}", out.display(), endings.join(" ")))
     })
 }
@@ -92,12 +118,13 @@ pub(crate) fn form_of(out: &Path) -> Result<Form, Failure> {
 /// Writes a picture that is not of a run; its SVG is written by whoever knows what is in it.
 pub(crate) fn save(
     out: &Path,
+    form: Form,
     scene: &Scene,
     theme: Theme,
     title: &str,
     svg: impl Fn() -> String,
 ) -> Result<(), Failure> {
-    let bytes = match form_of(out)? {
+    let bytes = match form {
         Form::Tex => tex::write(scene, theme, title).into_bytes(),
         Form::Typst => typst::write(scene, theme, title).into_bytes(),
         Form::Pdf => pdf(scene, theme, title),

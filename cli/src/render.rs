@@ -1,8 +1,11 @@
 //! `lightcone render`.
 
-use crate::terminal::{Failure, keep_apart, millis, number, one_of, scenario, theme, unusable, write_file};
+use crate::input::{SCENARIO_HELP, scenario};
+use crate::output::{check_outputs, write_file};
+use crate::terminal::{Failure, unusable, warn};
+use crate::values::{millis, number, one_of, theme};
 use crate::{film, picture};
-use lexopt::prelude::*;
+use clap::builder::TypedValueParser;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::tables::Labels;
@@ -27,40 +30,66 @@ const PLAY_SECONDS_MAX: u64 = 120;
 
 const WRONG_STRETCH: &str = "--from-ms must be before --to-ms";
 
-struct Options {
-    name: Option<String>,
-    out: Option<PathBuf>,
+const LABELS: [Labels; 5] = [Labels::None, Labels::Lamport, Labels::Vector, Labels::Both, Labels::Own];
+
+#[derive(clap::Args)]
+#[command(after_help = "\
+Examples:
+  lightcone render raft-lock/leader-crash -o crash.pdf --preset page
+  lightcone render vector-clocks/textbook -o - --format mmd")]
+pub(crate) struct Options {
+    #[arg(help = SCENARIO_HELP, value_hint = clap::ValueHint::FilePath)]
+    scenario: String,
+    /// The file to write (- for standard output)
+    #[arg(short, long, value_name = "FILE")]
+    output: PathBuf,
+    #[arg(long, help = picture::FORMAT_HELP, value_parser = one_of(Form::ALL.map(Form::ending), Form::ALL))]
+    format: Option<Form>,
+    /// Start at this time
+    #[arg(long = "from-ms", value_name = "MS", value_parser = millis(), help_heading = "Range")]
     from_us: Option<u64>,
+    /// End at this time
+    #[arg(long = "to-ms", value_name = "MS", value_parser = millis(), help_heading = "Range")]
     to_us: Option<u64>,
-    /// The lab's own choice where none was made.
-    labels: Option<Labels>,
-    theme: Theme,
-    /// Told as a story in the sizes for reports, else in time.
-    axis: Option<Axis>,
-    orientation: Orientation,
-    /// Length along the time.
-    width: Option<f32>,
-    scale: Option<f32>,
-    /// A size for reports.
-    preset: Option<Preset>,
-    /// Only what matters.
+    /// Show only an event's causes (333), a request's effects ('request 12') or one key ('key x')
+    #[arg(long, value_name = "WHAT", help_heading = "Range")]
     story_of: Option<String>,
-    /// Whether lab, title and seed stand under the picture.
+    /// Clocks beside the events [default: the lab's choice]
+    #[arg(long, value_parser = one_of(["none", "lamport", "vector", "both", "own"], LABELS), help_heading = "Appearance")]
+    labels: Option<Labels>,
+    /// Colour theme
+    #[arg(long, default_value = "light", value_parser = theme(), help_heading = "Appearance")]
+    theme: Theme,
+    /// The story axis compresses idle time [default: time, or the lab's choice with --preset]
+    #[arg(long, help_heading = "Appearance")]
+    #[arg(value_parser = one_of(["time", "logical", "story"], [Axis::Time, Axis::Logical, Axis::Story]))]
+    axis: Option<Axis>,
+    /// The direction of time
+    #[arg(long, value_name = "DIR", default_value = "right", help_heading = "Appearance")]
+    #[arg(value_parser = one_of(["right", "down"], [Orientation::Right, Orientation::Down]))]
+    orientation: Orientation,
+    /// Add a caption with the lab, title and seed
+    #[arg(long, help_heading = "Appearance")]
     caption: bool,
-    /// Seconds in which the picture plays.
+    /// Animate an SVG or PNG for this many seconds
+    #[arg(long, value_name = "SECONDS", help_heading = "Appearance")]
+    #[arg(value_parser = number(1, PLAY_SECONDS_MAX).map(|n| n as u32))]
     play: Option<u32>,
+    /// A standard size for reports and talks
+    #[arg(long, value_parser = one_of(Preset::ALL.map(Preset::name), Preset::ALL), help_heading = "Size")]
+    preset: Option<Preset>,
+    /// Length along the time axis [default: 1200]
+    #[arg(long, value_name = "PIXELS", value_parser = number(200, 8000).map(|n| n as f32), help_heading = "Size")]
+    width: Option<f32>,
+    /// Pixel density of a PNG, from 1 to 4
+    #[arg(long, value_name = "N", value_parser = number(1, 4).map(|n| n as f32), help_heading = "Size")]
+    scale: Option<f32>,
 }
 
-pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
-    let options = read(args)?;
-    let name = options.name.as_deref().ok_or_else(|| unusable("lightcone render needs a scenario"))?;
-    let out = options.out.as_deref().ok_or_else(|| unusable("lightcone render needs -o FILE"))?;
-    keep_apart(Some(name), &[options.out.as_ref()])?;
-    let ending = out.extension().map(|e| e.to_string_lossy().to_lowercase()).unwrap_or_default();
-    let form = Form::of_ending(&ending).ok_or_else(|| {
-        let endings: Vec<String> = Form::ALL.iter().map(|form| format!(".{}", form.ending())).collect();
-        unusable(format!("{}: the ending must be one of {}", out.display(), endings.join(" ")))
-    })?;
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let (name, out) = (&options.scenario, &options.output);
+    check_outputs([name], &[Some(out)])?;
+    let form = picture::form_of(out, options.format, &Form::ALL)?;
     if options.play.is_some() && !matches!(form, Form::Svg | Form::Png) {
         return Err(unusable(format!("--play: a .{} does not play, a .svg or a .png does", form.ending())));
     }
@@ -81,7 +110,7 @@ pub(crate) fn command(args: lexopt::Parser) -> Result<(), Failure> {
         let text = form.of_records(&run, &chosen(&run, &index, from_us, to_us)).unwrap_or_default();
         return write_file(out, text.as_bytes());
     }
-    let scene = draw(&run, &index, &options)?;
+    let scene = draw(&run, &index, options)?;
     let (theme, title) = (options.theme, run.scenario().name());
     let svg = || match options.play {
         Some(seconds) => svg::write_playing(&scene, &run, &index, theme, title, seconds as f32),
@@ -123,9 +152,9 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
         view.height -= caption_height(view.width, text);
     }
     if is_dense(run, index, &view) {
-        eprintln!(
-            "lightcone: there are too many events for a mark each, so the lanes show how many there are; --from-ms and \
-             --to-ms draw a part"
+        warn(
+            "there are too many events for a mark each, so the lanes show how many there are; --from-ms and \
+             --to-ms draw a part",
         );
     }
     let mut scene = lay_out(run, index, &view, &run.frame());
@@ -181,55 +210,4 @@ fn whole(run: &Run, index: &Index, axis: Axis, options: &Options) -> Result<View
     (view.axis, view.folded, view.left_out) = (axis, axis == Axis::Story, left_out);
     (view.labels, view.lit) = (run.scenario().lab.spec().clocks, run.blamed());
     Ok(view)
-}
-
-fn read(mut args: lexopt::Parser) -> Result<Options, Failure> {
-    let mut o = Options {
-        name: None,
-        out: None,
-        from_us: None,
-        to_us: None,
-        labels: None,
-        theme: Theme::Light,
-        axis: None,
-        orientation: Orientation::Right,
-        width: None,
-        scale: None,
-        preset: None,
-        story_of: None,
-        caption: false,
-        play: None,
-    };
-    while let Some(arg) = args.next()? {
-        match arg {
-            Short('o') | Long("output") => o.out = Some(PathBuf::from(args.value()?)),
-            Long("from-ms") => o.from_us = Some(millis(&args.value()?, "--from-ms")?),
-            Long("to-ms") => o.to_us = Some(millis(&args.value()?, "--to-ms")?),
-            Long("labels") => {
-                let all = [Labels::None, Labels::Lamport, Labels::Vector, Labels::Both, Labels::Own];
-                let words = ["none", "lamport", "vector", "both", "own"];
-                o.labels = Some(one_of(&args.value()?, "--labels", &words, &all)?);
-            }
-            Long("theme") => o.theme = theme(&args.value()?)?,
-            Long("axis") => {
-                let all = [Axis::Time, Axis::Logical, Axis::Story];
-                o.axis = Some(one_of(&args.value()?, "--axis", &["time", "logical", "story"], &all)?);
-            }
-            Long("orientation") => {
-                let all = [Orientation::Right, Orientation::Down];
-                o.orientation = one_of(&args.value()?, "--orientation", &["right", "down"], &all)?;
-            }
-            Long("width") => o.width = Some(number(&args.value()?, "--width", 200, 8000)? as f32),
-            Long("scale") => o.scale = Some(number(&args.value()?, "--scale", 1, 4)? as f32),
-            Long("preset") => {
-                o.preset = Some(one_of(&args.value()?, "--preset", &Preset::ALL.map(Preset::name), &Preset::ALL)?);
-            }
-            Long("caption") => o.caption = true,
-            Long("play") => o.play = Some(number(&args.value()?, "--play", 1, PLAY_SECONDS_MAX)? as u32),
-            Long("story-of") => o.story_of = Some(args.value()?.to_string_lossy().into_owned()),
-            Value(value) if o.name.is_none() => o.name = Some(value.to_string_lossy().into_owned()),
-            other => return Err(other.unexpected().into()),
-        }
-    }
-    Ok(o)
 }

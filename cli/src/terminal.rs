@@ -1,33 +1,45 @@
-//! What all commands share: scenarios come in, data and words go out, and what can go wrong on the way.
+//! Messages for people: failures, warnings and progress on standard error, and text that is safe to show.
 
-use lightcone_core::labs::find;
-use lightcone_core::tables::Builtin;
-use lightcone_core::views::diagram::theme::Theme;
-use std::ffi::OsString;
-use std::fmt;
-use std::io::Read;
+use anstyle::{AnsiColor, Style};
+use std::fmt::Display;
+use std::io::{IsTerminal, Write};
+use std::path::Path;
+use std::process::ExitCode;
 
-/// Why a command did not do what it was asked for.
+pub(crate) const BOLD: Style = Style::new().bold();
+pub(crate) const FAINT: Style = Style::new().dimmed();
+pub(crate) const GOOD: Style = AnsiColor::Green.on_default();
+pub(crate) const BAD: Style = AnsiColor::Red.on_default().bold();
+
+/// A word counts as a misspelling of another if more than this share of its letters needs no edit.
+const SIMILARITY_MIN: f64 = 0.6;
+
+/// Why a command did not succeed.
 #[derive(Debug)]
 pub(crate) enum Failure {
+    /// A rule was violated, and the command has already reported it: status 1.
+    Violated,
     /// The input is unusable: status 2.
     Input(String),
-    /// A rule was violated: status 1. What there is to say was said.
-    Violated,
+    /// An argument is missing: status 2. The second text lists the choices.
+    Incomplete(String, String),
+    /// A signal stopped the command: status 128 plus its number, as in shells.
+    Interrupted(u8),
 }
 
-impl fmt::Display for Failure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Failure {
+    /// Prints the message, if there is one, and returns the exit status.
+    pub(crate) fn report(self) -> ExitCode {
         match self {
-            Failure::Input(what) => f.write_str(what),
-            Failure::Violated => Ok(()),
+            Failure::Violated => return ExitCode::from(1),
+            Failure::Interrupted(signal) => return ExitCode::from(128 + signal),
+            Failure::Input(problem) => warn(problem),
+            Failure::Incomplete(problem, choices) => {
+                warn(problem);
+                write_stderr(&format!("\n{choices}"));
+            }
         }
-    }
-}
-
-impl From<lexopt::Error> for Failure {
-    fn from(e: lexopt::Error) -> Self {
-        Failure::Input(format!("{e} (lightcone --help lists the commands)"))
+        ExitCode::from(2)
     }
 }
 
@@ -36,125 +48,62 @@ pub(crate) fn unusable(what: impl Into<String>) -> Failure {
     Failure::Input(what.into())
 }
 
-/// Writes to standard output. A reader that has heard enough is no failure, and changes no status; anything else is one.
-pub(crate) fn print(text: &str) {
-    use std::io::{ErrorKind, Write};
-    let mut out = std::io::stdout().lock();
-    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-        Err(e) if e.kind() != ErrorKind::BrokenPipe => {
-            eprintln!("lightcone: standard output: {e}");
-            std::process::exit(2);
-        }
-        _ => {}
-    }
-}
-
-/// What is wrong with a file.
-pub(crate) fn wrong(path: &std::path::Path, what: impl fmt::Display) -> Failure {
+/// A problem with a file.
+pub(crate) fn wrong(path: &Path, what: impl Display) -> Failure {
     unusable(format!("{}: {what}", path.display()))
 }
 
-/// Reads a scenario: a file, `-`, or a built-in one as `LAB/ID`.
-pub(crate) fn scenario(name: &str) -> Result<lightcone_core::scenario::Scenario, Failure> {
-    let is_file = name == "-" || std::path::Path::new(name).exists();
-    let lab = name.split_once('/').and_then(|(lab, _)| find(lab)).filter(|_| !is_file);
-    let text = match (builtin(name), lab) {
-        (Some(builtin), Some(_)) => builtin.json().to_string(),
-        (None, Some(lab)) => {
-            let ids: Vec<&str> = lab.spec().scenarios.iter().map(|builtin| builtin.id).collect();
-            let ids = ids.join(", ");
-            return Err(unusable(format!("{name}: the lab {} has no such scenario; it has {ids}", lab.spec().id)));
+/// "; did you mean …?" if one of `known` is close to `word`, otherwise empty.
+pub(crate) fn did_you_mean<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> String {
+    let scored = known
+        .into_iter()
+        .map(|candidate| (strsim::normalized_damerau_levenshtein(&word.to_lowercase(), candidate), candidate));
+    let best = scored.filter(|(score, _)| *score > SIMILARITY_MIN).max_by(|a, b| a.0.total_cmp(&b.0));
+    best.map_or(String::new(), |(_, candidate)| format!("; did you mean {candidate}?"))
+}
+
+/// Spells out control characters and bidirectional overrides, so that text from a file cannot control the terminal.
+pub(crate) fn printable(text: &str) -> String {
+    let mut safe = String::with_capacity(text.len());
+    for c in text.chars() {
+        if c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}') {
+            safe.extend(c.escape_default());
+        } else {
+            safe.push(c);
         }
-        _ => text(name)?,
-    };
-    lightcone_core::labs::parse(&text).map_err(|e| unusable(format!("{name}: {e}")))
-}
-
-/// Reads a text: a file, or standard input as `-`.
-pub(crate) fn text(name: &str) -> Result<String, Failure> {
-    let (name, bytes) = if name == "-" {
-        let mut bytes = Vec::new();
-        ("standard input", std::io::stdin().read_to_end(&mut bytes).map(|_| bytes))
-    } else {
-        (name, std::fs::read(name))
-    };
-    let bytes = bytes.map_err(|e| unusable(format!("{name}: {e}")))?;
-    String::from_utf8(bytes).map_err(|e| unusable(format!("{name}: this is not UTF-8: {e}")))
-}
-
-/// The name of a file without its folders, as a title.
-pub(crate) fn file_name(path: &str) -> String {
-    std::path::Path::new(path).file_name().map_or(path.into(), |name| name.to_string_lossy().into_owned())
-}
-
-/// One of several words as what it stands for.
-pub(crate) fn one_of<T: Copy>(value: &OsString, option: &str, words: &[&str], values: &[T]) -> Result<T, Failure> {
-    let text = value.to_string_lossy();
-    match words.iter().position(|w| *w == text) {
-        Some(i) => Ok(values[i]),
-        None => Err(unusable(format!("{option}: expected one of {}, found {text:?}", words.join(", ")))),
     }
+    safe
 }
 
-/// Colours by their name.
-pub(crate) fn theme(value: &OsString) -> Result<Theme, Failure> {
-    let all = [Theme::Light, Theme::Dark, Theme::Print];
-    one_of(value, "--theme", &["light", "dark", "print"], &all)
+/// Quotes a word so that it can be pasted into a shell.
+pub(crate) fn shell_word(word: &str) -> String {
+    let is_plain = word.chars().all(|c| c.is_alphanumeric() || "/._-+:".contains(c));
+    if is_plain { word.into() } else { format!("'{}'", printable(word).replace('\'', r"'\''")) }
 }
 
-/// A whole number in a range.
-pub(crate) fn number(value: &OsString, option: &str, min: u64, max: u64) -> Result<u64, Failure> {
-    let text = value.to_string_lossy();
-    let number = text.parse().ok().filter(|number| (min..=max).contains(number));
-    number.ok_or_else(|| unusable(format!("{option}: expected a whole number from {min} to {max}, found {text:?}")))
+/// The number of columns at which text is wrapped.
+pub(crate) fn width() -> usize {
+    terminal_size::terminal_size().map_or(120, |(columns, _)| usize::from(columns.0))
 }
 
-/// A built-in scenario named `LAB/ID`.
-pub(crate) fn builtin(name: &str) -> Option<&'static Builtin> {
-    let (lab, id) = name.split_once('/')?;
-    find(lab)?.spec().scenario(id)
+/// Writes to standard error. Unlike `eprint!`, it does not panic on a closed pipe.
+pub(crate) fn write_stderr(text: &str) {
+    let _ = anstream::stderr().write_all(text.as_bytes());
 }
 
-/// Makes a file to write into.
-pub(crate) fn create_file(path: &std::path::Path) -> Result<std::fs::File, Failure> {
-    if path.as_os_str() == "-" {
-        return Err(unusable("- is no file to write into: standard output has the result"));
+/// Prints one line on standard error.
+pub(crate) fn say(line: impl Display) {
+    write_stderr(&(printable(&line.to_string()) + "\n"));
+}
+
+/// Prints one line on standard error, after the program's name.
+pub(crate) fn warn(line: impl Display) {
+    say(format_args!("lightcone: {line}"));
+}
+
+/// Replaces the progress line, if standard error is a terminal. An empty text erases it.
+pub(crate) fn progress(text: &str) {
+    if std::io::stderr().is_terminal() {
+        write_stderr(&format!("\r{text:50}\r"));
     }
-    std::fs::File::create(path).map_err(|e| wrong(path, e))
-}
-
-/// Refuses to write over what is read, or twice into one file.
-pub(crate) fn keep_apart(input: Option<&str>, outputs: &[Option<&std::path::PathBuf>]) -> Result<(), Failure> {
-    let place = |path: &std::path::Path| std::fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
-    let input = input.filter(|name| *name != "-").map(|name| place(std::path::Path::new(name)));
-    let mut known: Vec<std::path::PathBuf> = input.into_iter().collect();
-    for path in outputs.iter().flatten().filter(|path| path.as_os_str() != "-") {
-        let at = place(path);
-        // What is no file, such as /dev/null, takes everything.
-        if known.contains(&at) && (at.is_file() || !at.exists()) {
-            return Err(wrong(path, "this file is in use already, and would be written over"));
-        }
-        known.push(at);
-    }
-    Ok(())
-}
-
-/// Writes a file.
-pub(crate) fn write_file(path: &std::path::Path, bytes: &[u8]) -> Result<(), Failure> {
-    use std::io::Write;
-    create_file(path)?.write_all(bytes).map_err(|e| wrong(path, e))
-}
-
-/// Milliseconds with at most three decimals, as microseconds.
-pub(crate) fn millis(value: &std::ffi::OsStr, option: &str) -> Result<u64, Failure> {
-    use lightcone_core::base::json::Doc;
-    use lightcone_core::tables::TIME_US_MAX;
-    let text = value.to_string_lossy();
-    let read = Doc::parse(&text).and_then(|d| d.millis(0, TIME_US_MAX));
-    read.map_err(|_| {
-        let most = TIME_US_MAX / 1_000;
-        unusable(format!(
-            "{option}: expected milliseconds from 0 to {most} with at most three decimals, found {text:?}"
-        ))
-    })
 }

@@ -154,8 +154,8 @@ fn a_long_run_that_keeps_little_tells_the_same() {
         assert!((status(&one), said(&one)) == (status(&other), said(&other)), "{}", complaint(&other));
         assert!(std::fs::read(&whole).expect("a trace") == std::fs::read(&short).expect("a trace"));
     }
-    let refused = lightcone(&["run", "-", "--trace", "-"], CRASH);
-    assert!(status(&refused) == 2 && complaint(&refused).contains("no file"), "{}", complaint(&refused));
+    let refused = lightcone(&["run", "-", "--trace", "-", "--history", "-"], CRASH);
+    assert!(status(&refused) == 2 && complaint(&refused).contains("only one output"), "{}", complaint(&refused));
     let refused = lightcone(&["run", "-", "--keep", "5000", "--table", "x.csv"], CRASH);
     assert_eq!(status(&refused), 2);
     assert!(complaint(&refused).contains("--table needs all records"), "{}", complaint(&refused));

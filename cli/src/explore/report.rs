@@ -1,5 +1,6 @@
 //! What a search leaves behind: its report, and its state to go on from.
 
+use crate::input;
 use crate::terminal::{Failure, wrong};
 use lightcone_core::base::json::{Doc, InputError, JsonObject, quote};
 use lightcone_core::engine::explore::{Coverage, Found, Limits, Search};
@@ -36,41 +37,15 @@ impl Whole<'_> {
     }
 }
 
-/// What a search came to, as a JSON object that is not closed yet.
-pub(super) fn result(
-    tried: u64,
-    runs_per_s: f64,
-    coverage: usize,
-    found: Option<(&Found, Option<&Small>)>,
-) -> JsonObject {
-    let mut o = JsonObject::new();
-    o.int("runs", tried).raw("runs_per_s", &format!("{runs_per_s:.0}")).int("coverage", coverage as u64);
-    outcome(&mut o, found);
-    o
-}
-
 /// The result as it is printed, with the smallest scenario that shows what was found.
-pub(super) fn printed(mut result: JsonObject, bad: Option<&(Scenario, bool)>) -> String {
-    if let Some((scenario, _)) = bad {
+pub(super) fn printed(mut result: JsonObject, bad: Option<&Scenario>) -> String {
+    if let Some(scenario) = bad {
         result.raw("bad", &scenario.to_json_line());
     }
     format!("{}\n", result.end())
 }
 
-/// What was found, and what shrinking came to.
-pub(super) fn outcome(o: &mut JsonObject, found: Option<(&Found, Option<&Small>)>) {
-    match found {
-        None => drop(o.raw("violation", "null")),
-        Some((found, small)) => {
-            o.raw("violation", &violation(found));
-            if let Some(small) = small {
-                o.raw("shrunk", &shrunk(small));
-            }
-        }
-    }
-}
-
-fn violation(found: &Found) -> String {
+pub(super) fn violation(found: &Found) -> String {
     let mut v = JsonObject::new();
     v.int("run", found.number).raw("seed", &found.scenario.seed.to_string());
     v.text("rule", found.violation.rule).text("explain", &found.violation.explain).bool("settle", found.liveness);
@@ -78,7 +53,7 @@ fn violation(found: &Found) -> String {
 }
 
 /// What shrinking came to: sizes before and after, and what each pass did.
-fn shrunk(small: &Small) -> String {
+pub(super) fn shrunk(small: &Small) -> String {
     let mut o = JsonObject::new();
     o.int("runs", small.runs).text("rule", small.violation.rule).text("explain", &small.violation.explain);
     o.int("record", small.violation.id).bool("settle", small.settle);
@@ -136,7 +111,7 @@ pub(super) fn state(search: &Search, whole: Whole<'_>, shard: (u64, u64), tried:
 
 /// Reads a state for the same search.
 pub(super) fn resume(path: &Path, whole: Whole<'_>, shard: (u64, u64)) -> Result<(Search, u64), Failure> {
-    let text = std::fs::read_to_string(path).map_err(|e| wrong(path, e))?;
+    let text = input::text(path)?;
     read_state(&text, whole, shard).map_err(|e| wrong(path, e))
 }
 
@@ -175,7 +150,7 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
     let mut searched: Option<(String, String)> = None;
     let mut known: BTreeSet<String> = BTreeSet::new();
     for path in paths {
-        let text = std::fs::read_to_string(path).map_err(|e| wrong(path, e))?;
+        let text = input::text(path)?;
         if !known.insert(text.clone()) {
             return Err(wrong(path, "this report is there already: its runs would count twice"));
         }

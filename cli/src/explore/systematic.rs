@@ -1,17 +1,21 @@
 //! `lightcone explore --systematic`: every order of a small run.
 
-use super::{Asked, report, small, smallest, write};
-use crate::terminal::{Failure, print, unusable, write_file};
+use super::Options;
+use super::clock::Clock;
+use super::outcome::Outcome;
+use super::report::{self, Whole};
+use crate::output::{ResultStream, replace_file};
+use crate::terminal::{Failure, progress, say, unusable};
 use lightcone_core::base::json::JsonObject;
+use lightcone_core::engine::explore::Found;
 use lightcone_core::engine::explore::orders::{Next, Orders, Seen};
-use lightcone_core::engine::explore::{Found, Limits};
 use lightcone_core::scenario::Scenario;
-use std::io::IsTerminal;
+use std::path::Path;
 
 /// Most states of one run: they take 16 to 32 bytes each.
 const STATES_MAX: u64 = 30_000_000;
-/// So often the clock is looked at, in states.
-const LOOK_EVERY: u64 = 4_096;
+/// Steps between two checks of the clock.
+const STEPS_PER_CHECK: u64 = 4_096;
 
 /// What all orders of some runs came to.
 #[derive(Default)]
@@ -24,89 +28,83 @@ struct Tried {
 }
 
 /// Tries all orders of a scenario's acts; of one without acts, those of a few random requests, for one seed after the other.
-pub(super) fn explore(asked: &Asked, base: &Scenario, limits: &Limits, depth: usize) -> Result<(), Failure> {
+pub(super) fn explore(options: &Options, whole: Whole<'_>, depth: usize, stream: ResultStream) -> Result<(), Failure> {
+    let Whole { base, limits } = whole;
     if limits.condition.is_some() {
         return Err(unusable("--systematic watches rules: a condition is looked for in random runs alone"));
     }
-    if asked.shard.is_some() || asked.resume.is_some() {
+    if options.shard.is_some() || options.resume.is_some() {
         return Err(unusable("--systematic tries all orders of a run in one go: it has no --shard and no --resume"));
     }
-    #[allow(clippy::disallowed_types, reason = "it tells a person how fast the search was")]
-    let start = std::time::Instant::now();
-    let late = || asked.time.is_some_and(|time| start.elapsed() >= time);
-    let few = if asked.time.is_some() { u64::MAX } else { 1 };
-    let runs = if base.acts.is_empty() { asked.runs.unwrap_or(few) } else { 1 };
-    let mut tried = Tried::default();
-    while tried.runs < runs && tried.found.is_none() && !late() {
-        let seed = base.seed.wrapping_add(tried.runs);
-        let orders = Orders::new(&Scenario { seed, ..base.clone() }, limits.clone(), depth).map_err(unusable)?;
-        one(orders, &late, &mut tried);
-    }
-    let seconds = start.elapsed().as_secs_f64().max(1e-9);
-    say(&tried, depth);
-    let small = tried.found.as_ref().filter(|_| !asked.whole).and_then(|f| small(f, limits));
-    let bad = smallest(tried.found.as_ref(), small.as_ref());
-    let result = || {
-        let mut o = JsonObject::new();
-        let Seen { states, again, ends, cut, longest, unreal } = tried.seen;
-        o.int("runs", tried.runs).int("whole", tried.whole).int("states", states);
-        o.raw("states_per_s", &format!("{:.0}", states as f64 / seconds));
-        o.int("known_again", again)
-            .int("ends", ends)
-            .int("cut", cut)
-            .int("longest", longest as u64)
-            .int("unreal", unreal);
-        report::outcome(&mut o, tried.found.as_ref().map(|f| (f, small.as_ref())));
-        o
+    let mut clock = Clock::start(options)?;
+    let save_report = |path: Option<&Path>, tried: &Tried, rate: f64, outcome: &Outcome| {
+        let Some(path) = path else { return Ok(()) };
+        replace_file(path, report::of_orders(result(tried, rate, outcome), base, outcome.scenario()).as_bytes())
     };
-    print(&report::printed(result(), bad.as_ref()));
-    if let Some(path) = &asked.report {
-        let text = report::of_orders(result(), base, bad.as_ref().map(|(scenario, _)| scenario));
-        write_file(path, text.as_bytes())?;
+    let few = if options.time.is_some() { u64::MAX } else { 1 };
+    let runs = if base.acts.is_empty() { options.runs.unwrap_or(few) } else { 1 };
+    let mut tried = Tried::default();
+    while tried.runs < runs && tried.found.is_none() && !clock.must_stop() {
+        let seed = base.seed.wrapping_add(tried.runs);
+        let mut orders = Orders::new(&Scenario { seed, ..base.clone() }, limits.clone(), depth).map_err(unusable)?;
+        let before = tried.seen;
+        tried.runs += 1;
+        loop {
+            let has_more = advance(&mut orders, &mut tried);
+            tried.seen = sum(before, orders.seen());
+            progress(&format!("{} states", tried.seen.states));
+            clock.save_if_due(|clock| {
+                save_report(
+                    options.interim_report(),
+                    &tried,
+                    clock.rate(tried.seen.states),
+                    &Outcome::new(tried.found.clone()),
+                )
+            });
+            if !has_more || clock.must_stop() {
+                break;
+            }
+        }
     }
-    let Some((scenario, settle)) = bad else { return Ok(()) };
-    write(asked, &scenario, settle)?;
-    Err(Failure::Violated)
+    progress("");
+    say(tried.seen.covers(tried.whole == tried.runs, depth));
+    let rate = clock.rate(tried.seen.states);
+    let mut outcome = Outcome::new(tried.found.take());
+    outcome.minimise(options, limits, &clock);
+    stream.print(&report::printed(result(&tried, rate, &outcome), outcome.scenario()))?;
+    save_report(options.report.as_deref(), &tried, rate, &outcome)?;
+    outcome.finish(options, &clock)
 }
 
-/// Tries all orders of one run.
-fn one(mut orders: Orders, late: &impl Fn() -> bool, tried: &mut Tried) {
-    let shown = std::io::stderr().is_terminal();
-    let mut steps = 0_u64;
-    tried.runs += 1;
-    loop {
+/// Tries up to [`STEPS_PER_CHECK`] more steps of one run. Returns whether any are left.
+fn advance(orders: &mut Orders, tried: &mut Tried) -> bool {
+    (0..STEPS_PER_CHECK).all(|_| {
         match orders.step() {
             Next::More => {}
             Next::Found(found) => tried.found = Some(*found),
             Next::Over => tried.whole += u64::from(orders.seen().cut == 0),
         }
-        steps += 1;
-        let looks = steps.is_multiple_of(LOOK_EVERY);
-        if looks && shown {
-            eprint!("\r{} states ", tried.seen.states + orders.seen().states);
-        }
-        let over = orders.is_over() || tried.found.is_some() || orders.seen().states >= STATES_MAX;
-        if over || looks && late() {
-            break;
-        }
-    }
-    let Seen { states, again, ends, cut, longest, unreal } = orders.seen();
-    let sum = &mut tried.seen;
-    *sum = Seen {
-        states: sum.states + states,
-        again: sum.again + again,
-        ends: sum.ends + ends,
-        cut: sum.cut + cut,
-        longest: sum.longest.max(longest),
-        unreal: sum.unreal + unreal,
-    };
+        !orders.is_over() && tried.found.is_none() && orders.seen().states < STATES_MAX
+    })
 }
 
-/// What was covered and what was not, for people.
-fn say(tried: &Tried, depth: usize) {
-    let Tried { runs, whole, seen, .. } = tried;
-    if std::io::stderr().is_terminal() {
-        eprint!("\r");
+fn sum(a: Seen, b: Seen) -> Seen {
+    Seen {
+        states: a.states + b.states,
+        again: a.again + b.again,
+        ends: a.ends + b.ends,
+        cut: a.cut + b.cut,
+        longest: a.longest.max(b.longest),
+        unreal: a.unreal + b.unreal,
     }
-    eprintln!("{}", seen.covers(*whole == *runs, depth));
+}
+
+fn result(tried: &Tried, rate: f64, outcome: &Outcome) -> JsonObject {
+    let mut o = JsonObject::new();
+    let Seen { states, again, ends, cut, longest, unreal } = tried.seen;
+    o.int("runs", tried.runs).int("whole", tried.whole).int("states", states);
+    o.raw("states_per_s", &format!("{rate:.0}")).int("known_again", again);
+    o.int("ends", ends).int("cut", cut).int("longest", longest as u64).int("unreal", unreal);
+    outcome.describe(&mut o);
+    o
 }

@@ -1,20 +1,31 @@
 //! What a search looks for and which faults there may be, from the command line.
 
-use crate::terminal::{Failure, unusable};
+use crate::terminal::{Failure, did_you_mean, unusable};
+use crate::values::number;
 use lightcone_core::engine::explore::{Condition, Fault, Limits};
 use lightcone_core::tables::LabSpec;
 
-/// As it was asked for.
-#[derive(Default)]
-pub(super) struct Asked {
-    pub(super) watch: Option<String>,
-    pub(super) condition: Option<String>,
-    pub(super) faults: Option<String>,
-    pub(super) most: Option<u64>,
+/// The largest value of `--most-faults`.
+const FAULTS_MAX: u64 = 1_000;
+
+#[derive(clap::Args)]
+pub(super) struct LimitOptions {
+    /// Check only these rules, separated by commas
+    #[arg(long, value_name = "RULES")]
+    watch: Option<String>,
+    /// Search for a condition instead, such as '2 candidate and message over 500 ms'; combine with and, or, not, within 300 ms
+    #[arg(long, value_name = "TEXT")]
+    condition: Option<String>,
+    /// Allow only these faults: crash, pause, partition, loss, duplication, delay, reordering; or none
+    #[arg(long)]
+    faults: Option<String>,
+    /// Maximum number of faults per run [default with --systematic: 0]
+    #[arg(long = "most-faults", value_name = "N", value_parser = number(0, FAULTS_MAX))]
+    most: Option<u64>,
 }
 
-impl Asked {
-    /// The same, checked against a lab.
+impl LimitOptions {
+    /// Checks the options against a lab.
     pub(super) fn limits(&self, spec: &'static LabSpec) -> Result<Limits, Failure> {
         let mut limits = Limits { most: self.most.map(|n| n as u32), ..Limits::default() };
         if let Some(rules) = &self.watch {
@@ -45,6 +56,10 @@ fn names<T>(
     let read = |name: &str| read(name).ok_or(name.to_string());
     text.split(',').map(|name| read(name.trim())).collect::<Result<_, _>>().map_err(|name| {
         let all: Vec<&str> = all.into_iter().collect();
-        unusable(format!("{option}: there is no {what} {name:?}; there are {}", all.join(", ")))
+        unusable(format!(
+            "{option}: there is no {what} {name:?}; there are {}{}",
+            all.join(", "),
+            did_you_mean(&name, all.iter().copied())
+        ))
     })
 }

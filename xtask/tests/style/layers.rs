@@ -66,9 +66,10 @@ const LAYERS: [(&str, &[&[&str]]); 4] = [
         "cli/src",
         &[
             &["terminal"],
-            &["picture"],
+            &["input", "output", "values"],
+            &["picture", "usage"],
             &["film"],
-            &["exercise", "explore", "history", "import", "labs", "memory_trace", "render", "run"],
+            &["exercise", "explore", "history", "import", "labs", "manual", "memory_trace", "render", "run"],
             &["main"],
         ],
     ),

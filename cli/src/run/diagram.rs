@@ -1,0 +1,125 @@
+//! The space-time diagram as text: one column per process, one row per event, and time running downwards.
+
+use super::summary::counted;
+use crate::terminal::{BAD, BOLD, FAINT, printable};
+use anstyle::Style;
+use lightcone_core::engine::Run;
+use lightcone_core::trace::{Kind, LAYER_LINK, NO_NODE, NONE, NodeId, Record, RecordId};
+use lightcone_core::views::diagram::Index;
+
+/// Columns from one lane to the next.
+const LANE_WIDTH: usize = 3;
+/// Descriptions get at least this many columns, even if the lanes fill the terminal.
+const TEXT_WIDTH_MIN: usize = 30;
+const LEGEND: &str = "● event  ○ request, reply or change of state  ├─>● message arrives\n\
+                      × crash or lost message  ┊ crashed or paused  ! part of a violation";
+
+/// The diagram, with ANSI styles, wrapped at `width` columns.
+pub(super) fn write(run: &Run, width: usize) -> String {
+    let (trace, index) = (run.trace(), Index::of(run));
+    let blamed: Vec<RecordId> = run.violations().into_iter().flat_map(|v| v.events.into_iter().chain([v.id])).collect();
+    let (id_width, time_width) = (trace.len().to_string().len().max(2), millis(trace.last_us()).len());
+    let margin = |id: &str, time: &str| format!("{id:>id_width$} {time:>time_width$}");
+    let blank = margin("", "");
+    let text_width = width.saturating_sub(blank.len() + 3 + LANE_WIDTH * trace.width()).max(TEXT_WIDTH_MIN);
+    let mut out = String::new();
+    for (row, names) in header(run.names()).iter().enumerate().rev() {
+        let margin = if row == 0 { &margin("id", "ms") } else { &blank };
+        out += &format!("{BOLD}{margin}   {names}{BOLD:#}\n");
+    }
+    let mut lanes: Vec<char> = format!("{:LANE_WIDTH$}", '│').repeat(trace.width()).chars().collect();
+    let mut hidden = 0;
+    for id in 0..trace.len() {
+        let (record, is_blamed) = (trace.record(id), blamed.contains(&id));
+        if !is_blamed && (is_housekeeping(record) || index.is_routine(id)) {
+            hidden += u32::from(record.kind != Kind::Boot);
+            continue;
+        }
+        match record.kind {
+            Kind::Crash | Kind::Pause => lanes[column(record.node)] = '┊',
+            Kind::Restart | Kind::Resume => lanes[column(record.node)] = '│',
+            _ => {}
+        }
+        let (flag, style) = if is_blamed { ('!', BAD) } else { (' ', Style::new()) };
+        let margin = margin(&id.to_string(), &millis(record.at_us));
+        let first = format!("{FAINT}{margin}{FAINT:#} {style}{flag}{style:#} {}", draw(run, record, lanes.clone()));
+        let continued = format!("{blank}   {}", String::from_iter(&lanes));
+        for (i, line) in textwrap::wrap(&printable(&describe(run, id)), text_width).iter().enumerate() {
+            out += &format!("{}{style}{line}{style:#}\n", if i == 0 { &first } else { &continued });
+        }
+    }
+    out += &format!("\n{LEGEND}\n");
+    if hidden > 0 {
+        out += &format!("Not shown: {} (heartbeats, link frames, disk writes)\n", counted(hidden, "routine event"));
+    }
+    out + "\n"
+}
+
+fn millis(us: u64) -> String {
+    format!("{}.{:03}", us / 1_000, us % 1_000)
+}
+
+fn column(node: NodeId) -> usize {
+    usize::from(node) * LANE_WIDTH
+}
+
+fn is_housekeeping(record: &Record) -> bool {
+    matches!(record.kind, Kind::Boot | Kind::Link | Kind::Persist)
+        || record.kind == Kind::Drop && record.code & LAYER_LINK != 0
+}
+
+/// The rows of process names, bottom row first. Each name starts above its lane, in the lowest row that has room.
+fn header(names: &[String]) -> Vec<String> {
+    let mut rows: Vec<String> = Vec::new();
+    for (lane, name) in names.iter().enumerate() {
+        let (start, name) = (lane * LANE_WIDTH, printable(name));
+        match rows.iter_mut().find(|row| row.chars().count() < start) {
+            Some(row) => *row = format!("{row:start$}{name}"),
+            None => rows.push(format!("{:start$}{name}", "")),
+        }
+    }
+    rows
+}
+
+/// Draws a record's mark, and its arrow if it has one, over the empty lanes.
+fn draw(run: &Run, record: &Record, mut cells: Vec<char>) -> String {
+    let mark = match record.kind {
+        Kind::Crash | Kind::Drop => '×',
+        kind if kind.ticks() => '●',
+        _ => '○',
+    };
+    if matches!(record.kind, Kind::Receive | Kind::Drop) && record.message != NONE {
+        let message = run.trace().message(record.message);
+        let (from, to) = (column(message.from), column(message.to));
+        cells[from.min(to)..from.max(to)].fill('─');
+        if from < to {
+            (cells[from], cells[to - 1]) = ('├', '>');
+        } else if to < from {
+            (cells[from], cells[to + 1]) = ('┤', '<');
+        }
+        cells[to] = mark;
+    } else if record.node == NO_NODE {
+        let last_lane = cells.len() - LANE_WIDTH;
+        cells[..=last_lane].fill('═');
+    } else {
+        cells[column(record.node)] = mark;
+    }
+    String::from_iter(cells)
+}
+
+fn describe(run: &Run, id: RecordId) -> String {
+    let (record, label) = (run.trace().record(id), run.label(id));
+    let kind = record.kind.name();
+    let text = if label.contains(kind) || matches!(record.kind, Kind::State | Kind::Drop) {
+        label
+    } else {
+        format!("{kind} {label}")
+    };
+    let clock =
+        run.own_clock(id).map_or(String::new(), |(_, after)| format!(" {}", format!("{after:?}").replace(' ', "")));
+    if record.kind == Kind::Receive {
+        // The arrow is drawn in the row of its arrival, so the text has to say where it started.
+        return format!("{text}{clock} (sent at #{})", record.cause);
+    }
+    text + &clock
+}

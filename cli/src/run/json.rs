@@ -1,0 +1,86 @@
+//! The result of a run for programs: one JSON object.
+
+use lightcone_core::base::json::{JsonObject, list, quote};
+use lightcone_core::engine::Run;
+use lightcone_core::trace::{Kind, RecordId};
+use std::collections::BTreeSet;
+
+/// What the result needs from each record, collected before a long run discards it.
+#[derive(Default)]
+pub(super) struct Tally {
+    /// The number of records of each kind.
+    counts: [u64; Kind::ALL.len()],
+    replies: Vec<String>,
+}
+
+impl Tally {
+    pub(super) fn add(&mut self, run: &Run, id: RecordId) {
+        let kind = run.trace().record(id).kind;
+        self.counts[kind as usize] += 1;
+        if kind == Kind::Reply {
+            self.replies.push(reply(run, id));
+        }
+    }
+}
+
+/// The whole object, on one line.
+pub(super) fn write(run: &Run, tally: &Tally) -> String {
+    let scenario = run.scenario();
+    let mut o = JsonObject::new();
+    o.text("lab", scenario.lab.spec().id).raw("seed", &scenario.seed.to_string());
+    o.int("until_us", scenario.until_us).int("events", run.trace().len());
+    o.text("trace_hash", &format!("{:016x}", run.hash()));
+    o.list(
+        "violations",
+        run.violations().iter().map(|v| {
+            let mut o = JsonObject::new();
+            o.int("id", v.id).text("rule", v.rule).text("explain", &v.explain);
+            o.list("events", v.events.iter().map(u32::to_string)).end()
+        }),
+    );
+    o.raw("metrics", &metrics(run, tally)).list("replies", tally.replies.iter().map(String::as_str));
+    o.raw("state", &state(run)).end()
+}
+
+fn metrics(run: &Run, tally: &Tally) -> String {
+    let mut o = JsonObject::new();
+    o.int("messages", run.trace().message_count());
+    for kind in [Kind::Send, Kind::Receive, Kind::Drop, Kind::Local, Kind::Deliver, Kind::Timeout, Kind::Refused] {
+        o.int(kind.name(), tally.counts[kind as usize]);
+    }
+    for (name, value) in run.metrics() {
+        o.int(name, value);
+    }
+    o.end()
+}
+
+fn reply(run: &Run, id: u32) -> String {
+    let record = run.trace().record(id);
+    let mut o = JsonObject::new();
+    o.int("id", id).int("at_us", record.at_us).text("node", &run.names()[usize::from(record.node)]);
+    o.raw("data", &run.data(id)).end()
+}
+
+fn state(run: &Run) -> String {
+    let frame = run.frame();
+    let mut o = JsonObject::new();
+    for process in &frame.processes {
+        let mut p = JsonObject::new();
+        p.text("status", process.status.name());
+        for field in &process.fields {
+            p.text(&field.name, &field.value);
+        }
+        o.raw(&process.name, &p.end());
+    }
+    // Copies and frames that are sent again carry the same message.
+    let in_flight: BTreeSet<u32> = frame.in_flight.iter().filter_map(|f| f.message).collect();
+    o.raw("in_flight", &list(in_flight.iter().map(u32::to_string)));
+    if let Some(groups) = &frame.network.groups {
+        let sides = (0..=groups.iter().copied().max().unwrap_or(0)).map(|g| {
+            let members = run.names().iter().zip(groups).filter(|(_, group)| **group == g);
+            list(members.map(|(name, _)| quote(name)))
+        });
+        o.raw("partition", &list(sides));
+    }
+    o.end()
+}

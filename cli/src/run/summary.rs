@@ -1,0 +1,74 @@
+//! The result of a run for people: its size, its rules, and how to look at a violation.
+
+use super::Options;
+use crate::terminal::{BAD, BOLD, FAINT, GOOD, printable, shell_word};
+use lightcone_core::base::json::millis_text;
+use lightcone_core::base::words::grouped;
+use lightcone_core::engine::Run;
+use lightcone_core::tables::Sort;
+
+/// The summary, with ANSI styles, wrapped at `width` columns.
+pub(super) fn write(run: &Run, options: &Options, width: usize) -> String {
+    let scenario = run.scenario();
+    let (title, lab) = (printable(scenario.name()), scenario.lab.spec().id);
+    let mut lines = vec![
+        format!("{BOLD}{title}{BOLD:#} ({lab}, seed {})", scenario.seed),
+        format!(
+            "{} and {} in {} ms; trace hash {:016x}",
+            counted(run.trace().len(), "event"),
+            counted(run.trace().message_count(), "message"),
+            millis_text(scenario.until_us),
+            run.hash()
+        ),
+        String::new(),
+    ];
+    lines.extend(rules(run, options.settle));
+    let wrapping =
+        textwrap::Options::new(width).subsequent_indent("  ").word_splitter(textwrap::WordSplitter::NoHyphenation);
+    let wrapped: Vec<String> = lines.iter().map(|line| textwrap::fill(line, &wrapping)).collect();
+    // Commands are not wrapped, so that they can be copied.
+    format!("{}\n\n{}\n", wrapped.join("\n"), next_commands(run, options).join("\n"))
+}
+
+/// A number with its noun: "1 event", "1,200 events".
+pub(super) fn counted(count: u32, noun: &str) -> String {
+    format!("{} {noun}{}", grouped(count.into()), if count == 1 { "" } else { "s" })
+}
+
+fn rules(run: &Run, settled: bool) -> Vec<String> {
+    let violations = run.violations();
+    let (mut held, mut unchecked) = (Vec::new(), Vec::new());
+    for rule in run.scenario().lab.spec().rules {
+        if violations.iter().all(|violation| violation.rule != rule.name) {
+            let list = if settled || rule.sort == Sort::Safety { &mut held } else { &mut unchecked };
+            list.push(rule.name);
+        }
+    }
+    let mut lines: Vec<String> = violations
+        .iter()
+        .map(|v| format!("{BAD}✗ {} violated{BAD:#} at event {}: {}", v.rule, v.id, printable(&v.explain)))
+        .collect();
+    if !held.is_empty() {
+        lines.push(format!("{GOOD}✓ {} held:{GOOD:#} {}", counted(held.len() as u32, "rule"), held.join(", ")));
+    }
+    if !unchecked.is_empty() {
+        lines.push(format!("{FAINT}– Add --settle to check liveness:{FAINT:#} {}", unchecked.join(", ")));
+    }
+    lines
+}
+
+fn next_commands(run: &Run, options: &Options) -> Vec<String> {
+    let name = shell_word(&options.scenario);
+    let until = options.until_us.map_or(String::new(), |us| format!(" --until-ms {}", millis_text(us)));
+    let changes = until + if options.settle { " --settle" } else { "" };
+    let mut lines = Vec::new();
+    if !options.diagram {
+        lines.push(format!("Diagram: lightcone run {name}{changes} --diagram"));
+    }
+    // `render` has neither option, so with them it would draw a different run.
+    if run.is_violated() && changes.is_empty() {
+        lines.push(format!("Figure:  lightcone render {name} --preset page -o violation.svg"));
+    }
+    lines.push(format!("Details: lightcone run {name}{changes} --json"));
+    lines
+}
