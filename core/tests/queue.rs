@@ -66,6 +66,7 @@ impl Cast {
             ("visibility_ms", dice.range(250, 500).to_string()),
             ("max_receives", max_receives.to_string()),
             ("process_ms", dice.of(&[0, 5, 20]).to_string()),
+            ("late_ack", if dice.percent(35) { "\"refuse\"" } else { "\"accept\"" }.into()),
             ("auto_ack", auto_ack.to_string()),
             ("disk_ms", dice.of(&[1, 5, 20]).to_string()),
             ("heartbeat_ms", dice.range(30, 100).to_string()),

@@ -22,7 +22,7 @@ const fn millis(name: &'static str, min_us: u64, max_us: u64, default: &'static 
     Param::millis(name, min_us..=max_us, default, says)
 }
 
-pub(super) static SETUP: [Param; 16] = [
+pub(super) static SETUP: [Param; 17] = [
     Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers."),
     Param::int("producers", 1..=CLIENTS_MAX, "1", "Number of producers."),
     Param::int("consumers", 1..=CLIENTS_MAX, "2", "Number of consumers."),
@@ -50,6 +50,12 @@ pub(super) static SETUP: [Param; 16] = [
     ),
     millis("process_ms", 0, PATIENCE_US_MAX, "40", "How long a consumer works on a message."),
     Param::new("auto_ack", Takes::Bool, "true", "A consumer acknowledges by itself what it has processed."),
+    Param::new(
+        "late_ack",
+        Takes::Choice(&["accept", "refuse"]),
+        "\"accept\"",
+        "An acknowledgement with the newest receipt, after the visibility timeout: standard SQS queues accept it, FIFO queues refuse it.",
+    ),
     millis("disk_ms", 1, PERIOD_US_MAX, "5", "How long a write to disk takes."),
     millis("heartbeat_ms", 1_000, PERIOD_US_MAX, "100", "Time between two heartbeats of a broker."),
     millis("suspect_ms", 2_000, SUSPECT_US_MAX, "350", "Whom a broker has not heard for so long, it suspects."),

@@ -278,7 +278,7 @@ fn spread(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: De
     }
 }
 
-/// An acknowledgement: it counts where it names the delivery that is in flight.
+/// An acknowledgement: it counts only if it names the newest delivery.
 fn acknowledge(
     at: At<'_>,
     broker: &mut Broker,
@@ -327,7 +327,9 @@ fn judge(at: At<'_>, share: &Share, client: NodeId, id: Id, receipt: Receipt) ->
         // Broken on purpose: whatever delivery it names, the message is taken for done.
         return Ok(Some(Delivery { count: item.receives(), receipt, consumer: client }));
     }
-    match front.flying.get(&id).map(|flight| flight.delivery).filter(|d| d.receipt == receipt) {
+    let in_flight = front.flying.get(&id).map(|flight| flight.delivery).filter(|d| d.receipt == receipt);
+    let timed_out = last.filter(|_| at.ctx.setup.accept_late_ack && front.ready.has(id));
+    match in_flight.or(timed_out) {
         Some(delivery) if delivery.consumer == client => Ok(Some(delivery)),
         Some(_) => Err(Refusal::NotYours),
         None => Err(Refusal::Over),

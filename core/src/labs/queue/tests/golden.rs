@@ -130,9 +130,9 @@ fn a_late_acknowledgement_does_not_end_the_next_delivery() {
 }
 
 #[test]
-fn a_delivery_that_is_over_cannot_be_acknowledged_though_nobody_has_the_next_one() {
+fn a_fifo_queue_refuses_the_newest_receipt_after_the_timeout() {
     let acts = [("1", produce("\"tea\"", "b2")), ("50", consume("w1", "b2")), ("200", ack("w1", "null"))];
-    play("over", ",\"auto_ack\":false", &acts, 230);
+    play("over", ",\"late_ack\":\"refuse\",\"auto_ack\":false", &acts, 230);
 }
 
 #[test]

@@ -114,14 +114,36 @@ fn a_partition_acknowledges_nothing_by_itself() {
     assert_eq!((metric(&run, "lag"), metric(&run, "acked")), (metric(&run, "produced"), 0));
 }
 
-/// aws/aws-sdk-js #1279 and #1750: a receipt whose time is over is refused, and says so.
+/// aws/aws-sdk-js #1279 and #1750: a FIFO queue refuses a receipt after the visibility timeout. A standard queue accepts it,
+/// unless the message has been delivered again or moved to the dead-letter queue.
 #[test]
-fn a_receipt_whose_time_is_over_is_refused_with_the_reason() {
-    let acts = [(1, produce("\"tea\"")), (60, consume("w1", "b2")), (400, ask("w1", "ack", "\"message_id\":\"p1-1\""))];
-    let run = run(scenario("\"auto_ack\":false,\"process_ms\":20,\"visibility_ms\":200", &acts, 600));
-    let reply =
-        lines(&run).into_iter().rfind(|line| line["data"]["op"] == "ack" && line["kind"] == "reply").expect("a reply");
-    assert_eq!((&reply["data"]["ok"], &reply["data"]["reason"]), (&false.into(), &"that delivery is over".into()));
+fn the_newest_receipt_counts_after_the_timeout_unless_the_setting_refuses_it() {
+    for (more, next_consume_ms, accepted) in [
+        ("", 1_100, true),
+        (r#","storage":"shared""#, 1_100, true),
+        (r#","late_ack":"refuse""#, 1_100, false),
+        (r#","max_receives":1"#, 1_100, false),
+        ("", 500, false),
+        ("", 900, false),
+    ] {
+        let acts = [
+            (1, produce("\"tea\"")),
+            (100, consume("w1", "b2")),
+            (1_000, ask("w1", "ack", "\"message_id\":\"p1-1\"")),
+            (next_consume_ms, consume("w2", "b2")),
+        ];
+        let run = run(scenario(&format!(r#""auto_ack":false,"visibility_ms":200{more}"#), &acts, 1_300));
+        let lines = lines(&run);
+        let reply =
+            |op: &str| &lines.iter().rfind(|l| l["data"]["op"] == op && l["kind"] == "reply").expect(op)["data"];
+        assert_eq!(reply("ack")["ok"], accepted, "{more} {next_consume_ms}");
+        if accepted {
+            assert_eq!(reply("consume")["empty"], true);
+        } else {
+            assert_eq!(reply("ack")["reason"], "that delivery is over");
+        }
+        assert_eq!(run.violations(), []);
+    }
 }
 
 /// cloudamqp/lavinmq #975 and nats-io/nats-streaming-server #66: a first delivery is taken for another one, be it always or

@@ -18,14 +18,19 @@ pub(in crate::labs::queue) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook 
         Field::new("a dead broker is suspected", format!("after {}", ms(setup.suspect_us))),
         Field::new("a round trip", format!("seldom over {}", ms(round_us))),
     ];
-    let (mark, says) = if setup.process_us >= setup.visibility_us {
+    let (mark, says) = if setup.process_us >= setup.visibility_us && setup.accept_late_ack {
+        (
+            Mark::Bad,
+            "Processing takes longer than the visibility timeout: a consumer that asks in the meantime gets the same message again.",
+        )
+    } else if setup.process_us >= setup.visibility_us {
         (
             Mark::Bad,
             "A consumer works longer than its message is invisible: every acknowledgement comes too late, and the message is delivered \
              again and again.",
         )
     } else if needs_us >= setup.visibility_us {
-        (Mark::Held, "Some acknowledgements come too late, and their messages are delivered twice.")
+        (Mark::Held, "Some acknowledgements come too late, and their messages may be delivered twice.")
     } else if round_us >= setup.suspect_us {
         (Mark::Bad, "Heartbeats take longer than the brokers wait for each other: they take living ones for dead.")
     } else {
@@ -55,7 +60,11 @@ mod tests {
         let redelivered = |run: &crate::engine::Run| {
             run.metrics().into_iter().find(|(name, _)| *name == "redelivered").map_or(0, |(_, value)| value)
         };
-        for (setup, mark, again) in [("{}", Mark::Plain, false), (r#"{"process_ms":400}"#, Mark::Bad, true)] {
+        for (setup, mark, again) in [
+            ("{}", Mark::Plain, false),
+            (r#"{"process_ms":400}"#, Mark::Bad, false),
+            (r#"{"process_ms":400,"late_ack":"refuse"}"#, Mark::Bad, true),
+        ] {
             let run = played(setup);
             assert_eq!(run.outlook().expect("this lab has one").mark, mark, "{setup}");
             assert_eq!(redelivered(&run) > 0, again, "{setup}");
