@@ -32,7 +32,7 @@ test('a line that begins in the past makes a branch, plays on to the arrival and
   const from = { x: at.x + 30, y: first.y };
   await pull(page, from, { x: from.x + 4, y: last.y }, 'ms on');
   await expect(notice(page)).toContainText('What comes of it');
-  await expect(notice(page)).toContainText('P2 receives hello from P1');
+  await expect(notice(page)).toContainText('P2 receives "hello" from P1');
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   const arrival = (await records(page, 'receive')).at(-1)!;
   expect(await shownMs(page)).toBeCloseTo(arrival.at_us / 1000, 2);
@@ -60,7 +60,7 @@ test('a message that has long arrived answers a click: back to where it was sent
   await tap(page, { x: a.x * 0.4 + b.x * 0.6, y: a.y * 0.4 + b.y * 0.6 });
   await expect(page.getByRole('menu')).toContainText('message m1');
   await entry(page, 'go back and drop it').click();
-  await expect(notice(page)).toContainText(/no longer happens, at [0-9.]+ ms: P2 receives m1 from P1/, { timeout: 20_000 });
+  await expect(notice(page)).toContainText(/no longer happens, at [0-9.]+ ms: P2 receives "m1" from P1/, { timeout: 20_000 });
   await expect(clock(page)).toHaveText(`${(receive.at_us / 1000).toFixed(3)} ms`);
   expect((await trace(page)).some((r) => r.kind === 'receive' && r.message === receive.message)).toBe(false);
   await expect(page.locator('.branch-menu summary')).toContainText('drop message m1');
@@ -202,7 +202,7 @@ test('on a small screen what is chosen is told over the lower third, and the dia
   const a = await place(page, receive.cause!);
   await page.touchscreen.tap(a.x, a.y);
   await expect(sheet.locator('.what')).toBeInViewport({ ratio: 1 });
-  await expect(sheet).toContainText('P1 sends m1 to P2');
+  await expect(sheet).toContainText('P1 sends "m1" to P2');
   expect((await page.locator('#diagram').boundingBox())!).toEqual(before);
   const b = await place(page, receive.id);
   await page.touchscreen.tap(b.x, b.y);

@@ -19,7 +19,6 @@ const MOMENTS: u32 = 8;
 const ALLOWED: &[(&str, &str, &str)] = &[
     ("vector-clocks", "message", "what the whole lab sends"),
     ("total-order", "plain message", "a message that nobody orders"),
-    ("total-order", "cents", "the unit of the account"),
     ("causal-multicast", "message", "what the whole lab sends"),
     ("causal-kv", "answer", "an everyday word"),
     ("causal-kv", "request", "an everyday word"),

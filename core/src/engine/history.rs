@@ -110,6 +110,27 @@ impl History {
         self.machine.describe_message(id, &mut JsonObject::new())
     }
 
+    /// The label of a message, with the user's text in quotes.
+    pub(crate) fn quoted_message_label(&self, id: MessageId) -> String {
+        self.machine.quoted_label(id).unwrap_or_else(|| self.message_label(id))
+    }
+
+    /// The label of a record, with the user's text in quotes.
+    pub(crate) fn quoted_label(&self, record: &Record) -> String {
+        let of_note = |note| {
+            let plain = || self.machine.describe_note(record.kind, note, &mut JsonObject::new());
+            self.machine.quoted_note_label(record.kind, note).or_else(plain)
+        };
+        let named = |id| self.quoted_message_label(id);
+        self.note(record).and_then(of_note).unwrap_or_else(|| match record.kind {
+            Kind::Send => self.send_label(record, named(record.message), &named),
+            Kind::Receive => named(record.message),
+            Kind::Drop => drop_label(record, &named),
+            Kind::Act if let Some(act) = self.act(record) => self.act_words(act, &named),
+            _ => self.describe(record).0,
+        })
+    }
+
     /// Label and `data` of a record.
     pub(crate) fn describe(&self, record: &Record) -> (String, String) {
         let mut data = JsonObject::new();
@@ -124,7 +145,8 @@ impl History {
 
     fn fixed_part(&self, record: &Record, data: &mut JsonObject) -> String {
         match record.kind {
-            Kind::Send => self.send_label(record, data),
+            Kind::Send => self
+                .send_label(record, self.machine.describe_message(record.message, data), &|id| self.message_label(id)),
             Kind::Receive => {
                 let label = self.machine.describe_message(record.message, data);
                 let due_us = self.trace.message(record.message).due_us;
@@ -145,12 +167,7 @@ impl History {
             Kind::Link => self.link_label(record, data),
             Kind::Drop if record.code & LAYER_LINK != 0 => {
                 data.text("reason", drop_reason(record).name()).text("layer", "link");
-                let what = if record.message == NONE {
-                    "a link acknowledgement".into()
-                } else {
-                    format!("a frame with {}", self.message_label(record.message))
-                };
-                format!("{what} lost: {}", drop_words(drop_reason(record)))
+                drop_label(record, &|id| self.message_label(id))
             }
             Kind::Drop => {
                 let message = self.trace.message(record.message);
@@ -159,7 +176,7 @@ impl History {
                 if record.count > 1 {
                     data.int("copy", record.count);
                 }
-                format!("{} lost: {}", self.message_label(record.message), drop_words(drop_reason(record)))
+                drop_label(record, &|id| self.message_label(id))
             }
             _ => self.detail_label(record, data),
         }
@@ -182,11 +199,11 @@ impl History {
         label
     }
 
-    fn send_label(&self, record: &Record, data: &mut JsonObject) -> String {
-        let label = self.machine.describe_message(record.message, data);
+    /// `label` is that of the first message, and `named` gives the others.
+    fn send_label(&self, record: &Record, label: String, named: &dyn Fn(MessageId) -> String) -> String {
         let ids = record.message..record.message + u32::from(record.count);
         let to: Vec<&str> = ids.clone().map(|id| self.name(self.trace.message(id).to)).collect();
-        let others: Vec<String> = ids.skip(1).map(|id| self.message_label(id)).collect();
+        let others: Vec<String> = ids.skip(1).map(named).collect();
         if others.iter().any(|other| *other != label) {
             // Several answers leave in one event.
             let labels = iter::once(&label).chain(&others);
@@ -199,8 +216,8 @@ impl History {
     }
 
     /// An act in words, with messages named as everywhere.
-    fn act_words(&self, act: &Act) -> String {
-        let named = |id| if id < self.trace.message_count() { self.message_label(id) } else { id.to_string() };
+    fn act_words(&self, act: &Act, named: &dyn Fn(MessageId) -> String) -> String {
+        let named = |id| if id < self.trace.message_count() { named(id) } else { id.to_string() };
         act.words_with(self.machine.names(), &named)
     }
 
@@ -222,7 +239,7 @@ impl History {
             }
             Some(Detail::Act(act)) => {
                 data.raw("act", &act.json(self.machine.names()));
-                self.act_words(act)
+                self.act_words(act, &|id| self.message_label(id))
             }
             Some(Detail::Refused(refusal)) => {
                 let Refusal { act, reason } = &**refusal;
@@ -286,4 +303,13 @@ const fn drop_words(reason: DropReason) -> &'static str {
         DropReason::Crashed => "its receiver was down",
         DropReason::Act => "taken away on purpose",
     }
+}
+
+fn drop_label(record: &Record, named: &dyn Fn(MessageId) -> String) -> String {
+    let what = match record.message {
+        NONE => "a link acknowledgement".into(),
+        id if record.code & LAYER_LINK != 0 => format!("a frame with {}", named(id)),
+        id => named(id),
+    };
+    format!("{what} lost: {}", drop_words(drop_reason(record)))
 }

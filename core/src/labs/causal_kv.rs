@@ -43,6 +43,7 @@ mod words;
 
 use crate::base::json::{Doc, InputError, JsonObject, Payload};
 use crate::labs::kit::cast::{self, Servers};
+use crate::labs::kit::words::Quoting;
 use crate::protocol::{BandOf, Context, Guard, Input, Misfit, Out, ProcessInfo, Protocol, Seen, Story};
 use crate::tables::{LabSpec, Value, Values};
 use crate::trace::frame::{Field, Panel};
@@ -435,7 +436,11 @@ impl Story for CausalKv {
     }
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
-        words::message(ctx, message, data)
+        words::message(ctx, message, data, Quoting::Off)
+    }
+
+    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
+        Some(words::message(ctx, message, &mut JsonObject::new(), Quoting::On))
     }
 
     /// A write on its way to a peer. A repair carries many, and what it brings is applied on arrival: nothing waits.
@@ -454,7 +459,11 @@ impl Story for CausalKv {
     }
 
     fn describe_note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
-        words::note(ctx, kind, note, data)
+        words::note(ctx, kind, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Ctx, kind: Kind, note: &Note) -> Option<String> {
+        words::note(ctx, kind, note, &mut JsonObject::new(), Quoting::On)
     }
 
     fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {

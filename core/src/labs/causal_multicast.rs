@@ -34,6 +34,7 @@ use crate::base::clock;
 use crate::base::json::{JsonObject, Payload};
 use crate::base::log::Log;
 use crate::labs::kit::group::{self, Vector};
+use crate::labs::kit::words::Quoting;
 use crate::protocol::{BandOf, Context, Guard, Input, Misfit, Out, ProcessInfo, Protocol, Seen, Story};
 use crate::tables::{LabSpec, Values};
 use crate::trace::frame::{Band, Field, Panel};
@@ -436,6 +437,10 @@ impl Story for CausalMulticast {
         words::short(message)
     }
 
+    fn quoted_label(_ctx: &Context<Self>, message: &Arc<Letter>) -> Option<String> {
+        Some(words::text_of(message, Quoting::On))
+    }
+
     fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {
         Some((&note.before, &note.after))
     }
@@ -452,7 +457,11 @@ impl Story for CausalMulticast {
     }
 
     fn describe_note(ctx: &Context<Self>, _kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
-        words::describe(ctx, note, data)
+        words::describe(ctx, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Context<Self>, _kind: Kind, note: &Note) -> Option<String> {
+        words::describe(ctx, note, &mut JsonObject::new(), Quoting::On)
     }
 
     fn why(ctx: &Context<Self>, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {

@@ -48,6 +48,7 @@ mod words;
 use crate::base::json::{JsonObject, Payload};
 use crate::base::sheet::Sheet;
 use crate::coherence::{Counters, State as LineState, Transaction};
+use crate::labs::kit::words::Quoting;
 use crate::protocol::{BandOf, Context, Crash, Guard, Input, Misfit, Out, Past, ProcessInfo, Protocol, Seen, Story};
 use crate::tables::{LabSpec, Sample, Value, Values};
 use crate::trace::frame::{Field, Panel};
@@ -377,7 +378,11 @@ impl Story for Mesi {
     }
 
     fn describe_note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
-        words::note(ctx, note, data)
+        words::note(ctx, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Ctx, _kind: Kind, note: &Note) -> Option<String> {
+        words::note(ctx, note, &mut JsonObject::new(), Quoting::On)
     }
 
     fn why(ctx: &Ctx, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {

@@ -10,7 +10,7 @@
 //! already does not take it twice.
 //!
 //! **Consume.** The owner hands out the oldest message that is ready, under a receipt, and makes it invisible for
-//! `visibility_ms`. An acknowledgement names the receipt, and only the receipt of the delivery that is in flight counts:
+//! `visibility_ms`. An acknowledgement names the receipt, and only the newest one counts (after the timeout, see `late_ack`):
 //! then the message becomes a tombstone, here and on all replicas. Without one it becomes visible again; after
 //! `max_receives` deliveries it goes to the dead-letter queue. That is *at least once* (AMQP 0-9-1 and SQS call it the same):
 //! a message may come twice, so what a consumer does with it must not mind.
@@ -50,6 +50,7 @@ mod views;
 mod words;
 
 use crate::base::json::{JsonObject, Payload};
+use crate::labs::kit::words::Quoting;
 use crate::protocol::{BandOf, Context, Guard, Input, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen, Story};
 use crate::tables::{LabSpec, LinkRule, Sample, Value, Values};
 use crate::trace::frame::{Badge, Field, Panel};
@@ -477,7 +478,11 @@ impl Disk {
 
 impl Story for Queue {
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
-        words::message(ctx, message, data)
+        words::message(ctx, message, data, Quoting::Off)
+    }
+
+    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
+        Some(words::message(ctx, message, &mut JsonObject::new(), Quoting::On))
     }
 
     fn message_kind(message: &Message) -> &'static str {
@@ -485,7 +490,11 @@ impl Story for Queue {
     }
 
     fn describe_note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
-        words::note(ctx, kind, note, data)
+        words::note(ctx, kind, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Ctx, kind: Kind, note: &Note) -> Option<String> {
+        words::note(ctx, kind, note, &mut JsonObject::new(), Quoting::On)
     }
 
     fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {

@@ -35,7 +35,9 @@ mod tests;
 mod views;
 
 use crate::base::json::{JsonObject, Payload};
+use crate::base::tag::Tag;
 use crate::labs::kit::group;
+use crate::labs::kit::words::Quoting;
 use crate::protocol::{BandOf, Context, Guard, Input, Misfit, Out, ProcessInfo, Protocol, Seen, Story};
 use crate::tables::{LabSpec, Value, Values};
 use crate::trace::frame::{Field, Panel};
@@ -130,6 +132,8 @@ pub struct Durable {
     recent: VecDeque<(NodeId, u32)>,
     /// The account, in cents.
     balance: i64,
+    /// The balance as text, once a delivered message has used the account. Cached because the lane asks at every record.
+    balance_text: Option<Tag>,
 }
 
 /// A change of what is on disk.
@@ -365,6 +369,7 @@ impl Protocol for TotalOrder {
             delivered: 0,
             recent: VecDeque::new(),
             balance: account::BALANCE_AT_FIRST,
+            balance_text: None,
         }
     }
 
@@ -397,6 +402,9 @@ impl Protocol for TotalOrder {
                 let message = durable.queue.remove(&place).expect("what is delivered was in the queue");
                 durable.delivered += 1;
                 durable.balance = balance;
+                if message.change.is_some() {
+                    durable.balance_text = Some(Tag::new(&account::text(balance)));
+                }
                 durable.recent.push_back((message.origin, message.seq));
                 if durable.recent.len() > RECENT_MAX {
                     durable.recent.pop_front();
@@ -464,7 +472,11 @@ impl Story for TotalOrder {
     }
 
     fn describe_message(ctx: &Context<Self>, message: &Message, data: &mut JsonObject) -> String {
-        notes::message(ctx, message, data)
+        notes::message(ctx, message, data, Quoting::Off)
+    }
+
+    fn quoted_label(ctx: &Context<Self>, message: &Message) -> Option<String> {
+        Some(notes::message(ctx, message, &mut JsonObject::new(), Quoting::On))
     }
 
     fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {

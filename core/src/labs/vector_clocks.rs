@@ -234,6 +234,10 @@ impl Story for VectorClocks {
         words::message(&message.payload.shown())
     }
 
+    fn quoted_label(_ctx: &Context<Self>, message: &Message) -> Option<String> {
+        Some(words::Quoting::On.value(&message.payload, words::message))
+    }
+
     fn describe_note(ctx: &Context<Self>, kind: Kind, note: &Step, data: &mut JsonObject) -> Option<String> {
         data.raw("before", &words::vector(ctx, &note.before)).raw("after", &words::vector(ctx, &note.after));
         (kind == Kind::Local).then(|| "local event".into())

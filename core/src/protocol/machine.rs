@@ -137,12 +137,16 @@ pub trait Machine: DynClone {
     fn encode_note(&self, note: NoteId, out: &mut Vec<u8>);
     /// Label of a message; its fields go into `data`.
     fn describe_message(&self, message: MessageId, data: &mut JsonObject) -> String;
+    /// Label of a message within a sentence, if that differs.
+    fn quoted_label(&self, message: MessageId) -> Option<String>;
     /// What sort of message this is, in a word.
     fn message_kind(&self, message: MessageId) -> &'static str;
     /// What a message says in an election.
     fn ballot(&self, message: MessageId) -> Option<Ballot>;
     /// Fields of a note go into `data`; its label, where it has one of its own.
     fn describe_note(&self, kind: Kind, note: NoteId, data: &mut JsonObject) -> Option<String>;
+    /// Label of a note within a sentence, if the lab quotes anything in it.
+    fn quoted_note_label(&self, kind: Kind, note: NoteId) -> Option<String>;
     /// The protocol's own vector clock before and after the event of a note, where it keeps one.
     fn own_clock(&self, note: NoteId) -> Option<(&[u32], &[u32])>;
     /// The observer's stamp of an event as the lab's own clocks count.

@@ -18,6 +18,11 @@ pub trait Story: Protocol {
         format!("{message:?}")
     }
 
+    /// The label with the user's text in quotes, for sentences: `P2 receives "hi" from P1`. `None` uses the plain label.
+    fn quoted_label(_ctx: &Context<Self>, _message: &Self::Message) -> Option<String> {
+        None
+    }
+
     /// What sort of message this is, in a word: for hiding sorts in the diagram. Messages of one sort look alike to a
     /// person who wants them out of the way, such as acknowledgements or heartbeats.
     fn message_kind(_message: &Self::Message) -> &'static str {
@@ -26,6 +31,11 @@ pub trait Story: Protocol {
 
     /// What a message says in an election, if it says anything: who was for whom is drawn where votes arrive.
     fn ballot(_message: &Self::Message) -> Option<Ballot> {
+        None
+    }
+
+    /// Like [`Story::quoted_label`], for the label that [`Story::describe_note`] gives.
+    fn quoted_note_label(_ctx: &Context<Self>, _kind: Kind, _note: &Self::Note) -> Option<String> {
         None
     }
 

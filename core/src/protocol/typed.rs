@@ -294,12 +294,20 @@ impl<P: Story> Machine for Typed<P> {
         P::describe_message(&self.ctx, self.message(message), data)
     }
 
+    fn quoted_label(&self, message: MessageId) -> Option<String> {
+        P::quoted_label(&self.ctx, self.message(message))
+    }
+
     fn message_kind(&self, message: MessageId) -> &'static str {
         P::message_kind(self.message(message))
     }
 
     fn ballot(&self, message: MessageId) -> Option<Ballot> {
         P::ballot(self.message(message))
+    }
+
+    fn quoted_note_label(&self, kind: Kind, note: NoteId) -> Option<String> {
+        P::quoted_note_label(&self.ctx, kind, self.note(note))
     }
 
     fn describe_note(&self, kind: Kind, note: NoteId, data: &mut JsonObject) -> Option<String> {

@@ -122,6 +122,18 @@ impl Run {
         self.history.message_label(id)
     }
 
+    /// Like [`Run::message_label`], for use in a sentence: text that the user typed is in quotes.
+    #[must_use]
+    pub fn quoted_message_label(&self, id: MessageId) -> String {
+        self.history.quoted_message_label(id)
+    }
+
+    /// Like [`Run::label`], for use in a sentence: message texts that the user typed are in quotes.
+    #[must_use]
+    pub fn quoted_label(&self, id: RecordId) -> String {
+        self.history.quoted_label(self.trace().record(id))
+    }
+
     /// What sort of message this is, in a word.
     #[must_use]
     pub fn message_kind(&self, id: MessageId) -> &'static str {

@@ -8,6 +8,7 @@ use super::replica::VersionId;
 use super::words::{id_text, ids_text, missing_text};
 use super::{CausalKv, Ctx, Message, Note, Outcome, Question, Role, Said, Version};
 use crate::base::clock;
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check, Guard, Seen, Watch};
 use crate::trace::{Kind, NodeId, Record, RecordId};
 use std::collections::BTreeMap;
@@ -194,7 +195,8 @@ impl Session {
         let explain = format!(
             "{name} has {verb} {} under {key}, and now reads {got} there from {}.",
             id_text(ctx, known.id()),
-            ctx.name(node)
+            ctx.name(node),
+            key = quote_name(key)
         );
         Some(Broken { explain, events: vec![*when, id] })
     }
@@ -264,8 +266,7 @@ impl Fits {
                 let got = got.map_or_else(|| "nothing".into(), |got| id_text(ctx, got.id()));
                 let (newer, lost, name) = (id_text(ctx, newer.id()), id_text(ctx, lost.id()), ctx.name(client));
                 let explain = format!(
-                    "{name} reads {newer} and, under {key}, {got}; but {lost}, which is newer, happened before {newer}."
-                );
+                    "{name} reads {newer} and, under {key}, {got}; but {lost}, which is newer, happened before {newer}.", key = quote_name(key));
                 Some(Broken { explain, events: vec![id] })
             })
         })
@@ -286,7 +287,8 @@ impl Fits {
                 "{} reads {got} under {key} from {}; but {} happened before something that it has written or read.",
                 ctx.name(client),
                 ctx.name(node),
-                id_text(ctx, lost.id())
+                id_text(ctx, lost.id()),
+                key = quote_name(key)
             );
             Some(Broken { explain, events: vec![*birth, id] })
         })
@@ -362,7 +364,8 @@ impl Check<CausalKv> for EqualStores {
             ctx.name(record.node),
             text(mine.get(key)),
             ctx.name(there as NodeId),
-            text(theirs.get(key))
+            text(theirs.get(key)),
+            key = quote_name(key)
         );
         Some(Broken { explain, events: vec![self.last[there], id] })
     }

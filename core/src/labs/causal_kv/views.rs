@@ -5,7 +5,7 @@ use super::replica::{Slot, VersionId};
 use super::words::{id_text, ids_text, missing_text, pair};
 use super::{CausalKv, Ctx, Question, Role};
 use crate::base::clock;
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::{Quoting, short_name, shorten};
 use crate::protocol::Seen;
 use crate::trace::frame::{Band, Cell, Field, Mark, Panel};
 use std::collections::BTreeSet;
@@ -25,11 +25,11 @@ fn node_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Node> {
 
 pub(super) fn question_text(question: &Question) -> String {
     match question {
-        Question::Put { key, value } => format!("put {} = {}", shorten(key), shorten(&value.shown())),
-        Question::Delete { key } => format!("delete {}", shorten(key)),
-        Question::Get { key } => format!("get {}", shorten(key)),
+        Question::Put { key, value } => format!("put {} = {}", short_name(key), shorten(&value.shown())),
+        Question::Delete { key } => format!("delete {}", short_name(key)),
+        Question::Get { key } => format!("get {}", short_name(key)),
         Question::GetAll { keys } => {
-            format!("get {}", keys.iter().map(|key| shorten(key)).collect::<Vec<_>>().join(", "))
+            format!("get {}", keys.iter().map(|key| short_name(key)).collect::<Vec<_>>().join(", "))
         }
         Question::Keys => "keys".into(),
         Question::Status => "status".into(),
@@ -118,7 +118,7 @@ fn buffers(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         let mut cells = Vec::new();
         for held in &node.buffer {
             let version = &held.version;
-            let what = format!("{} {}", id_text(ctx, version.id()), pair(version));
+            let what = format!("{} {}", id_text(ctx, version.id()), pair(version, Quoting::Off));
             cells.push(Cell::marked(what, Mark::Held));
             let missing = missing_text(ctx, &lacks(&node.replica, version));
             cells.push(Cell::marked(format!("waits for {missing}"), Mark::Missing));

@@ -5,7 +5,7 @@ use super::views::question_text;
 use super::{Ctx, Fate, Message, Note, Outcome, Question, Said, Versions};
 use crate::base::clock;
 use crate::base::json::{JsonObject, quote};
-use crate::labs::kit::words::{shorten, vector};
+use crate::labs::kit::words::{Quoting, short_name, shorten, vector};
 use crate::trace::{Kind, NodeId};
 use std::sync::Arc;
 
@@ -39,10 +39,10 @@ fn named_missing(ctx: &Ctx, missing: &[u32]) -> String {
 }
 
 /// `x = 1`.
-pub(super) fn pair(version: &Version) -> String {
+pub(super) fn pair(version: &Version, quoting: Quoting) -> String {
     match &version.value {
-        Some(value) => format!("{} = {}", shorten(&version.key), shorten(&value.shown())),
-        None => format!("{} deleted", shorten(&version.key)),
+        Some(value) => format!("{} = {}", short_name(&version.key), quoting.value(value, shorten)),
+        None => format!("{} deleted", short_name(&version.key)),
     }
 }
 
@@ -63,13 +63,13 @@ fn version_data(ctx: &Ctx, version: &Version, data: &mut JsonObject) {
 }
 
 /// Label and `data` of a message.
-pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
+pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject, quoting: Quoting) -> String {
     match message {
         Message::Ask { n, question, deps } => {
             let label = match question {
                 Question::Put { key, value } => {
                     data.text("ask", "put").text("key", key).raw("value", value.json());
-                    format!("put {} = {}", shorten(key), shorten(&value.shown()))
+                    format!("put {} = {}", short_name(key), quoting.value(value, shorten))
                 }
                 Question::Delete { key } => {
                     data.text("ask", "delete").text("key", key);
@@ -94,11 +94,11 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
         }
         Message::Answer { n, outcome } => {
             data.int("n", *n);
-            answer(ctx, outcome, data)
+            answer(ctx, outcome, data, quoting)
         }
         Message::Replicate(version) => {
             version_data(ctx, version, data);
-            format!("{} {}", id_text(ctx, version.id()), pair(version))
+            format!("{} {}", id_text(ctx, version.id()), pair(version, quoting))
         }
         Message::Digest { clock } => {
             data.raw("clock", &vector(ctx, clock));
@@ -135,7 +135,7 @@ fn found_all(ctx: &Ctx, all: &[(Arc<str>, Versions)], data: &mut JsonObject) {
     data.raw("values", &values.end()).raw("writes", &writes.end());
 }
 
-fn answer(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject) -> String {
+fn answer(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject, quoting: Quoting) -> String {
     match outcome {
         Outcome::Written(version) => {
             data.bool("ok", true).raw("write", &id_json(ctx, version.id())).raw("deps", &vector(ctx, &version.deps));
@@ -151,12 +151,12 @@ fn answer(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject) -> String {
             data.raw("write", &id_json(ctx, winner.id()));
             data.raw("deps", &vector(ctx, &winner.deps));
             data.list("concurrent", versions[1..].iter().map(|v| id_json(ctx, v.id())));
-            pair(winner)
+            pair(winner, quoting)
         }
         Outcome::FoundAll(all) => {
             data.bool("ok", true);
             found_all(ctx, all, data);
-            match all.iter().filter_map(live).map(pair).collect::<Vec<_>>() {
+            match all.iter().filter_map(live).map(|version| pair(version, quoting)).collect::<Vec<_>>() {
                 pairs if pairs.is_empty() => "no value".into(),
                 pairs => pairs.join(", "),
             }
@@ -173,7 +173,7 @@ fn answer(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject) -> String {
 }
 
 /// `data` and a better label of a record with a note.
-pub(super) fn note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
+pub(super) fn note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Nothing => None,
         Note::Arrived { fate, clock } => {
@@ -197,16 +197,16 @@ pub(super) fn note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject) ->
             let word = if *late { "released" } else { "applied" };
             let but =
                 if *stored == version.id() { String::new() } else { format!(", {} stays", id_text(ctx, *stored)) };
-            Some(format!("{} {word}: {}{but}", id_text(ctx, version.id()), pair(version)))
+            Some(format!("{} {word}: {}{but}", id_text(ctx, version.id()), pair(version, quoting)))
         }
-        Note::Replied { said, context } if kind == Kind::Reply => Some(reply(ctx, said, context, data)),
+        Note::Replied { said, context } if kind == Kind::Reply => Some(reply(ctx, said, context, data, quoting)),
         Note::Replied { .. } => None,
     }
 }
 
-fn reply(ctx: &Ctx, said: &Said, context: &[u32], data: &mut JsonObject) -> String {
+fn reply(ctx: &Ctx, said: &Said, context: &[u32], data: &mut JsonObject, quoting: Quoting) -> String {
     let mut answered = JsonObject::new();
-    let label = said.outcome.as_ref().map(|outcome| answer(ctx, outcome, &mut answered));
+    let label = said.outcome.as_ref().map(|outcome| answer(ctx, outcome, &mut answered, quoting));
     data.text("node", ctx.name(said.node)).int("n", said.n);
     if let Question::Put { key, .. } | Question::Delete { key } | Question::Get { key } = &said.question {
         data.text("key", key);

@@ -3,7 +3,7 @@
 use super::{About, CausalMulticast, Fate, How, Letter, Missing, Note, missing};
 use crate::base::clock::text;
 use crate::base::json::JsonObject;
-use crate::labs::kit::words::{message as label, vector};
+use crate::labs::kit::words::{Quoting, message as label, vector};
 use crate::protocol::{Context, Seen};
 use crate::trace::NodeId;
 use crate::trace::frame::{Cell, Mark, Panel};
@@ -14,7 +14,11 @@ type Ctx = Context<CausalMulticast>;
 const LIST_ITEMS_MAX: usize = 60;
 
 pub(super) fn short(letter: &Letter) -> String {
-    label(&letter.payload.shown())
+    text_of(letter, Quoting::Off)
+}
+
+pub(super) fn text_of(letter: &Letter, quoting: Quoting) -> String {
+    quoting.value(&letter.payload, label)
 }
 
 /// A multicast by its name.
@@ -35,7 +39,7 @@ pub(super) fn letter(ctx: &Ctx, letter: &Letter, data: &mut JsonObject) {
     data.raw("payload", letter.payload.json()).raw("timestamp", &vector(ctx, &letter.timestamp));
 }
 
-pub(super) fn describe(ctx: &Ctx, note: &Note, data: &mut JsonObject) -> Option<String> {
+pub(super) fn describe(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     let label = match &note.about {
         About::Local => Some("local event".into()),
         About::Sent | About::SentPrivate | About::Received(_, Fate::Ready) => None,
@@ -45,15 +49,19 @@ pub(super) fn describe(ctx: &Ctx, note: &Note, data: &mut JsonObject) -> Option<
                 held.text("component", ctx.name(*component)).int("has", *has).int("needs", *needs);
                 data.raw("held", &held.end());
             }
-            Some(format!("{} held", short(message)))
+            Some(format!("{} held", text_of(message, quoting)))
         }
         About::Received(message, Fate::Duplicate) => {
             data.bool("duplicate", true);
-            Some(format!("{} again: dropped", short(message)))
+            Some(format!("{} again: dropped", text_of(message, quoting)))
         }
         About::Delivered(message, _) => {
             letter(ctx, message, data);
-            Some(format!("{} {}", if message.private.is_some() { "read" } else { "deliver" }, short(message)))
+            Some(format!(
+                "{} {}",
+                if message.private.is_some() { "read" } else { "deliver" },
+                text_of(message, quoting)
+            ))
         }
     };
     data.raw("before", &vector(ctx, &note.before)).raw("after", &vector(ctx, &note.after));

@@ -5,6 +5,7 @@ mod model;
 use super::note::Note;
 use super::{Ctx, Mesi};
 use crate::coherence::State;
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check, Guard, Seen, Watch};
 use crate::trace::{NodeId, Record, RecordId};
 use model::{Model, Read};
@@ -47,7 +48,8 @@ impl Check<Mesi> for SingleWriter {
             watch.ctx.name(*only),
             one.state.letter(),
             watch.ctx.name(*other),
-            two.state.letter()
+            two.state.letter(),
+            line = quote_name(line)
         );
         Some(Broken { explain, events })
     }
@@ -108,8 +110,11 @@ impl Check<Mesi> for ReadLastWrite {
         if got == expected {
             return None;
         }
-        let explain =
-            format!("{} has read {got} of {key}, and {expected} was written last.", watch.ctx.name(record.node));
+        let explain = format!(
+            "{} has read {got} of {key}, and {expected} was written last.",
+            watch.ctx.name(record.node),
+            key = quote_name(&key)
+        );
         Some(Broken { explain, events: written.into_iter().chain([id]).collect() })
     }
 }

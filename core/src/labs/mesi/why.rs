@@ -4,6 +4,7 @@ use super::note::{Change, Commit, Served, Sharing, Taken, Why};
 use super::words;
 use super::{Ctx, Note};
 use crate::coherence::{Event, Family, State, Transaction};
+use crate::labs::kit::words::quote_name;
 use crate::trace::NodeId;
 
 const TABLE: &str = "Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.2";
@@ -21,7 +22,7 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
             format!(
                 "{name} has flushed {} and crashed before it knew that the bus has it. If the answer is still under way, \
                  the bus takes no notice of it: it comes from a life that is over.",
-                line.name
+                quote_name(&line.name)
             ),
             "a crash is told to the bus at once",
         )),
@@ -31,7 +32,7 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
             Some((format!("{text} {}", again(ctx, name, served, taken)), SHARING))
         }
         Note::Waits { transaction, line } => {
-            Some((waits(name, *transaction, &line.name), table_of(ctx.setup.family())))
+            Some((waits(name, *transaction, &quote_name(&line.name)), table_of(ctx.setup.family())))
         }
         Note::Bus(bus) => {
             let cache = ctx.name(bus.down?);
@@ -48,7 +49,7 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
 
 fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
     let Change { line, from, to, why, flushed, gave, cancelled, instead, .. } = change;
-    let (key, broken) = (&line.name, ctx.setup.broken);
+    let (key, broken) = (quote_name(&line.name), ctx.setup.broken);
     let event = match why {
         Why::Crash => return died(ctx, name, change),
         Why::Start => {
@@ -81,7 +82,7 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
 
 /// A line has died with its cache.
 fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
-    let (key, from) = (&change.line.name, change.from);
+    let (key, from) = (quote_name(&change.line.name), change.from);
     let newest = "memory is only as new as the last write-back";
     if change.doubt {
         let text = format!(
@@ -116,7 +117,7 @@ fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
 
 /// The processor reads, and has the line now.
 fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
-    let (key, broken) = (&change.line.name, ctx.setup.broken);
+    let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match change.to {
         State::E if broken.exclusive_without_snoop => {
             format!("Broken on purpose: {name} takes {key} as exclusive, without looking at who else has it.")
@@ -143,7 +144,7 @@ fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
 
 /// The processor writes.
 fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
-    let (key, broken) = (&change.line.name, ctx.setup.broken);
+    let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (change.from, change.to) {
         (State::E, _) => {
             format!("{name} had {key} exclusive: nobody has to be told of the write. That is what E is for.")
@@ -166,7 +167,7 @@ fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
 
 /// Another cache asks, or another line needs the place.
 fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
-    let (key, broken) = (&change.line.name, ctx.setup.broken);
+    let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (event, change.from, change.to) {
         (Event::Evict, State::M | State::O, _) => {
             format!("{key} is in memory now; its place at {name} is free. It was the {LRU}.")
@@ -203,7 +204,7 @@ const fn table_of(family: Family) -> &'static str {
 }
 
 fn served_text(name: &str, through: bool, served: &Served) -> String {
-    let key = &served.key;
+    let key = quote_name(&served.key);
     match (served.hit, served.write, served.from) {
         (true, false, _) => format!("A hit: {name} has a valid copy."),
         (true, true, _) if served.told => {
@@ -220,7 +221,7 @@ fn served_text(name: &str, through: bool, served: &Served) -> String {
 
 /// What made a line be missed that had been here.
 fn again(ctx: &Ctx, name: &str, served: &Served, taken: &Taken) -> String {
-    let (line, key) = (&served.line.name, &served.key);
+    let (line, key) = (quote_name(&served.line.name), quote_name(&served.key));
     let wrote = words::written(ctx, &taken.written);
     match taken.sharing {
         Some(Sharing::False) => format!(
@@ -260,7 +261,7 @@ fn waits(name: &str, transaction: Transaction, line: &str) -> String {
 fn committed(ctx: &Ctx, commit: &Commit) -> String {
     let by = ctx.name(commit.by);
     if commit.transaction == Transaction::Rescue {
-        let line = &commit.line.name;
+        let line = quote_name(&commit.line.name);
         return match commit.from {
             Some(cache) => format!("{} still has {line}, and memory takes it: nothing is lost.", ctx.name(cache)),
             None => format!("Nobody has {line} any more: its newest value is lost with its owner."),

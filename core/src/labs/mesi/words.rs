@@ -5,7 +5,7 @@ use super::note::{BusNote, Change, Commit, Served, Taken, Why};
 use super::{Access, Answer, Ctx, Message, Note, Tally};
 use crate::base::json::{JsonObject, quote};
 use crate::coherence::{Family, State, Transaction};
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::{Quoting, short_name, shorten};
 use crate::trace::NodeId;
 use std::rc::Rc;
 
@@ -25,11 +25,11 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
             if let Some(content) = content {
                 data.raw("value", &content.json(by_address));
             }
-            format!("{} {}", transaction.name(), shorten(&line.name))
+            format!("{} {}", transaction.name(), short_name(&line.name))
         }
         Message::Snoop { txn, transaction, line } => {
             data.int("txn", *txn).text("snoop", transaction.name()).text("line", &line.name);
-            format!("snoop {} {}", transaction.name(), shorten(&line.name))
+            format!("snoop {} {}", transaction.name(), short_name(&line.name))
         }
         Message::Answer { txn, life, answer } => {
             data.int("txn", *txn).int("life", *life).text("had", answer.had.letter()).bool("flush", answer.flush);
@@ -50,7 +50,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
         Message::Grant { txn, life, serial, transaction, line, content, shared, from } => {
             data.int("txn", *txn).text("grants", transaction.name()).text("line", &line.name);
             data.int("life", *life).int("serial", *serial).bool("shared", *shared);
-            let name = shorten(&line.name);
+            let name = short_name(&line.name);
             if let Some(content) = content {
                 data.raw("from", &cache_json(ctx, *from)).raw("value", &content.json(by_address));
             }
@@ -80,15 +80,15 @@ pub(super) fn had(answer: &Answer) -> String {
 }
 
 /// Fields of a note go into `data`; its label.
-pub(super) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObject) -> Option<String> {
+pub(super) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Changed(change) => Some(changed(ctx, change, data)),
         Note::Doubt { line, txn, content } => {
             data.text("line", &line.name).int("txn", *txn).bool("doubt", true);
             data.raw("value", &content.json(ctx.setup.by_address()));
-            Some(format!("flush of {} may be lost", shorten(&line.name)))
+            Some(format!("flush of {} may be lost", short_name(&line.name)))
         }
-        Note::Served(served) => Some(reply(ctx, served, data)),
+        Note::Served(served) => Some(reply(ctx, served, data, quoting)),
         Note::Told(what, json) => {
             data.raw("told", json);
             Some((*what).into())
@@ -109,7 +109,7 @@ fn changed(ctx: &Ctx, change: &Change, data: &mut JsonObject) -> String {
     if let Some(asked) = asked {
         data.text("asked", asked.name());
     }
-    let mut label = format!("{} {}→{}", shorten(&line.name), from.letter(), to.letter());
+    let mut label = format!("{} {}→{}", short_name(&line.name), from.letter(), to.letter());
     let mut add = |name: &str, is: bool, words: &str| {
         if is {
             data.bool(name, true);
@@ -127,7 +127,7 @@ fn changed(ctx: &Ctx, change: &Change, data: &mut JsonObject) -> String {
     label
 }
 
-fn reply(ctx: &Ctx, served: &Served, data: &mut JsonObject) -> String {
+fn reply(ctx: &Ctx, served: &Served, data: &mut JsonObject, quoting: Quoting) -> String {
     let Served { line, key, write, value, hit, from, .. } = served;
     data.text("key", key).raw("value", value_json(value.as_ref())).bool("hit", *hit);
     if line.name != *key {
@@ -141,14 +141,14 @@ fn reply(ctx: &Ctx, served: &Served, data: &mut JsonObject) -> String {
     if falsely {
         data.bool("false_sharing", true);
     }
-    let shown = value.as_ref().map_or_else(|| "nothing".into(), |value| shorten(&value.shown()));
+    let shown = value.as_ref().map_or_else(|| "nothing".into(), |value| quoting.value(value, shorten));
     let sign = if *write { ":=" } else { "=" };
     let how = match (hit, falsely) {
         (true, _) => "hit",
         (false, false) => "miss",
         (false, true) => "miss by false sharing",
     };
-    format!("{} {sign} {shown}, {how}", shorten(key))
+    format!("{} {sign} {shown}, {how}", short_name(key))
 }
 
 fn bus_note(ctx: &Ctx, note: &BusNote, data: &mut JsonObject) -> Option<String> {
@@ -182,7 +182,7 @@ fn committed(ctx: &Ctx, commit: &Commit, data: &mut JsonObject) -> String {
         Some(false) => ", newest value lost",
         None => "",
     };
-    format!("{} {} {} by {}{found}", txn, transaction.name(), shorten(&line.name), ctx.name(*by))
+    format!("{} {} {} by {}{found}", txn, transaction.name(), short_name(&line.name), ctx.name(*by))
 }
 
 /// A cache's numbers, as JSON.
@@ -225,7 +225,7 @@ pub(super) fn named_moves(family: Family, tally: &Tally) -> Vec<(&'static str, u
 
 /// Who has written what: `C2 wrote 0x1008, C3 wrote 0x1010`.
 pub(super) fn written(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String {
-    let one = |(key, by): &(Rc<str>, NodeId)| format!("{} wrote {}", ctx.name(*by), shorten(key));
+    let one = |(key, by): &(Rc<str>, NodeId)| format!("{} wrote {}", ctx.name(*by), short_name(key));
     let mut all: Vec<String> = written.iter().take(WRITTEN_MAX).map(one).collect();
     if written.len() > WRITTEN_MAX {
         all.push(format!("and {} more words were written", written.len() - WRITTEN_MAX));
@@ -237,7 +237,7 @@ pub(super) fn written(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String {
 pub(super) fn false_sharing(ctx: &Ctx, cache: NodeId, access: &Access, taken: &Taken) -> String {
     let verb = if access.value.is_some() { "writes" } else { "reads" };
     let wrote = written(ctx, &taken.written);
-    format!("false sharing: {} {verb} {}, {wrote}", ctx.name(cache), shorten(&access.key))
+    format!("false sharing: {} {verb} {}, {wrote}", ctx.name(cache), short_name(&access.key))
 }
 
 /// A list of names for people.

@@ -9,6 +9,7 @@ mod settled;
 use super::note::{Because, Place, Replied};
 use super::words::{id_text, receipt_text};
 use super::{Answer, Ctx, Id, Message, Note, Phase, Queue, Receipt};
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check, Guard, Watch};
 use crate::trace::{Kind, NodeId, Record, RecordId};
 use ledger::Ledger;
@@ -108,9 +109,14 @@ impl Check<Queue> for NothingUnexpected {
         let explain = match self.ledger.made.get(message) {
             Some((made, _, _)) if made == body => return None,
             Some((made, ..)) => {
-                format!("{who} has processed {name} of {queue} as {}, but it was made as {}.", body.json(), made.json())
+                format!(
+                    "{who} has processed {name} of {queue} as {}, but it was made as {}.",
+                    body.json(),
+                    made.json(),
+                    queue = quote_name(queue)
+                )
             }
-            None => format!("{who} has processed {name} of {queue}, which nobody has made."),
+            None => format!("{who} has processed {name} of {queue}, which nobody has made.", queue = quote_name(queue)),
         };
         let made = self.ledger.made.get(message).map(|(_, _, at)| *at);
         Some(Broken { explain, events: made.into_iter().chain([id]).collect() })

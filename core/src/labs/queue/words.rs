@@ -7,7 +7,7 @@ use super::members::{Standing, Table};
 use super::note::{Asked, Booted, Fate, Moved, Replied, Saved, Stands};
 use super::{Answer, Ask, Ctx, Message, Note, Refusal};
 use crate::base::json::{JsonObject, list, quote};
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::{Quoting, short_name, shorten};
 use crate::trace::{Kind, NodeId};
 
 /// Most messages that a label or `data` names one by one.
@@ -76,20 +76,20 @@ pub(super) fn sort(message: &Message) -> &'static str {
 }
 
 /// Label and `data` of a message.
-pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
+pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject, quoting: Quoting) -> String {
     match message {
         Message::Ask { n, ask } => {
             data.int("n", *n);
-            ask_words(ctx, ask, data)
+            ask_words(ctx, ask, data, quoting)
         }
         Message::Route { client, n, ask, hops } => {
             data.text("client", ctx.name(*client)).int("n", *n).int("hops", *hops);
-            let label = ask_words(ctx, ask, data);
+            let label = ask_words(ctx, ask, data, quoting);
             format!("{}: {label}", ctx.name(*client))
         }
         Message::Answer { n, answer } => {
             data.int("n", *n);
-            answer_words(ctx, answer, data)
+            answer_words(ctx, answer, data, quoting)
         }
         Message::Heartbeat { table, life, serves, caught_up, .. } => {
             data.raw("table", &table_json(ctx, table)).int("life", *life);
@@ -123,7 +123,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
         }
         Message::Fetch { queue } => {
             data.text("queue", queue);
-            format!("fetch {}", shorten(queue))
+            format!("fetch {}", short_name(queue))
         }
         Message::Marked { queue, id, receipt } => {
             data.text("queue", queue).text("message_id", &id_text(ctx, *id));
@@ -138,16 +138,16 @@ fn delivery_data(ctx: &Ctx, delivery: Delivery, data: &mut JsonObject) {
     data.text("consumer", ctx.name(delivery.consumer));
 }
 
-fn ask_words(ctx: &Ctx, ask: &Ask, data: &mut JsonObject) -> String {
+fn ask_words(ctx: &Ctx, ask: &Ask, data: &mut JsonObject, quoting: Quoting) -> String {
     data.text("queue", ask.queue());
     match ask {
         Ask::Produce { queue, body } => {
             data.text("ask", "produce").raw("message", body.json());
-            format!("{} ← {}", shorten(queue), shorten(&body.shown()))
+            format!("{} ← {}", short_name(queue), quoting.value(body, shorten))
         }
         Ask::Consume { queue } => {
             data.text("ask", "consume");
-            format!("consume {}", shorten(queue))
+            format!("consume {}", short_name(queue))
         }
         Ask::Ack { id, receipt, .. } => {
             data.text("ask", "ack").text("message_id", &id_text(ctx, *id));
@@ -157,7 +157,7 @@ fn ask_words(ctx: &Ctx, ask: &Ask, data: &mut JsonObject) -> String {
     }
 }
 
-fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject) -> String {
+fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject, quoting: Quoting) -> String {
     match answer {
         Answer::Produced => {
             data.bool("ok", true);
@@ -169,7 +169,7 @@ fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject) -> String {
             delivery_data(ctx, *delivery, data);
             data.raw("visibility_ms", &crate::base::json::millis_text(*visibility_us));
             data.int("depth", *depth).int("lag", *lag);
-            let text = item.body.as_ref().map_or_else(String::new, |body| shorten(&body.shown()));
+            let text = item.body.as_ref().map_or_else(String::new, |body| quoting.value(body, shorten));
             let times = if delivery.count > 1 { format!(" (no. {})", delivery.count) } else { String::new() };
             format!("{} {text}{times}", id_text(ctx, item.id))
         }
@@ -191,7 +191,7 @@ fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject) -> String {
 }
 
 /// `data` and a better label of a record with a note.
-pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
+pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Booted(booted) => {
             booted_data(booted, data);
@@ -217,10 +217,10 @@ pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject) -
                 data.text("instead", ctx.name(*instead));
             }
             let verb = if *from_now { "serves" } else { "no longer serves" };
-            Some(format!("{verb} {}", shorten(queue)))
+            Some(format!("{verb} {}", short_name(queue)))
         }
         Note::Stands(stands) => Some(stands_words(ctx, stands, data)),
-        Note::Replied(replied) => Some(replied_words(ctx, replied, data)),
+        Note::Replied(replied) => Some(replied_words(ctx, replied, data, quoting)),
         Note::Came { latency_us, late, levels, count } => {
             data.bool("late", *late).int("receive_count", *count);
             if let Some(us) = latency_us {
@@ -338,7 +338,7 @@ pub(super) fn ring_text(ctx: &Ctx, table: &Table) -> String {
     text
 }
 
-fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject) -> String {
+fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject, quoting: Quoting) -> String {
     match replied {
         Replied::Produced { queue, id } => {
             data.text("queue", queue).text("message_id", &id_text(ctx, *id)).bool("ok", true);
@@ -346,18 +346,18 @@ fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject) -> String 
         }
         Replied::Consumed { queue, got: None } => {
             data.text("queue", queue).bool("empty", true);
-            format!("{} is empty", shorten(queue))
+            format!("{} is empty", short_name(queue))
         }
         Replied::Consumed { queue, got: Some((item, delivery)) } => {
             data.text("queue", queue).text("message_id", &id_text(ctx, item.id));
             data.raw("message", item.body.as_ref().map_or("null", |body| body.json()));
             data.int("receive_count", delivery.count).text("receipt", &receipt_text(ctx, delivery.receipt));
-            let text = item.body.as_ref().map_or_else(String::new, |body| shorten(&body.shown()));
+            let text = item.body.as_ref().map_or_else(String::new, |body| quoting.value(body, shorten));
             format!("{} {text}", id_text(ctx, item.id))
         }
         Replied::Drained { queue, count } => {
             data.text("queue", queue).bool("empty", true).int("count", *count);
-            format!("{} is empty after {count}", shorten(queue))
+            format!("{} is empty after {count}", short_name(queue))
         }
         Replied::Acked { id, receipt, result } => {
             data.text("message_id", &id_text(ctx, *id));

@@ -5,7 +5,7 @@ use super::note::Became;
 use super::words::command_text;
 use super::{AppliedEntry, Because, Command, Ctx, Fate, Note, Saved, Standing, Stands, Voted};
 use crate::base::json::millis_text;
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::{quoted, shorten};
 use crate::trace::NodeId;
 
 type Why = Option<(String, &'static str)>;
@@ -222,7 +222,7 @@ fn applied(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> Why {
         };
     }
     for effect in applied.effects.iter() {
-        let (who, what) = (ctx.name(effect.client), shorten(&effect.resource));
+        let (who, what) = (ctx.name(effect.client), quoted(&shorten(&effect.resource)));
         text += &match effect.change {
             Change::Granted => format!("{who} gets {what} {} under token {}. ", effect.mode.name(), effect.token),
             Change::Queued => format!(

@@ -9,7 +9,7 @@ use super::{
     Told,
 };
 use crate::base::json::{JsonObject, list, quote};
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::short_name;
 use crate::trace::{Kind, NodeId};
 
 /// The word for an outcome, as in the trace format.
@@ -41,9 +41,9 @@ pub(super) fn command_text(ctx: &Ctx, command: &Command) -> String {
         Command::Noop => "no-op".into(),
         Command::Register { client, session } => format!("{} opens session {session}", ctx.name(*client)),
         Command::Acquire { call, resource, mode } => {
-            format!("{} acquires {} {}", name(call), shorten(resource), mode.name())
+            format!("{} acquires {} {}", name(call), short_name(resource), mode.name())
         }
-        Command::Release { call, resource } => format!("{} releases {}", name(call), shorten(resource)),
+        Command::Release { call, resource } => format!("{} releases {}", name(call), short_name(resource)),
         Command::Expire { client, .. } => format!("{}'s lease is over", ctx.name(*client)),
         Command::Withdraw { call } => format!("{} has waited too long", name(call)),
     }
@@ -212,11 +212,11 @@ fn client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String
                 }
                 Ask::Acquire(resource, mode) => {
                     data.text("ask", "acquire").text("resource_id", resource).text("lock_type", mode.name());
-                    format!("acquire {} {}", shorten(resource), mode.name())
+                    format!("acquire {} {}", short_name(resource), mode.name())
                 }
                 Ask::Release(resource) => {
                     data.text("ask", "release").text("resource_id", resource);
-                    format!("release {}", shorten(resource))
+                    format!("release {}", short_name(resource))
                 }
                 Ask::Locks => {
                     data.text("ask", "locks");
@@ -393,7 +393,7 @@ fn replied(ctx: &Ctx, replied: &Replied, data: &mut JsonObject) -> String {
         data.int("left", left);
     }
     let what = match &replied.job {
-        Job::Acquire(resource, _) | Job::Release(resource) => shorten(resource),
+        Job::Acquire(resource, _) | Job::Release(resource) => short_name(resource),
         Job::Work { .. } => "work".into(),
         Job::Locks => "locks".into(),
     };

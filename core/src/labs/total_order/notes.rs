@@ -3,7 +3,7 @@
 use super::{Message, Multicast, TotalOrder, account};
 use crate::base::json::{JsonObject, quote};
 use crate::base::words::shorten;
-use crate::labs::kit::words::{message as label, names};
+use crate::labs::kit::words::{Quoting, message as label, names};
 use crate::protocol::Context;
 use crate::trace::{Kind, NodeId};
 use borsh::BorshSerialize;
@@ -60,19 +60,21 @@ fn write_multicast(ctx: &Context<TotalOrder>, message: &Multicast, data: &mut Js
 }
 
 /// Label and `data` of a message.
-pub(super) fn message(ctx: &Context<TotalOrder>, message: &Message, data: &mut JsonObject) -> String {
+pub(super) fn message(ctx: &Context<TotalOrder>, message: &Message, data: &mut JsonObject, quoting: Quoting) -> String {
     match message {
         Message::Multicast(message) => {
             write_multicast(ctx, message, data);
             let name = name(ctx, message.origin, message.seq);
             match message.change {
                 Some(change) => format!("{name} {}", account::short(change)),
-                None => format!("{name} {}", shorten(&message.payload.shown(), LABEL_CHARS_MAX)).trim_end().to_string(),
+                None => format!("{name} {}", quoting.value(&message.payload, |text| shorten(text, LABEL_CHARS_MAX)))
+                    .trim_end()
+                    .to_string(),
             }
         }
         Message::Plain { payload, timestamp } => {
             data.raw("payload", payload.json()).int("timestamp", *timestamp);
-            label(&payload.shown())
+            quoting.value(payload, label)
         }
         Message::Ack { origin, seq, timestamp } => {
             let mut of = JsonObject::new();

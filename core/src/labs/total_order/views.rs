@@ -42,12 +42,14 @@ pub(super) fn fields(ctx: &Context<TotalOrder>, me: NodeId, seen: &Seen<'_, Tota
     fields
 }
 
-/// The replicated account, in another tone while something is held back: how much of it the bars say.
+/// The balance if the account is in use, otherwise the number of messages held back. The tone shows whether any are.
 pub(super) fn band(durable: &Durable) -> Option<Band> {
-    let tone = if durable.queue.is_empty() { 0 } else { 3 };
-    // An account in debt, or one of more than forty millions, has no room for its number here.
-    let number = u32::try_from(durable.balance).ok();
-    Some(Band { word: if number.is_some() { "cents" } else { "account" }, number, tone, ..Band::default() })
+    let held = durable.queue.len() as u32;
+    let tone = if held == 0 { 0 } else { 3 };
+    match durable.balance_text {
+        Some(about) => Some(Band { word: "balance", about, number: None, tone }),
+        None => (held > 0).then_some(Band { word: "holds", number: Some(held), tone, ..Band::default() }),
+    }
 }
 
 pub(super) fn queues(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>]) -> Panel {

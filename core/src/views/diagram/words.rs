@@ -12,7 +12,7 @@ use crate::trace::{Kind, MessageId, NO_NODE, NONE, RecordId};
 #[must_use]
 pub fn event(run: &Run, id: RecordId) -> String {
     let record = run.trace().record(id);
-    let label = run.label(id);
+    let label = run.quoted_label(id);
     if record.node == NO_NODE {
         return label;
     }

@@ -2,6 +2,7 @@
 
 use super::ledger::Ledger;
 use super::{Watching, is_kept};
+use crate::labs::kit::words::quote_name;
 use crate::labs::queue::members::{Rings, Standing};
 use crate::labs::queue::words::id_text;
 use crate::labs::queue::{Broker, Ctx, Id, Phase, Queue, Role};
@@ -106,10 +107,16 @@ impl Stuck {
                         return Some(format!("{name} is {word}, but {who} still has it as {}.", here.name()));
                     }
                     Some(_) if !keepers.contains(&node) => {
-                        return Some(format!("{who} still has a copy of {name}, and has no part in {queue}."));
+                        return Some(format!(
+                            "{who} still has a copy of {name}, and has no part in {queue}.",
+                            queue = quote_name(&queue)
+                        ));
                     }
                     None if keepers.contains(&node) => {
-                        return Some(format!("{who} is to have a copy of {name} of {queue}, and has none."));
+                        return Some(format!(
+                            "{who} is to have a copy of {name} of {queue}, and has none.",
+                            queue = quote_name(&queue)
+                        ));
                     }
                     _ => {}
                 }

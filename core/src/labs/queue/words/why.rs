@@ -2,7 +2,7 @@
 
 use super::{id_text, receipt_text, refusal_text};
 use crate::base::json::millis_text;
-use crate::labs::kit::words::{names, shorten};
+use crate::labs::kit::words::{names, quoted, shorten};
 use crate::labs::queue::item::Phase;
 use crate::labs::queue::members::Standing;
 use crate::labs::queue::note::{Asked, Because, Fate, Moved, Place, Replied, Saved, Stands};
@@ -27,14 +27,14 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
             format!(
                 "The ring gives {name} no part in {} any more, and the broker that serves it says that all who have one have \
                  these {} messages on disk, under the table that both know: so {name} may throw its copies away.",
-                shorten(queue),
+                quoted(&shorten(queue)),
                 ids.len()
             ),
             REPLICAS,
         )),
         Note::Moved(moved) => Some(self::moved(ctx, name, moved)),
         Note::Serves { queue, from_now, ready, in_flight, instead } => {
-            let queue = shorten(queue);
+            let queue = quoted(&shorten(queue));
             let text = match (from_now, instead) {
                 (true, _) => format!(
                     "{name} is the first broker on the walk from {queue} that lives and serves. It has {ready} messages that \
@@ -81,7 +81,7 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
 }
 
 fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
-    let queue = shorten(asked.ask.queue());
+    let queue = quoted(&shorten(asked.ask.queue()));
     let owner = asked.owner.map_or_else(|| "nobody".into(), |owner| ctx.name(owner).to_string());
     match asked.fate {
         Fate::Routed => {
@@ -150,11 +150,11 @@ fn ack_taken(ctx: &Ctx, name: &str, ask: &Ask) -> String {
     let receipt = ack_receipt(ctx, ask);
     if ctx.setup.broken.stale_ack_accepted {
         return format!(
-            "Broken on purpose: {name} does not ask whether the receipt {receipt} is that of the delivery in flight. The message is done."
+            "Broken on purpose: {name} does not ask whether the receipt {receipt} belongs to the newest delivery. The message is done."
         );
     }
     format!(
-        "The receipt {receipt} is that of the delivery in flight: the message is done, and {name} answers when that is on disk."
+        "The receipt {receipt} belongs to the newest delivery: the message is done, and {name} answers when that is on disk."
     )
 }
 
@@ -273,7 +273,7 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
             (text, REPLICAS)
         }
         Replied::Consumed { got: None, queue } | Replied::Drained { queue, .. } => {
-            (format!("Nothing in {} is ready: what there is may be in flight.", shorten(queue)), VISIBILITY)
+            (format!("Nothing in {} is ready: what there is may be in flight.", quoted(&shorten(queue))), VISIBILITY)
         }
         Replied::Consumed { got: Some((item, delivery)), .. } => (
             format!(

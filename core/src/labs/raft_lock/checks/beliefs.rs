@@ -5,6 +5,7 @@ use super::super::locks::Change;
 use super::super::{Note, RaftLock};
 use super::settled::{client, newest};
 use super::{Stream, Watching};
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check, Seen};
 use crate::trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,7 +48,8 @@ impl Beliefs {
                 let explain = format!(
                     "{one} believes to hold {resource} {} (token {own_token}), and {two} believes to hold it {} (token {token}).",
                     how.name(),
-                    mode.name()
+                    mode.name(),
+                    resource = quote_name(&resource)
                 );
                 let events = BTreeSet::from([mine.since, theirs.since]);
                 return Some(Broken { explain, events: events.into_iter().collect() });
@@ -112,7 +114,8 @@ impl Check<RaftLock> for News {
                 if truth.iter().all(|(held, _)| held != token) {
                     let (name, mode) = (watch.ctx.name(node), mode.name());
                     let explain = format!(
-                        "{name} believes to hold {resource} {mode} (token {token}), and by the lock table it does not."
+                        "{name} believes to hold {resource} {mode} (token {token}), and by the lock table it does not.",
+                        resource = quote_name(resource)
                     );
                     return Some(Broken { explain, events: Vec::new() });
                 }

@@ -5,6 +5,7 @@ use super::super::{Answer, Command, Ctx, Index, Message, Note, RaftLock};
 use super::model::Model;
 use super::{Stream, Watching, applied, effect_text};
 use crate::labs::kit::exclusion::{Exclusion, Holder, Wrong};
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check, Seen};
 use crate::trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +36,10 @@ impl LockExclusion {
                         let theirs = if other.shared { Mode::Shared } else { Mode::Exclusive };
                         let (mine, theirs) = (effect.mode.name(), theirs.name());
                         let other_name = ctx.name(other.who);
-                        let explain = format!("{who} gets {resource} {mine} while {other_name} holds it {theirs}.");
+                        let explain = format!(
+                            "{who} gets {resource} {mine} while {other_name} holds it {theirs}.",
+                            resource = quote_name(resource)
+                        );
                         Broken { explain, events: vec![other.since, id] }
                     }
                     Wrong::Token(last) => {
@@ -259,7 +263,7 @@ impl Check<RaftLock> for GrantsSurvive {
         let explain = format!(
             "{} was told that it has {} under token {token}; no entry has ended that, and the lock table does not have it.",
             watch.ctx.name(given.client),
-            given.resource
+            quote_name(&given.resource)
         );
         Some(Broken { explain, events: given.told.into_iter().collect() })
     }
