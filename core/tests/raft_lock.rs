@@ -423,9 +423,28 @@ const SWITCHES: [Bias; 13] = [
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     // Two leaders of a term that meet are rare: a written scenario shows them.
     let builtin = find("raft-lock").expect("the lab").spec().scenario("broken-vote").expect("it is there");
-    let more: Vec<&str> = run_and_settle(parse(&builtin.json())).violations().iter().map(|v| v.rule).collect();
+    let more = [violated(&builtin.json()), violated(LATE_ACQUIRE)].concat();
     every_switch_is_caught("raft-lock", BROKEN_RUNS, &more, |switch, seeds| {
         let bias = SWITCHES.into_iter().find(|b| b.broken == switch).expect("each switch has its runs");
         play_all(seeds, bias).found
     });
+}
+
+fn violated(scenario: &str) -> Vec<&'static str> {
+    run_and_settle(parse(scenario)).violations().iter().map(|v| v.rule).collect()
+}
+
+/// The first copy of "acquire b" arrives after b was acquired and released. Holding a keeps the client's lease alive.
+const LATE_ACQUIRE: &str = r#"{"format":"lightcone/1","lab":"raft-lock","network":{"delay_ms":5},"until_ms":3000,
+    "setup":{"servers":1,"clients":1,"broken":["no-dedupe"]},"acts":[
+    {"at_ms":500,"act":{"request":{"node":"client_A","op":"acquire","args":{"resource_id":"a"}}}},
+    {"at_ms":600,"act":{"link":{"from":"client_A","to":"S1","delay_ms":1500}}},
+    {"at_ms":600,"act":{"request":{"node":"client_A","op":"acquire","args":{"resource_id":"b"}}}},
+    {"at_ms":601,"act":{"link":{"from":"client_A","to":"S1","delay_ms":5}}},
+    {"at_ms":1500,"act":{"request":{"node":"client_A","op":"release","args":{"resource_id":"b"}}}}]}"#;
+
+#[test]
+fn a_late_duplicate_leaves_an_orphan_lock_unless_it_is_recognised() {
+    assert!(violated(LATE_ACQUIRE).contains(&"no-orphan-lock"));
+    assert_eq!(violated(&LATE_ACQUIRE.replace("\"no-dedupe\"", "")), [""; 0]);
 }

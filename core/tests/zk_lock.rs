@@ -486,7 +486,7 @@ fn no_fault_breaks_a_rule_and_the_counter_is_the_number_of_accepted_increments()
 }
 
 /// Each switch with what its runs are biased to.
-const SWITCHES: [Bias; 10] = [
+const SWITCHES: [Bias; 11] = [
     Bias { broken: "no-fencing", fixed: "work_ms=300;session_ms=400", settles: false, stormy: true, naps: Naps::Long },
     Bias {
         broken: "fence-writes-only",
@@ -509,6 +509,7 @@ const SWITCHES: [Bias; 10] = [
     Bias { broken: "no-guid", fixed: "", settles: true, stormy: true, naps: Naps::No },
     Bias { broken: "watches-forgotten", fixed: "", settles: true, stormy: true, naps: Naps::No },
     Bias { broken: "deaf-to-expiry", fixed: "", settles: true, stormy: true, naps: Naps::Long },
+    Bias { broken: "close-keeps-waiting", fixed: "", settles: false, stormy: false, naps: Naps::No },
 ];
 
 #[test]

@@ -42,6 +42,7 @@ mod why;
 mod words;
 
 use crate::base::json::JsonObject;
+use crate::labs::kit::words::Quoting;
 use crate::protocol::{
     BandOf, Context, Guard, Input, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen, Situation, Story,
 };
@@ -383,6 +384,8 @@ pub enum ToClient {
         /// The client's clock in that.
         at_us: u64,
     },
+    /// The session was closed, as the client requested.
+    SessionClosed,
 }
 
 /// What a server pushes to a client.
@@ -538,12 +541,20 @@ impl Story for ZkLock {
         words::message(ctx, message, data)
     }
 
+    fn quoted_label(_ctx: &Ctx, message: &Message) -> Option<String> {
+        words::quoted_label(message)
+    }
+
     fn message_kind(message: &Message) -> &'static str {
         words::sort(message)
     }
 
     fn describe_note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
-        words::notes::note(ctx, note, data)
+        words::notes::note(ctx, note, data, Quoting::Off)
+    }
+
+    fn quoted_note_label(ctx: &Ctx, _kind: Kind, note: &Note) -> Option<String> {
+        words::notes::note(ctx, note, &mut JsonObject::new(), Quoting::On)
     }
 
     fn why(ctx: &Ctx, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {

@@ -34,6 +34,11 @@ impl<J> Jobs<J> {
         if open.is_some() { None } else { self.waiting.pop_front() }
     }
 
+    /// Removes and returns all waiting jobs.
+    pub fn drain(&mut self) -> impl Iterator<Item = (RecordId, J)> {
+        self.waiting.drain(..)
+    }
+
     /// A number for the next question.
     pub fn number(&mut self) -> u32 {
         self.serial += 1;

@@ -50,6 +50,7 @@ pub(super) fn all(ctx: &Ctx) -> Vec<Guard<RaftLock>> {
         Guard::of("belief", beliefs::Beliefs::default()),
         Guard::of("news", beliefs::News::default()),
         Guard::of("stuck", settled::Stuck),
+        Guard::of("no-orphan-lock", settled::NoOrphanLock),
     ]
 }
 

@@ -144,7 +144,7 @@ static HTTP: [HttpForm; 4] = [
     HttpForm { asked: None, performer: Performer::Asked, ..form("GET", "/metrics", "metrics") },
 ];
 
-static RULES: [Rule; 18] = [
+static RULES: [Rule; 19] = [
     Rule::safety("election-safety", "A term has at most one leader.", "Ongaro & Ousterhout 2014, §5.2, Figure 3"),
     Rule::safety("leader-append-only", "A leader never overwrites or deletes entries of its log.", "§5.3, Figure 3"),
     Rule::safety(
@@ -205,6 +205,11 @@ static RULES: [Rule; 18] = [
         "news",
         "In the end each client believes to hold what the lock table says.",
         "told with every answer",
+    ),
+    Rule::liveness(
+        "no-orphan-lock",
+        "In the end no client holds a lock that it was never told about.",
+        "§8, thesis 6.3",
     ),
     Rule::liveness(
         "stuck",

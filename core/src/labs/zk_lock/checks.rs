@@ -3,6 +3,7 @@
 mod agreement;
 mod beliefs;
 mod fenced;
+mod orphans;
 mod queue;
 mod settled;
 
@@ -24,6 +25,7 @@ pub(super) fn all(ctx: &Ctx) -> Vec<Guard<ZkLock>> {
         Guard::of("acknowledged-survives", agreement::AcknowledgedSurvives::default()),
         Guard::of("news", settled::News::default()),
         Guard::of("stuck", settled::Stuck),
+        Guard::of("no-orphan-lock", orphans::NoOrphanLock::default()),
     ]
 }
 

@@ -12,6 +12,8 @@
 //! When the connection is lost during (1), nobody knows whether there is a node. After `sync` the guid is looked for among
 //! the children. A node that is missing went with its session: then all begins again. To unlock is to delete.
 //!
+//! Closing a client fails the requests that wait for a lock or for the file. Only a later request opens a new session.
+//!
 //! One thing at a time is asked of the ensemble. The lock is not re-entrant: who asks for it twice waits for himself.
 
 mod connection;
@@ -20,7 +22,7 @@ pub(super) mod work;
 
 use super::note::Replied;
 use super::setup::{Job, LockMode};
-use super::tree::{Op, Path, SessionId, Watch, Watched};
+use super::tree::{Happened, Op, Path, SessionId, Watch, Watched};
 use super::{Answer, Ctx, Disk, Effects, Message, Note, Push, Timer, ToClient, ToServer, Write, ZkLock, Zxid};
 use crate::labs::kit::client::{Jobs, Target};
 use crate::protocol::Input;
@@ -29,6 +31,9 @@ use recipe::Attempt;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 use work::Doing;
+
+/// The result of a request that was still waiting when its client was closed.
+const CLOSED: (&str, bool) = ("closed", false);
 
 /// For whom something is asked of the ensemble.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,6 +60,8 @@ pub(super) enum Stage {
     Connecting,
     /// It is.
     Connected,
+    /// It has closed its session and does not want another one yet.
+    Closed,
 }
 
 /// What a client holds in memory.
@@ -152,18 +159,20 @@ fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut
         Job::Lock { .. } => recipe::start(client, Some((id, job.clone())), out.now_us()),
         Job::Cancel(path) => recipe::cancel(client, path, id, job, out),
         Job::Unlock(path) => recipe::unlock(client, path, id, job, out),
+        Job::Tree(Op::Close) if client.stage == Stage::Closed => reply(id, job.clone(), ("ok", true), None, out),
         Job::Tree(op) => {
             client.shell.push_back((id, op.clone()));
             if *op == Op::Close {
-                work::on_given_back(client, None);
+                recipe::on_close(ctx, client, out);
+                work::on_close(client, out);
             }
         }
         Job::Increment { .. } | Job::Append { .. } | Job::Read { .. } | Job::Write { .. } => {
             client.jobs.push(id, job.clone());
         }
     }
-    // Who has closed its session opens another one when it is asked for something again.
-    if client.session == 0 && client.stage == Stage::Away {
+    let reopens = client.stage == Stage::Closed && client.needs_session();
+    if reopens || client.session == 0 && client.stage == Stage::Away {
         connection::connect(ctx, client, out);
     }
 }
@@ -178,7 +187,7 @@ fn on_server(ctx: &Ctx, client: &mut Client, says: &ToClient, out: &mut Effects)
     match says {
         ToClient::Connected { session, .. } => connection::on_connected(ctx, client, *session, out),
         ToClient::Refused { .. } => connection::on_refused(ctx, client, out),
-        ToClient::Expired => connection::session_over(ctx, client, "a server says so", out),
+        ToClient::Expired | ToClient::SessionClosed => connection::session_over(ctx, client, "a server says so", out),
         ToClient::Closed => connection::disconnect(ctx, client, "the server has closed the connection", out),
         ToClient::Pong { at_us } => connection::on_pong(ctx, client, *at_us, out),
         ToClient::Push { seq, zxid, what } => {
@@ -197,8 +206,10 @@ fn on_server(ctx: &Ctx, client: &mut Client, says: &ToClient, out: &mut Effects)
 
 fn on_push(ctx: &Ctx, client: &mut Client, what: Push, out: &mut Effects) {
     match what {
-        Push::Event { watch, since_us, .. } => {
-            client.watches.retain(|set| set.clone().kept() != watch.clone().kept());
+        Push::Event { watch, happened, since_us } => {
+            // A deletion is reported once, but ends every watch on the node.
+            let is_deleted = |set: &Watch| happened == Happened::Deleted && set.path == watch.path;
+            client.watches.retain(|set| !is_deleted(set) && set.clone().kept() != watch.clone().kept());
             recipe::on_event(client, &watch, since_us);
         }
         Push::Answer { cxid, result } => {
@@ -272,6 +283,11 @@ impl Client {
     /// Whether it ends its session: what it does now would come after that.
     fn is_closing(&self) -> bool {
         self.open.as_ref().is_some_and(|open| open.op == Op::Close) || self.shell.iter().any(|(_, op)| *op == Op::Close)
+    }
+
+    /// Whether any request is waiting that only the servers can answer.
+    fn needs_session(&self) -> bool {
+        !(self.locks.is_empty() && self.shell.is_empty() && self.jobs.is_empty())
     }
 
     /// Whether it has asked something of the ensemble and has no answer.

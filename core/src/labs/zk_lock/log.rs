@@ -40,11 +40,18 @@ pub struct Entry {
 }
 
 /// The tree after a transaction.
-#[derive(Clone, Debug, Default, BorshSerialize)]
+#[derive(Clone, Debug, BorshSerialize)]
 pub struct Snapshot {
     pub(super) zxid: Zxid,
     pub(super) index: u32,
     pub(super) tree: Tree,
+}
+
+impl Snapshot {
+    /// The state before any transaction.
+    pub(super) fn initial(first_sequence: i64) -> Rc<Snapshot> {
+        Rc::new(Snapshot { zxid: Zxid::default(), index: 0, tree: Tree::new(first_sequence) })
+    }
 }
 
 /// A log. What is up to its base is in a snapshot.

@@ -152,8 +152,10 @@ pub(super) enum Linked {
     Connected,
     /// The connection is lost; the session may live.
     Suspended,
-    /// The session is over.
+    /// The session has expired.
     Lost,
+    /// The client has closed the session.
+    Closed,
 }
 
 impl Linked {
@@ -163,6 +165,7 @@ impl Linked {
             Linked::Connected => "connected",
             Linked::Suspended => "suspended",
             Linked::Lost => "lost",
+            Linked::Closed => "closed",
         }
     }
 }

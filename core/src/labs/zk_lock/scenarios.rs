@@ -2,7 +2,7 @@
 
 use crate::tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 27] = [
+pub(super) static SCENARIOS: [Builtin; 29] = [
     Builtin::new(
         "counter",
         1_700_000,
@@ -105,6 +105,7 @@ pub(super) static SCENARIOS: [Builtin; 27] = [
         include_str!("scenarios/moved.json"),
         "c1's delete is under way from zk1 to the leader for long. Meanwhile c1 has moved to zk2; what comes from the old connection is refused.",
     ),
+Builtin::new("close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed while it waits. Its request fails and its node is deleted, so c3 gets the lock after c1."),
     Builtin::new(
         "broken-fencing",
         2_450_000,
@@ -178,4 +179,6 @@ pub(super) static SCENARIOS: [Builtin; 27] = [
     )
     .broken(&["deaf-to-expiry"])
     .titled("Broken: a client that does not hear of its end"),
+Builtin::new("broken-close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed, but its request queues again in a new session. It gets a lock that nobody will release, and c3 waits forever.")
+.broken(&["close-keeps-waiting"]).titled("Broken: a closed client keeps waiting"),
 ];

@@ -66,7 +66,7 @@ pub(super) struct At<'a> {
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Server {
     let (applied, tree) = match &disk.snapshot {
         Some(snapshot) => ((snapshot.index, snapshot.zxid), snapshot.tree.clone()),
-        None => ((0, Zxid::default()), Tree::default()),
+        None => ((0, Zxid::default()), Tree::new(ctx.setup.first_sequence)),
     };
     let mut server = Server {
         accepted: disk.accepted,
@@ -233,31 +233,31 @@ impl Server {
     }
 
     /// Drops what is above a zxid, on disk.
-    fn truncate(&mut self, zxid: Zxid, out: &mut Effects) {
+    fn truncate(&mut self, at: At<'_>, zxid: Zxid, out: &mut Effects) {
         if self.log.last() > zxid {
             self.log.truncate(zxid);
             out.persist(Note::Saved(Saved::Truncated(zxid)), Write::Truncate(zxid));
         }
         if self.applied.1 > zxid {
             // Only where something was committed without a majority: the tree is made again.
-            self.reload();
+            self.reload(at);
         }
     }
 
     /// Makes the tree again, from the snapshot on.
-    fn reload(&mut self) {
+    fn reload(&mut self, at: At<'_>) {
         let (applied, tree) = match &self.snapshot {
             Some(snapshot) => ((snapshot.index, snapshot.zxid), snapshot.tree.clone()),
-            None => ((0, Zxid::default()), Tree::default()),
+            None => ((0, Zxid::default()), Tree::new(at.ctx.setup.first_sequence)),
         };
         (self.applied, self.tree, self.committed) = (applied, tree, applied.1);
     }
 
     /// Takes the leader's tree in the place of its own, on disk.
-    fn install(&mut self, snapshot: &Rc<Snapshot>, out: &mut Effects) {
+    fn install(&mut self, at: At<'_>, snapshot: &Rc<Snapshot>, out: &mut Effects) {
         self.log.install(snapshot);
         self.snapshot = Some(Rc::clone(snapshot));
-        self.reload();
+        self.reload(at);
         let write = Write::Snapshot { snapshot: Rc::clone(snapshot), installed: true };
         out.persist(Note::Saved(Saved::Snapshot(snapshot.zxid, true)), write);
     }

@@ -20,6 +20,11 @@ const COUNTER_MAX: u64 = 1_000_000_000;
 /// A client's ping is due after a third of its session, as in ZooKeeper, but at least so often, in microseconds.
 const PING_US_MAX: u64 = 1_000_000;
 
+/// The longest session timeout that a server grants, in ticks (ZooKeeper's default `maxSessionTimeout`).
+pub(super) const SESSION_TICKS_MAX: u64 = 20;
+/// The shortest one (`minSessionTimeout`): the leader hears of sessions only once per tick.
+const SESSION_TICKS_MIN: u64 = 2;
+
 /// Nodes that made-up requests are about, besides those of locks.
 const NODES: [&str; 3] = ["/node", "/node/a", "/node/b"];
 
@@ -120,6 +125,9 @@ impl Job {
 pub struct Setup {
     pub(super) servers: Servers,
     pub(super) clients: usize,
+    /// The session timeout that clients ask for.
+    pub(super) requested_session_us: u64,
+    /// The session timeout that the servers grant.
     pub(super) session_us: u64,
     pub(super) tick_us: u64,
     pub(super) retry_us: u64,
@@ -148,6 +156,7 @@ pub(super) struct Broken {
     pub(super) no_guid: bool,
     pub(super) watches_forgotten: bool,
     pub(super) deaf_to_expiry: bool,
+    pub(super) close_keeps_waiting: bool,
 }
 
 impl Setup {
@@ -187,12 +196,13 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             "an ensemble has 1, 3 or 5 servers: one more would only make its majority larger",
         ));
     }
+    let (requested_session_us, tick_us) = (given.int("session_ms"), given.int("tick_ms"));
     Ok(Setup {
         servers,
         clients: given.count("clients"),
-        // A server that is asked for less grants this much (ZooKeeper's minSessionTimeout): it hears of sessions once a tick.
-        session_us: given.int("session_ms").max(2 * given.int("tick_ms")),
-        tick_us: given.int("tick_ms"),
+        requested_session_us,
+        session_us: requested_session_us.clamp(SESSION_TICKS_MIN * tick_us, SESSION_TICKS_MAX * tick_us),
+        tick_us,
         retry_us: given.int("retry_ms"),
         work_us: given.int("work_ms"),
         snapshot_every: given.int("snapshot_every") as u32,
@@ -212,6 +222,7 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             no_guid: on("no-guid"),
             watches_forgotten: on("watches-forgotten"),
             deaf_to_expiry: on("deaf-to-expiry"),
+            close_keeps_waiting: on("close-keeps-waiting"),
         },
     })
 }
@@ -293,7 +304,10 @@ pub(super) fn request(operation: &str, args: Values<'_>) -> Result<Job, Misfit> 
         "write" => Job::Write { text: args.text("text").into(), path: path_or_none(args)? },
         "create" => {
             let kind = Kind { ephemeral: args.flag("ephemeral"), sequential: args.flag("sequential") };
-            Job::Tree(Op::Create { path: path(args, "path")?, data: args.text("data").into(), kind })
+            // The number completes a sequential name, so "/queue/" is a valid prefix.
+            let is_prefix = kind.sequential && tree::is_path(&(args.text("path") + "0"));
+            let path = if is_prefix { args.text("path").into() } else { path(args, "path")? };
+            Job::Tree(Op::Create { path, data: args.text("data").into(), kind })
         }
         "set" => {
             Job::Tree(Op::Set { path: path(args, "path")?, data: args.text("data").into(), version: version(args)? })

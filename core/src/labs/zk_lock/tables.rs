@@ -10,7 +10,7 @@ const SERVERS_MAX: u64 = 5;
 /// Most clients, as in the assignment.
 const CLIENTS_MAX: u64 = 12;
 /// Longest time of periodic traffic, in microseconds: after 3 s without news a settled system is judged.
-const PERIOD_US_MAX: u64 = 500_000;
+pub(super) const PERIOD_US_MAX: u64 = 500_000;
 /// Longest session, and longest time of work or waiting, in microseconds.
 const PATIENCE_US_MAX: u64 = 60_000_000;
 /// Longest path, in bytes: a row's head.
@@ -28,7 +28,7 @@ pub(super) static SETUP: [Param; 11] = [
         30_000,
         PATIENCE_US_MAX,
         "2000",
-        "A client of whom the leader has not heard for so long loses its session and its ephemeral nodes. Two ticks at least.",
+        "A client that is silent for this long loses its session and its ephemeral nodes. The servers grant 2 to 20 ticks.",
     ),
     Param::new(
         "watch",
@@ -120,10 +120,10 @@ static OPERATIONS: [Operation; 15] = [
     client("stat", &LOOK, "See whether a node is there."),
     client("delete", &DELETE, "Delete a node."),
     client("sync", &[], "See everything that was agreed on before this."),
-    client("close", &[], "End the session; another one is opened with the next request."),
+    client("close", &[], "End the session. Waiting requests fail; a later request opens a new session."),
 ];
 
-static RULES: [Rule; 8] = [
+static RULES: [Rule; 9] = [
     Rule::safety(
         "mutual-exclusion",
         "A lock is granted only when every node before it that is in the way has ended: by release, with its session, or \
@@ -151,6 +151,11 @@ static RULES: [Rule; 8] = [
         "A transaction that a client was told of is in every later history.",
         "Zab §2.3, integrity and agreement; durability",
     ),
+    Rule::safety(
+        "no-orphan-lock",
+        "No client keeps a lock that it was never told about, or gets one that it requested before it was closed.",
+        "ZooKeeper recipes, recoverable errors and the guid",
+    ),
     Rule::liveness(
         "news",
         "In the end what a client believes about its session and its locks is what the servers say.",
@@ -163,7 +168,7 @@ static RULES: [Rule; 8] = [
     ),
 ];
 
-static SWITCHES: [Switch; 10] = [
+static SWITCHES: [Switch; 11] = [
     Switch::safety(
         "no-fencing",
         "no-stale-access",
@@ -223,6 +228,12 @@ static SWITCHES: [Switch; 10] = [
         "news",
         "A client that learns that its session is over opens a new one in silence and goes on with its locks.",
         "broken-deaf",
+    ),
+    Switch::safety(
+        "close-keeps-waiting",
+        "no-orphan-lock",
+        "Closing a client does not end its waiting requests: they queue again in a new session.",
+        "broken-close",
     ),
 ];
 

@@ -13,11 +13,14 @@ use std::rc::Rc;
 /// A path in the tree.
 pub(super) type Path = Rc<str>;
 
+/// The path of the root node, which always exists.
+pub(super) const ROOT: &str = "/";
+
 /// A session's number, counted from 1; 0 is none.
 pub(super) type SessionId = u32;
 
 /// A znode.
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Znode {
     /// The transaction that created it.
     pub(super) czxid: Zxid,
@@ -46,10 +49,16 @@ pub(super) struct Session {
 /// All that the servers agree on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Tree {
+    #[borsh(serialize_with = "encode_below_root")]
     pub(super) nodes: BTreeMap<Path, Znode>,
     pub(super) sessions: BTreeMap<SessionId, Session>,
     /// Sessions opened so far.
     pub(super) opened: u32,
+}
+
+/// Leaves the root out of trace hashes, so that published hashes stay valid. The transactions that change it are hashed.
+fn encode_below_root<W: borsh::io::Write>(nodes: &BTreeMap<Path, Znode>, writer: &mut W) -> borsh::io::Result<()> {
+    nodes.iter().filter(|(path, _)| &***path != ROOT).collect::<Vec<_>>().serialize(writer)
 }
 
 /// How a new node is to be.
@@ -102,6 +111,8 @@ pub enum Fault {
     BadVersion,
     /// A node that ends with a session has no children.
     EphemeralParent,
+    /// The root cannot be deleted.
+    BadArguments,
 }
 
 impl Fault {
@@ -113,6 +124,7 @@ impl Fault {
             Fault::NotEmpty => "NotEmpty",
             Fault::BadVersion => "BadVersion",
             Fault::EphemeralParent => "NoChildrenForEphemerals",
+            Fault::BadArguments => "BadArguments",
         }
     }
 }
@@ -211,29 +223,39 @@ impl Happened {
     }
 }
 
-/// The node above a path; none above the root's children.
+/// The path of a node's parent. The root has none.
 pub(super) fn parent(path: &str) -> Option<&str> {
-    path.rsplit_once('/').map(|(above, _)| above).filter(|above| !above.is_empty())
+    let (above, _) = path.rsplit_once('/').filter(|_| path != ROOT)?;
+    Some(if above.is_empty() { ROOT } else { above })
 }
 
-/// The last part of a path.
+/// The path of a node's child.
+pub(super) fn child(path: &str, name: &str) -> Path {
+    format!("{}/{name}", path.trim_end_matches('/')).into()
+}
+
+/// The last part of a path, or the whole path if it ends with a slash, as the root does.
 pub(super) fn name(path: &str) -> &str {
-    path.rsplit_once('/').map_or(path, |(_, name)| name)
+    path.rsplit('/').next().filter(|name| !name.is_empty()).unwrap_or(path)
 }
 
-/// Whether a text is an absolute path with a name in each part.
+/// Whether a text is the root, or an absolute path with a name in each part.
 pub(super) fn is_path(text: &str) -> bool {
-    text.strip_prefix('/').is_some_and(|rest| rest.split('/').all(|part| !part.is_empty()))
+    text == ROOT || text.strip_prefix('/').is_some_and(|rest| rest.split('/').all(|part| !part.is_empty()))
 }
 
 impl Tree {
+    /// A tree with only the root, whose first sequential child gets the number `first`.
+    pub(super) fn new(first: i64) -> Tree {
+        Tree { nodes: [(ROOT.into(), Znode { next: first, ..Znode::default() })].into(), ..Tree::default() }
+    }
+
     /// Names of a node's children, in the order of their names; none where there is no such node.
     pub(super) fn children(&self, path: &str) -> Option<Vec<&str>> {
         self.nodes.get(path)?;
-        let prefix = format!("{path}/");
-        let below =
-            self.nodes.range::<str, _>((std::ops::Bound::Excluded(prefix.as_str()), std::ops::Bound::Unbounded));
-        let names = below.map_while(|(path, _)| path.strip_prefix(prefix.as_str())).filter(|name| !name.contains('/'));
+        let prefix = child(path, "");
+        let below = self.nodes.range::<str, _>((std::ops::Bound::Excluded(&*prefix), std::ops::Bound::Unbounded));
+        let names = below.map_while(|(path, _)| path.strip_prefix(&*prefix)).filter(|name| !name.contains('/'));
         Some(names.collect())
     }
 
@@ -247,6 +269,7 @@ impl Tree {
     pub(super) fn prepare(&self, session: SessionId, op: &Op, wraps: bool) -> Change {
         match op {
             Op::Create { path, data, kind } => self.prepare_create(session, (path, data, *kind), wraps),
+            Op::Delete { path, .. } if &**path == ROOT => Change::Failed(Fault::BadArguments),
             Op::Delete { path, version } => match self.nodes.get(path) {
                 None => Change::Failed(Fault::NoNode),
                 Some(node) if version.is_some_and(|v| v != node.version) => Change::Failed(Fault::BadVersion),
@@ -265,17 +288,13 @@ impl Tree {
     }
 
     fn prepare_create(&self, session: SessionId, (path, data, kind): (&Path, &Rc<str>, Kind), wraps: bool) -> Change {
-        let mut full = Rc::clone(path);
-        if let Some(above) = parent(path) {
-            let Some(above) = self.nodes.get(above) else { return Change::Failed(Fault::NoNode) };
-            if above.owner != 0 {
-                return Change::Failed(Fault::EphemeralParent);
-            }
-            if kind.sequential {
-                let number = if wraps { i64::from(above.next as i32) } else { above.next };
-                full = format!("{path}{number:010}").into();
-            }
+        // A sequential create of "/" makes a child of the root whose name is only the number.
+        let Some(above) = self.nodes.get(parent(path).unwrap_or(ROOT)) else { return Change::Failed(Fault::NoNode) };
+        if above.owner != 0 {
+            return Change::Failed(Fault::EphemeralParent);
         }
+        let number = if wraps { i64::from(above.next as i32) } else { above.next };
+        let full = if kind.sequential { format!("{path}{number:010}").into() } else { Rc::clone(path) };
         if self.nodes.contains_key(&full) {
             return Change::Failed(Fault::NodeExists);
         }
@@ -393,7 +412,7 @@ mod tests {
 
     #[test]
     fn names_are_numbered_by_the_children_ever_created() {
-        let mut tree = Tree::default();
+        let mut tree = Tree::new(0);
         let sequential = Kind { ephemeral: true, sequential: true };
         let made = create(&tree, "/l", Kind::default());
         tree.apply(Zxid { epoch: 1, counter: 1 }, &made, 0);
@@ -415,7 +434,7 @@ mod tests {
 
     #[test]
     fn requests_fail_as_in_zookeeper() {
-        let mut tree = Tree::default();
+        let mut tree = Tree::new(0);
         let failed = |tree: &Tree, op: Op| tree.prepare(1, &op, false);
         assert_eq!(create(&tree, "/a/b", Kind::default()), Change::Failed(Fault::NoNode));
         for (counter, path) in [(1, "/a"), (2, "/a/b")] {
@@ -439,6 +458,6 @@ mod tests {
         assert_eq!(place("c1.4-read-0000000012"), Some(Place { seq: 12, shared: true }));
         assert_eq!(place("lock--2147483648"), Some(Place { seq: -2_147_483_648, shared: false }));
         assert_eq!(place("election-1"), None);
-        assert!(is_path("/a/b") && !is_path("/a/") && !is_path("a") && !is_path("/") && !is_path("//a"));
+        assert!(is_path("/a/b") && !is_path("/a/") && !is_path("a") && is_path("/") && !is_path("//a"));
     }
 }

@@ -127,7 +127,7 @@ fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
             match client.stage {
                 Stage::Connected => ctx.name(client.server.server).to_string(),
                 Stage::Connecting => format!("asks {}", ctx.name(client.server.server)),
-                Stage::Away => "–".into(),
+                Stage::Away | Stage::Closed => "–".into(),
             },
         ),
         Field::new("has seen", client.zxid.to_string()),
@@ -174,7 +174,7 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
 /// The lock that matters most: one that is held, else one that is waited for.
 fn client_band(client: &Client) -> Option<Band> {
     let number = |seq: i64| u32::try_from(seq).ok();
-    let lock = |path: &Path| Tag::new(path.rsplit('/').next().unwrap_or_default());
+    let lock = |path: &Path| Tag::new(super::tree::name(path));
     let mut held = client.locks.values().filter(|a| a.is_held());
     if let Some((attempt, node)) = held.find_map(|a| Some((a, a.node.as_ref()?))) {
         return Some(Band { word: "holds", about: lock(&attempt.path), number: number(node.seq), tone: 2 });

@@ -5,6 +5,7 @@ use super::note::{FileAccess, Heard, LockState, LockWord, Saved, SessionEvent, S
 use super::tree::Change;
 use super::words::{change_text, vote_text};
 use super::{Ctx, Entry, Note, Standing, Word};
+use crate::labs::kit::words;
 use crate::trace::NodeId;
 use std::cmp::Ordering;
 
@@ -50,6 +51,7 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
         }
         Note::TurnedAway(turned) => Some((turned_away(me, turned), SESSIONS)),
         Note::Notified { path, count } => {
+            let path = words::quote_name(path);
             let says = match count {
                 1 => format!(
                     "{path} or its children changed, and one client had asked to be told of the next change, once."
@@ -183,6 +185,7 @@ fn turned_away(me: &str, turned: &Turned) -> String {
 
 fn lock(me: &str, state: &LockState) -> (String, &'static str) {
     let LockState { path, seq, token, .. } = state;
+    let path = words::quote_name(path);
     let says = match state.word {
         LockWord::Waiting => format!(
             "{me}'s node is number {seq} in the queue of {path}. It was created by transaction {token}: that is its fencing token."

@@ -6,7 +6,7 @@ use super::file::{Access, Deed, Verdict};
 use super::tree::{self, Change, Op, Origin, Watch, Watched};
 use super::{Answer, Ctx, Entry, How, Message, Push, Standing, ToClient, ToServer, Vote, Word, Zab, Zxid};
 use crate::base::json::{JsonObject, list, quote};
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::{self, Quoting, short_name, shorten};
 
 /// A server's standing, in a word.
 pub(super) const fn standing_name(standing: Standing) -> &'static str {
@@ -81,6 +81,19 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
     }
 }
 
+/// The label of a message that carries a user's text, with that text in quotes.
+pub(super) fn quoted_label(message: &Message) -> Option<String> {
+    match message {
+        Message::Access(Access { token, deed, .. }) => {
+            Some(format!("{} #{token}", deed_label(deed, &mut JsonObject::new(), Quoting::On)))
+        }
+        Message::ToClient { says: ToClient::Push { what: Push::Answer { result, .. }, .. }, .. } => {
+            Some(answer_text(result, &mut JsonObject::new(), Quoting::On))
+        }
+        _ => None,
+    }
+}
+
 fn vote_json(ctx: &Ctx, vote: Vote) -> String {
     let mut o = JsonObject::new();
     o.text("leader", ctx.name(vote.leader)).int("epoch", vote.epoch).raw("zxid", &zxid_json(vote.zxid)).end()
@@ -92,6 +105,10 @@ pub(super) fn vote_text(ctx: &Ctx, vote: Vote) -> String {
 
 /// What somebody wants of the file, in a few words.
 pub(super) fn deed_text(deed: &Deed, data: &mut JsonObject) -> String {
+    deed_label(deed, data, Quoting::Off)
+}
+
+fn deed_label(deed: &Deed, data: &mut JsonObject, quoting: Quoting) -> String {
     match deed {
         Deed::Read => "read".into(),
         Deed::Count(value) => {
@@ -100,11 +117,11 @@ pub(super) fn deed_text(deed: &Deed, data: &mut JsonObject) -> String {
         }
         Deed::Append(text) => {
             data.text("text", text);
-            format!("append {}", shorten(text))
+            format!("append {}", quoting.text(shorten(text)))
         }
         Deed::Replace(text) => {
             data.text("text", text);
-            format!("replace {}", shorten(text))
+            format!("replace {}", quoting.text(shorten(text)))
         }
     }
 }
@@ -232,17 +249,17 @@ pub(super) fn op_text(op: &Op, data: &mut JsonObject) -> String {
         Op::Create { path, data: content, kind } => {
             data.text("op", "create").text("path", path).text("content", content);
             data.bool("ephemeral", kind.ephemeral).bool("sequential", kind.sequential);
-            format!("create {}", shorten(tree::name(path)))
+            format!("create {}", short_name(tree::name(path)))
         }
         Op::Delete { path, version } => {
             data.text("op", "delete").text("path", path);
             data.raw("version", &version.map_or_else(|| "null".into(), |v| v.to_string()));
-            format!("delete {}", shorten(tree::name(path)))
+            format!("delete {}", short_name(tree::name(path)))
         }
         Op::Set { path, data: content, version } => {
             data.text("op", "set").text("path", path).text("content", content);
             data.raw("version", &version.map_or_else(|| "null".into(), |v| v.to_string()));
-            format!("set {}", shorten(tree::name(path)))
+            format!("set {}", short_name(tree::name(path)))
         }
         Op::List { path, watch } => {
             data.text("op", "getChildren").text("path", path).bool("watch", *watch);
@@ -250,11 +267,11 @@ pub(super) fn op_text(op: &Op, data: &mut JsonObject) -> String {
         }
         Op::Exists { path, watch } => {
             data.text("op", "exists").text("path", path).bool("watch", *watch);
-            format!("{}?{}", shorten(tree::name(path)), watched(*watch))
+            format!("{}?{}", short_name(tree::name(path)), watched(*watch))
         }
         Op::Get { path } => {
             data.text("op", "getData").text("path", path);
-            format!("get {}", shorten(tree::name(path)))
+            format!("get {}", short_name(tree::name(path)))
         }
         Op::Sync => {
             data.text("op", "sync");
@@ -308,6 +325,7 @@ fn to_client(says: &ToClient, data: &mut JsonObject) -> String {
             behind.map_or_else(|| "no leader here".into(), |zxid| format!("only at {zxid}"))
         }
         ToClient::Expired => "session expired".into(),
+        ToClient::SessionClosed => "session closed".into(),
         ToClient::Closed => "connection closed".into(),
         ToClient::Pong { .. } => "pong".into(),
         ToClient::Push { seq, zxid, what } => {
@@ -315,25 +333,34 @@ fn to_client(says: &ToClient, data: &mut JsonObject) -> String {
             match what {
                 Push::Event { watch, happened, .. } => {
                     data.text("event", happened.name()).text("path", &watch.path);
-                    format!("{} {}", happened.name(), shorten(tree::name(&watch.path)))
+                    format!("{} {}", happened.name(), short_name(tree::name(&watch.path)))
                 }
                 Push::Answer { cxid, result } => {
                     data.int("cxid", *cxid);
-                    answer_text(result, data)
+                    answer_text(result, data, Quoting::Off)
                 }
             }
         }
     }
 }
 
+/// The number of a node that the lock recipe named, such as `c1.4-lock-0000000003`. Its guid is of no interest in a label.
+fn recipe_number(name: &str) -> Option<i64> {
+    let (client, serial) = name.strip_prefix('c')?.split_once('-')?.0.split_once('.')?;
+    let is_guid = [client, serial].iter().all(|part| part.parse::<u32>().is_ok());
+    tree::place(name).filter(|_| is_guid).map(|place| place.seq)
+}
+
 /// What the tree says, in a few words.
-pub(super) fn answer_text(answer: &Answer, data: &mut JsonObject) -> String {
+pub(super) fn answer_text(answer: &Answer, data: &mut JsonObject, quoting: Quoting) -> String {
     match answer {
         Answer::Created(path, zxid) => {
             data.text("created", path).raw("czxid", &zxid_json(*zxid));
             let name = tree::name(path);
-            let number = name.rsplit_once('-').map_or(name, |(_, number)| number.trim_start_matches('0'));
-            format!("created {}", shorten(if number.is_empty() { "0" } else { number }))
+            format!(
+                "created {}",
+                recipe_number(name).map_or_else(|| words::quote_name(&words::message(name)), |n| n.to_string())
+            )
         }
         Answer::Done => "ok".into(),
         Answer::Children(names) => {
@@ -346,7 +373,7 @@ pub(super) fn answer_text(answer: &Answer, data: &mut JsonObject) -> String {
         }
         Answer::Data(content, version) => {
             data.text("content", content).int("version", *version);
-            format!("{} (version {version})", shorten(content))
+            format!("{} (version {version})", quoting.text(shorten(content)))
         }
         Answer::Failed(fault) => {
             data.text("fault", fault.name());
@@ -361,9 +388,9 @@ pub(super) fn change_text(ctx: &Ctx, change: &Change) -> String {
         Change::Open { session, client, .. } => format!("{} opens session {session}", ctx.name(*client)),
         Change::Close { session, expired: true, .. } => format!("session {session} expires"),
         Change::Close { session, .. } => format!("session {session} is closed"),
-        Change::Create { path, .. } => format!("create {}", tree::name(path)),
-        Change::Delete { path } => format!("delete {}", tree::name(path)),
-        Change::Set { path, .. } => format!("set {}", tree::name(path)),
+        Change::Create { path, .. } => format!("create {}", words::quote_name(tree::name(path))),
+        Change::Delete { path } => format!("delete {}", words::quote_name(tree::name(path))),
+        Change::Set { path, .. } => format!("set {}", words::quote_name(tree::name(path))),
         Change::Sync => "sync".into(),
         Change::Failed(fault) => fault.name().into(),
     }

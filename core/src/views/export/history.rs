@@ -251,6 +251,7 @@ impl Service {
     fn gone(&mut self, path: &str) -> Option<End> {
         let (process, token) = self.owners.remove(path)?;
         let (resource, _) = path.rsplit_once('/')?;
+        let resource = if resource.is_empty() { "/" } else { resource };
         Some(End { process, resource: resource.into(), token: Some(token) })
     }
 

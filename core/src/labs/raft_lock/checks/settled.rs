@@ -4,6 +4,7 @@ use super::super::server::{Server, read_index};
 use super::super::{Client, Ctx, RaftLock, Role, Standing};
 use super::model::Model;
 use super::{Stream, Watching};
+use crate::labs::kit::words::quoted;
 use crate::protocol::{Broken, Check, Seen};
 use crate::trace::{NodeId, Record, RecordId};
 use std::collections::BTreeSet;
@@ -27,6 +28,37 @@ pub(super) fn client<'a>(seen: &Saw<'a>) -> Option<&'a Client> {
 /// The server that has applied most.
 pub(super) fn newest<'a>(seen: &[Saw<'a>]) -> Option<&'a Server> {
     seen.iter().filter_map(server).max_by_key(|server| server.applied)
+}
+
+/// The leader with the highest term.
+fn leader<'a>(seen: &[Saw<'a>]) -> Option<&'a Server> {
+    seen.iter().filter_map(server).filter(|s| s.role == Standing::Leader).max_by_key(|s| s.term)
+}
+
+/// In the end every holder in the lock table knows about its lock. Otherwise nobody would ever release it.
+#[derive(Clone, Debug)]
+pub(super) struct NoOrphanLock;
+
+impl Check<RaftLock> for NoOrphanLock {
+    fn settled(&mut self, watch: &Watching<'_>, seen: &[Saw<'_>]) -> Option<Broken> {
+        let locks = &leader(seen).filter(|leader| knows(watch.ctx, leader))?.machine.resources;
+        (0..).zip(seen).find_map(|(me, seen)| {
+            // A client that still expects an answer may yet be told; `stuck` reports it if it never is.
+            let client =
+                client(seen).filter(|c| c.is_registered() && c.doing.as_ref().is_none_or(|doing| doing.queued))?;
+            let (resource, holder) = locks
+                .iter()
+                .filter(|(resource, _)| !client.held.contains_key(*resource))
+                .find_map(|(resource, lock)| Some((resource, lock.holder(me)?)))?;
+            let explain = format!(
+                "{} holds {} under token {}, but was never told about it.",
+                watch.ctx.name(me),
+                quoted(resource),
+                holder.token
+            );
+            Some(Broken { explain, events: Vec::new() })
+        })
+    }
 }
 
 /// In the end nobody waits for himself.
@@ -73,7 +105,7 @@ pub(super) struct Stuck;
 impl Stuck {
     fn servers(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
         let servers: Vec<&Server> = seen.iter().filter_map(server).collect();
-        let Some(leader) = servers.iter().filter(|s| s.role == Standing::Leader).max_by_key(|s| s.term) else {
+        let Some(leader) = leader(seen) else {
             return Some("In the end nobody leads.".into());
         };
         // Without a no-op a leader may not commit what earlier terms have left until a command comes.
@@ -100,7 +132,7 @@ impl Stuck {
     }
 
     fn clients(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
-        let leader = seen.iter().filter_map(server).filter(|s| s.role == Standing::Leader).max_by_key(|s| s.term)?;
+        let leader = leader(seen)?;
         if !knows(ctx, leader) {
             // Its table may be an old one. Whoever still asks would have made it commit an entry.
             let asks = |(i, seen): (usize, &Saw<'_>)| client(seen).filter(|c| c.doing.is_some()).map(|_| i as NodeId);
@@ -122,11 +154,6 @@ impl Stuck {
             }
             if waits && !asks {
                 return Some(format!("{name} is in a queue and does not know of it."));
-            }
-            for (resource, lock) in &machine.resources {
-                if lock.holder(me).is_some() && !client.held.contains_key(resource) {
-                    return Some(format!("{name} holds {resource} and does not know of it."));
-                }
             }
             if waits && !reaches_idle(&graph, me) {
                 return Some(format!("{name} waits, and nobody whom it waits for is free to go on."));

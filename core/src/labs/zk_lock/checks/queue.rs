@@ -5,6 +5,7 @@ use super::super::setup::LockMode;
 use super::super::tree::{Change, Path, name, parent, place};
 use super::super::{Entry, Note, ZkLock, Zxid};
 use super::{Stream, Watching};
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check};
 use crate::trace::{Kind, NodeId, Record, RecordId};
 use std::collections::BTreeMap;
@@ -88,7 +89,8 @@ impl Check<ZkLock> for MutualExclusion {
         let (me, other) = (watch.ctx.name(record.node), watch.ctx.name(place.client));
         let explain = format!(
             "{me} gets {} under token {}, and {other}'s node with token {token} is before it and has not ended.",
-            state.path, state.token
+            quote_name(&state.path),
+            state.token
         );
         Some(Broken { explain, events: vec![place.since, id] })
     }
@@ -112,7 +114,7 @@ impl Check<ZkLock> for FifoGrants {
         let known = self.last.insert(Rc::clone(&state.path), (state.token, id));
         let (last, when) = known.filter(|(last, _)| *last >= state.token)?;
         let me = watch.ctx.name(record.node);
-        let explain = format!("{me} gets {} under token {} after {last} had it.", state.path, state.token);
+        let explain = format!("{me} gets {} under token {} after {last} had it.", quote_name(&state.path), state.token);
         Some(Broken { explain, events: vec![when, id] })
     }
 }

@@ -6,6 +6,7 @@ use super::super::server::{Role as ServerRole, Server};
 use super::super::tree::{Change, Path, SessionId, Txn, name, parent, place};
 use super::super::{Ctx, Role, ZkLock};
 use super::{Stream, Watching};
+use crate::labs::kit::words::quote_name;
 use crate::protocol::{Broken, Check, Seen};
 use crate::trace::{NodeId, Record, RecordId};
 use std::collections::BTreeMap;
@@ -28,7 +29,7 @@ fn client<'a>(seen: &Saw<'a>) -> Option<&'a Client> {
 }
 
 /// The leader that is established, with the highest epoch.
-fn leader<'a>(seen: &[Saw<'a>]) -> Option<&'a Server> {
+pub(super) fn leader<'a>(seen: &[Saw<'a>]) -> Option<&'a Server> {
     let leads = |server: &&Server| matches!(&server.role, ServerRole::Leading(_)) && server.serves();
     seen.iter().filter_map(server).filter(leads).max_by_key(|server| server.current)
 }
@@ -42,7 +43,7 @@ fn has_time(watch: &Watching<'_>, leader: &Server, session: SessionId) -> bool {
     lead.owners.get(&session).is_some_and(|owner| owner.heard_us + watch.ctx.setup.session_us > now_us)
 }
 
-fn clients<'a>(seen: &'a [Saw<'a>]) -> impl Iterator<Item = (NodeId, &'a Client)> {
+pub(super) fn clients<'a>(seen: &'a [Saw<'a>]) -> impl Iterator<Item = (NodeId, &'a Client)> {
     seen.iter().enumerate().filter_map(|(i, seen)| Some((i as NodeId, client(seen)?)))
 }
 
@@ -119,13 +120,14 @@ impl Stuck {
                 return Some(format!(
                     "{name_of} waits for {lock}, where {} of {} stays with {owner} and nobody knows of it.",
                     name(path),
-                    node.data
+                    node.data,
+                    lock = quote_name(lock)
                 ));
             }
         }
         let idle =
             clients(seen).any(|(_, client)| client.locks.values().any(|a| a.path == *lock && a.phase == Phase::Held));
-        (!idle).then(|| format!("{name_of} waits for {lock}, and nobody holds it."))
+        (!idle).then(|| format!("{name_of} waits for {lock}, and nobody holds it.", lock = quote_name(lock)))
     }
 }
 
@@ -163,7 +165,8 @@ impl News {
             for attempt in client.locks.values().filter(|a| a.is_held()) {
                 let node = attempt.node.as_ref()?;
                 if tree.nodes.get(&node.path).is_none_or(|there| there.czxid != node.token) {
-                    let explain = format!("{name_of} believes that it holds {}, and its node is gone", attempt.path);
+                    let explain =
+                        format!("{name_of} believes that it holds {}, and its node is gone", quote_name(&attempt.path));
                     return Some(match self.deleted.get(&node.path) {
                         Some((by, id)) => (format!("{explain}: {} has deleted it.", ctx.name(*by)), vec![*id]),
                         None => (format!("{explain}."), Vec::new()),

@@ -1,9 +1,10 @@
 //! A client's connection and session: who is asked, when another one is taken, and when all is over.
 
-use super::{Client, Op, Stage, Who, ask, recipe, reply};
+use super::{Client, Job, Op, Stage, Who, ask, recipe, reply};
 use crate::labs::zk_lock::note::{Connection, Linked};
 use crate::labs::zk_lock::tree::SessionId;
 use crate::labs::zk_lock::{Ctx, Effects, Message, Note, Timer, ToServer, Write};
+use crate::trace::RecordId;
 
 /// So often a server without a leader is asked by somebody who is in no hurry.
 const REFUSED_MAX: u32 = 4;
@@ -28,6 +29,7 @@ fn say_connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 /// Nothing came: it asks again, or somebody else.
 pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     match client.stage {
+        Stage::Closed => {}
         Stage::Away => connect(ctx, client, out),
         Stage::Connecting if out.now_us() < client.connect_us + ctx.setup.connect_us() => {
             say_connect(ctx, client, out);
@@ -135,16 +137,15 @@ fn drop_question(ctx: &Ctx, client: &mut Client, over: bool, out: &mut Effects) 
         Who::Shell(request) if (open.op.is_read() || matches!(open.op, Op::Sync | Op::Close)) && !over => {
             client.shell.push_front((request, open.op));
         }
-        Who::Shell(request) => {
-            let closed = open.op == Op::Close;
-            let word = match (closed, over) {
-                (true, _) => "ok",
-                (false, true) => "SessionExpired",
-                (false, false) => "ConnectionLoss",
-            };
-            reply(request, super::Job::Tree(open.op), (word, closed), None, out);
-        }
+        Who::Shell(request) if over => answer_at_session_end(request, open.op, out),
+        Who::Shell(request) => reply(request, Job::Tree(open.op), ("ConnectionLoss", false), None, out),
     }
+}
+
+/// The end of the session completes a request to close it, and fails any other.
+fn answer_at_session_end(request: RecordId, op: Op, out: &mut Effects) {
+    let result = if op == Op::Close { ("ok", true) } else { ("SessionExpired", false) };
+    reply(request, Job::Tree(op), result, None, out);
 }
 
 /// The session is over, and with it every ephemeral node.
@@ -152,24 +153,28 @@ pub(super) fn session_over(ctx: &Ctx, client: &mut Client, because: &'static str
     if client.session == 0 {
         return;
     }
-    let closes = client.open.as_ref().is_some_and(|open| open.op == Op::Close)
-        || client.shell.front().is_some_and(|(_, op)| *op == Op::Close);
-    show(client, Linked::Lost, because, out);
-    if client.open.is_none()
-        && closes
-        && let Some((request, op)) = client.shell.pop_front()
-    {
-        reply(request, super::Job::Tree(op), ("ok", true), None, out);
+    let closes = client.is_closing();
+    if closes {
+        show(client, Linked::Closed, "the client has closed its session", out);
+    } else {
+        show(client, Linked::Lost, because, out);
     }
+    let close_was_sent = client.open.as_ref().is_some_and(|open| open.op == Op::Close);
     drop_question(ctx, client, true, out);
+    // Requests queued before the close belong to this session, and repeating the close needs no new one.
+    let mut before_close = closes && !close_was_sent;
+    while let Some((request, op)) = client.shell.pop_front_if(|(_, op)| before_close || *op == Op::Close) {
+        before_close &= op != Op::Close;
+        answer_at_session_end(request, op, out);
+    }
     client.watches.clear();
-    recipe::session_over(ctx, client, out);
+    recipe::session_over(ctx, client, closes, out);
     client.session = 0;
     out.disarm(Timer::Ping);
     out.disarm(Timer::Silence);
     out.disarm(Timer::Session);
-    if closes && client.is_idle() {
-        client.stage = Stage::Away;
+    if closes && !client.needs_session() {
+        client.stage = Stage::Closed;
         client.conn = client.number();
         out.disarm(Timer::Retry);
     } else {
@@ -180,11 +185,4 @@ pub(super) fn session_over(ctx: &Ctx, client: &mut Client, because: &'static str
 fn show(client: &Client, linked: Linked, because: &'static str, out: &mut Effects) {
     let connection = Connection { linked, server: client.server.server, session: client.session, because };
     out.state(Note::Connection(Box::new(connection)));
-}
-
-impl Client {
-    /// Nothing is asked of it.
-    fn is_idle(&self) -> bool {
-        self.locks.is_empty() && self.shell.is_empty() && self.jobs.is_empty() && self.doing.is_none()
-    }
 }

@@ -1,6 +1,6 @@
 //! The lock recipe, a state machine for each lock that a client has or wants.
 
-use super::{Client, Job, LockMode, Op, Path, note_watch, work};
+use super::{CLOSED, Client, Job, LockMode, Op, Path, note_watch, work};
 use crate::labs::zk_lock::note::{LockState, LockWord, Replied};
 use crate::labs::zk_lock::tree::{self, Kind, LOCK, READ, Watch};
 use crate::labs::zk_lock::{Answer, Ctx, Effects, Fault, Note, Timer, Zxid};
@@ -41,6 +41,8 @@ pub(in crate::labs::zk_lock) enum End {
     Timeout,
     /// It was not to wait at all.
     Refused,
+    /// Its client was closed.
+    Closed,
 }
 
 /// A lock's node.
@@ -146,9 +148,22 @@ pub(super) fn unlock(client: &mut Client, path: &Path, id: RecordId, job: &Job, 
     match client.locks.iter_mut().find(|(_, attempt)| holds(attempt)) {
         Some((&number, attempt)) => {
             attempt.end = Some(End::Unlock(Some(id)));
-            work::on_given_back(client, Some(number));
+            work::on_given_back(client, number);
         }
         None => tell(id, job.clone(), ("not-held", false), None, out),
+    }
+}
+
+/// The client is being closed: waiting requests fail at once. Their nodes are deleted with the session.
+pub(super) fn on_close(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+    for attempt in client.locks.values_mut().filter(|attempt| attempt.end.is_none() && !attempt.is_held()) {
+        if let Some((request, job)) = attempt.asked.clone() {
+            if ctx.setup.broken.close_keeps_waiting {
+                continue;
+            }
+            tell(request, job, CLOSED, attempt.node.as_ref(), out);
+        }
+        (attempt.end, attempt.answered) = (Some(End::Closed), true);
     }
 }
 
@@ -203,7 +218,7 @@ fn question(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Optio
             let word = if attempt.mode == LockMode::Shared { READ } else { LOCK };
             let name = if broken.no_guid { word.to_string() } else { format!("{}-{word}", attempt.guid) };
             let kind = Kind { ephemeral: !broken.persistent_nodes, sequential: true };
-            Op::Create { path: format!("{path}/{name}").into(), data: ctx.name(me).into(), kind }
+            Op::Create { path: tree::child(&path, &name), data: ctx.name(me).into(), kind }
         }
         Phase::MakePath(parts) => {
             let end = path.match_indices('/').nth(*parts).map_or(path.len(), |(at, _)| at);
@@ -240,7 +255,7 @@ pub(super) fn on_answer(ctx: &Ctx, client: &mut Client, id: u32, op: &Op, answer
         (Phase::Find, Answer::Children(names)) => {
             let ours = |name: &&Path| name.strip_prefix(&*attempt.guid).is_some_and(|rest| rest.starts_with('-'));
             let found = names.iter().find(ours).filter(|_| !ctx.setup.broken.no_guid);
-            found.map_or(Phase::Create, |name| Phase::Stat(format!("{}/{name}", attempt.path).into()))
+            found.map_or(Phase::Create, |name| Phase::Stat(tree::child(&attempt.path, name)))
         }
         (Phase::Find, _) => Phase::Create,
         (Phase::Stat(path), Answer::Stat(Some(zxid))) => return has_node(attempt, session, &path, *zxid, out),
@@ -282,24 +297,24 @@ fn judge(ctx: &Ctx, client: &mut Client, id: u32, names: &[Path], out: &mut Effe
     let nearest = before.max_by_key(|(name, place)| rank(name, place.seq)).map(|(name, _)| Rc::clone(name));
     match nearest {
         None => granted(ctx, client, id, out),
-        Some(_) if !attempt.blocking => attempt.end = Some(End::Refused),
+        Some(_) if !attempt.blocking => attempt.end = attempt.end.or(Some(End::Refused)),
         // All watch the whole queue: it was listed with a watch, unless that is done in two steps.
         Some(_) if ctx.setup.watch_all && !ctx.setup.broken.check_then_watch => {
             attempt.phase = Phase::Wait(Rc::clone(&attempt.path));
         }
         Some(_) if ctx.setup.watch_all => attempt.phase = Phase::Watch(Rc::clone(&attempt.path)),
-        Some(name) => attempt.phase = Phase::Watch(format!("{}/{name}", attempt.path).into()),
+        Some(name) => attempt.phase = Phase::Watch(tree::child(&attempt.path, &name)),
     }
 }
 
 fn granted(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     let (session, now_us) = (client.session, out.now_us());
     let Some(attempt) = client.locks.get_mut(&id) else { return };
-    attempt.phase = Phase::Held;
-    // Who gives up in this very moment has not had it.
+    // A request that has just ended does not get the lock.
     if attempt.end.is_some() {
         return;
     }
+    attempt.phase = Phase::Held;
     attempt.granted_us = Some(now_us);
     show(attempt, session, LockWord::Granted, "nobody is before it", out);
     if let Some((request, job)) = attempt.asked.clone() {
@@ -323,7 +338,7 @@ fn start_again(attempt: &mut Attempt, session: u32, out: &mut Effects) {
 /// There can be no node here.
 fn give_up(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     if let Some(attempt) = client.locks.get_mut(&id) {
-        attempt.end = Some(End::Refused);
+        attempt.end = attempt.end.or(Some(End::Refused));
     }
     finish(ctx, client, id, out);
 }
@@ -369,7 +384,7 @@ pub(super) fn on_loss(ctx: &Ctx, client: &mut Client, id: u32, op: &Op) {
 }
 
 /// The session is over: what was held is lost, who waited begins again, and what was to be deleted is gone.
-pub(super) fn session_over(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+pub(super) fn session_over(ctx: &Ctx, client: &mut Client, closed: bool, out: &mut Effects) {
     let session = client.session;
     let ids: Vec<u32> = client.locks.keys().copied().collect();
     for id in ids {
@@ -381,7 +396,7 @@ pub(super) fn session_over(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
             finish(ctx, client, id, out);
         } else if attempt.phase == Phase::Held {
             // A library that opens a new session in silence leaves its caller in the belief that he still holds.
-            if !ctx.setup.broken.deaf_to_expiry {
+            if closed || !ctx.setup.broken.deaf_to_expiry {
                 show(attempt, session, LockWord::Lost, "its session is over", out);
                 client.locks.remove(&id);
                 work::on_lost(ctx, client, id, out);

@@ -9,7 +9,7 @@
 //! range.
 
 use super::recipe::{self, End};
-use super::{Client, Job, LockMode, Path};
+use super::{CLOSED, Client, Job, LockMode, Path, reply};
 use crate::labs::zk_lock::file::{Access, Deed, Verdict};
 use crate::labs::zk_lock::note::Replied;
 use crate::labs::zk_lock::setup::LOCK_PATH;
@@ -56,6 +56,8 @@ pub(in crate::labs::zk_lock) struct Doing {
     counter: u64,
     /// The lock was given back in the middle of it.
     given_back: bool,
+    /// The client was closed in the middle of it, so it starts no further access or round.
+    closed: bool,
     /// What it wants of the file and has no answer to.
     pub(in crate::labs::zk_lock) access: Option<Access>,
     verdict: Option<Verdict>,
@@ -70,14 +72,16 @@ fn path_of(job: &Job) -> Option<&Path> {
     }
 }
 
-/// Takes the next piece of work, when nothing is open.
+/// Takes the next piece of work, when nothing is open. Work requested after a close waits for the next session.
 pub(super) fn start_next(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
-    while let Some((request, job)) = client.jobs.next(client.doing.as_ref()) {
+    while !client.is_closing()
+        && let Some((request, job)) = client.jobs.next(client.doing.as_ref())
+    {
         let (lock, own, counter, access, verdict) = (None, true, 0, None, None);
         let (done, rejected, step) = (0, 0, Step::Lock);
-        let given_back = false;
+        let (given_back, closed) = (false, false);
         client.doing =
-            Some(Doing { request, job, done, rejected, lock, own, step, counter, given_back, access, verdict });
+            Some(Doing { request, job, done, rejected, lock, own, step, counter, given_back, closed, access, verdict });
         start_round(ctx, client, out);
     }
 }
@@ -85,6 +89,9 @@ pub(super) fn start_next(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 /// Under a lock that the client has already, or under one that it gets for this.
 fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let Some(doing) = &mut client.doing else { return };
+    if doing.closed {
+        return finish(client, CLOSED, out);
+    }
     (doing.step, doing.access, doing.verdict) = (Step::Lock, None, None);
     let (wanted, reads) = (path_of(&doing.job).cloned(), matches!(doing.job, Job::Read { .. }));
     let fits = |a: &recipe::Attempt| {
@@ -158,11 +165,10 @@ pub(super) fn on_work_done(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 
 /// An access under the lock's token.
 fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
-    let is_closing = client.is_closing();
     let Some(doing) = &mut client.doing else { return };
     let attempt = doing.lock.and_then(|id| client.locks.get_mut(&id));
     // It may have been given back by hand meanwhile, or go with its session.
-    let attempt = attempt.filter(|a| a.end.is_none() && !is_closing);
+    let attempt = attempt.filter(|a| a.end.is_none() && !doing.closed);
     let Some((attempt, node)) = attempt.and_then(|a| a.node.clone().map(|node| (a, node))) else {
         return lose(ctx, client, out);
     };
@@ -171,11 +177,23 @@ fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
     send(ctx, client, out);
 }
 
-/// A lock is given back by hand, or all of them are: what is done under it is not asked for again. It would come when the lock may be
-/// somebody else's.
-pub(super) fn on_given_back(client: &mut Client, lock: Option<u32>) {
-    if let Some(doing) = client.doing.as_mut().filter(|doing| !doing.own && (lock.is_none() || doing.lock == lock)) {
+/// A lock is released by hand. An access under it is not repeated, because another client may hold the lock by then.
+pub(super) fn on_given_back(client: &mut Client, lock: u32) {
+    if let Some(doing) = client.doing.as_mut().filter(|doing| !doing.own && doing.lock == Some(lock)) {
         doing.given_back = true;
+    }
+}
+
+/// The client is being closed, so its work fails. An access that has already been sent still reports its real result.
+pub(super) fn on_close(client: &mut Client, out: &mut Effects) {
+    if let Some(doing) = &mut client.doing {
+        (doing.closed, doing.given_back) = (true, true);
+        if doing.access.is_none() && doing.step != Step::Unlock {
+            finish(client, CLOSED, out);
+        }
+    }
+    for (request, job) in client.jobs.drain() {
+        reply(request, job, CLOSED, None, out);
     }
 }
 

@@ -166,6 +166,8 @@ pub(super) fn on_word(server: &mut Server, origin: Origin, word: Word, out: &mut
         Word::Valid if server.tree.sessions.contains_key(&session) => open(server, client, session, out),
         // It was opened by a transaction that has not come here yet: the leader is asked again with the tick.
         Word::Valid if session > server.tree.opened => {}
+        // The request to close was forwarded twice, and the first copy has already ended the session.
+        Word::Expired if conn.pending == Some(Op::Close) => close(server, client, ToClient::SessionClosed, out),
         Word::Valid | Word::Expired => close(server, client, ToClient::Expired, out),
         Word::Moved => close(server, client, ToClient::Closed, out),
     }
@@ -180,11 +182,11 @@ fn open(server: &mut Server, client: NodeId, session: SessionId, out: &mut Effec
     let seen = conn.seen;
     let missed = |watch: &Watch| server.tree.missed(watch, seen).map(|happened| (watch.clone(), happened));
     let missed: Vec<(Watch, Happened)> = conn.watches.iter().filter_map(missed).collect();
+    let missed = conn.trigger(&missed);
     if let Some((watch, _)) = missed.first() {
         out.state(Note::Notified { path: Rc::clone(&watch.path), count: missed.len() as u32 });
     }
     for (watch, happened) in missed {
-        conn.watches.remove(&watch);
         push(client, conn, zxid, Push::Event { watch, happened, since_us: None }, out);
     }
     conn.watches = std::mem::take(&mut conn.watches).into_iter().map(Watch::kept).collect();
@@ -257,6 +259,14 @@ fn resend(client: NodeId, conn: &Conn, until_us: u64, out: &mut Effects) {
 }
 
 impl Conn {
+    /// Removes the watches that `changes` trigger and returns the events to send. A deletion triggers both the watch on a node
+    /// and the watch on its children, but is one event.
+    fn trigger(&mut self, changes: &[(Watch, Happened)]) -> Vec<(Watch, Happened)> {
+        let mut events: Vec<_> = changes.iter().filter(|(watch, _)| self.watches.remove(watch)).cloned().collect();
+        events.dedup_by_key(|(watch, happened)| (Rc::clone(&watch.path), *happened));
+        events
+    }
+
     fn has_seen(&mut self, seen: u32) {
         while self.unseen.front().is_some_and(|unseen| unseen.seq <= seen) {
             self.unseen.pop_front();
@@ -267,17 +277,15 @@ impl Conn {
 /// Watches fire, once each, before anybody is told of what has come after.
 pub(super) fn notify(server: &mut Server, happened: &[(Watch, Happened)], since_us: u64, out: &mut Effects) {
     let zxid = server.applied.1;
-    let fires = |conn: &Conn| happened.iter().filter(|(watch, _)| conn.open && conn.watches.contains(watch)).count();
-    let count: usize = server.conns.values().map(fires).sum();
+    let open = server.conns.iter_mut().filter(|(_, conn)| conn.open);
+    let triggered: Vec<_> = open.map(|(client, conn)| (conn.trigger(happened), *client, conn)).collect();
+    let count: usize = triggered.iter().map(|(events, ..)| events.len()).sum();
     if let (1.., Some((watch, _))) = (count, happened.first()) {
         out.state(Note::Notified { path: Rc::clone(&watch.path), count: count as u32 });
     }
-    for (client, conn) in server.conns.iter_mut().filter(|(_, conn)| conn.open) {
-        for (watch, happened) in happened {
-            if conn.watches.remove(watch) {
-                let what = Push::Event { watch: watch.clone(), happened: *happened, since_us: Some(since_us) };
-                push(*client, conn, zxid, what, out);
-            }
+    for (events, client, conn) in triggered {
+        for (watch, happened) in events {
+            push(client, conn, zxid, Push::Event { watch, happened, since_us: Some(since_us) }, out);
         }
     }
 }
@@ -285,11 +293,11 @@ pub(super) fn notify(server: &mut Server, happened: &[(Watch, Happened)], since_
 /// A transaction was applied: who has asked for it here is answered.
 pub(super) fn answer_applied(server: &mut Server, entry: &Entry, out: &mut Effects) {
     let zxid = entry.zxid;
-    if let Change::Close { session, .. } = &entry.txn.change {
+    if let Change::Close { session, expired, .. } = &entry.txn.change {
         sessions::forget(server, *session);
         let place = server.conns.iter().find(|(_, conn)| conn.open && conn.session == *session);
         if let Some(client) = place.map(|(client, _)| *client) {
-            close(server, client, ToClient::Expired, out);
+            close(server, client, if *expired { ToClient::Expired } else { ToClient::SessionClosed }, out);
         }
         return;
     }

@@ -1,6 +1,7 @@
 //! A follower, in the order of the phases.
 
 use super::{At, Role, Server, clients, election, say};
+use crate::labs::zk_lock::log::Snapshot;
 use crate::labs::zk_lock::{Effects, Entry, How, Sync, Timer, Zab, Zxid};
 use crate::trace::NodeId;
 use std::collections::BTreeMap;
@@ -109,13 +110,13 @@ pub(super) fn on_sync(at: At<'_>, server: &mut Server, from: NodeId, sync: &Rc<S
     }
     match &sync.how {
         How::Diff => {}
-        How::Snap(snapshot) => server.install(snapshot, out),
+        How::Snap(snapshot) => server.install(at, snapshot, out),
         How::Trunc(to) => {
             let floor = server.log.floor(*to);
             match floor {
-                Some(floor) => server.truncate(floor, out),
+                Some(floor) => server.truncate(at, floor, out),
                 // Its own snapshot is from elsewhere. Only what was committed without a majority comes to that.
-                None => server.install(&Rc::default(), out),
+                None => server.install(at, &Snapshot::initial(at.ctx.setup.first_sequence), out),
             }
             if floor != Some(*to) {
                 // It does not have that one either: the leader is asked once more, from here.

@@ -148,10 +148,7 @@ pub(super) fn tree(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     let row = |(path, node): (&Path, &Znode)| {
         let depth = path.matches('/').count();
-        let head = match parent(path) {
-            None => path.to_string(),
-            Some(_) => format!("{}/{}", "  ".repeat(depth - 1), name(path)),
-        };
+        let head = if depth == 1 { path.to_string() } else { format!("{}/{}", "  ".repeat(depth - 1), name(path)) };
         let owner = match server.tree.sessions.get(&node.owner) {
             Some(session) => Cell::plain(format!("{} of {}", node.owner, ctx.name(session.client))),
             None if node.owner == 0 => Cell::plain("–"),
@@ -170,9 +167,6 @@ pub(super) fn tree(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         (head, cells)
     };
     let rows: Vec<_> = server.tree.nodes.iter().take(NODES_MAX).map(row).collect();
-    if rows.is_empty() {
-        return Panel::Table { title, says: "The tree is empty.".into(), columns: Vec::new(), rows };
-    }
     let columns = ["session", "created", "version", "next number", "watched by"].map(String::from).to_vec();
     Panel::Table { title, says, columns, rows }
 }

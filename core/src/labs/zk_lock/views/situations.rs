@@ -2,6 +2,8 @@
 
 use super::{Saw, client_of, leader_of, server_of};
 use crate::base::json::millis_text;
+use crate::labs::zk_lock::setup::SESSION_TICKS_MAX;
+use crate::labs::zk_lock::tables::PERIOD_US_MAX;
 use crate::labs::zk_lock::{Ctx, Setup};
 use crate::protocol::{How, Outlook, Situation};
 use crate::tables::LinkRule;
@@ -99,5 +101,31 @@ pub(in crate::labs::zk_lock) fn outlook(setup: &Setup, rule: LinkRule) -> Outloo
             "Steady: a crashed holder's lock passes on about one session's time later, a leader's crash costs less.",
         )
     };
-    Outlook { title: "Timing", numbers, says: says.into(), mark }
+    let (mark, says) = match shortened_session(setup) {
+        Some(warning) if mark == Mark::Plain => (Mark::Bad, warning),
+        Some(warning) => (Mark::Bad, format!("{warning} {says}")),
+        None => (mark, says.into()),
+    };
+    Outlook { title: "Timing", numbers, says, mark }
+}
+
+/// A warning if the servers grant a shorter session timeout than the settings ask for.
+fn shortened_session(setup: &Setup) -> Option<String> {
+    if setup.requested_session_us <= setup.session_us {
+        return None;
+    }
+    let needed_tick_us = setup.requested_session_us.div_ceil(SESSION_TICKS_MAX);
+    let advice = if needed_tick_us <= PERIOD_US_MAX {
+        format!("Set tick_ms to {} to get the full timeout.", millis_text(needed_tick_us))
+    } else {
+        format!(
+            "The largest tick_ms, {}, allows {} ms.",
+            millis_text(PERIOD_US_MAX),
+            millis_text(SESSION_TICKS_MAX * PERIOD_US_MAX)
+        )
+    };
+    let (granted, requested) = (millis_text(setup.session_us), millis_text(setup.requested_session_us));
+    Some(format!(
+        "The session timeout is {granted} ms, not {requested} ms: ZooKeeper grants at most {SESSION_TICKS_MAX} ticks. {advice}"
+    ))
 }

@@ -1,10 +1,10 @@
 //! Events in words: labels and `data`.
 
 use super::{
-    answer_text, change_text, deed_text, standing_name, txn_json, vote_json, word_name, zxid_json, zxids_json,
+    answer_text, change_text, deed_label, standing_name, txn_json, vote_json, word_name, zxid_json, zxids_json,
 };
 use crate::base::json::{JsonObject, quote};
-use crate::labs::kit::words::shorten;
+use crate::labs::kit::words::{Quoting, short_name, shorten};
 use crate::labs::zk_lock::file::Verdict;
 use crate::labs::zk_lock::note::{FileAccess, LockState, Replied, Saved, Stands, Turned};
 use crate::labs::zk_lock::setup::Job;
@@ -12,7 +12,12 @@ use crate::labs::zk_lock::tree::Op;
 use crate::labs::zk_lock::{Ctx, Note, Standing};
 
 /// `data` and a better label of a record with a note.
-pub(in crate::labs::zk_lock) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObject) -> Option<String> {
+pub(in crate::labs::zk_lock) fn note(
+    ctx: &Ctx,
+    note: &Note,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> Option<String> {
     match note {
         Note::Outdone { .. } => None,
         Note::Notified { path, count } => {
@@ -54,8 +59,8 @@ pub(in crate::labs::zk_lock) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObje
             Some(format!("{}: session {}", connection.linked.name(), connection.session))
         }
         Note::Lock(state) => Some(self::lock(state, data)),
-        Note::Accessed(access) => Some(self::accessed(ctx, access, data)),
-        Note::Replied(replied) => Some(self::replied(replied, data)),
+        Note::Accessed(access) => Some(self::accessed(ctx, access, data, quoting)),
+        Note::Replied(replied) => Some(self::replied(replied, data, quoting)),
     }
 }
 
@@ -110,10 +115,10 @@ fn lock(state: &LockState, data: &mut JsonObject) -> String {
             data.raw(name, &us.to_string());
         }
     }
-    format!("{} {} #{}", state.word.name(), shorten(&state.path), state.seq)
+    format!("{} {} #{}", state.word.name(), short_name(&state.path), state.seq)
 }
 
-fn accessed(ctx: &Ctx, access: &FileAccess, data: &mut JsonObject) -> String {
+fn accessed(ctx: &Ctx, access: &FileAccess, data: &mut JsonObject, quoting: Quoting) -> String {
     let (kind, result) = (
         if access.access.deed.is_read() { "read" } else { "write" },
         if access.accepted { "accepted" } else { "rejected" },
@@ -122,11 +127,11 @@ fn accessed(ctx: &Ctx, access: &FileAccess, data: &mut JsonObject) -> String {
     data.raw("token", &zxid_json(access.access.token)).int("n", access.access.n);
     data.raw("value", &access.counter.to_string()).int("lines", access.lines);
     data.raw("highest", &zxid_json(access.highest)).text("deed", access.access.deed.name());
-    let deed = deed_text(&access.access.deed, data);
+    let deed = deed_label(&access.access.deed, data, quoting);
     format!("{result}: {deed} of {}", ctx.name(access.by))
 }
 
-fn replied(replied: &Replied, data: &mut JsonObject) -> String {
+fn replied(replied: &Replied, data: &mut JsonObject, quoting: Quoting) -> String {
     data.bool("ok", replied.ok).text("result", replied.result);
     match &replied.job {
         Job::Lock { path, mode, .. } => {
@@ -168,7 +173,7 @@ fn replied(replied: &Replied, data: &mut JsonObject) -> String {
         None => {}
     }
     if let Some(answer) = &replied.answer {
-        label = format!("{}: {}", replied.job.name(), answer_text(answer, data));
+        label = format!("{}: {}", replied.job.name(), answer_text(answer, data, quoting));
     }
     label
 }
