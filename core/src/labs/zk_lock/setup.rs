@@ -20,6 +20,8 @@ const COUNTER_MAX: u64 = 1_000_000_000;
 /// A client's ping is due after a third of its session, as in ZooKeeper, but at least so often, in microseconds.
 const PING_US_MAX: u64 = 1_000_000;
 
+/// The longest period of routine traffic, in microseconds: a settled system is judged after 3 s without progress.
+pub(super) const PERIOD_US_MAX: u64 = 500_000;
 /// The longest session timeout that a server grants, in ticks (ZooKeeper's default `maxSessionTimeout`).
 pub(super) const SESSION_TICKS_MAX: u64 = 20;
 /// The shortest one (`minSessionTimeout`): the leader hears of sessions only once per tick.

@@ -2,15 +2,13 @@
 
 use super::Timer;
 use super::scenarios::SCENARIOS;
-use super::setup::TEXT_BYTES_MAX;
+use super::setup::{PERIOD_US_MAX, TEXT_BYTES_MAX};
 use crate::tables::{Group, LabSpec, Load, Loads, Operation, Param, Phases, Rule, Share, Switch, Takes, TimerSpec};
 
 /// Most servers: five survive two crashes.
 const SERVERS_MAX: u64 = 5;
 /// Most clients, as in the assignment.
 const CLIENTS_MAX: u64 = 12;
-/// Longest time of periodic traffic, in microseconds: after 3 s without news a settled system is judged.
-pub(super) const PERIOD_US_MAX: u64 = 500_000;
 /// Longest session, and longest time of work or waiting, in microseconds.
 const PATIENCE_US_MAX: u64 = 60_000_000;
 /// Longest path, in bytes: a row's head.

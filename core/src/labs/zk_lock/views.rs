@@ -12,7 +12,7 @@ use super::client::work::Step;
 use super::client::{Client, Stage};
 use super::file::File;
 use super::server::{Role as ServerRole, Server};
-use super::tree::Path;
+use super::tree::{self, Path};
 use super::words::standing_name;
 use super::{Ctx, Role, Standing, ZkLock};
 use crate::base::tag::Tag;
@@ -174,7 +174,7 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
 /// The lock that matters most: one that is held, else one that is waited for.
 fn client_band(client: &Client) -> Option<Band> {
     let number = |seq: i64| u32::try_from(seq).ok();
-    let lock = |path: &Path| Tag::new(super::tree::name(path));
+    let lock = |path: &Path| Tag::new(tree::name(path));
     let mut held = client.locks.values().filter(|a| a.is_held());
     if let Some((attempt, node)) = held.find_map(|a| Some((a, a.node.as_ref()?))) {
         return Some(Band { word: "holds", about: lock(&attempt.path), number: number(node.seq), tone: 2 });

@@ -1,6 +1,7 @@
 //! Messages in words: labels and `data`.
 
 pub(super) mod notes;
+pub(super) mod why;
 
 use super::file::{Access, Deed, Verdict};
 use super::tree::{self, Change, Op, Origin, Watch, Watched};

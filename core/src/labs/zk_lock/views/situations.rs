@@ -2,8 +2,7 @@
 
 use super::{Saw, client_of, leader_of, server_of};
 use crate::base::json::millis_text;
-use crate::labs::zk_lock::setup::SESSION_TICKS_MAX;
-use crate::labs::zk_lock::tables::PERIOD_US_MAX;
+use crate::labs::zk_lock::setup::{PERIOD_US_MAX, SESSION_TICKS_MAX};
 use crate::labs::zk_lock::{Ctx, Setup};
 use crate::protocol::{How, Outlook, Situation};
 use crate::tables::LinkRule;

@@ -1,11 +1,11 @@
 //! Why an event turned out as it did.
 
-use super::file::Deed;
-use super::note::{FileAccess, Heard, LockState, LockWord, Saved, SessionEvent, Stands, Turned};
-use super::tree::Change;
-use super::words::{change_text, vote_text};
-use super::{Ctx, Entry, Note, Standing, Word};
+use super::{change_text, vote_text};
 use crate::labs::kit::words;
+use crate::labs::zk_lock::file::Deed;
+use crate::labs::zk_lock::note::{FileAccess, Heard, LockState, LockWord, Saved, SessionEvent, Stands, Turned};
+use crate::labs::zk_lock::tree::Change;
+use crate::labs::zk_lock::{Ctx, Entry, Note, Standing, Word};
 use crate::trace::NodeId;
 use std::cmp::Ordering;
 
@@ -16,7 +16,7 @@ const BROADCAST: &str = "Zab §4.3";
 const FENCING: &str = "Kleppmann 2016, How to do distributed locking";
 
 /// The rule that applied, and where it is from.
-pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+pub(in crate::labs::zk_lock) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let me = ctx.name(node);
     match note {
         Note::Heard(heard) => Some((self::heard(ctx, me, heard), ELECTION)),
