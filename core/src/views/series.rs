@@ -287,21 +287,16 @@ impl Samples {
 /// Charts as CSV: one row for each bucket, its first microsecond before the values.
 #[must_use]
 pub fn csv(charts: &[Chart], end_us: u64) -> String {
-    let heads = charts.iter().flat_map(|c| c.lines.iter().map(move |l| (c, l)));
-    let mut text = String::from("from_us");
-    for (chart, line) in heads.clone() {
-        text.push_str(&format!(",{} {} {}", chart.title, line.name, chart.unit).trim_end().replace('"', "'"));
-    }
-    text.push('\n');
-    for b in 0..BUCKETS {
-        text.push_str(&(end_us * b as u64 / BUCKETS as u64).to_string());
-        for (_, line) in heads.clone() {
-            text.push(',');
-            text.push_str(&line.values[b].map(|v| v.to_string()).unwrap_or_default());
-        }
-        text.push('\n');
-    }
-    text
+    let lines = || charts.iter().flat_map(|chart| chart.lines.iter().map(move |line| (chart, line)));
+    let mut heads = vec!["from_us".to_string()];
+    heads
+        .extend(lines().map(|(chart, line)| format!("{} {} {}", chart.title, line.name, chart.unit).trim_end().into()));
+    let row = |bucket: usize| {
+        let mut cells = vec![(end_us * bucket as u64 / BUCKETS as u64).to_string()];
+        cells.extend(lines().map(|(_, line)| line.values[bucket].map(|v| v.to_string()).unwrap_or_default()));
+        cells
+    };
+    crate::base::sheet::csv(std::iter::once(heads).chain((0..BUCKETS).map(row)))
 }
 
 #[cfg(test)]

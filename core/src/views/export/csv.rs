@@ -1,6 +1,6 @@
 //! Records as a table: one row for each, one column for each component of the vector stamp.
 
-use crate::base::sheet::csv_line;
+use crate::base::sheet::csv;
 use crate::engine::Run;
 use crate::trace::{Kind, NO_NODE, NONE, RecordId};
 
@@ -16,7 +16,7 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let vector = run.names().iter().map(|name| format!("vector {name}"));
     let heads: Vec<String> = FIRST_COLUMNS.map(String::from).into_iter().chain(vector).collect();
     let heads = [heads, vec![LAST_COLUMN.into()]].concat();
-    std::iter::once(csv_line(&heads)).chain(ids.iter().map(|&id| csv_line(&row(run, id)))).collect()
+    csv(std::iter::once(heads).chain(ids.iter().map(|&id| row(run, id))))
 }
 
 fn row(run: &Run, id: RecordId) -> Vec<String> {
