@@ -4,7 +4,7 @@
 //! all of it: [`json`] (strict reading, canonical writing), [`draw`] (randomness as a pure function), [`log`] (lists whose
 //! copies share), [`clock`] (Lamport and vector clocks), [`words`] (texts cut to fit), [`tag`] (short names
 //! that are copied like numbers), [`sheet`] (tables of texts, and CSV),
-//! [`ids`] (numbers that name things).
+//! [`text`] (files decoded to text), [`ids`] (numbers that name things).
 
 pub mod clock;
 pub mod draw;
@@ -13,4 +13,5 @@ pub mod json;
 pub mod log;
 pub mod sheet;
 pub mod tag;
+pub mod text;
 pub mod words;

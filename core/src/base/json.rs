@@ -5,8 +5,12 @@
 //! payload keeps its source text. Writing is a thin builder, because a trace must come out byte for byte
 //! the same everywhere.
 
+mod pasted;
+mod records;
 mod write;
 
+pub use pasted::repair;
+pub use records::records;
 pub use write::{JsonObject, list, millis_text, pretty, probability_text, quote};
 
 use borsh::BorshSerialize;

@@ -1,0 +1,132 @@
+//! Turns the bytes of a file into text. The page and the command line read every input through this module.
+
+mod encoding;
+mod lines;
+
+pub use lines::{plain_lines, without_colours};
+
+use encoding::Transcoder;
+use flate2::write::MultiGzDecoder;
+use std::io::Write;
+
+/// The largest text that is held in memory, in bytes after decompression.
+pub const BYTES_MAX: usize = 256 << 20;
+/// Deflate expands data at most about a thousandfold, so slices of this size overshoot the limit by only a few megabytes.
+const SLICE_BYTES: usize = 4_096;
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+
+/// A text, with what the user should know about how it was read.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Decoded {
+    /// The text.
+    pub text: String,
+    /// Warnings, one sentence each.
+    pub notes: Vec<String>,
+}
+
+/// Decodes a whole file.
+///
+/// # Errors
+/// As [`Decoder::push`].
+pub fn decode(bytes: &[u8]) -> Result<Decoded, String> {
+    let (mut decoder, mut text) = (Decoder::default(), String::new());
+    decoder.push(bytes, true, &mut text)?;
+    Ok(Decoded { text, notes: decoder.notes() })
+}
+
+/// Checks a file's size, so that a caller can refuse it without reading it.
+///
+/// # Errors
+/// One sentence if the size exceeds [`BYTES_MAX`].
+pub fn check_size(bytes: u64) -> Result<(), String> {
+    if bytes > BYTES_MAX as u64 {
+        return Err(format!("this file is too large: the limit is {} MiB of uncompressed text", BYTES_MAX >> 20));
+    }
+    Ok(())
+}
+
+/// The first characters of a text, at most `bytes` long.
+#[must_use]
+pub fn head(text: &str, bytes: usize) -> &str {
+    &text[..text.floor_char_boundary(bytes)]
+}
+
+/// Decodes a file piece by piece: gzip, then UTF-8, UTF-16 or Windows-1252.
+#[derive(Debug, Default)]
+pub struct Decoder {
+    compression: Compression,
+    transcoder: Transcoder,
+}
+
+#[derive(Debug)]
+enum Compression {
+    /// Too few bytes have arrived to tell.
+    Unknown(Vec<u8>),
+    None,
+    Gzip(Box<MultiGzDecoder<Vec<u8>>>),
+}
+
+impl Default for Compression {
+    fn default() -> Self {
+        Compression::Unknown(Vec::new())
+    }
+}
+
+impl Decoder {
+    /// Appends the text of the next piece to `out`. A caller that empties `out` between pieces can read a file of any size.
+    ///
+    /// # Errors
+    /// One sentence if the file is not text, is damaged, or makes `out` longer than [`BYTES_MAX`].
+    pub fn push(&mut self, bytes: &[u8], last: bool, out: &mut String) -> Result<(), String> {
+        for slice in bytes.chunks(SLICE_BYTES) {
+            self.push_slice(slice, out)?;
+            check_size(out.len() as u64)?;
+        }
+        if !last {
+            return Ok(());
+        }
+        let rest = match std::mem::take(&mut self.compression) {
+            Compression::Unknown(start) => start,
+            Compression::None => Vec::new(),
+            Compression::Gzip(gzip) => gzip.finish().map_err(damaged)?,
+        };
+        self.transcoder.push(&rest, true, out)?;
+        check_size(out.len() as u64)
+    }
+
+    /// Warnings about what has been decoded so far.
+    #[must_use]
+    pub fn notes(&self) -> Vec<String> {
+        self.transcoder.warning.iter().cloned().collect()
+    }
+
+    fn push_slice(&mut self, slice: &[u8], out: &mut String) -> Result<(), String> {
+        match &mut self.compression {
+            Compression::Unknown(start) => {
+                start.extend_from_slice(slice);
+                if start.len() < GZIP_MAGIC.len() {
+                    return Ok(());
+                }
+                let start = std::mem::take(start);
+                self.compression = if start.starts_with(&GZIP_MAGIC) {
+                    Compression::Gzip(Box::new(MultiGzDecoder::new(Vec::new())))
+                } else {
+                    Compression::None
+                };
+                self.push_slice(&start, out)
+            }
+            Compression::None => self.transcoder.push(slice, false, out),
+            Compression::Gzip(gzip) => {
+                gzip.write_all(slice).and_then(|()| gzip.flush()).map_err(damaged)?;
+                self.transcoder.push(&std::mem::take(gzip.get_mut()), false, out)
+            }
+        }
+    }
+}
+
+fn damaged(_: std::io::Error) -> String {
+    "this gzip file is damaged or incomplete".into()
+}
+
+#[cfg(test)]
+mod tests;

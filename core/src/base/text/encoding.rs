@@ -1,0 +1,128 @@
+//! Detects a text's encoding and converts it to UTF-8.
+//!
+//! The standard library decodes UTF-8 and UTF-16. A general encoding library would add its East Asian tables to the page.
+
+/// Bytes that are needed to identify a file: the size of a tar header.
+const HEAD_BYTES: usize = 512;
+
+/// Bytes 0x80 to 0x9f of Windows-1252. All other bytes equal their code points.
+const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
+
+const UNPACK: &str = "unpack it first";
+const SAVE: &str = "save it as plain text in UTF-8";
+const NOT_TEXT: &str = "only text files can be read";
+
+/// Formats that are refused by name: the offset and bytes of the signature, the name, and advice.
+const FOREIGN: [(usize, &[u8], &str, &str); 17] = [
+    (0, b"PK\x03\x04", "a zip archive", UNPACK),
+    (0, b"PK\x05\x06", "a zip archive", UNPACK),
+    (4, b"1AY&SY", "a bzip2 archive", UNPACK),
+    (0, b"\xfd7zXZ\0", "an xz archive", UNPACK),
+    (0, b"\x28\xb5\x2f\xfd", "a Zstandard (zstd) archive", UNPACK),
+    (0, b"\x04\x22\x4d\x18", "an lz4 archive", UNPACK),
+    (0, b"7z\xbc\xaf", "a 7z archive", UNPACK),
+    (0, b"Rar!\x1a", "a rar archive", UNPACK),
+    (0, b"\x1f\x9d", "a compress (.Z) archive", UNPACK),
+    (0, b"\x1f\x8b", "a gzip file inside a gzip file", UNPACK),
+    (257, b"ustar\0", "a tar archive", UNPACK),
+    (257, b"ustar  \0", "a tar archive", UNPACK),
+    (0, b"\xff\xfe\0\0", "UTF-32", SAVE),
+    (0, b"\0\0\xfe\xff", "UTF-32", SAVE),
+    (0, b"{\\rtf", "an RTF document", SAVE),
+    (0, b"%PDF-", "a PDF document", NOT_TEXT),
+    (0, b"\x89PNG", "a PNG image", NOT_TEXT),
+];
+
+#[derive(Clone, Copy, Debug)]
+enum Encoding {
+    /// Bytes that are not valid UTF-8 are read as Windows-1252, since concatenated logs can mix the two.
+    Utf8,
+    Utf16(fn([u8; 2]) -> u16),
+}
+
+/// Converts uncompressed bytes to text.
+#[derive(Debug, Default)]
+pub(super) struct Transcoder {
+    encoding: Option<Encoding>,
+    /// The start of the file until the encoding is known, then at most one incomplete character.
+    pending: Vec<u8>,
+    pub(super) warning: Option<String>,
+}
+
+impl Transcoder {
+    pub(super) fn push(&mut self, bytes: &[u8], last: bool, out: &mut String) -> Result<(), String> {
+        self.pending.extend_from_slice(bytes);
+        if self.encoding.is_none() && (last || self.pending.len() >= HEAD_BYTES) {
+            let (encoding, mark) = detect(&self.pending[..self.pending.len().min(HEAD_BYTES)])?;
+            self.encoding = Some(encoding);
+            self.pending.drain(..mark);
+        }
+        let used = match self.encoding {
+            None => 0,
+            Some(Encoding::Utf8) => self.utf8(last, out),
+            Some(Encoding::Utf16(unit)) => self.utf16(unit, last, out)?,
+        };
+        self.pending.drain(..used);
+        Ok(())
+    }
+
+    fn utf8(&mut self, last: bool, out: &mut String) -> usize {
+        if let Ok(text) = std::str::from_utf8(&self.pending) {
+            out.push_str(text);
+            return text.len();
+        }
+        let mut used = 0;
+        for chunk in self.pending.utf8_chunks() {
+            out.push_str(chunk.valid());
+            used += chunk.valid().len();
+            if !last && used + chunk.invalid().len() == self.pending.len() {
+                break;
+            }
+            for &byte in chunk.invalid() {
+                let letter = WINDOWS_1252.chars().nth(usize::from(byte - 0x80)).unwrap_or(char::from(byte));
+                out.push(letter);
+                used += 1;
+                self.warning.get_or_insert_with(|| {
+                    format!("this file is not UTF-8 and was read as Windows-1252 (byte {byte:#x} as {letter:?})")
+                });
+            }
+        }
+        used
+    }
+
+    fn utf16(&self, unit: fn([u8; 2]) -> u16, last: bool, out: &mut String) -> Result<usize, String> {
+        let units = self.pending.as_chunks::<2>().0.iter().copied().map(unit);
+        let mut used = 0;
+        for letter in char::decode_utf16(units).map_while(Result::ok) {
+            out.push(letter);
+            used += 2 * letter.len_utf16();
+        }
+        // Up to three bytes may be the start of a surrogate pair.
+        if self.pending.len() - used > if last { 0 } else { 3 } {
+            return Err("this UTF-16 file is damaged or ends in the middle of a character".into());
+        }
+        Ok(used)
+    }
+}
+
+/// The encoding of a file, and the length of its byte order mark.
+fn detect(head: &[u8]) -> Result<(Encoding, usize), String> {
+    let has = |offset: usize, magic| head.get(offset..).is_some_and(|rest| rest.starts_with(magic));
+    if let Some((.., name, advice)) = FOREIGN.iter().find(|(offset, magic, ..)| has(*offset, magic)) {
+        return Err(format!("this is {name}: {advice}"));
+    }
+    let (little, big) = (Encoding::Utf16(u16::from_le_bytes), Encoding::Utf16(u16::from_be_bytes));
+    let pairs = head.as_chunks::<2>().0;
+    let mostly_latin =
+        |high: usize| 2 * pairs.iter().filter(|p| p[high] == 0 && p[1 - high] != 0).count() > pairs.len();
+    let invalid = std::str::from_utf8(head).is_err_and(|e| e.error_len().is_some());
+    match head {
+        [0xef, 0xbb, 0xbf, ..] => Ok((Encoding::Utf8, 3)),
+        [0xff, 0xfe, ..] => Ok((little, 2)),
+        [0xfe, 0xff, ..] => Ok((big, 2)),
+        _ if mostly_latin(1) => Ok((little, 0)),
+        _ if mostly_latin(0) => Ok((big, 0)),
+        _ if invalid && head.iter().any(|byte| *byte < 7) => Err(format!("this is a binary file: {NOT_TEXT}")),
+        _ => Ok((Encoding::Utf8, 0)),
+    }
+}

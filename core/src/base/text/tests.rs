@@ -1,0 +1,77 @@
+use super::*;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = flate2::GzBuilder::new().filename("a.log").write(Vec::new(), flate2::Compression::default());
+    encoder.write_all(bytes).expect("memory can be written");
+    encoder.finish().expect("memory can be written")
+}
+
+#[test]
+fn windows_1252_is_read_with_a_warning() {
+    let decoded = decode(b"\x93gr\xfc\xdfe\x94 \x80\x9f caf\xe9").expect("text");
+    assert_eq!(decoded.text, "“grüße” €Ÿ café");
+    assert!(matches!(&decoded.notes[..], [note] if note.contains("Windows-1252")));
+}
+
+#[test]
+fn other_formats_and_damaged_files_are_named() {
+    let tar = [&[0; 257][..], b"ustar\0"].concat();
+    let whole = gzip(b"one line\nand another\n");
+    for (bytes, words) in [
+        (&b"PK\x03\x04abc"[..], "zip archive"),
+        (b"BZh91AY&SY", "bzip2"),
+        (&gzip(&tar), "tar archive"),
+        (b"\x7fELF\x02\x01\xff\xff", "binary"),
+        (b"\xff\xfea\0b", "UTF-16"),
+    ] {
+        assert!(decode(bytes).expect_err(words).contains(words), "{words}");
+    }
+    for end in 2..whole.len() {
+        assert!(decode(&whole[..end]).expect_err("cut off").contains("incomplete"), "{end}");
+    }
+}
+
+#[test]
+fn decompression_stops_at_the_limit() {
+    let bomb = gzip(&[b'a'; 1 << 20]).repeat(4_000);
+    let mut out = "a".repeat(BYTES_MAX - 1_000);
+    assert!(Decoder::default().push(&bomb, true, &mut out).expect_err("too large").contains("256 MiB"));
+    assert!(out.len() < BYTES_MAX + (8 << 20));
+}
+
+#[test]
+fn colours_and_line_ends_are_removed() {
+    let coloured = "\x1b]0;title\x07\x1b[1;38;5;9mA\x1b(B\x1b[m [1]\x1b[K\n#033[32mB";
+    assert_eq!(without_colours(coloured).as_deref(), Some("A [1]\nB"));
+    assert_eq!([plain_lines("a\r\r\n\u{feff}b\r\n"), plain_lines("a\rb\r")], ["a\nb\n"; 2]);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn encoding_compression_and_piece_size_do_not_change_the_text(
+        text in "([a-z {}]{4,9}[ü€𝄞]\n){1,90}",
+        encoding in 0..3,
+        mark: bool,
+        compressed: bool,
+        piece in prop_oneof![1usize..4, 4usize..900],
+    ) {
+        let marked = if mark { format!("\u{feff}{text}") } else { text.clone() };
+        let mut bytes: Vec<u8> = match encoding {
+            0 => marked.into_bytes(),
+            1 => marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            _ => marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        };
+        if compressed {
+            bytes = bytes.chunks(701).flat_map(gzip).collect();
+        }
+        let (mut decoder, mut out) = (Decoder::default(), String::new());
+        for piece in bytes.chunks(piece).chain([&[][..]]) {
+            prop_assert_eq!(decoder.push(piece, piece.is_empty(), &mut out), Ok(()));
+        }
+        prop_assert_eq!((out, decoder.notes()), (text, Vec::new()));
+    }
+}
