@@ -79,7 +79,7 @@ fn what_is_wrong_is_said_in_a_sentence() {
             &["history", "causal-kv/concurrent", "--model", "kv", "-o", "chart.bmp"],
             "the ending must be one of .svg .png",
         ),
-        (&["history", &broken, "--model", "queue"], "expected one of register, cas-register, kv, lock"),
+        (&["history", &broken, "--model", "stack"], "expected one of register, cas-register, kv, lock"),
         (&["history", &broken, "--model", "register"], "line 2: process 0 has called :read"),
         (&["history", &broken, "--model", "register", "--states", "0"], "from 1 to"),
         (&["history", &broken, "--model", "register", "--consistency", "strong"], "expected one of linearizable"),

@@ -11,13 +11,14 @@ mod causal;
 mod judge;
 mod model;
 mod operation;
+mod queue;
 mod read;
 mod report;
 mod search;
 mod verdict;
 
 pub use judge::{Judging, judge};
-pub use model::Model;
+pub use model::{KNOSSOS_DIFFERENCES, Model};
 pub use operation::{Call, Fault, Held, History, Mark, Mode, Operation, Value};
 pub use read::{LineError, guess, is_history, read};
 pub use report::{in_words, named, report, sentence};

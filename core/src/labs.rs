@@ -31,7 +31,7 @@ pub static LABS: &[&dyn Lab] = &[
     &Of::<causal_kv::CausalKv>::with(JUDGED),
     &Of::<zk_lock::ZkLock>::with(JUDGED),
     &Of::<raft_lock::RaftLock>::with(JUDGED),
-    &Of::<queue::Queue>::NEW,
+    &Of::<queue::Queue>::with(JUDGED),
     &Of::<mesi::Mesi>::with(Capabilities { memory_trace: Some(mesi::from_memory_trace), ..Capabilities::NONE }),
 ];
 

@@ -3,6 +3,7 @@
 use super::causal;
 use super::model::Model;
 use super::operation::{Call, History, Operation};
+use super::queue;
 use super::read::LineError;
 use super::search::{Found, Order, Search, Stuck};
 use super::verdict::{Consistency, Judgement, Limits, Verdict};
@@ -68,8 +69,9 @@ impl Judging {
         if consistency == Consistency::Causal {
             causal::fits(history)?;
         }
+        let consistency = if model == Model::TotalQueue { Consistency::TotalQueue } else { consistency };
         let mut left: Vec<Part> = match consistency {
-            Consistency::Linearizable => split(history, model).into_iter().rev().collect(),
+            Consistency::Linearizable | Consistency::TotalQueue => split(history).into_iter().rev().collect(),
             _ => vec![(None, (0..history.operations.len()).collect())],
         };
         if left.is_empty() {
@@ -94,6 +96,10 @@ impl Judging {
                     self.done.push(causal::judge(history, self.limits));
                     return false;
                 }
+                if let Some(found) = self.without_search(history, &part) {
+                    self.done.push(judgement(history, self.consistency, part, found));
+                    return true;
+                }
                 let search = begun.unwrap_or_else(|| self.begin(history, &part));
                 (part, search)
             }
@@ -112,6 +118,15 @@ impl Judging {
             }
         }
         self.search.is_some() || !self.left.is_empty() || !self.later.is_empty()
+    }
+
+    fn without_search(&self, history: &History, part: &Part) -> Option<Found> {
+        let operations = || part.1.iter().map(|n| &history.operations[*n]).collect::<Vec<_>>();
+        match (self.model, self.consistency) {
+            (Model::TotalQueue, _) => Some(queue::total::check(&operations(), history.undrained)),
+            (Model::Queue, Consistency::Linearizable) => queue::fifo::check(&operations()),
+            _ => None,
+        }
     }
 
     fn begin(&self, history: &History, part: &Part) -> Search {
@@ -167,9 +182,9 @@ fn rank(history: &History, judgement: &Judgement) -> (u8, usize) {
 }
 
 /// Parts that may be judged apart, since a history is linearizable if that of each object is (Herlihy and Wing 1990, theorem 1).
-/// A look at all locks makes one object of them.
-fn split(history: &History, model: Model) -> BTreeMap<Option<Rc<str>>, Vec<usize>> {
-    let whole = model == Model::Lock && history.operations.iter().any(|o| matches!(o.call, Call::Table(..)));
+/// A look at all locks, or a transaction, makes one object of them.
+fn split(history: &History) -> BTreeMap<Option<Rc<str>>, Vec<usize>> {
+    let whole = history.operations.iter().any(|o| o.key.is_none() && matches!(o.call, Call::Table(..) | Call::Txn(_)));
     let mut parts: BTreeMap<Option<Rc<str>>, Vec<usize>> = BTreeMap::new();
     for (n, operation) in history.operations.iter().enumerate() {
         let key = if whole { None } else { operation.key.clone() };
@@ -188,6 +203,8 @@ fn judgement(history: &History, consistency: Consistency, (part, operations): Pa
     let (order, breaks) = (named(stuck.order), named(stuck.breaks));
     // Where several answers were possible, no single operation is to blame.
     let broken = breaks.first().filter(|_| stuck.states.len() == 1).map(|n| &history.operations[*n]);
+    // The last change explains what a register holds, but not the head of a queue or what a transaction reads.
+    let broken = broken.filter(|broken| !matches!(broken.call, Call::Dequeue(_) | Call::Txn(_)));
     let changes = |n: &&usize| {
         let other = &history.operations[**n];
         broken.is_some_and(|broken| broken.key == other.key) && !other.call.only_reads()

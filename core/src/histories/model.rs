@@ -3,15 +3,23 @@
 //! States are numbered as they come up, so that the search compares numbers; a step from a state is worked out once.
 
 mod locks;
+mod queues;
 mod store;
 
 use super::operation::{Call, Operation};
+use super::verdict::Consistency;
 use locks::Locks;
+use queues::Queues;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::hash::{Hash, Hasher};
 use store::Store;
 use xxhash_rust::xxh64::Xxh64;
+
+/// Where the models deliberately differ from those of Knossos, the checker that Jepsen uses.
+pub const KNOSSOS_DIFFERENCES: &str = "Verdicts can differ from Knossos. Here a read of nil means that the register was empty, \
+    while Knossos accepts it in any state. Here only the holder may release a lock, and may acquire it again, while Knossos' \
+    mutex has no owner.";
 
 /// The objects that histories are held against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,11 +32,26 @@ pub enum Model {
     Kv,
     /// Locks, exclusive or shared, with fencing tokens.
     Lock,
+    /// A FIFO queue; empty at first.
+    Queue,
+    /// A queue that may reorder and duplicate values, but must not lose or invent any.
+    TotalQueue,
 }
 
 impl Model {
     /// All of them.
-    pub const ALL: [Model; 4] = [Model::Register, Model::CasRegister, Model::Kv, Model::Lock];
+    pub const ALL: [Model; 6] =
+        [Model::Register, Model::CasRegister, Model::Kv, Model::Lock, Model::Queue, Model::TotalQueue];
+
+    /// The questions that can be asked about its histories, the usual one first.
+    #[must_use]
+    pub const fn consistencies(self) -> &'static [Consistency] {
+        match self {
+            Model::TotalQueue => &[Consistency::TotalQueue],
+            Model::Queue => &[Consistency::Linearizable, Consistency::Sequential],
+            _ => &Consistency::ALL,
+        }
+    }
 
     /// Its name on the command line.
     #[must_use]
@@ -38,6 +61,8 @@ impl Model {
             Model::CasRegister => "cas-register",
             Model::Kv => "kv",
             Model::Lock => "lock",
+            Model::Queue => "queue",
+            Model::TotalQueue => "total-queue",
         }
     }
 }
@@ -45,12 +70,17 @@ impl Model {
 /// About how much memory a state takes, and a step between two, in bytes: measured with a few keys or locks.
 const STATE_BYTES: usize = 400;
 const STEP_BYTES: usize = 24;
+/// What each further key or queued value adds to a state.
+const ITEM_BYTES: usize = 80;
+/// Most steps that are remembered for one state. A long history returns to a state often, each time with other operations.
+const STEPS_MAX: usize = 1_024;
 
 /// What an object holds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum State {
     Store(Store),
     Locks(Locks),
+    Queues(Queues),
     /// Of one key: whatever it holds, nobody has seen it, and it will be overwritten.
     Overwritten,
 }
@@ -62,6 +92,7 @@ impl State {
             State::Store(store) => store.answers(read),
             State::Overwritten => false,
             State::Locks(locks) => locks.after(read).is_some(),
+            State::Queues(queues) => queues.after(read).is_some(),
         }
     }
 
@@ -70,6 +101,7 @@ impl State {
         match self {
             State::Store(store) => store.after(operation).map(State::Store),
             State::Locks(locks) => locks.after(operation).map(State::Locks),
+            State::Queues(queues) => queues.after(operation).map(State::Queues),
             State::Overwritten => match operation.call {
                 Call::Append(_) => Some(State::Overwritten),
                 Call::Write(_) => Store::default().after(operation).map(State::Store),
@@ -88,6 +120,8 @@ pub(super) struct States {
     steps: Vec<Vec<(u32, Option<u32>)>>,
     /// How many steps there are in all.
     count: usize,
+    /// Keys and queued values in all states, beyond the few that `STATE_BYTES` covers.
+    items: usize,
 }
 
 impl States {
@@ -96,21 +130,26 @@ impl States {
         let first = match model {
             Model::Register | Model::CasRegister | Model::Kv => State::Store(Store::default()),
             Model::Lock => State::Locks(Locks::default()),
+            Model::Queue | Model::TotalQueue => State::Queues(Queues::default()),
         };
-        let mut states = States { all: Vec::new(), numbers: BTreeMap::new(), steps: Vec::new(), count: 0 };
+        let mut states = States { all: Vec::new(), numbers: BTreeMap::new(), steps: Vec::new(), count: 0, items: 0 };
         states.number(first);
         states
     }
 
     /// About how much memory all of this takes, in bytes.
     pub(super) fn bytes(&self) -> usize {
-        STATE_BYTES * self.all.len() + STEP_BYTES * self.count
+        STATE_BYTES * self.all.len() + STEP_BYTES * self.count + ITEM_BYTES * self.items
     }
 
     /// The number of the state after the `n`-th operation.
     pub(super) fn step(&mut self, state: u32, n: usize, operation: &Operation) -> Option<u32> {
         if Self::only_reads(operation) {
             return self.all[state as usize].answers(operation).then_some(state);
+        }
+        if self.steps[state as usize].len() == STEPS_MAX {
+            self.steps[state as usize].clear();
+            self.count -= STEPS_MAX;
         }
         let place = match self.steps[state as usize].binary_search_by_key(&(n as u32), |(n, _)| *n) {
             Ok(place) => return self.steps[state as usize][place].1,
@@ -138,6 +177,11 @@ impl States {
                 }
             }
         }
+        self.items += match &state {
+            State::Store(store) => store.len().saturating_sub(4),
+            State::Queues(queues) => queues.len().saturating_sub(4),
+            State::Locks(_) | State::Overwritten => 0,
+        };
         self.all.push(state);
         self.steps.push(Vec::new());
         fresh
@@ -147,7 +191,7 @@ impl States {
     pub(super) fn may_grow_into(&self, state: u32, read: &Operation) -> bool {
         match &self.all[state as usize] {
             State::Store(store) => store.may_grow_into(read),
-            State::Locks(_) => true,
+            State::Locks(_) | State::Queues(_) => true,
             State::Overwritten => false,
         }
     }
@@ -178,6 +222,7 @@ impl States {
         match &self.all[state as usize] {
             State::Store(store) => store.words(operation),
             State::Locks(locks) => locks.words(operation),
+            State::Queues(queues) => queues.words(operation),
             State::Overwritten => "something else".into(),
         }
     }
@@ -191,7 +236,10 @@ impl States {
 /// Whether a model has such an operation at all.
 pub(super) fn knows(model: Model, call: &Call) -> bool {
     match call {
-        Call::Read(_) | Call::Write(_) => model != Model::Lock,
+        Call::Read(_) | Call::Write(_) | Call::Txn(_) => {
+            matches!(model, Model::Register | Model::CasRegister | Model::Kv)
+        }
+        Call::Enqueue(_) | Call::Dequeue(_) => matches!(model, Model::Queue | Model::TotalQueue),
         Call::Cas(..) => model == Model::CasRegister,
         Call::Append(_) => model == Model::Kv,
         _ => model == Model::Lock,

@@ -76,6 +76,12 @@ pub enum Call {
     Cas(Value, Value),
     /// Puts a text behind what is there.
     Append(Rc<str>),
+    /// Reads and writes of several registers that take effect together, each with its key.
+    Txn(Vec<(Rc<str>, Call)>),
+    /// Adds a value to a queue.
+    Enqueue(Value),
+    /// Removes the head of a queue: [`Value::Nil`] if the queue was empty, `None` if no answer came.
+    Dequeue(Option<Value>),
     /// Gets a lock, under a fencing token where there is one.
     Acquire(Mode, Option<u64>),
     /// Gives a lock back: under which token, and how often it is held still.
@@ -98,7 +104,10 @@ impl Call {
     /// Whether it never changes anything.
     #[must_use]
     pub fn only_reads(&self) -> bool {
-        matches!(self, Call::Read(_) | Call::Table(..) | Call::NotHeld)
+        match self {
+            Call::Txn(steps) => steps.iter().all(|(_, step)| step.only_reads()),
+            call => matches!(call, Call::Read(_) | Call::Table(..) | Call::NotHeld | Call::Dequeue(Some(Value::Nil))),
+        }
     }
 }
 
@@ -130,6 +139,15 @@ pub struct Operation {
     pub write: Option<Rc<str>>,
 }
 
+impl Operation {
+    /// One step of this transaction as an operation of its own.
+    pub(super) fn step(&self, (key, call): &(Rc<str>, Call)) -> Operation {
+        // Jepsen's independent keys give each group of registers its own namespace.
+        let key = self.key.as_ref().map_or_else(|| Rc::clone(key), |group| format!("{group}/{key}").into());
+        Operation { process: Rc::clone(&self.process), key: Some(key), call: call.clone(), write: None, ..*self }
+    }
+}
+
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key = self.key.as_deref().map(|key| format!(" of {key}")).unwrap_or_default();
@@ -141,6 +159,14 @@ impl fmt::Display for Operation {
             Call::Write(value) => write!(f, "write{key} {value}"),
             Call::Cas(from, to) => write!(f, "cas{key} {from} → {to}"),
             Call::Append(text) => write!(f, "append{key} {text:?}"),
+            Call::Txn(steps) => {
+                let steps: Vec<String> = steps.iter().map(|step| self.step(step).to_string()).collect();
+                write!(f, "txn{key} [{}]", steps.join(", "))
+            }
+            Call::Enqueue(value) => write!(f, "enqueue{on} {value}"),
+            Call::Dequeue(None) => write!(f, "dequeue{on}"),
+            Call::Dequeue(Some(Value::Nil)) => write!(f, "dequeue{on} → empty"),
+            Call::Dequeue(Some(value)) => write!(f, "dequeue{on} → {value}"),
             Call::Acquire(Mode::Shared, t) => write!(f, "acquire{on} shared{}", token(t)),
             Call::Acquire(Mode::Exclusive, t) => write!(f, "acquire{on}{}", token(t)),
             Call::Release(t, _) => write!(f, "release{on}{}", token(t)),
@@ -175,4 +201,6 @@ pub struct History {
     pub faults: Vec<Fault>,
     /// What the text has beyond that: one sentence each.
     pub notes: Vec<String>,
+    /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated run can stop at any time.
+    pub undrained: bool,
 }

@@ -2,8 +2,8 @@
 //!
 //! - EDN as Jepsen writes it: a map for each call and return, one behind the other or in a vector (`{:process 0, :type :invoke,
 //!   :f :write, :value 3}`); with `:key` it is the form in which porcupine has its key-value histories.
-//! - The older log of Jepsen: `INFO  jepsen.util - 0 :invoke :write 3`, parts parted by white space.
-//! - JSON lines as `lightcone run --history` writes them, and JSON lines with the keys of the EDN form.
+//! - Jepsen's `history.txt` and its logs: `0 :invoke :write 3`, perhaps after a logger's prefix.
+//! - JSON as `lightcone run --history` writes it, or with the keys of the EDN form: lines, pretty-printed objects or an array.
 //!
 //! A return that says `:fail` means that the operation did not happen, `:info` and no return that nobody knows.
 
@@ -16,6 +16,7 @@ mod own;
 
 use super::model::Model;
 use super::operation::History;
+use crate::base::text::{head, plain_lines, without_colours};
 use std::fmt;
 
 /// What is wrong with a text, and in which line, counted from 1.
@@ -48,38 +49,51 @@ impl std::error::Error for LineError {}
 /// # Errors
 /// One sentence with the line, where the text is in none of the forms, is cut off, or has an operation that the model lacks.
 pub fn read(text: &str, model: Model) -> Result<History, LineError> {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let start = text.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
-    let first = start.chars().next();
-    let inside = start.get(1..).unwrap_or_default().trim_start();
-    match first {
-        None => Err(LineError::new(0, "this history is empty")),
-        Some('{') if inside.starts_with('"') => json::read(text, model),
-        Some('{' | '[' | '(' | '#' | ';') => edn::read(text, model),
-        Some(_) if log::looks_like(text) => log::read(text, model),
-        Some(_) => {
-            let line = text[..text.len() - start.len()].matches('\n').count() + 1;
-            let what = "this is no history: expected EDN maps such as {:process 0, :type :invoke, :f :read, :value nil}, \
-                        lines such as \"INFO jepsen.util - 0 :invoke :read nil\", or JSON lines of lightcone run --history";
-            Err(LineError::new(line, what))
-        }
+    let text = plain_lines(text);
+    let text = &*without_colours(&text).map_or(text, Into::into);
+    match notation(text) {
+        Some(Notation::Json) => json::read(text, model),
+        Some(Notation::Edn) => edn::read(text, model),
+        Some(Notation::Columns) => log::read(text, model),
+        None => Err(match text.lines().position(|line| !line.trim().is_empty()) {
+            None => LineError::new(0, "this history is empty"),
+            Some(blank) => LineError::new(blank + 1, UNKNOWN_NOTATION),
+        }),
     }
 }
 
-/// Lines at the beginning of a text by which it is known.
-const KNOWN_BY: usize = 50;
+const UNKNOWN_NOTATION: &str = "this is no history: expected EDN maps such as {:process 0, :type :invoke, :f :read, :value nil}, \
+    the same in JSON, lines such as \"0 :invoke :read nil\", or the output of lightcone run --history";
+/// Bytes at the start of a text in which the keys of a history must appear.
+const KEYS_BYTES: usize = 20_000;
 
-/// Whether a text begins as a history does, and not as anything else that has lines or JSON.
+enum Notation {
+    Json,
+    Edn,
+    Columns,
+}
+
+fn notation(text: &str) -> Option<Notation> {
+    let start = text.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, ',' | '\u{feff}'));
+    match start.strip_prefix(['[', '(']).unwrap_or(start).trim_start().strip_prefix('{') {
+        Some(map) if map.trim_start().starts_with('"') => Some(Notation::Json),
+        Some(_) => Some(Notation::Edn),
+        None if start.starts_with(';') || start.starts_with("#jepsen") => Some(Notation::Edn),
+        None if log::looks_like(text) => Some(Notation::Columns),
+        None => start.starts_with(['[', '(', '#']).then_some(Notation::Edn),
+    }
+}
+
+/// Whether a text is a history rather than a log or a scenario.
 #[must_use]
 pub fn is_history(text: &str) -> bool {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let mut lines =
-        text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with(';')).take(KNOWN_BY);
-    let Some(first) = lines.next() else { return false };
-    let has = |keys: [&str; 2]| keys.iter().all(|key| first.contains(key));
-    let edn = first.starts_with(['{', '[', '(', '#']) && (has([":process", ":type"]) || has([":f", ":type"]));
-    let json = first.starts_with('{') && has(["\"process\"", "\"type\""]);
-    edn || json || std::iter::once(first).chain(lines).any(log::is_line)
+    let has = |keys: &[&str]| keys.iter().all(|key| head(text, KEYS_BYTES).contains(key));
+    match notation(without_colours(text).as_deref().unwrap_or(text)) {
+        Some(Notation::Json) => has(&["\"process\"", "\"type\""]) && (has(&["\"f\""]) || has(&["\"operation\""])),
+        Some(Notation::Edn) => has(&[":type ", ":process "]) || has(&[":type ", ":f "]),
+        Some(Notation::Columns) => text.contains(":invoke") || text.contains("\tinvoke"),
+        None => false,
+    }
 }
 
 /// Reads a history of whatever model has most of its operations.
@@ -107,8 +121,10 @@ pub fn guess(text: &str) -> Result<(Model, History), LineError> {
     match (best, wrong) {
         // Registers with names are keys.
         (Some((Model::Register, history)), _) if history.operations.iter().any(|o| o.key.is_some()) => {
-            Ok((Model::Kv, read(text, Model::Kv).unwrap_or(history)))
+            Ok((Model::Kv, history))
         }
+        // A simulated queue delivers at least once, so it makes no claim to be FIFO.
+        (Some((Model::Queue, history)), _) if history.undrained => Ok((Model::TotalQueue, history)),
         (Some(best), _) => Ok(best),
         (None, Some(wrong)) => Err(wrong),
         (None, None) => Err(LineError::new(0, "this history is empty")),

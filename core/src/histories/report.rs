@@ -1,6 +1,6 @@
 //! A judgement in words, a line for each thing to say.
 
-use super::operation::{History, Mark, Operation};
+use super::operation::{Call, History, Mark, Operation};
 use super::verdict::{Consistency, Judgement, Verdict};
 
 /// The verdict on the first line; then, where there is no order, the longest prefix that has one, and what breaks it.
@@ -8,6 +8,9 @@ use super::verdict::{Consistency, Judgement, Verdict};
 pub fn report(history: &History, judgement: &Judgement) -> String {
     let is = judgement.consistency.verdict();
     match judgement.verdict {
+        Verdict::Yes if judgement.consistency == Consistency::TotalQueue => {
+            format!("{is}\n{}\n", sentence(history, judgement))
+        }
         Verdict::Yes => format!("{is}\n"),
         Verdict::Unknown => "unknown\n".into(),
         Verdict::No => format!("not {is}\n{}", broken(history, judgement)),
@@ -37,6 +40,9 @@ pub fn sentence(history: &History, judgement: &Judgement) -> String {
             "Every answer is right in the order of the numbers, which keeps what each client did in its own order.".into()
         }
         (Verdict::Yes, Consistency::Causal) => "Nobody has seen an effect without its causes.".into(),
+        (Verdict::Yes, Consistency::TotalQueue) => {
+            "Nothing is lost and nothing is unexpected. The model queue also checks whether the order is linearizable.".into()
+        }
         (Verdict::No, consistency) => {
             let Some(broken) = judgement.breaks.first().map(|n| &history.operations[*n]) else {
                 return "No order explains all answers. How far one comes is not known: the search for that reached its limit.".into();
@@ -55,12 +61,22 @@ pub fn sentence(history: &History, judgement: &Judgement) -> String {
                     format!("No order explains all answers: after all that can be put in order, {} would have found {found}.", by(broken))
                 }
                 Consistency::Causal => format!("{found}."),
+                Consistency::TotalQueue => format!("The value of {} is {}.", by(broken), anomaly(broken)),
             }
         }
     }
 }
 
+/// How an operation breaks the rules of a total queue.
+fn anomaly(operation: &Operation) -> &'static str {
+    if matches!(operation.call, Call::Enqueue(_)) { "lost" } else { "unexpected" }
+}
+
 fn broken(history: &History, judgement: &Judgement) -> String {
+    if judgement.consistency == Consistency::TotalQueue {
+        let operations = judgement.breaks.iter().map(|n| &history.operations[*n]);
+        return operations.map(|operation| format!("{}: {}\n", anomaly(operation), in_words(operation))).collect();
+    }
     let about = match (&judgement.part, &judgement.process) {
         (Some(key), _) => format!(" of {key}"),
         (_, Some(process)) => format!(" as {process} saw them"),
@@ -125,6 +141,6 @@ fn why(history: &History, judgement: &Judgement, operation: &Operation) -> Strin
         Consistency::Sequential => {
             format!("why: none of these can come next; the first of them would have found: {found}\n")
         }
-        Consistency::Causal => format!("why: {found}\n"),
+        Consistency::Causal | Consistency::TotalQueue => format!("why: {found}\n"),
     }
 }

@@ -11,19 +11,22 @@
 
 mod aim;
 mod cache;
+#[cfg(test)]
+mod tests;
+mod visited;
 
 use super::model::{Model, States};
-use super::operation::Operation;
+use super::operation::{Call, Operation};
 use super::verdict::Limits;
 use aim::Aim;
-use cache::Cache;
+use visited::Visited;
 
 /// No node of a list.
 const END: u32 = u32::MAX;
 /// Most states that are kept to say why an operation cannot be placed.
 const WHY_MAX: usize = 6;
-/// So many entries are made between two looks at how much memory they take.
-const ENTRIES_A_LOOK: usize = 1_024;
+/// A set of placed operations up to this many words is stored whole, which is quicker than finding its frontier.
+const SHORT_SET_WORDS: usize = 16;
 
 /// What a search has found.
 pub(super) enum Found {
@@ -77,7 +80,9 @@ pub(super) struct Search {
     bits: Vec<u64>,
     /// A number for the set of what was placed; changes by one word with each operation.
     mix: u64,
-    cache: Cache,
+    visited: Visited,
+    /// A reused buffer for [`Search::find_frontier`].
+    frontier: Vec<u64>,
     aim: Aim,
     placed: Vec<Placed>,
     /// Operations that have returned and are not placed.
@@ -86,6 +91,8 @@ pub(super) struct Search {
     /// There is no order: what is looked for is how far one comes.
     refuted: bool,
     best: Option<(usize, Stuck, Vec<u32>)>,
+    /// The length of the prefix that `placed` shares with the order in `best`.
+    shared: usize,
     /// Where it goes on: the state, the list, and the node in it.
     at: (u32, usize, u32),
 }
@@ -137,9 +144,10 @@ impl Search {
             previous[node as usize] = last[group];
             last[group] = node;
         }
+        let is_one_key = by_time && !operations.iter().any(|o| matches!(o.call, Call::Txn(_)));
         let mut search = Search {
             left: operations.iter().filter(|o| o.returned.is_some()).count(),
-            aim: Aim::new(if by_time { &operations } else { &[] }),
+            aim: Aim::new(if is_one_key { &operations } else { &[] }),
             operations,
             states: States::new(model),
             next,
@@ -147,7 +155,9 @@ impl Search {
             groups,
             bits: vec![0; n.div_ceil(64)],
             mix: 0,
-            cache: Cache::new(n.div_ceil(64)),
+            visited: Visited::new(if by_time { n } else { 0 }),
+            frontier: Vec::new(),
+            shared: 0,
             placed: Vec::new(),
             by_time,
             refuted: false,
@@ -170,7 +180,7 @@ impl Search {
             Reached::Order => Some(Found::Order(self.placed.iter().map(|p| p.operation).collect())),
             // How far one comes is not known yet where the search gave up before it came there.
             Reached::End if self.aim.is_to_be_told(self.best.as_ref().map_or(0, |(far, ..)| *far)) => {
-                (self.cache, self.best, self.refuted) = (Cache::new(self.bits.len()), None, true);
+                (self.visited, self.best, self.refuted) = (Visited::new(self.operations.len()), None, true);
                 self.start();
                 None
             }
@@ -183,17 +193,16 @@ impl Search {
 
     /// How many states are kept.
     pub(super) fn kept(&self) -> usize {
-        self.cache.len()
+        self.visited.len()
     }
 
     /// About how much memory it takes.
     pub(super) fn bytes(&self) -> usize {
-        self.cache.bytes() + self.states.bytes()
+        self.visited.bytes() + self.states.bytes()
     }
 
     fn is_full(&self, limits: Limits) -> bool {
-        let kept = self.cache.len();
-        kept >= limits.states || kept.is_multiple_of(ENTRIES_A_LOOK) && self.bytes() > limits.bytes
+        self.kept() >= limits.states || self.bytes() > limits.bytes
     }
 
     fn head(&self, group: usize) -> u32 {
@@ -239,6 +248,7 @@ impl Search {
 
     fn take_back(&mut self) -> Option<Placed> {
         let placed = self.placed.pop()?;
+        self.shared = self.shared.min(self.placed.len());
         if self.operations[placed.operation].returned.is_some() {
             self.relink(2 * placed.operation as u32 + 1);
             self.left += 1;
@@ -273,6 +283,11 @@ impl Search {
                         break placed;
                     }
                 };
+                if self.visited.forgets() {
+                    // Otherwise the alternatives to this choice would explore its dead end again.
+                    self.visit(choice.operation, state);
+                    self.flip(choice.operation);
+                }
                 state = choice.before;
                 (group, node) = (choice.group, self.next[2 * choice.operation]);
                 continue;
@@ -301,12 +316,39 @@ impl Search {
             return None;
         }
         let next = self.outlook(next, n)?;
-        self.flip(n);
-        if self.cache.insert(self.mix ^ mixed(u64::from(next) ^ 0x5bd1_e995_0000_0000), &self.bits, next) {
+        if self.visit(n, next) {
             return Some(next);
         }
         self.flip(n);
         None
+    }
+
+    /// Marks an operation as placed and records the resulting configuration; false if that was visited before.
+    fn visit(&mut self, chosen: usize, state: u32) -> bool {
+        self.flip(chosen);
+        let is_short = self.bits.len() <= SHORT_SET_WORDS.max(2 * self.groups);
+        if !is_short {
+            self.find_frontier(chosen);
+        }
+        let hash = self.mix ^ mixed(u64::from(state) ^ 0x5bd1_e995_0000_0000);
+        self.visited.insert(self.placed.len(), hash, if is_short { &self.bits } else { &self.frontier }, state)
+    }
+
+    /// Collects the words of `bits`, with their indices, that hold the operations that may follow `chosen`. They identify the whole
+    /// set: any other operation is placed exactly if it was called before the first of these returns.
+    fn find_frontier(&mut self, chosen: usize) {
+        self.frontier.clear();
+        let mut last = None;
+        for group in 0..self.groups {
+            let mut node = self.head(group);
+            while Self::is_call(node) || node as usize == 2 * chosen + 1 {
+                let n = node as usize / 2;
+                if n != chosen && last.replace(n / 64) != Some(n / 64) {
+                    self.frontier.extend([(n / 64) as u64, self.bits[n / 64]]);
+                }
+                node = self.next[node as usize];
+            }
+        }
     }
 
     /// The state that a search goes on with in place of another one; none where it leads nowhere. Where the next read that returns found
@@ -370,7 +412,10 @@ impl Search {
         };
         let best = self.best.as_ref().map_or(0, |(far, ..)| *far);
         if self.best.is_none() || reached > best {
-            let order = self.placed.iter().map(|p| p.operation).collect();
+            let mut order = self.best.take().map(|(_, stuck, _)| stuck.order).unwrap_or_default();
+            order.truncate(self.shared);
+            order.extend(self.placed[order.len()..].iter().map(|p| p.operation));
+            self.shared = order.len();
             let firsts = (0..self.groups).filter_map(|group| self.first_return(group));
             let breaks = firsts.map(|node| node as usize / 2).collect();
             self.best = Some((reached, Stuck { order, breaks, states: Vec::new() }, vec![state]));

@@ -12,10 +12,12 @@ pub enum Consistency {
     /// For each process an order of all writes and its own reads that keeps causality (causal memory: Ahamad, Neiger, Burns,
     /// Kohli and Hutto 1995). Causality is the order of each process together with which write each read has seen.
     Causal,
+    /// No order at all: a queue loses nothing and delivers nothing unexpected. The model `total-queue` always checks this.
+    TotalQueue,
 }
 
 impl Consistency {
-    /// All of them.
+    /// The orders that a user can ask for.
     pub const ALL: [Consistency; 3] = [Consistency::Linearizable, Consistency::Sequential, Consistency::Causal];
 
     /// Its name on the command line.
@@ -25,6 +27,7 @@ impl Consistency {
             Consistency::Linearizable => "linearizable",
             Consistency::Sequential => "sequential",
             Consistency::Causal => "causal",
+            Consistency::TotalQueue => "total-queue",
         }
     }
 
@@ -43,6 +46,9 @@ impl Consistency {
                 "Who has seen a write has seen all that led to it; writes that know nothing of each other may be seen in another \
                  order by everybody."
             }
+            Consistency::TotalQueue => {
+                "A total queue may reorder and duplicate values, but must not lose or invent any."
+            }
         }
     }
 
@@ -53,6 +59,7 @@ impl Consistency {
             Consistency::Linearizable => "linearizable",
             Consistency::Sequential => "sequentially consistent",
             Consistency::Causal => "causally consistent",
+            Consistency::TotalQueue => "valid",
         }
     }
 }

@@ -28,7 +28,14 @@ impl Store {
     }
 
     pub(super) fn answers(&self, read: &Operation) -> bool {
-        matches!(&read.call, Call::Read(value) if agrees(self.get(&read.key), value))
+        match &read.call {
+            Call::Txn(steps) => steps.iter().all(|step| self.answers(&read.step(step))),
+            call => matches!(call, Call::Read(value) if agrees(self.get(&read.key), value)),
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.0.len()
     }
 
     pub(super) fn after(&self, operation: &Operation) -> Option<Store> {
@@ -37,6 +44,7 @@ impl Store {
             Call::Read(_) => self.answers(operation).then(|| self.clone()),
             Call::Write(value) => Some(self.with(key, value.clone())),
             Call::Cas(from, to) => (self.get(key) == from).then(|| self.with(key, to.clone())),
+            Call::Txn(steps) => steps.iter().try_fold(self.clone(), |store, step| store.after(&operation.step(step))),
             Call::Append(text) => {
                 let whole: Rc<str> = match self.get(key) {
                     Value::Nil => Rc::clone(text),
@@ -54,7 +62,9 @@ impl Store {
     }
 
     pub(super) fn words(&self, operation: &Operation) -> String {
-        self.get(&operation.key).to_string()
+        let Call::Txn(steps) = &operation.call else { return self.get(&operation.key).to_string() };
+        let values = steps.iter().map(|step| format!("{} = {}", step.0, self.get(&operation.step(step).key)));
+        values.collect::<Vec<_>>().join(" and ")
     }
 }
 

@@ -1,7 +1,10 @@
 //! EDN: maps, one behind the other or in a vector.
 
+mod prepare;
+
+use self::prepare::{NUMBER_TAG, prepare};
 use super::LineError;
-use super::datum::{DEPTH_MAX, Datum};
+use super::datum::Datum;
 use super::jepsen::{Event, assemble};
 use crate::histories::model::Model;
 use crate::histories::operation::History;
@@ -10,8 +13,7 @@ use clojure_reader::error::Code;
 
 /// Reads a history in EDN.
 pub(super) fn read(text: &str, model: Model) -> Result<History, LineError> {
-    check_depth(text)?;
-    let mut events = Vec::new();
+    let text = &prepare(text)?;
     let mut reader = Reader { text, at: 0, line: 1 };
     reader.skip();
     let closing = match reader.rest().chars().next() {
@@ -22,41 +24,13 @@ pub(super) fn read(text: &str, model: Model) -> Result<History, LineError> {
     if closing.is_some() {
         reader.advance(1);
     }
-    loop {
-        reader.skip();
-        let line = reader.line;
-        if let Some(end) = closing
-            && reader.rest().starts_with(end)
-        {
-            reader.advance(1);
-            reader.skip();
-            if !reader.rest().is_empty() {
-                return Err(LineError::new(reader.line, "something stands behind the end of the vector"));
-            }
-            break;
-        }
-        if reader.rest().is_empty() {
-            if let Some(end) = closing {
-                return Err(LineError::new(line, format!("the text ends before the {end} of its vector")));
-            }
-            break;
-        }
-        let datum = reader.datum()?;
-        let Datum::Map(_) = datum else {
-            return Err(LineError::new(line, format!("expected a map, found {}", shortened(&datum.source()))));
-        };
-        events.extend(Event::of(&datum, line)?);
-    }
-    assemble(events, model)
+    assemble(std::iter::from_fn(|| reader.event(closing).transpose()), model)
 }
 
-/// A piece of data in one line of another form.
-pub(super) fn one(text: &str, line: usize) -> Result<Datum, LineError> {
-    check_depth(text).map_err(|e| LineError::new(line, e.what))?;
-    let mut reader = Reader { text, at: 0, line };
-    let datum = reader.datum()?;
-    reader.skip();
-    if reader.rest().is_empty() { Ok(datum) } else { Err(LineError::new(line, "something stands behind the value")) }
+/// The first value in a line of another format.
+pub(super) fn first(text: &str, line: usize) -> Result<Datum, LineError> {
+    let text = &prepare(text).map_err(|e| LineError::new(line, e.what))?;
+    Reader { text, at: 0, line }.datum()
 }
 
 /// The first characters of a text.
@@ -92,6 +66,29 @@ impl<'a> Reader<'a> {
             }
             let comment = self.rest().find('\n').unwrap_or(self.rest().len());
             self.advance(comment);
+        }
+    }
+
+    /// The next event of a history that ends with `closing`.
+    fn event(&mut self, closing: Option<char>) -> Result<Option<Event>, LineError> {
+        self.skip();
+        let line = self.line;
+        match (self.rest().chars().next(), closing) {
+            (None, None) => Ok(None),
+            (None, Some(end)) => Err(LineError::new(line, format!("the text ends before the {end} of its vector"))),
+            (next, _) if next == closing => {
+                self.advance(1);
+                self.skip();
+                if self.rest().is_empty() {
+                    Ok(None)
+                } else {
+                    Err(LineError::new(self.line, "text follows the end of the vector"))
+                }
+            }
+            _ => match self.datum()? {
+                map @ Datum::Map(_) => Event::of(&map, line).map(Some),
+                other => Err(LineError::new(line, format!("expected a map, found {}", shortened(&other.source())))),
+            },
         }
     }
 
@@ -136,37 +133,9 @@ fn datum(value: &Edn<'_>) -> Datum {
             let name = |key: &Edn<'_>| datum(key).name().unwrap_or_else(|| "nil".into());
             Datum::Map(pairs.iter().map(|(key, value)| (name(key), datum(value))).collect())
         }
+        Edn::Tagged(tag, inner) if *tag == NUMBER_TAG => Datum::Plain(datum(inner).name().unwrap_or_default()),
         // A record, such as an operation of Jepsen's own type, is its map.
         Edn::Tagged(_, inner) => datum(inner),
         other => Datum::Plain(other.to_string()),
     }
-}
-
-/// Brackets within brackets, as far as the stack holds: a text that goes deeper is none of ours.
-fn check_depth(text: &str) -> Result<(), LineError> {
-    let (mut depth, mut line) = (0usize, 1);
-    let (mut in_string, mut escaped, mut comment) = (false, false, false);
-    for c in text.chars() {
-        line += usize::from(c == '\n');
-        if comment {
-            comment = c != '\n';
-        } else if in_string {
-            in_string = escaped || c != '"';
-            escaped = !escaped && c == '\\';
-        } else {
-            match c {
-                '"' => in_string = true,
-                ';' => comment = true,
-                // A tag and what is discarded hold the next value within them, too.
-                '[' | '{' | '(' | '#' => depth += 1,
-                ']' | '}' | ')' => depth = depth.saturating_sub(1),
-                '\n' if depth <= 1 => depth = depth.min(1),
-                _ => {}
-            }
-        }
-        if depth > 4 * DEPTH_MAX {
-            return Err(LineError::new(line, format!("this is nested more than {DEPTH_MAX} deep")));
-        }
-    }
-    Ok(())
 }

@@ -1,36 +1,32 @@
-//! JSON lines: our own, and those with the keys of Jepsen's maps.
+//! JSON, as lines or as an array: our own records, and those with the keys of Jepsen's maps.
 
 use super::datum::Datum;
 use super::jepsen::{Event, assemble};
 use super::{LineError, own};
-use crate::base::json::Doc;
+use crate::base::json::{Doc, records};
 use crate::histories::model::Model;
 use crate::histories::operation::History;
 
-/// Reads a history in JSON lines.
+/// Reads a history in JSON.
 pub(super) fn read(text: &str, model: Model) -> Result<History, LineError> {
-    let mut lines = Vec::new();
-    for (n, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
-        let wrong = |e: crate::base::json::InputError| LineError::new(n + 1, without_line(&e.to_string()));
-        let doc = Doc::parse(line.trim()).map_err(wrong)?;
-        let datum = Datum::of_json(&doc).map_err(wrong)?;
-        if !matches!(datum, Datum::Map(_)) {
-            return Err(LineError::new(n + 1, "expected a JSON object"));
-        }
-        lines.push((n + 1, datum));
+    let objects = || {
+        records(text).map(|(line, record)| match record.and_then(object) {
+            Ok(datum) => Ok((line, datum)),
+            Err(what) => Err(LineError::new(line, what)),
+        })
+    };
+    // Only our own records number their operations.
+    if text.contains("\"operation\"") && objects().flatten().any(|(_, datum)| datum.get("operation").is_some()) {
+        return own::read(&objects().collect::<Result<Vec<_>, _>>()?, model);
     }
-    // Ours say of what a return is the return.
-    if lines.iter().any(|(_, datum)| datum.get("operation").is_some()) {
-        return own::read(&lines, model);
-    }
-    let mut events = Vec::new();
-    for (line, datum) in &lines {
-        events.extend(Event::of(datum, *line)?);
-    }
-    assemble(events, model)
+    assemble(objects().map(|object| object.and_then(|(line, datum)| Event::of(&datum, line))), model)
 }
 
-/// A line of a text is a text of one line to the reader of JSON: that number would mislead.
-fn without_line(text: &str) -> String {
-    text.replace(" at line 1 column", " at column")
+fn object(record: &str) -> Result<Datum, String> {
+    match Doc::parse(record).and_then(|doc| Datum::of_json(&doc)) {
+        Ok(datum @ Datum::Map(_)) => Ok(datum),
+        Ok(_) => Err("expected a JSON object".into()),
+        // The parser counts lines from the start of the record.
+        Err(e) => Err(e.to_string().replace(" at line 1 column", " at column")),
+    }
 }

@@ -1,6 +1,8 @@
 //! Histories that `lightcone run --history` writes: each call and return with the number of its operation, and what the service
 //! ended by itself. Operations go by their names and fields, whichever lab has them.
 
+mod queue;
+
 use super::LineError;
 use super::datum::Datum;
 use super::edn::shortened;
@@ -128,6 +130,7 @@ fn put_together(halves: &[Half<'_>], mut operations: Vec<Operation>, model: Mode
     let mut left_out: BTreeSet<&str> = BTreeSet::new();
     let hidden: Vec<Hidden> = halves.iter().filter(|h| h.op == "work").flat_map(Half::hidden).collect();
     let mut several: Vec<(Mark, Option<Mark>)> = Vec::new();
+    let mut unclaimed = queue::Unclaimed::of(halves);
     for half in halves {
         if model == Model::Lock && half.op == "increment" && half.times() != 1 {
             several.push((half.invoked, half.answer.map(|(mark, _)| mark)));
@@ -139,6 +142,7 @@ fn put_together(halves: &[Half<'_>], mut operations: Vec<Operation>, model: Mode
         }
         let made = match model {
             Model::Lock => half.lock(&hidden),
+            Model::Queue | Model::TotalQueue => half.queue(&mut unclaimed),
             _ => half.key(),
         };
         match made {
@@ -164,7 +168,7 @@ fn put_together(halves: &[Half<'_>], mut operations: Vec<Operation>, model: Mode
     if !is_told {
         notes.push("an increment that counts several times is several operations: what was done with the counter meanwhile is not judged".into());
     }
-    Ok(History { operations, faults: Vec::new(), notes })
+    Ok(History { operations, faults: Vec::new(), notes, undrained: true })
 }
 
 /// Leaves out what was done with the counter while one operation added several times to it, each from a call to its answer: those are

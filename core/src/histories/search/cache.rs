@@ -1,21 +1,19 @@
 //! What was looked at: sets of placed operations, each with the state after them.
 //!
-//! An open table of numbers that point into two plain lists: a set takes one bit for each operation and nothing else.
+//! An open table of numbers that point into two plain lists, so that an entry needs no allocation of its own.
 
 /// Sets with states.
 pub(super) struct Cache {
-    /// Words of a set.
-    width: usize,
     /// 0, or the number of an entry plus one. The length is a power of two.
     slots: Vec<u32>,
-    entries: Vec<(u64, u32)>,
+    /// The hash, the state, and where the set ends in `sets`.
+    entries: Vec<(u64, u32, u32)>,
     sets: Vec<u64>,
 }
 
 impl Cache {
-    /// A table of sets that have so many words.
-    pub(super) fn new(width: usize) -> Cache {
-        Cache { width, slots: vec![0; 1 << 10], entries: Vec::new(), sets: Vec::new() }
+    pub(super) fn new() -> Cache {
+        Cache { slots: vec![0; 1 << 10], entries: Vec::new(), sets: Vec::new() }
     }
 
     /// How many there are.
@@ -33,26 +31,32 @@ impl Cache {
         if (self.entries.len() + 1) * 2 > self.slots.len() {
             self.grow();
         }
+        let Some(at) = self.free_slot(hash, set, state) else { return false };
+        self.sets.extend_from_slice(set);
+        self.entries.push((hash, state, self.sets.len() as u32));
+        self.slots[at] = self.entries.len() as u32;
+        true
+    }
+
+    /// The slot for a new entry, or `None` if the entry exists.
+    pub(super) fn free_slot(&self, hash: u64, set: &[u64], state: u32) -> Option<usize> {
         let mask = self.slots.len() - 1;
         let mut at = hash as usize & mask;
-        while self.slots[at] != 0 {
-            let n = self.slots[at] as usize - 1;
-            let same = self.entries[n] == (hash, state);
-            if same && self.sets[n * self.width..(n + 1) * self.width] == *set {
-                return false;
+        while let Some(n) = (self.slots[at] as usize).checked_sub(1) {
+            let (known_hash, known_state, end) = self.entries[n];
+            let start = || n.checked_sub(1).map_or(0, |before| self.entries[before].2 as usize);
+            if (known_hash, known_state) == (hash, state) && self.sets[start()..end as usize] == *set {
+                return None;
             }
             at = (at + 1) & mask;
         }
-        self.entries.push((hash, state));
-        self.sets.extend_from_slice(set);
-        self.slots[at] = self.entries.len() as u32;
-        true
+        Some(at)
     }
 
     fn grow(&mut self) {
         let mask = self.slots.len() * 2 - 1;
         self.slots = vec![0; mask + 1];
-        for (n, (hash, _)) in self.entries.iter().enumerate() {
+        for (n, (hash, ..)) in self.entries.iter().enumerate() {
             let mut at = *hash as usize & mask;
             while self.slots[at] != 0 {
                 at = (at + 1) & mask;
@@ -68,7 +72,7 @@ mod tests {
 
     #[test]
     fn a_set_with_a_state_is_new_once_whatever_its_hash() {
-        let mut cache = Cache::new(1);
+        let mut cache = Cache::new();
         for round in [true, false] {
             for n in 0..5_000u64 {
                 // One hash for many: they are told apart all the same.

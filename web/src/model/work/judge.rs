@@ -151,6 +151,9 @@ impl Bench {
     }
 
     fn try_again(&mut self) {
+        if !self.model.consistencies().contains(&self.shown) {
+            self.shown = self.model.consistencies()[0];
+        }
         (self.found, self.part, self.chosen, self.going) = (Vec::new(), None, None, None);
         self.trial = Some(Trial::new(Rc::clone(&self.history), self.model));
         self.draw();
@@ -173,7 +176,7 @@ impl Bench {
 
     /// What the helper has found.
     pub(crate) fn hear(&mut self, text: &str) {
-        match told::read(text) {
+        match told::read(text, self.model) {
             Ok(found) => self.take(found),
             Err(e) => self.fail(e.to_string()),
         }
@@ -193,7 +196,7 @@ impl Bench {
     /// What was found about a kind of consistency.
     #[must_use]
     pub(crate) fn found(&self, consistency: Consistency) -> Option<&Found> {
-        let place = Consistency::ALL.iter().position(|other| *other == consistency)?;
+        let place = self.model.consistencies().iter().position(|other| *other == consistency)?;
         self.found.get(place)
     }
 

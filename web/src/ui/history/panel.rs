@@ -7,7 +7,7 @@ use crate::model::command::history::Wish;
 use crate::model::work::judge::{Bench, BenchModel, Found};
 use crate::ui::controls::{Drop, choice, close, files_of, value_of};
 use lightcone_core::base::words::grouped;
-use lightcone_core::histories::{Consistency, Model as Object, Verdict};
+use lightcone_core::histories::{Consistency, KNOSSOS_DIFFERENCES, Model as Object, Verdict};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -55,6 +55,10 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
             } else {
                 { verdicts(&bench, &on) }
                 <Chart bench={props.bench.clone()} canvas={props.canvas.clone()} dark={props.dark} {on} />
+                if bench.file.is_some() {
+                    { for bench.history.notes.iter().map(|note| html! { <p class="says">{ format!("Note: {note}.") }</p> }) }
+                    if !matches!(bench.model, Object::Queue | Object::TotalQueue) { <p class="says">{ KNOSSOS_DIFFERENCES }</p> }
+                }
             }
         </div>
     }
@@ -113,6 +117,8 @@ fn named(model: Object) -> &'static str {
         Object::CasRegister => "a register with compare-and-set",
         Object::Kv => "keys and values",
         Object::Lock => "locks",
+        Object::Queue => "a FIFO queue",
+        Object::TotalQueue => "a queue in any order (total queue)",
     }
 }
 
@@ -131,7 +137,7 @@ fn paste(on: &Callback<Wish>) -> Html {
     };
     html! {
         <Drop text="Paste">
-            <p class="says">{ "Jepsen’s EDN or its log, JSON lines, or what " }<code>{ "lightcone run --history" }</code>{ " writes, a line for each call and each return:" }</p>
+            <p class="says">{ "Jepsen’s EDN, history.txt or log, JSON, or what " }<code>{ "lightcone run --history" }</code>{ " writes, a line for each call and each return:" }</p>
             <textarea aria-label="A history" rows="8" spellcheck="false" defaultvalue={EXAMPLE} />
             <button class="make" {onclick}>{ "Judge it" }</button>
         </Drop>
@@ -161,7 +167,7 @@ fn work(bench: &Bench, on: &Callback<Wish>) -> Html {
     }
 }
 
-/// The three questions with their answers, and what the chosen one means here.
+/// The questions with their answers, and what the chosen one means here.
 fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
     let one = |consistency: Consistency| {
         let (class, says) = match bench.found(consistency) {
@@ -182,7 +188,7 @@ fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
     };
     html! {
         <>
-            <div class="verdicts" role="group" aria-label="Is this history…">{ for Consistency::ALL.map(one) }</div>
+            <div class="verdicts" role="group" aria-label="Is this history…">{ for bench.model.consistencies().iter().copied().map(one) }</div>
             <p class="because"><span class="says">{ bench.shown.means() }</span>{ " " }<b>{ bench.sentence() }</b></p>
             { parts(bench, on) }
         </>

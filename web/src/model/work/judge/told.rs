@@ -2,7 +2,7 @@
 
 use super::Found;
 use lightcone_core::base::json::{Doc, InputError, JsonObject, list, quote};
-use lightcone_core::histories::{Consistency, Judgement, Verdict};
+use lightcone_core::histories::{Consistency, Judgement, Model, Verdict};
 use std::rc::Rc;
 
 const VERDICTS: [Verdict; 3] = [Verdict::Yes, Verdict::No, Verdict::Unknown];
@@ -35,9 +35,13 @@ fn one(judgement: &Judgement) -> String {
     o.end()
 }
 
-pub(super) fn read(text: &str) -> Result<Vec<Found>, InputError> {
+pub(super) fn read(text: &str, model: Model) -> Result<Vec<Found>, InputError> {
     let found = Doc::parse(text)?.list()?;
-    found.iter().zip(Consistency::ALL).map(|(doc, consistency)| read_found(doc, consistency)).collect()
+    found
+        .iter()
+        .zip(model.consistencies().iter().copied())
+        .map(|(doc, consistency)| read_found(doc, consistency))
+        .collect()
 }
 
 fn read_found(doc: &Doc<'_>, consistency: Consistency) -> Result<Found, InputError> {

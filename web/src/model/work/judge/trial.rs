@@ -1,4 +1,4 @@
-//! One history, asked all three questions, a little at a time.
+//! One history, asked all questions of its model, a little at a time.
 
 use super::told;
 use lightcone_core::histories::{Consistency, History, Judgement, Judging, Limits, LineError, Model, read};
@@ -38,7 +38,7 @@ impl Trial {
 
     /// Goes on a little; false when all is known.
     pub(crate) fn step(&mut self) -> bool {
-        let Some(consistency) = Consistency::ALL.get(self.found.len()).copied() else { return false };
+        let Some(consistency) = self.model.consistencies().get(self.found.len()).copied() else { return false };
         match self.going.take() {
             None if consistency == Consistency::Causal && self.model == Model::Lock => {
                 self.found
@@ -56,13 +56,13 @@ impl Trial {
                 }
             }
         }
-        self.found.len() < Consistency::ALL.len()
+        self.found.len() < self.model.consistencies().len()
     }
 
     /// How far it is, and out of how much.
     pub(crate) fn progress(&self) -> (u64, u64) {
         let going = self.going.as_ref().map_or(0, Judging::progress);
-        (self.found.len() as u64 * OF + going, Consistency::ALL.len() as u64 * OF)
+        (self.found.len() as u64 * OF + going, self.model.consistencies().len() as u64 * OF)
     }
 
     pub(super) fn into_found(self) -> Vec<Found> {
