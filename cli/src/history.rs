@@ -1,13 +1,14 @@
 //! `lightcone history`.
 
-use crate::input::{builtin, file_name, scenario, text};
+use crate::input::{builtin, file_name, scenario, text, warn_about};
 use crate::output::check_outputs;
 use crate::picture;
 use crate::terminal::{Failure, printable, unusable, warn};
 use crate::values::{number, one_of, theme};
 use lightcone_core::engine::run;
 use lightcone_core::histories::{
-    Consistency, History, Judgement, Judging, Limits, LineError, Model, Verdict, guess, read, report, sentence,
+    Consistency, History, Judgement, Judging, KNOSSOS_DIFFERENCES, Limits, LineError, Model, Verdict, guess, read,
+    report, sentence,
 };
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::diagram::{lay_out_history, shown_of_history, svg};
@@ -21,11 +22,13 @@ const STATES_MAX: u64 = 1_000_000_000;
 const SHOWN_MAX: usize = 120;
 
 #[derive(clap::Args)]
-#[command(after_help = "\
+#[command(after_help = format!("\
 If the history is not linearizable (status 1), prints the longest linearizable prefix and the operation that breaks it.
 
+{KNOSSOS_DIFFERENCES}
+
 Example:
-  lightcone history history.edn --model cas-register -o chart.svg")]
+  lightcone history history.edn --model cas-register -o chart.svg"))]
 pub(crate) struct Options {
     /// A history from Jepsen, Porcupine or `run --history`, a built-in scenario as LAB/ID, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
@@ -60,9 +63,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             "--consistency: causal consistency is about reads and writes, and the model lock has none",
         ));
     }
-    for note in &history.notes {
-        warn(format!("{name}: {note}"));
+    if options.consistency != Consistency::Linearizable && model == Model::TotalQueue {
+        return Err(unusable("--consistency: the model total-queue checks no order; use --model queue"));
     }
+    warn_about(name, &history.notes);
     let wrong = |e: LineError| unusable(format!("{name}: --consistency: {e}"));
     let mut judging = Judging::new(&history, model, options.consistency, limits).map_err(wrong)?;
     while judging.step(&history) {}

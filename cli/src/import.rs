@@ -1,12 +1,13 @@
 //! `lightcone import`.
 
-use crate::input::{file_name, text};
+use crate::input::{file_name, text, warn_about};
 use crate::output::check_outputs;
 use crate::picture;
 use crate::terminal::{Failure, unusable, warn};
 use crate::values::{number, one_of, theme};
 use lightcone_core::base::json::JsonObject;
-use lightcone_core::imports::{Clocks, Execution, Expression, Log, Regex, Remark, Upload, plain_lines, read};
+use lightcone_core::base::text::{plain_lines, without_colours};
+use lightcone_core::imports::{Clocks, Execution, Expression, Log, Regex, Remark, Upload, read};
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::diagram::{Axis, lay_out_log, svg};
 use std::path::{Path, PathBuf};
@@ -21,7 +22,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-Prints one JSON object per execution. As in ShiViz, the log may have its parser on the first line and its delimiter on the second.
+Prints one JSON object per execution. Timestamps and other prefixes are skipped, and gzip files are read. As in ShiViz, the log may have its parser on the first line and its delimiter on the second.
 
 Example:
   lightcone import server.log -o server.svg")]
@@ -55,12 +56,13 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let name = &options.log;
     let stream = check_outputs([name], &[options.output.as_ref()])?;
     let log = log(name, options)?;
-    if log.executions.iter().all(|execution| execution.events.is_empty()) {
+    if !log.has_events() {
         let first = log.executions.iter().find_map(|execution| execution.impossible.first());
         let why =
             first.map_or_else(|| "the expression matches nothing".into(), |r| format!("line {}: {}", r.line, r.what));
         return Err(unusable(format!("{name}: this log has no events: {why}")));
     }
+    warn_about(name, log.skipped());
     if let Some((line, count)) = log.left_over {
         warn(format!("{name}: line {line}: {} no event", belong(count)));
     }
@@ -91,7 +93,11 @@ fn draw(execution: &Execution, name: &str, out: &Path, options: &Options) -> Res
 }
 
 fn belong(count: usize) -> String {
-    if count == 1 { "this line belongs to".into() } else { format!("this and {} more lines belong to", count - 1) }
+    match count {
+        1 => "this line belongs to".into(),
+        2 => "this and 1 more line belong to".into(),
+        _ => format!("this and {} more lines belong to", count - 1),
+    }
 }
 
 /// Lets somebody's own expression work. One that tries the same ways again and again may have no end: then this program does.
@@ -109,25 +115,36 @@ fn in_time<T>(work: impl FnOnce() -> T) -> T {
     found
 }
 
-/// Reads the log, with the expression that was given, the one in its first lines, or one that fits.
+/// Reads the log without its colours, unless the user's expression matches only with them.
 fn log(name: &str, options: &Options) -> Result<Log, Failure> {
     let text = text(name)?;
     let text = plain_lines(&text);
+    let Some(plain) = without_colours(&text) else { return parse(name, &text, options) };
+    let log = parse(name, &plain, options)?;
+    if !log.has_events() {
+        return parse(name, &text, options);
+    }
+    warn_about(name, ["skipped terminal colour codes"]);
+    Ok(log)
+}
+
+/// Finds the events with the expression that was given, the one in the log's first line, or the form that fits.
+fn parse(name: &str, text: &str, options: &Options) -> Result<Log, Failure> {
     let regex = |what: &str, source: &str| Regex::new(source).map_err(|e| unusable(format!("{what}: {e}")));
     let mut delimiter = options.delimiter.as_deref().map(|source| regex("--delimiter", source)).transpose()?;
     if let Some(source) = &options.parser {
         let expression = Expression::new(source).map_err(|e| unusable(format!("--parser: {e}")))?;
-        return Ok(in_time(|| read(&text, 1, &expression, delimiter.as_ref())));
+        return Ok(in_time(|| read(text, 1, &expression, delimiter.as_ref())));
     }
-    if let Some(upload) = Upload::of(&text) {
+    if let Some(upload) = Upload::of(text) {
         let expression = Expression::new(upload.parser).map_err(|e| unusable(format!("{name}: line 1: {e}")))?;
         if let Some(source) = upload.delimiter.filter(|_| delimiter.is_none()) {
-            delimiter = Some(regex(&format!("{name}: line 2"), source)?);
+            delimiter = Some(regex(&format!("{name}: line 2"), &source)?);
         }
         return Ok(in_time(|| read(upload.log, Upload::LINE, &expression, delimiter.as_ref())));
     }
-    let expression = Expression::guess(&text).map_err(|e| unusable(format!("{name}: {e}")))?;
-    Ok(read(&text, 1, &expression, delimiter.as_ref()))
+    let expression = Expression::guess(text).map_err(|e| unusable(format!("{name}: {e}")))?;
+    Ok(read(text, 1, &expression, delimiter.as_ref()))
 }
 
 fn line(execution: &Execution) -> String {

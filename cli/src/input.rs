@@ -1,6 +1,8 @@
 //! Reads input: files, standard input and built-in scenarios.
 
-use crate::terminal::{Failure, did_you_mean, unusable};
+use crate::terminal::{Failure, did_you_mean, unusable, warn};
+use lightcone_core::base::json::repair;
+use lightcone_core::base::text::{Decoder, check_size};
 use lightcone_core::labs::{self, LABS, find};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Builtin, LabSpec};
@@ -12,6 +14,9 @@ use std::path::Path;
 pub(crate) const SCENARIO_HELP: &str =
     "A scenario file, an exported SVG figure, a built-in scenario as LAB/ID, or - for standard input";
 
+/// Bytes that are read at a time.
+pub(crate) const PIECE_BYTES: usize = 64 << 10;
+
 /// Opens a file, or standard input for `-`, and returns it with its name for messages. All input is opened here.
 pub(crate) fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     if path.as_os_str() == "-" {
@@ -22,12 +27,33 @@ pub(crate) fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     Ok((name, Box::new(file)))
 }
 
-/// Reads a whole file, or standard input for `-`.
+/// Reads the next [`PIECE_BYTES`] bytes. A shorter piece is the last one.
+pub(crate) fn piece(reader: &mut dyn Read) -> Result<Vec<u8>, String> {
+    let mut piece = Vec::with_capacity(PIECE_BYTES);
+    reader.take(PIECE_BYTES as u64).read_to_end(&mut piece).map_err(|e| e.to_string())?;
+    Ok(piece)
+}
+
+/// Prints warnings about how a file was read.
+pub(crate) fn warn_about(name: &str, notes: impl IntoIterator<Item = impl std::fmt::Display>) {
+    notes.into_iter().for_each(|note| warn(format!("{name}: {note}")));
+}
+
+/// Reads and decodes a whole file, or standard input for `-`.
 pub(crate) fn text(path: impl AsRef<Path>) -> Result<String, Failure> {
     let (name, mut reader) = open(path.as_ref())?;
-    let mut bytes = Vec::new();
-    reader.read_to_end(&mut bytes).map_err(|e| unusable(format!("{name}: {e}")))?;
-    String::from_utf8(bytes).map_err(|e| unusable(format!("{name}: this is not UTF-8: {e}")))
+    let refuse = |what| unusable(format!("{name}: {what}"));
+    check_size(path.as_ref().metadata().map_or(0, |file| file.len())).map_err(refuse)?;
+    let (mut decoder, mut text) = (Decoder::default(), String::new());
+    loop {
+        let piece = piece(&mut reader).map_err(refuse)?;
+        let last = piece.len() < PIECE_BYTES;
+        decoder.push(&piece, last, &mut text).map_err(refuse)?;
+        if last {
+            warn_about(&name, decoder.notes());
+            return Ok(text);
+        }
+    }
 }
 
 /// Reads a scenario in any of the forms that [`SCENARIO_HELP`] lists.
@@ -36,12 +62,15 @@ pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
         Some(builtin) => builtin.json().to_string(),
         None => text(name)?,
     };
-    if source.trim_start_matches('\u{feff}').trim_start().starts_with('<') {
+    if source.trim_start().starts_with('<') {
         source = scenario_in(&source).ok_or_else(|| {
             unusable(format!("{name}: this file contains no scenario; only SVG diagrams of a Lightcone run do"))
         })?;
     }
-    labs::parse(&source).map_err(|e| unusable(format!("{name}: {e}")))
+    let repaired = repair(&source).map_err(|e| unusable(format!("{name}: {e}")))?;
+    let scenario = labs::parse(&repaired.text).map_err(|e| unusable(format!("{name}: {e}")))?;
+    warn_about(name, repaired.notes);
+    Ok(scenario)
 }
 
 /// The built-in scenario `LAB/ID`, or `None` if `name` refers to a file. An existing file takes precedence.

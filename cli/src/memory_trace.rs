@@ -1,13 +1,13 @@
 //! `lightcone memory-trace`: a trace of memory accesses through coherent caches.
 
-use crate::input;
+use crate::input::{self, PIECE_BYTES, warn_about};
 use crate::output::{Sink, check_outputs};
 use crate::terminal::{Failure, unusable};
 use crate::values::{count, one_of};
 use lightcone_core::base::json::list;
 use lightcone_core::base::sheet::csv_line;
 use lightcone_core::coherence::{
-    Access, BadLine, Geometry, LINE_BYTES_MAX, Row, SUPPLIERS, System, TraceReader, WRITES, rules_of, sheet,
+    Access, Geometry, Row, SUPPLIERS, System, TraceError, TraceFile, TraceReader, WRITES, rules_of, sheet,
 };
 use std::collections::VecDeque;
 use std::io::Read;
@@ -15,18 +15,13 @@ use std::path::{Path, PathBuf};
 
 /// Most processors: more are on no bus.
 const CPUS_MAX: u64 = 64;
-/// How much of a trace is in memory at a time, in bytes: what a disk gives at once, and it fits into a processor's cache.
-const PIECE_BYTES: usize = 256 << 10;
-/// The same for one of several files.
-const SMALL_PIECE_BYTES: usize = 16 << 10;
-const _: () = assert!(SMALL_PIECE_BYTES > 2 * LINE_BYTES_MAX, "a piece has room for a whole line");
 
 /// The values of `--protocol`.
 const PROTOCOLS: [&str; 4] = ["mesi", "msi", "moesi", "mesif"];
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-A line is `cpu r|w hexaddress`. P0 means cpu 0, Dinero's labels 0, 1 and 2 mean r, w and r, and #, // or ; starts a comment.
+A line is `cpu r|w hexaddress`. Dinero files, Valgrind's lackey output, CSV and gzip are also read. # starts a comment.
 
 Example:
   lightcone memory-trace trace.txt --cpus 4 --size 8192 --ways 8 --line 64")]
@@ -87,10 +82,21 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let reader = TraceReader::new(cpus).decimal(options.decimal);
     match &files[..] {
         [file] => {
-            let mut source = Source::open(file, reader, PIECE_BYTES)?;
+            let mut source = Source::open(file, reader)?;
             while source.more(|access| caches.serve(access))? {}
+            if cpus > 1 && source.trace.is_of_one() {
+                warn_about(&source.name, ["the lines name no processor, so all accesses belong to processor 0"]);
+            }
         }
         files => take_turns(files, reader, &mut caches)?,
+    }
+    if caches.served == 0 {
+        let what = "this trace is empty: it has no accesses";
+        // A filter in a pipeline may well let nothing through.
+        if files[0].as_os_str() != "-" {
+            return Err(unusable(format!("{}: {what}", files[0].display())));
+        }
+        warn_about("standard input", [what]);
     }
     if let Some(table) = caches.table {
         table.written?;
@@ -122,9 +128,9 @@ impl Caches {
     }
 
     fn serve(&mut self, access: Access) {
-        let outcome = self.system.access(access.processor, access.write, access.address);
+        let outcome = self.system.serve(access);
+        self.served += 1;
         if let Some(table) = &mut self.table {
-            self.served += 1;
             table.line(&Row::of_access(&self.system, self.served, access, outcome).cells());
         }
     }
@@ -142,42 +148,33 @@ impl Table {
 struct Source {
     name: String,
     file: Box<dyn Read>,
-    reader: TraceReader,
-    piece: Vec<u8>,
-    /// Bytes of a line that was not whole yet.
-    held: usize,
+    trace: TraceFile,
     ended: bool,
 }
 
 impl Source {
-    fn open(file: &Path, reader: TraceReader, piece_bytes: usize) -> Result<Source, Failure> {
+    fn open(file: &Path, reader: TraceReader) -> Result<Source, Failure> {
         let (name, file) = input::open(file)?;
-        Ok(Source { name, file, reader, piece: vec![0; piece_bytes], held: 0, ended: false })
+        Ok(Source { name, file, trace: TraceFile::new(reader), ended: false })
     }
 
     /// Hands the accesses of the next piece over. False at the end.
-    fn more(&mut self, mut each: impl FnMut(Access)) -> Result<bool, Failure> {
-        let Source { name, file, reader, piece, held, ended } = self;
+    fn more(&mut self, each: impl FnMut(Access)) -> Result<bool, Failure> {
+        let Source { name, file, trace, ended } = self;
         if *ended {
             return Ok(false);
         }
-        let told = |bad: BadLine| unusable(format!("{name}: line {}: {}", bad.number, bad.what));
-        let more = match file.read(&mut piece[*held..]) {
-            Ok(more) => more,
-            Err(e) if e.kind() == std::io::ErrorKind::Interrupted => return Ok(true),
-            Err(e) => return Err(unusable(format!("{name}: {e}"))),
-        };
-        *held += more;
-        if more == 0 {
-            *ended = true;
-            reader.end(&piece[..*held], &mut each).map_err(told)?;
-            return Ok(false);
+        let refuse = |what| unusable(format!("{name}: {what}"));
+        let piece = input::piece(file).map_err(refuse)?;
+        *ended = piece.len() < PIECE_BYTES;
+        trace.push(&piece, *ended, each).map_err(|e| match e {
+            TraceError::File(what) => refuse(what),
+            TraceError::Line(bad) => refuse(format!("line {}: {}", bad.number, bad.what)),
+        })?;
+        if *ended {
+            warn_about(name, trace.notes());
         }
-        let used = reader.read(&piece[..*held], &mut each).map_err(told)?;
-        // Half a line, shorter than any line may be, goes before the next piece.
-        piece.copy_within(used..*held, 0);
-        *held -= used;
-        Ok(true)
+        Ok(!*ended)
     }
 }
 
@@ -185,7 +182,7 @@ impl Source {
 fn take_turns(files: &[PathBuf], reader: TraceReader, caches: &mut Caches) -> Result<(), Failure> {
     let mut sources = Vec::new();
     for (processor, file) in files.iter().enumerate() {
-        let source = Source::open(file, reader.clone().of(processor), SMALL_PIECE_BYTES)?;
+        let source = Source::open(file, reader.clone().of(processor))?;
         sources.push((source, VecDeque::new()));
     }
     while !sources.is_empty() {

@@ -225,7 +225,7 @@ fn a_scenario_comes_from_a_file_as_from_standard_input() {
     std::fs::write(&path, [0xff, 0xfe, b'{']).expect("the file can be written");
     let garbage = lightcone(&["run", path.to_str().expect("text")], "");
     assert_eq!(status(&garbage), 2);
-    assert!(complaint(&garbage).contains("not UTF-8"));
+    assert!(complaint(&garbage).contains("UTF-16 file is damaged"));
 }
 
 #[test]

@@ -2,15 +2,8 @@
 
 mod common;
 
-use common::{complaint, file, lightcone, said};
+use common::{complaint, file, lightcone, said, shared_data};
 use serde_json::Value;
-use std::path::{Path, PathBuf};
-
-/// Data beside the project, as the tests of core find it.
-fn shared_data(file: &str) -> PathBuf {
-    let beside = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
-    std::env::var_os("LIGHTCONE_DATA").map_or_else(beside, PathBuf::from).join(file)
-}
 
 #[test]
 #[ignore = "reads the data beside the project; cargo xtask test runs it where they are"]

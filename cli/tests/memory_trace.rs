@@ -96,7 +96,7 @@ fn what_is_wrong_has_its_line_and_status_two() {
         (with(5, "18446744073709551615"), "", "--size, --ways, --line"),
         ([&small("-")[..], &["--mesif"]].concat(), "", "--mesif"),
         (small("-"), "0 r 0 # fine\nP7 r 0\n", "line 2: expected a processor from 0 to 1, found \"P7\""),
-        (small("-"), "0 3 0\n", "line 1: expected r or w, or a label from 0 to 2, found \"3\""),
+        (small("-"), "0 7 0\n", "line 1: expected r or w, or a label from 0 to 4, found \"7\""),
         ([&small("-")[..], &["--decimal"]].concat(), "0 r 10\n0 r a0\n", "line 2: expected a decimal address"),
         (
             [&small("-")[..], &["--protocol", "dragon"]].concat(),

@@ -45,11 +45,12 @@ fn accesses(count: usize) -> Vec<Access> {
                     processor,
                     write: (what >> 40).is_multiple_of(20),
                     address: (what >> 24) % 16 * 64 + word,
+                    escape: None,
                 };
             }
             _ => 0x100_0000 * (processor as u64 + 1) + (what >> 24) % 64 * 64 + word,
         };
-        Access { processor, write, address }
+        Access { processor, write, address, escape: None }
     };
     (0..count).map(|_| one()).collect()
 }
@@ -82,7 +83,7 @@ fn main() {
     let count = if std::env::args().any(|a| a == "--bench") { 10_000_000 } else { 10_000 };
     let accesses = accesses(count);
     let mut text = String::new();
-    for Access { processor, write, address } in &accesses {
+    for Access { processor, write, address, .. } in &accesses {
         text += &format!("{processor} {} {address:x}\n", if *write { 'w' } else { 'r' });
     }
     let (bare, hits) = measure(count, || {

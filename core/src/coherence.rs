@@ -8,6 +8,7 @@
 //! Whoever runs caches, whether a simulated bus with messages or a trace of a million accesses, decides by [`table`],
 //! keeps lines in a [`Cache`] and counts with [`Counters`].
 
+mod accesses;
 mod cache;
 mod counters;
 mod family;
@@ -15,15 +16,18 @@ mod mix;
 mod study;
 mod system;
 mod trace;
+mod trace_file;
 mod walk;
 
+pub use accesses::{ACCESSES_MAX, Accesses, PROCESSORS_MAX};
 pub use cache::{Cache, Geometry, LINES_MAX, SIZE_BYTES_MAX, Shape, Way};
 pub use counters::{Counters, Fetched};
 pub use family::{Cell, Does, Family, PROTOCOLS, Rules, SUPPLIERS, Supplier, WRITES, rules_of, supplies, table};
 pub use mix::{Mix, Pattern};
-pub use study::{ACCESSES_MAX, Accesses, Cause, Course, LineTally, PROCESSORS_MAX, Sort, Step, Study, Wanted, WordUse};
+pub use study::{Cause, Course, LineTally, Sort, Step, Study, Wanted, WordUse};
 pub use system::{Held, Outcome, System};
-pub use trace::{Access, BadLine, LINE_BYTES_MAX, TraceReader, read_address};
+pub use trace::{Access, BadLine, Escape, LINE_BYTES_MAX, TraceReader, read_address};
+pub use trace_file::{TraceError, TraceFile};
 pub use walk::{Row, gone, sheet};
 
 use borsh::BorshSerialize;

@@ -8,6 +8,8 @@
 //!
 //! Deliberately knows no simulator, no lab and no file.
 
+mod clock;
+mod columns;
 mod difference;
 mod execution;
 mod expression;
@@ -24,11 +26,15 @@ mod vector;
 
 pub use execution::{Clocks, Event, Execution, Remark};
 pub use expression::{EXPRESSION_BYTES_MAX, Expression, Regex, groups_of, is_expression};
-pub use form::{EVENT_FIRST, Form, GOVECTOR, ONE_LINE};
+pub use form::{EVENT_FIRST, Form, GOVECTOR, Layout, ONE_LINE, suggested_expression};
 pub use found::{Found, NONE, Part};
 pub use messages::Placed;
+pub use names::has_json_events;
 pub use pairs::{PAIRS_EVENTS_MAX, Pairs, Relation};
 pub use pattern::PATTERN_LANES;
 pub use read::{Log, is_json_event, read, read_found, read_known, read_parts};
-pub use upload::{Upload, plain_lines, usual_form};
+pub use upload::{Upload, usual_form};
 pub use vector::VectorClock;
+
+#[cfg(test)]
+mod tests;

@@ -3,7 +3,8 @@
 mod common;
 
 use common::{Dice, long_cases, on_all_processors};
-use lightcone_core::imports::{Form, Upload, plain_lines, read_known};
+use lightcone_core::base::text::plain_lines;
+use lightcone_core::imports::{Form, Upload, read_known};
 use lightcone_core::views::diagram::lay_out_log;
 
 /// A log of three hosts that send each other messages.
@@ -23,7 +24,7 @@ fn whole(form: Form, dice: &mut Dice) -> String {
             Form::OneLine => format!("h{host} {clock} event {n}\n"),
             Form::Plain if n % 2 == 0 => format!("h{host} {n} send m{n}\n"),
             Form::Plain => format!("h{host} {n} receive m{}\n", n - 1),
-            Form::JsonLines => format!("{{\"host\":\"h{host}\",\"clock\":{clock},\"event\":\"event {n}\"}}\n"),
+            _ => format!("{{\"host\":\"h{host}\",\"clock\":{clock},\"event\":\"event {n}\"}}\n"),
         };
         if n == 5 && dice.percent(20) {
             text += "=== second ===\n";
@@ -60,7 +61,7 @@ fn a_million_broken_logs_are_read_as_far_as_they_go() {
         0..long_cases(1_000_000),
         |seed, drawn: &mut u64| {
             let mut dice = Dice::new(seed);
-            let form = dice.of(&Form::ALL);
+            let form = dice.of(&[Form::HostFirst, Form::EventFirst, Form::OneLine, Form::Plain, Form::JsonLines]);
             let text = broken(&whole(form, &mut dice), &mut dice);
             let text = plain_lines(&text);
             assert!(Upload::of(&text).is_none(), "seed {seed}");

@@ -118,7 +118,7 @@ test('the trace file says what the page says', async ({ page }) => {
 const SCENARIO = { format: 'lightcone/1', lab: 'vector-clocks' };
 
 const BAD: [string, string, RegExp][] = [
-  ['an empty file', '', /^This cannot be opened\. \$: .+/],
+  ['an empty file', '', /^This cannot be opened\. This file is empty\.$/],
   ['text that is no JSON', 'Dear diary,', /^This cannot be opened\. \$: .+/],
   ['JSON that breaks off', '{"format":"lightcone/1","lab":', /^This cannot be opened\. \$: .+/],
   ['an unknown lab', JSON.stringify({ ...SCENARIO, lab: 'alchemy' }), /\$\.lab: there is no such lab/],

@@ -176,7 +176,7 @@ test('a mistake is named with its line, and what stands before it is kept', asyn
   await open(page, 'nothing of the sort');
   await expect(page.getByRole('alert')).toContainText('mine.trace, line 1');
   await open(page, '');
-  await expect(page.getByRole('alert')).toContainText('mine.trace has no accesses in it.');
+  await expect(page.getByRole('alert')).toContainText('mine.trace is empty: it has no accesses.');
 });
 
 test('a million accesses show how far they are, can be stopped, and leave the page alive', async ({ page, cli }) => {

@@ -20,7 +20,7 @@ mod window;
 
 pub(crate) use api::install_api;
 pub(crate) use entries::{EntryId, entry_id, forget_query, identify_entry, push_entry, set_hash};
-pub(crate) use files::{hold, name_and_size, read_file, read_piece, release};
+pub(crate) use files::{hold, name_and_size, read_piece, read_texts, release};
 pub(crate) use focus::{is_button, keep_focus, leave_button};
 pub(crate) use helper::{Helper, helped};
 pub(crate) use leave::{copy_picture, fetch_files, save_bytes, save_picture};

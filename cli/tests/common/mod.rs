@@ -1,7 +1,7 @@
 //! What several tests share: a call of the program, a file for it, and what it says.
 #![allow(dead_code, reason = "each test takes what it needs")]
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 /// What came of a call.
@@ -24,4 +24,10 @@ pub(crate) fn said(output: &Output) -> String {
 /// What went to standard error.
 pub(crate) fn complaint(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("text")
+}
+
+/// Data beside the project, as the tests of core find it.
+pub(crate) fn shared_data(file: &str) -> PathBuf {
+    let beside = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
+    std::env::var_os("LIGHTCONE_DATA").map_or_else(beside, PathBuf::from).join(file)
 }

@@ -101,7 +101,7 @@ impl Mix {
                     (n % processors, n % processors == 0, SHARED_BASE + round % RING_WORDS * WORD)
                 }
             };
-            if !all.push(Access { processor: processor as usize, write, address }) {
+            if !all.push(Access { processor: processor as usize, write, address, escape: None }) {
                 break;
             }
         }

@@ -7,79 +7,19 @@
 //! trace says where an access begins, not how long it is. A line that was taken away is remembered for ever here; caches
 //! on the simulated bus tell both sorts apart only while the old content is still in its place.
 
-use super::{Access, Counters, Does, Event, Geometry, Held, Outcome, Rules, State, System, Transaction, table};
+use super::{
+    ACCESSES_MAX, Access, Accesses, Counters, Does, Escape, Event, Geometry, Held, Outcome, PROCESSORS_MAX, Rules,
+    State, System, Transaction, table,
+};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// Most processors of a trace: more are on no bus.
-pub const PROCESSORS_MAX: usize = 64;
-/// Most accesses that are kept.
-pub const ACCESSES_MAX: usize = 1_000_000;
 /// Most places of all caches together: what a page has room for.
 const PLACES_MAX: usize = 1 << 20;
 /// Room for states on the way, in places of caches.
 const SNAPSHOT_PLACES: usize = 1 << 20;
 /// Fewest accesses from one kept state to the next.
 const SPACING_MIN: usize = 4_096;
-
-/// Accesses in little room: nine bytes each.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Accesses {
-    addresses: Vec<u64>,
-    /// Processor, and in the lowest bit whether it writes.
-    who: Vec<u8>,
-    processors: usize,
-}
-
-impl Accesses {
-    /// Takes one more. False when there is no room for it, or no such processor.
-    pub fn push(&mut self, access: Access) -> bool {
-        if self.len() == ACCESSES_MAX || access.processor >= PROCESSORS_MAX {
-            return false;
-        }
-        self.addresses.push(access.address);
-        self.who.push((access.processor << 1) as u8 | u8::from(access.write));
-        self.processors = self.processors.max(access.processor + 1);
-        true
-    }
-
-    /// How many there are.
-    #[must_use]
-    pub fn len(&self) -> usize {
-        self.addresses.len()
-    }
-
-    /// Whether there is none.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.addresses.is_empty()
-    }
-
-    /// How many processors they name: one more than the highest.
-    #[must_use]
-    pub fn processors(&self) -> usize {
-        self.processors
-    }
-
-    /// One of them, counted from 0.
-    #[must_use]
-    pub fn get(&self, index: usize) -> Access {
-        let who = self.who[index];
-        Access { processor: usize::from(who >> 1), write: who & 1 == 1, address: self.addresses[index] }
-    }
-
-    /// All of them, in order.
-    pub fn iter(&self) -> impl Iterator<Item = Access> + '_ {
-        (0..self.len()).map(|index| self.get(index))
-    }
-
-    /// The whole as a trace file.
-    #[must_use]
-    pub fn text(&self) -> String {
-        let line = |a: Access| format!("{} {} {:x}\n", a.processor, if a.write { 'w' } else { 'r' }, a.address);
-        self.iter().map(line).collect()
-    }
-}
 
 /// Why a line was not there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -114,7 +54,9 @@ impl Cause {
     pub const fn says(self) -> &'static str {
         match self {
             Cause::Cold => "This cache never had the line.",
-            Cause::Replaced => "The line was here, and had to make room for another one of its set.",
+            Cause::Replaced => {
+                "The line was here, and had to make room for another one of its set, or the cache was flushed."
+            }
             Cause::TrueSharing => {
                 "The line was here, and was taken away because another processor wrote; since then another processor has written the very word that is wanted now."
             }
@@ -361,12 +303,17 @@ impl Study {
     }
 
     fn serve(&mut self, index: u32, access: Access) -> Course {
-        let Access { processor, write, address } = access;
+        let Access { processor, write, address, escape } = access;
+        if escape == Some(Escape::Flush) {
+            let lines = self.system.flush(processor);
+            self.left[processor].extend(lines.iter().map(|(line, _)| (*line, Left { at: index, taken: false })));
+            return Course(if lines.iter().any(|(_, state)| state.is_dirty()) { Course::WRITE_BACK } else { 0 });
+        }
         let own = self.system.state(processor, address);
         let event = if write { Event::PrWr } else { Event::PrRd };
         let silent = table(self.system.rules().family, own, event).is_some_and(|cell| cell.does == Does::Hit);
         let others = if silent { Others::default() } else { self.others(processor, address, write) };
-        let outcome = self.system.access(processor, write, address);
+        let outcome = self.system.serve(access);
         let course = if silent { Course::default() } else { self.note(index, access, own, others, outcome) };
         if write {
             self.written.entry(address).or_default().note(index, processor);
@@ -376,7 +323,7 @@ impl Study {
 
     /// Notes what an access did that needed the bus, before its own write is noted.
     fn note(&mut self, index: u32, access: Access, own: State, others: Others, outcome: Outcome) -> Course {
-        let Access { processor, write, address } = access;
+        let Access { processor, write, address, .. } = access;
         let line = self.geometry.line(address);
         let cause = (!own.is_valid()).then(|| self.cause(processor, line, address));
         if let Some(cause) = cause {
@@ -489,7 +436,9 @@ impl Study {
     pub fn words(&self, accesses: &Accesses, base: u64) -> Vec<WordUse> {
         let line = self.geometry.line(base);
         let mut words: BTreeMap<(u64, usize), (u32, u32)> = BTreeMap::new();
-        for access in accesses.iter().take(self.len()).filter(|a| self.geometry.line(a.address) == line) {
+        for access in
+            accesses.iter().take(self.len()).filter(|a| a.escape.is_none() && self.geometry.line(a.address) == line)
+        {
             let (reads, writes) = words.entry((access.address, access.processor)).or_default();
             *if access.write { writes } else { reads } += 1;
         }
@@ -528,8 +477,7 @@ impl Study {
             self.position = kept * self.spacing;
         }
         for index in self.position..position {
-            let Access { processor, write, address } = accesses.get(index);
-            self.there.access(processor, write, address);
+            self.there.serve(accesses.get(index));
         }
         self.position = position;
     }
@@ -547,7 +495,7 @@ impl Study {
             (0..system.processors()).map(|p| system.state(p, access.address)).collect()
         };
         let before = states(&self.there);
-        let Outcome { asked, then, evicted, from } = self.there.access(access.processor, access.write, access.address);
+        let Outcome { asked, then, evicted, from } = self.there.serve(access);
         self.position = number;
         let changes = before.into_iter().zip(states(&self.there)).enumerate();
         let line = self.geometry.line(access.address);

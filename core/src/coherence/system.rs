@@ -1,6 +1,8 @@
 //! Several caches on one bus, one access after the other: no time, no messages, no data.
 
-use super::{Cache, Counters, Does, Event, Fetched, Geometry, Rules, State, Transaction, supplies, table};
+use super::{
+    Access, Cache, Counters, Does, Escape, Event, Fetched, Geometry, Rules, State, Transaction, supplies, table,
+};
 
 /// Caches on a bus that is always free.
 #[derive(Clone, Debug)]
@@ -99,6 +101,29 @@ impl System {
         (set * ways..(set + 1) * ways).map(held).collect()
     }
 
+    /// Carries out one record of a trace.
+    #[inline]
+    pub fn serve(&mut self, Access { processor, write, address, escape }: Access) -> Outcome {
+        match escape {
+            None => self.access(processor, write, address),
+            Some(Escape::Misc) => {
+                let Counters { reads, read_misses, .. } = self.counters[processor];
+                let outcome = self.access(processor, false, address);
+                self.counters[processor] = Counters { reads, read_misses, ..self.counters[processor] };
+                outcome
+            }
+            Some(Escape::Flush) => {
+                let was_dirty = self.flush(processor).iter().any(|(_, state)| state.is_dirty());
+                Outcome { asked: was_dirty.then_some(Transaction::WriteBack), ..HIT }
+            }
+        }
+    }
+
+    /// Evicts every line of a cache, and returns the lines with the states they had.
+    pub(super) fn flush(&mut self, processor: usize) -> Vec<(u64, State)> {
+        (0..self.caches[processor].places()).filter_map(|slot| self.evict(processor, slot)).collect()
+    }
+
     /// A processor reads or writes.
     ///
     /// # Panics
@@ -135,7 +160,7 @@ impl System {
             self.counters[processor].asked(transaction);
             return Outcome { asked: Some(transaction), ..HIT };
         }
-        let evicted = self.make_room(processor, line, set);
+        let evicted = self.evict(processor, self.caches[processor].victim(set, &line));
         let Others { had_it, from } = self.snoop(processor, transaction, line, set);
         let to = if write { cell.to } else { self.rules.family.after_read(had_it) };
         let cache = &mut self.caches[processor];
@@ -153,9 +178,8 @@ impl System {
         Outcome { asked: Some(transaction), then, evicted, from }
     }
 
-    fn make_room(&mut self, processor: usize, line: u64, set: usize) -> Option<(u64, State)> {
+    fn evict(&mut self, processor: usize, slot: usize) -> Option<(u64, State)> {
         let cache = &mut self.caches[processor];
-        let slot = cache.victim(set, &line);
         let old = (cache.at(slot).key, cache.at(slot).state);
         if !old.1.is_valid() {
             return None;

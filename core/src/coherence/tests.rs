@@ -260,6 +260,7 @@ fn a_line_that_is_no_access_is_named() {
         ("-1 r 10", "from 0 to 3"),
         ("+1 r 10", "from 0 to 3"),
         ("99999999999999999999 r 10", "from 0 to 3"),
+        ("#N/A,r,10", "from 0 to 3"),
         ("0 r", "2 words"),
         ("0 r 10 7", "4 words"),
         ("0 r xyz", "hexadecimal"),
@@ -276,6 +277,7 @@ fn a_line_that_is_no_access_is_named() {
             }
         }
     }
+    assert_eq!(read(b"cpu,address,op\n0,1000,1\n", 9).expect_err("the columns are swapped").number, 2);
     let long = "0".repeat(5_000);
     for piece in [1, 700, 10_000] {
         let bad = read(long.as_bytes(), piece).expect_err("it is too long");
@@ -312,16 +314,52 @@ fn the_forms_of_teaching_simulators_are_read_alike() {
     let bad = |mut reader: TraceReader, text: &str| reader.end(text.as_bytes(), |_| ()).expect_err(text).what;
     assert!(bad(TraceReader::new(2), "P2 r 10").contains("from 0 to 1, found \"P2\""));
     assert!(bad(TraceReader::new(2), "Px r 10").contains("from 0 to 1"));
-    assert!(bad(TraceReader::new(2), "0 3 10").contains("expected r or w"));
+    assert!(bad(TraceReader::new(2), "0 7 10").contains("expected r or w"));
     assert!(bad(TraceReader::new(2), "0 r # 10").contains("2 words"));
-    assert!(bad(TraceReader::new(2).of(0), "0 r 10 4").contains("4 words"));
+    assert!(bad(TraceReader::new(2).of(0), "0 r 10 4").contains("address"));
     assert!(bad(TraceReader::new(2).of(0), "r").contains("1 word"));
     assert!(bad(TraceReader::new(2).decimal(true), "0 r 1f").contains("decimal address"));
     assert!(bad(TraceReader::new(2).decimal(true), "0 r 18446744073709551616").contains("decimal address"));
-    assert_eq!(TraceReader::is_of_one(b"0 1000"), Some(true));
-    assert_eq!(TraceReader::is_of_one(b"# none\n\nr 1000 4\nr 2000"), Some(true));
-    assert_eq!(TraceReader::is_of_one(b"; one\nP3 r 1000\n"), Some(false));
-    for none in ["", "# 0 1000", "x", "0 r", "{}"] {
-        assert_eq!(TraceReader::is_of_one(none.as_bytes()), None, "{none}");
+    for trace in ["0 1000", "# none\n\nr 1000 4\nr 2000", "; one\nP3 r 1000\n", "2 0 a fetch\n0 1000 a read"] {
+        assert!(TraceReader::new(4).recognises(trace), "{trace}");
     }
+    for other in ["", "# 0 1000", "x", "0 r", "{}", "1 A {\"A\":1} x", "1 1 starts\n2 2 stops", "1 A send m1"] {
+        assert!(!TraceReader::new(4).recognises(other), "{other}");
+    }
+}
+
+#[test]
+fn dinero_lackey_and_csv_files_give_the_same_accesses() {
+    for text in [
+        "2 0 4\n0 1000 4 a remark\n1 1000\n",
+        "==7== Lackey\nI  00000000,3\n M 00001000,8\n==7== \n",
+        " L 0,1\n L 1000,8\n S 1000,8",
+        "cpu,op,address\r\n0,r,0x0\r\n\"0\", \"Read\", \"1000\"\r\n,,\r\n0;w;1000\r\n",
+    ] {
+        for piece in [1, 100] {
+            assert_eq!(
+                read(text.as_bytes(), piece),
+                Ok(vec![(0, false, 0), (0, false, 0x1000), (0, true, 0x1000)]),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn label_3_loads_a_line_without_counting_and_label_4_flushes_the_cache() {
+    let accesses = |text: &str| {
+        let mut all = Accesses::default();
+        TraceReader::new(1).read(text.as_bytes(), |access| assert!(all.push(access))).expect("a trace");
+        all
+    };
+    let all = accesses("3 40\n0 40\n1 80\n4 0\n0 80\n");
+    assert_eq!(accesses(&all.text()), all);
+    let mut study = Study::new(1, Geometry::new(256, 2, 64).expect("a cache"), Family::Mesi).expect("small");
+    study.run(&all, 5);
+    let counters = &study.counters()[0];
+    assert_eq!((counters.reads, counters.read_misses, counters.write_backs), (2, 1, 1));
+    assert_eq!([1, 4].map(|n| study.course(n).cause()), [None, Some(Cause::Replaced)]);
+    study.seek(&all, 5);
+    assert_eq!(study.counters_here(), study.counters());
 }

@@ -2,13 +2,22 @@
 //!
 //! Teaching simulators have more ways to write the same, and all of them are read:
 //! - `P0`, `cpu0` or `core0` for the processor 0;
-//! - the labels of dinero's traces (Hill & Smith 1989; Edler & Hill, Dinero IV) for `r` and `w`: 0 is a read, 1 a write, and 2
-//!   an instruction fetch, which is a read here;
-//! - a file for each processor ([`TraceReader::of`]), whose lines have no processor: `r|w hexaddress`, or `label hexaddress`
-//!   as in a file of dinero's, perhaps with a size behind it, which does not count;
+//! - the labels of Dinero (Hill & Smith 1989): 0 read, 1 write, 2 instruction fetch (a read here), 3 and 4 an [`Escape`];
+//! - the labels of Valgrind's lackey: `I`, `L`, `S`, and `M` for a read followed by a write;
+//! - lines without a processor, `label hexaddress`, in which anything after the address is ignored;
+//! - commas as separators, and a header row;
 //! - decimal addresses, where that is asked for ([`TraceReader::decimal`]); with `0x` before it an address is hexadecimal
 //!   all the same;
 //! - `#`, `//` or `;` and what follows it on a line is a comment.
+
+mod line;
+
+pub use line::read_address;
+
+use line::{Label, is_header, read_decimal, read_processor, words};
+
+/// Most lines that are held back while they fit both kinds of [`Columns`].
+const UNDECIDED_MAX: usize = 1_000;
 
 /// What some editors put before the first line of a text in UTF-8.
 const BYTE_ORDER_MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
@@ -25,6 +34,50 @@ pub struct Access {
     pub write: bool,
     /// Where.
     pub address: u64,
+    /// Set if this is neither a read nor a write.
+    pub escape: Option<Escape>,
+}
+
+/// An escape record of a Dinero trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Escape {
+    /// Label 3, an access of unknown type: it loads the line like a read, but is not counted as one.
+    Misc,
+    /// Label 4: the processor's cache writes its dirty lines back and becomes empty.
+    Flush,
+}
+
+impl Access {
+    /// What the processor does, such as "reads 0x40".
+    #[must_use]
+    pub fn action(self) -> String {
+        let verb = match self.escape {
+            Some(Escape::Flush) => return "flushes its cache".into(),
+            Some(Escape::Misc) => "touches",
+            None if self.write => "writes",
+            None => "reads",
+        };
+        format!("{verb} {:#x}", self.address)
+    }
+
+    /// Its label in a trace file.
+    pub(super) fn label(self) -> &'static str {
+        match self.escape {
+            Some(Escape::Flush) => "flush",
+            Some(Escape::Misc) => "misc",
+            None if self.write => "w",
+            None => "r",
+        }
+    }
+}
+
+/// The columns of a trace. `0 1 4` fits both kinds, so the first line that fits only one decides for the whole file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Columns {
+    /// Processor, label and address.
+    WithProcessor,
+    /// Label and address, all of this processor.
+    Of(usize),
 }
 
 /// A line that is no access.
@@ -40,8 +93,9 @@ pub struct BadLine {
 #[derive(Clone, Debug)]
 pub struct TraceReader {
     processors: usize,
-    /// The processor that all accesses are of, where lines do not name one.
-    of: Option<usize>,
+    columns: Option<Columns>,
+    /// Lines that wait until the columns are known, with their numbers.
+    undecided: Vec<(u64, String)>,
     /// Whether addresses are decimal.
     decimal: bool,
     /// Lines that were read.
@@ -52,7 +106,7 @@ impl TraceReader {
     /// A reader for so many processors.
     #[must_use]
     pub fn new(processors: usize) -> TraceReader {
-        TraceReader { processors, of: None, decimal: false, lines: 0 }
+        TraceReader { processors, columns: None, undecided: Vec::new(), decimal: false, lines: 0 }
     }
 
     /// The same for a file of one processor alone, whose lines do not name it.
@@ -62,7 +116,7 @@ impl TraceReader {
     #[must_use]
     pub fn of(self, processor: usize) -> TraceReader {
         assert!(processor < self.processors, "it is one of the processors");
-        TraceReader { of: Some(processor), ..self }
+        TraceReader { columns: Some(Columns::Of(processor)), ..self }
     }
 
     /// The same with decimal addresses.
@@ -71,24 +125,28 @@ impl TraceReader {
         TraceReader { decimal, ..self }
     }
 
-    /// Whether the first access at the beginning of a file says nothing of its processor: then it is a file of one. None where
-    /// no line there is an access.
+    /// Whether a text starts with an access by one of this reader's processors.
     #[must_use]
-    pub fn is_of_one(head: &[u8]) -> Option<bool> {
-        for line in head.split(|b| *b == b'\n') {
-            let parsed = |mut reader: TraceReader| {
-                let mut found = false;
-                reader.end(line, |_| found = true).ok().map(|()| found)
-            };
-            match (parsed(TraceReader::new(usize::MAX)), parsed(TraceReader::new(1).of(0))) {
-                // Blank, or a comment.
-                (Some(false), _) => {}
-                (Some(true), _) => return Some(false),
-                (None, Some(true)) => return Some(true),
-                (None, _) => return None,
-            }
-        }
-        None
+    pub fn recognises(self, head: &str) -> bool {
+        // Text after the address is ignored, so a log such as `1 A {"A":1} starts` would pass.
+        let has_clock = |line: &str| words(line).iter().any(|word| word.starts_with(['{', '[', '(']));
+        let has_prose = |line: &str| {
+            words(line)
+                .iter()
+                .skip(1)
+                .any(|word| word.len() > 1 && read_address(word).is_none() && Label::parse(word).is_none())
+        };
+        let mut lines = head.lines().filter(|line| !words(line).is_empty() && !is_header(&words(line)));
+        let Some(first) = lines.next() else { return false };
+        let is_short = |line: &str| words(line).get(1).is_none_or(|address| address.len() < 3);
+        let is_log = has_clock(first)
+            || std::iter::once(first).chain(lines.take(3)).all(|line| has_prose(line) && is_short(line));
+        !is_log && [self.clone().of(0), self].iter_mut().any(|reader| reader.end(first.as_bytes(), |_| ()).is_ok())
+    }
+
+    /// Whether the lines read so far do not name their processor.
+    pub(super) fn is_of_one(&self) -> bool {
+        matches!(self.columns, Some(Columns::Of(_)))
     }
 
     /// Takes the whole lines of a piece, and hands each access over. Tells how many bytes were read; the rest is the
@@ -100,15 +158,17 @@ impl TraceReader {
         // Some editors put a mark before the first line.
         let mut start = if self.lines == 0 && piece.starts_with(&BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len() } else { 0 };
         while start < piece.len() {
-            let usual = if self.of.is_none() && !self.decimal { usual(&piece[start..]) } else { None };
+            let usual = if self.columns == Some(Columns::WithProcessor) && !self.decimal {
+                usual(&piece[start..])
+            } else {
+                None
+            };
             let Some((access, length)) = usual.filter(|(a, _)| a.processor < self.processors) else {
                 // Blanks, a mistake, or half a line: slower, with words.
                 let Some(length) = piece[start..].iter().position(|b| *b == b'\n') else {
                     return self.half(start, &piece[start..]);
                 };
-                if let Some(access) = self.line(&piece[start..start + length])? {
-                    each(access);
-                }
+                self.line(&piece[start..start + length], &mut each)?;
                 start += length + 1;
                 continue;
             };
@@ -124,12 +184,10 @@ impl TraceReader {
     /// # Errors
     /// When it is no access.
     pub fn end(&mut self, rest: &[u8], mut each: impl FnMut(Access)) -> Result<(), BadLine> {
-        if !rest.is_empty()
-            && let Some(access) = self.line(rest)?
-        {
-            each(access);
+        if !rest.is_empty() {
+            self.line(rest, &mut each)?;
         }
-        Ok(())
+        self.decide(Columns::WithProcessor, &mut each)
     }
 
     fn half(&self, start: usize, rest: &[u8]) -> Result<usize, BadLine> {
@@ -140,78 +198,95 @@ impl TraceReader {
         Ok(start)
     }
 
-    /// One line; nothing where it is blank.
-    fn line(&mut self, line: &[u8]) -> Result<Option<Access>, BadLine> {
+    fn line(&mut self, line: &[u8], each: &mut dyn FnMut(Access)) -> Result<(), BadLine> {
+        self.half(0, line)?;
         self.lines += 1;
-        let bad = |what: String| Err(BadLine { number: self.lines, what });
-        if line.len() > LINE_BYTES_MAX {
-            return bad(format!("a line of a trace has at most {LINE_BYTES_MAX} bytes"));
+        let number = self.lines;
+        let text = std::str::from_utf8(line).map_err(|_| BadLine { number, what: "this is not UTF-8".into() })?;
+        let words = words(text);
+        if words.is_empty() {
+            return Ok(());
         }
-        let Ok(text) = std::str::from_utf8(line) else { return bad("this is not UTF-8".into()) };
-        let words: Vec<&str> = without_comment(text).split_whitespace().collect();
-        let alone = self.of.or_else(|| (self.processors == 1 && words.len() == 2).then_some(0));
-        let (processor, kind, address) = match (alone, &words[..]) {
-            (_, []) => return Ok(None),
-            (Some(processor), [kind, address] | [kind, address, _]) => (processor, kind, address),
-            (Some(_), words) => {
-                return bad(format!(
-                    "expected `r|w hexaddress` of a file for each processor, found {} words",
-                    words.len()
-                ));
+        if is_header(&words) {
+            // A table that names its processors is not a Dinero file, whatever its rows look like.
+            let is_processor =
+                |word: &&str| ["cpu", "core", "proc"].iter().any(|name| word.to_ascii_lowercase().starts_with(name));
+            return if words.iter().any(is_processor) { self.decide(Columns::WithProcessor, each) } else { Ok(()) };
+        }
+        if self.columns.is_none() {
+            let Some(columns) = self.columns_of(&words) else {
+                self.undecided.push((number, text.into()));
+                return Ok(());
+            };
+            self.decide(columns, each)?;
+        }
+        self.accesses(&words, each).map_err(|what| BadLine { number, what })
+    }
+
+    /// The columns that a line implies, or `None` if both kinds are possible.
+    fn columns_of(&self, words: &[&str]) -> Option<Columns> {
+        match words {
+            [label, address, rest @ ..] if Label::parse(label).is_some() && read_address(address).is_some() => {
+                // After ambiguous lines, `1 0` may also be a line that was cut off.
+                let fits_both = read_processor(label).is_some()
+                    && (Label::parse(address).is_some() || address.len() == 1 && self.processors > 1)
+                    && rest.first().map_or(!self.undecided.is_empty() && self.processors > 1, |third| {
+                        read_address(third).is_some()
+                    });
+                if fits_both {
+                    (self.undecided.len() == UNDECIDED_MAX).then_some(Columns::WithProcessor)
+                } else {
+                    Some(Columns::Of(0))
+                }
             }
-            (None, [processor, kind, address]) => match read_processor(processor).filter(|n| *n < self.processors) {
-                Some(number) => (number, kind, address),
+            _ => Some(Columns::WithProcessor),
+        }
+    }
+
+    /// Sets the columns unless they are known, and reads the lines that waited for them.
+    fn decide(&mut self, columns: Columns, each: &mut dyn FnMut(Access)) -> Result<(), BadLine> {
+        self.columns.get_or_insert(columns);
+        let lines = std::mem::take(&mut self.undecided);
+        lines
+            .into_iter()
+            .try_for_each(|(number, text)| self.accesses(&words(&text), each).map_err(|what| BadLine { number, what }))
+    }
+
+    fn accesses(&self, words: &[&str], each: &mut dyn FnMut(Access)) -> Result<(), String> {
+        let (processor, label, address) = match (self.columns, words) {
+            // With a single processor, each line may name it or not.
+            (_, [label, address] | ["0", label @ ("r" | "w" | "R" | "W"), address]) if self.processors == 1 => {
+                (0, label, address)
+            }
+            (Some(Columns::Of(processor)), [label, address, ..]) => (processor, label, address),
+            (Some(Columns::Of(_)), _) => return Err("expected `r|w hexaddress`, found 1 word".into()),
+            (_, [processor, label, address]) => match read_processor(processor).filter(|n| *n < self.processors) {
+                Some(number) => (number, label, address),
                 None => {
-                    return bad(format!("expected a processor from 0 to {}, found {processor:?}", self.processors - 1));
+                    return Err(format!("expected a processor from 0 to {}, found {processor:?}", self.processors - 1));
                 }
             },
-            (None, words) => return bad(format!("expected `cpu r|w hexaddress`, found {} words", words.len())),
+            (_, [_]) => return Err("expected `cpu r|w hexaddress`, found 1 word".into()),
+            _ => return Err(format!("expected `cpu r|w hexaddress`, found {} words", words.len())),
         };
-        let write = match *kind {
-            "r" | "R" | "0" | "2" => false,
-            "w" | "W" | "1" => true,
-            other if other.bytes().all(|b| b.is_ascii_digit()) => {
-                return bad(format!("expected r or w, or a label from 0 to 2, found {other:?}"));
-            }
-            other => return bad(format!("expected r or w, found {other:?}")),
-        };
-        match if self.decimal { read_decimal(address) } else { read_address(address) } {
-            Some(address) => Ok(Some(Access { processor, write, address })),
-            None if self.decimal => bad(format!("expected a decimal address of at most 64 bits, found {address:?}")),
-            None => bad(format!("expected a hexadecimal address of at most 64 bits, found {address:?}")),
+        let label = Label::parse(label).ok_or_else(|| {
+            let labels = if label.bytes().all(|b| b.is_ascii_digit()) { ", or a label from 0 to 4" } else { "" };
+            format!("expected r or w{labels}, found {label:?}")
+        })?;
+        let (base, parsed) =
+            if self.decimal { ("decimal", read_decimal(address)) } else { ("hexadecimal", read_address(address)) };
+        let address =
+            parsed.ok_or_else(|| format!("expected a {base} address of at most 64 bits, found {address:?}"))?;
+        let read = Access { processor, write: false, address, escape: None };
+        match label {
+            Label::Read => each(read),
+            Label::Write => each(Access { write: true, ..read }),
+            Label::Modify => [read, Access { write: true, ..read }].into_iter().for_each(each),
+            Label::Misc => each(Access { escape: Some(Escape::Misc), ..read }),
+            Label::Flush => each(Access { escape: Some(Escape::Flush), ..read }),
         }
+        Ok(())
     }
-}
-
-/// A line up to its comment.
-fn without_comment(line: &str) -> &str {
-    let end = ["#", "//", ";"].into_iter().filter_map(|mark| line.find(mark)).min();
-    &line[..end.unwrap_or(line.len())]
-}
-
-/// The number of a processor: `3`, `P3`, `cpu3`, `core3`.
-fn read_processor(text: &str) -> Option<usize> {
-    let lower = text.to_ascii_lowercase();
-    let named = ["p", "cpu", "core"].into_iter().find_map(|name| lower.strip_prefix(name));
-    let digits = named.unwrap_or(&lower);
-    // The parser would take a sign.
-    digits.bytes().all(|b| b.is_ascii_digit()).then(|| digits.parse().ok()).flatten()
-}
-
-/// An address in decimal digits, or with `0x` in hexadecimal ones.
-fn read_decimal(text: &str) -> Option<u64> {
-    if text.starts_with("0x") || text.starts_with("0X") {
-        return read_address(text);
-    }
-    text.bytes().all(|b| b.is_ascii_digit()).then(|| text.parse().ok()).flatten()
-}
-
-/// An address in hexadecimal digits, with or without `0x`; `None` where it is none of at most 64 bits.
-#[must_use]
-pub fn read_address(text: &str) -> Option<u64> {
-    let digits = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")).unwrap_or(text);
-    // The parser would take a sign.
-    digits.bytes().all(|b| b.is_ascii_hexdigit()).then(|| u64::from_str_radix(digits, 16).ok()).flatten()
 }
 
 /// The line at the beginning of a text in its usual form, `1 w 7fff0040`, and its length with the line end.
@@ -250,7 +325,7 @@ fn usual(text: &[u8]) -> Option<(Access, usize)> {
     if text[at] != b'\n' || at == first || at - first > 16 {
         return None;
     }
-    Some((Access { processor, write, address }, at + 1))
+    Some((Access { processor, write, address, escape: None }, at + 1))
 }
 
 /// The value of each byte as a hexadecimal digit; 16 where it is none.

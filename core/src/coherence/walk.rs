@@ -51,7 +51,7 @@ impl Row {
     /// The row of an access that was just made, counted from 1.
     #[must_use]
     pub fn of_access(system: &System, number: u64, access: super::Access, outcome: Outcome) -> Row {
-        let super::Access { processor, write, address } = access;
+        let super::Access { processor, address, .. } = access;
         let states = (0..system.processors()).map(|p| Some(system.state(p, address))).collect();
         let evicted = outcome.evicted.map(|(line, state)| (system.base(line), state));
         let back = evicted.filter(|(_, state)| state.is_dirty()).map(|_| Transaction::WriteBack);
@@ -59,7 +59,7 @@ impl Row {
         let fetched = bus.clone().any(Transaction::needs_data);
         Row {
             when: number.to_string(),
-            access: format!("P{processor} {} {address:#x}", if write { "writes" } else { "reads" }),
+            access: format!("P{processor} {}", access.action()),
             states,
             bus: bus.map(Transaction::name).collect(),
             from: match outcome.from {

@@ -1,6 +1,6 @@
 //! Expressions that say how to read a log: in the dialect of JavaScript, since ShiViz runs in a browser.
 
-use super::form::Form;
+use super::form::{Form, ONE_LINE, suggested_expression};
 use super::found::{NONE, Part};
 use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
 use std::fmt;
@@ -94,8 +94,10 @@ impl Expression {
     /// # Errors
     /// One sentence, where it is in none of the known forms.
     pub fn guess(text: &str) -> Result<Expression, String> {
-        Form::guess(text).map(Expression::Known).ok_or_else(|| {
-            "no line has a host and a clock such as P1 {\"P1\":1}; --parser says how to read this log".into()
+        Form::guess(text).map(Expression::Known).ok_or_else(|| match suggested_expression(text) {
+            Some(source) => format!("the format of this log is ambiguous; if each vector clock follows its host, use --parser '{source}'"),
+            None if text.trim().is_empty() => "this log is empty".into(),
+            None => format!("no line has a host and a clock such as P1 {{\"P1\":1}}; --parser says how to read this log, for example '{ONE_LINE}'"),
         })
     }
 }

@@ -1,7 +1,22 @@
 //! Forms of logs that are known: found by hand, since that is many times as fast as an expression and always ends.
 
+mod layout;
+mod plain;
+mod prefix;
+mod row;
+mod survey;
+mod tlc;
+
+pub use layout::Layout;
+
+use self::layout::HostPosition;
+use self::plain::plain;
+use self::row::{Row, lines};
+use super::clock::{Stamp, stamps_in};
 use super::found::NONE;
-use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
+use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND, has_json_events};
+use crate::base::text::head;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// GoVector's own form, as an expression: a line with host and clock, a line with what happened.
@@ -13,15 +28,10 @@ pub const ONE_LINE: &str = r"^(?<host>\S+) (?<clock>\{[^}]*\})[ \t]+(?<event>\S.
 
 /// So many bytes of a log show its form.
 const GUESS_BYTES: usize = 100_000;
+/// Up to this many lists can tick like clocks by chance.
+const PAYLOAD_LINES_MAX: usize = 3;
 /// What parts executions: a line that begins and ends like this.
 const RULER: &str = "===";
-/// Words before the id of a message.
-const SENDS: [&str; 3] = ["send", "sends", "sent"];
-const RECEIVES: [&str; 5] = ["receive", "receives", "received", "recv", "rcv"];
-/// Words behind a sending or a receipt that begin a sentence and name no message.
-const NO_IDS: [&str; 14] =
-    ["a", "an", "the", "its", "his", "her", "another", "some", "any", "all", "from", "to", "of", "that"];
-
 /// A form of logs that needs no expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
@@ -34,33 +44,109 @@ pub enum Form {
     /// In one line the host, perhaps its Lamport clock, and what happened, which may begin with `send` or `receive` and the id of a
     /// message.
     Plain,
-    /// A JSON object a line.
+    /// Like [`Form::Plain`], after a logger's prefix.
+    PrefixedPlain,
+    /// JSON objects: one per line, pretty-printed, or in an array.
     JsonLines,
+    /// A host and a vector clock in any notation, surrounded by other text.
+    Embedded(Layout),
+    /// An error trace of the TLA+ model checker.
+    Tlc,
+}
+
+/// An expression to start from for a log that seems to have vector clocks but is in no known form.
+#[must_use]
+pub fn suggested_expression(text: &str) -> Option<String> {
+    let start = head(text, GUESS_BYTES);
+    if plain::has_bare_vectors(start) {
+        return Some(plain::BARE_VECTORS.into());
+    }
+    let samples = survey::samples(start);
+    samples.iter().max_by_key(|sample| (sample.counts_up(), sample.total)).map(survey::Sample::expression)
 }
 
 impl Form {
-    /// All forms, the most usual first.
-    pub const ALL: [Form; 5] = [Form::HostFirst, Form::EventFirst, Form::OneLine, Form::Plain, Form::JsonLines];
-
-    /// The form of a log, by its first lines.
+    /// Detects the form of a log.
     #[must_use]
     pub fn guess(text: &str) -> Option<Form> {
-        if text.trim_start().starts_with('{') {
+        let start = head(text, GUESS_BYTES);
+        if has_json_events(start) {
             return Some(Form::JsonLines);
         }
-        let end = (0..=GUESS_BYTES.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
-        // What is cut off in the middle of an event would look like an event of another form.
-        let whole = if end < text.len() { last_heading(&text[..end]) } else { None };
-        let head = &text[..whole.unwrap_or(end)];
-        let mut best = None;
-        for form in [Form::HostFirst, Form::EventFirst, Form::OneLine] {
-            let mut count = 0;
-            form.each(head, &mut |row| count += usize::from(!row.event.is_empty()));
-            if count > best.map_or(0, |(most, _)| most) {
-                best = Some((count, form));
-            }
+        if tlc::is_trace(start) {
+            return Some(Form::Tlc);
         }
-        best.map(|(_, form)| form).or_else(|| is_plain(head).then_some(Form::Plain))
+        // What is cut off in the middle of an event would look like an event of another form.
+        let cut = if start.len() < text.len() { last_heading(start).or_else(|| start.rfind('\n')) } else { None };
+        let start = &start[..cut.unwrap_or(start.len())];
+        let counted = [Form::OneLine, Form::EventFirst, Form::HostFirst]
+            .map(|form| (form, form.rows(start).iter().filter(|row| !row.event.is_empty()).count()));
+        let exact =
+            counted.into_iter().filter(|(_, count)| *count > 0).max_by_key(|(_, count)| *count).map(|(form, _)| form);
+        if exact.is_some_and(|form| form.finds_all_clocks(head(text, start.len() + 1))) {
+            return exact;
+        }
+        let samples = survey::samples(text);
+        let line_count = text.lines().filter(|line| !line.trim().is_empty()).count();
+        let has_vectors = samples.iter().any(|sample| 3 * sample.total >= line_count && sample.counts_up());
+        let plain = if has_vectors || plain::has_bare_vectors(start) { None } else { Form::guess_plain(start) };
+        match survey::best_layout(text, &samples) {
+            // A few lists in a log with Lamport clocks are payloads.
+            Some((layout, lines)) if plain.is_none() || lines > PAYLOAD_LINES_MAX || !layout.notation.is_list => {
+                Some(Form::Embedded(layout))
+            }
+            _ if text.trim_start().starts_with('{') => Some(Form::JsonLines),
+            // If no clock has an entry for the word before it, that word is not the host.
+            _ => exact.filter(|form| !has_vectors || !form.own_counters(start).is_empty()).or(plain),
+        }
+    }
+
+    /// Detects a log in which most lines have a Lamport clock, or many send or receive a message.
+    fn guess_plain(text: &str) -> Option<Form> {
+        let line_count = Form::Plain.rows(text).len();
+        let fits = |form: &Form| {
+            let rows = form.rows(text);
+            let ids = |sent| rows.iter().filter(|row| row.id.as_ref().is_some_and(|(kind, _)| *kind == sent)).count();
+            let (sends, receives) = (ids(true), ids(false));
+            let clocks = rows.iter().filter(|row| row.clock.is_some()).count();
+            2 * clocks > line_count || (sends > 0 && receives > 0 && 4 * (sends + receives) >= line_count)
+        };
+        let is_prefixed = 2 * text.lines().filter(|line| prefix::is_certain(line)).count() > line_count;
+        [Form::Plain, Form::PrefixedPlain].into_iter().skip(usize::from(is_prefixed)).find(fits)
+    }
+
+    /// The host and own counter of each event that has one.
+    fn own_counters(self, text: &str) -> BTreeSet<(&str, u64)> {
+        let own = |row: Row| {
+            let host = &text[row.host];
+            Some((host, Stamp::parse(&text[row.clock?])?.counter(host)?))
+        };
+        self.rows(text).into_iter().filter_map(own).collect()
+    }
+
+    /// Whether this form finds events, and misses none that has a prefix or lacks a description.
+    fn finds_all_clocks(self, text: &str) -> bool {
+        let found = self.own_counters(text);
+        let descriptions: BTreeSet<usize> = self.rows(text).iter().map(|row| row.event.start).collect();
+        let is_missed = |line: &str| {
+            let own = stamps_in(line).iter().find_map(|(clock, stamp)| {
+                let host = HostPosition::NearestName.find(line, clock, stamp)?;
+                Some((host, stamp.counter(host)?))
+            });
+            own.is_some_and(|own| !found.contains(&own))
+        };
+        let mut candidates =
+            lines(text).filter(|(at, line)| !descriptions.contains(at) || heading(line, *at).is_some());
+        !found.is_empty() && !candidates.any(|(_, line)| is_missed(line))
+    }
+
+    /// Whether lines may have text before the host that is not part of the event.
+    pub(super) fn skips_prefixes(self) -> bool {
+        matches!(self, Form::Embedded(_) | Form::PrefixedPlain)
+    }
+
+    fn has_ids(self) -> bool {
+        matches!(self, Form::Plain | Form::PrefixedPlain)
     }
 
     /// The expression that finds the same, where there is one.
@@ -70,21 +156,20 @@ impl Form {
             Form::HostFirst => Some(GOVECTOR),
             Form::EventFirst => Some(EVENT_FIRST),
             Form::OneLine => Some(ONE_LINE),
-            Form::Plain | Form::JsonLines => None,
+            _ => None,
         }
     }
 
     /// The names of the groups that are found, in the order of the columns.
     pub(super) fn groups(self) -> Vec<String> {
-        let names: &[&str] =
-            if self == Form::Plain { &[HOST, CLOCK, EVENT, SEND, RECEIVE] } else { &[HOST, CLOCK, EVENT] };
+        let names: &[&str] = if self.has_ids() { &[HOST, CLOCK, EVENT, SEND, RECEIVE] } else { &[HOST, CLOCK, EVENT] };
         names.iter().map(|name| (*name).to_string()).collect()
     }
 
     /// Finds the events of a text that begins at an offset, as rows of [`Found`](super::Found).
     pub(super) fn find(self, text: &str, start: usize) -> Vec<u32> {
         let mut rows = Vec::with_capacity(text.len() / 8);
-        let ids = self == Form::Plain;
+        let ids = self.has_ids();
         self.each(text, &mut |row| {
             let mut put = |range: Option<&Range<usize>>| match range {
                 Some(range) => rows.extend([(start + range.start) as u32, (start + range.end) as u32]),
@@ -99,40 +184,39 @@ impl Form {
         rows
     }
 
+    fn rows(self, text: &str) -> Vec<Row> {
+        let mut rows = Vec::new();
+        self.each(text, &mut |row| rows.push(row));
+        rows
+    }
+
     fn each(self, text: &str, on: &mut dyn FnMut(Row)) {
-        // What the line before was: a line with host and clock, or any line that is still free.
-        let mut head: Option<Row> = None;
-        let mut free: Option<Range<usize>> = None;
-        let mut at = 0;
-        for line in text.split('\n') {
-            let range = at..at + line.len();
-            at = range.end + 1;
-            match self {
-                Form::HostFirst => match head.take() {
-                    Some(row) => on(Row { all: row.all.start..range.end, event: range, ..row }),
-                    None => head = heading(line, range.start),
-                },
-                Form::EventFirst => match (heading(line, range.start), free.take()) {
-                    (Some(row), Some(event)) => on(Row { all: event.start..row.all.end, event, ..row }),
-                    _ => free = Some(range),
-                },
-                Form::OneLine => one_line(line, range.start).into_iter().for_each(&mut *on),
-                Form::Plain => plain(line, range.start).into_iter().for_each(&mut *on),
-                Form::JsonLines => {}
+        let mut lines = lines(text);
+        match self {
+            Form::HostFirst => {
+                while let Some(row) = lines.find_map(|(at, line)| heading(line, at))
+                    && let Some((at, line)) = lines.next()
+                {
+                    on(Row { all: row.all.start..at + line.len(), event: at..at + line.len(), ..row });
+                }
             }
+            Form::EventFirst => {
+                let mut above: Option<Range<usize>> = None;
+                for (at, line) in lines {
+                    match (heading(line, at), above.take()) {
+                        (Some(row), Some(event)) => on(Row { all: event.start..row.all.end, event, ..row }),
+                        _ => above = Some(at..at + line.len()),
+                    }
+                }
+            }
+            Form::OneLine => lines.filter_map(|(at, line)| one_line(line, at)).for_each(on),
+            Form::Plain => lines.filter_map(|(at, line)| plain(line, at)).for_each(on),
+            Form::PrefixedPlain => plain::after_prefixes(text).into_iter().for_each(on),
+            Form::Embedded(layout) => layout.each(text, on),
+            Form::Tlc => tlc::each(text, on),
+            Form::JsonLines => {}
         }
     }
-}
-
-/// Where the parts of an event stand, in bytes.
-#[derive(Clone, Debug)]
-struct Row {
-    all: Range<usize>,
-    host: Range<usize>,
-    clock: Option<Range<usize>>,
-    event: Range<usize>,
-    /// The id of a message, and whether it is sent.
-    id: Option<(bool, Range<usize>)>,
 }
 
 /// Where the last line with a host and a clock ends, and nothing else.
@@ -176,59 +260,13 @@ fn one_line(line: &str, at: usize) -> Option<Row> {
     })
 }
 
-/// `P1 7 send m3 …`: only the host and something behind it must be there.
-fn plain(line: &str, at: usize) -> Option<Row> {
-    let line = line.trim_end();
-    let start = line.len() - line.trim_start().len();
-    let name = start + line[start..].find(char::is_whitespace)?;
-    let mut said = name + (line[name..].len() - line[name..].trim_start().len());
-    let word = |from: usize| {
-        let rest = &line[from..];
-        let from = from + rest.len() - rest.trim_start().len();
-        from..from + line[from..].find(char::is_whitespace).unwrap_or(line.len() - from)
-    };
-    let first = word(said);
-    let counts = line[first.clone()].bytes().all(|b| b.is_ascii_digit()) && first.end < line.len();
-    let clock = counts.then(|| at + first.start..at + first.end);
-    if counts {
-        said = word(first.end).start;
-    }
-    let verb = word(said);
-    let verb_text = line[verb.clone()].to_ascii_lowercase();
-    let sends = SENDS.contains(&verb_text.as_str());
-    let named = |range: &Range<usize>| !NO_IDS.contains(&line[range.clone()].to_ascii_lowercase().as_str());
-    let id = (sends || RECEIVES.contains(&verb_text.as_str())).then(|| word(verb.end)).filter(named).map(|range| {
-        let id = line[range.clone()].trim_end_matches([',', ':', ';', '.']);
-        (sends, at + range.start..at + range.start + id.len())
-    });
-    let host = line[start..name].trim_end_matches(':');
-    (!host.is_empty()).then(|| Row {
-        all: at..at + line.len(),
-        host: at + start..at + start + host.len(),
-        clock,
-        event: at + said..at + line.len(),
-        id: id.filter(|(_, range)| !range.is_empty()),
-    })
-}
-
-/// Whether most lines have a Lamport clock, or some a message's sending and some its receipt.
-fn is_plain(text: &str) -> bool {
-    let (mut lines, mut clocks, mut sends, mut receives) = (0, 0, 0, 0);
-    Form::Plain.each(text, &mut |row| {
-        lines += 1;
-        clocks += usize::from(row.clock.is_some());
-        match row.id {
-            Some((true, _)) => sends += 1,
-            Some((false, _)) => receives += 1,
-            None => {}
-        }
-    });
-    clocks * 2 > lines || (sends > 0 && receives > 0 && (sends + receives) * 4 >= lines)
-}
-
 /// Whether a line parts two executions, and what it calls the next one.
 pub(super) fn ruler(line: &str) -> Option<&str> {
-    let inner = line.strip_prefix(RULER)?.trim_end().strip_suffix(RULER)?;
+    let start = line
+        .trim_end()
+        .strip_suffix(RULER)
+        .and_then(|_| prefix::remainders(line).find(|rest| rest.starts_with(RULER)))?;
+    let inner = start.strip_prefix(RULER)?.trim_end().strip_suffix(RULER)?;
     Some(inner.trim_matches('=').trim())
 }
 

@@ -1,6 +1,5 @@
 //! From a text to executions.
 
-mod clock;
 mod draft;
 mod json;
 
@@ -12,6 +11,7 @@ use super::expression::{Expression, Regex};
 use super::form::{Form, ruler};
 use super::found::{Found, Part};
 use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
+use crate::base::words::{grouped, shorten};
 
 /// A log that was read.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +20,31 @@ pub struct Log {
     pub executions: Vec<Execution>,
     /// Lines that have something and belong to no event: the first, and how many.
     pub left_over: Option<(usize, usize)>,
+    /// Text before the events that was skipped: the first such prefix, and the number of lines that have one.
+    pub prefixes: Option<(String, usize)>,
+}
+
+impl Log {
+    /// Whether any execution has an event.
+    #[must_use]
+    pub fn has_events(&self) -> bool {
+        self.executions.iter().any(|execution| !execution.events.is_empty())
+    }
+
+    /// One sentence about the prefixes that were skipped, if there were any.
+    #[must_use]
+    pub fn skipped(&self) -> Option<String> {
+        self.prefixes.as_ref().map(|(example, count)| match count {
+            1 => format!("skipped the prefix “{example}” in 1 line"),
+            _ => format!("skipped a prefix such as “{example}” in {} lines", grouped(*count as u64)),
+        })
+    }
+
+    fn skip(&mut self, prefix: &str) {
+        if prefix.contains(char::is_alphanumeric) {
+            self.prefixes.get_or_insert_with(|| (shorten(prefix.trim().trim_end_matches([' ', '[']), 60), 0)).1 += 1;
+        }
+    }
 }
 
 /// Reads a log, whose lines are counted from `line` on.
@@ -70,7 +95,9 @@ pub fn read_parts(text: &str, line: usize, form: Form, mut parts: Vec<Part>) -> 
         let mut log = Log::default();
         for part in parts {
             let mut draft = Draft::default();
-            json::read(&text[part.range.clone()], lines.number(part.range.start), &mut draft);
+            json::read(&text[part.range.clone()], lines.number(part.range.start), &mut draft, &mut |prefix| {
+                log.skip(prefix)
+            });
             keep(&mut log, draft, part.label);
         }
         return log;
@@ -78,7 +105,16 @@ pub fn read_parts(text: &str, line: usize, form: Form, mut parts: Vec<Part>) -> 
     for part in &mut parts {
         part.rows = form.find(&text[part.range.clone()], part.range.start);
     }
-    read_found(text, line, &Found { groups: form.groups(), parts })
+    let found = Found { groups: form.groups(), parts };
+    let mut log = read_found(text, line, &found);
+    if form.skips_prefixes() {
+        let columns = [HOST, CLOCK].map(|name| found.column(name));
+        for row in found.parts.iter().flat_map(|part| found.rows(part)) {
+            let start = columns.iter().filter_map(|column| Some(row.range((*column)?, text)?.start)).min();
+            log.skip(text[..start.unwrap_or(0)].rsplit('\n').next().unwrap_or_default());
+        }
+    }
+    log
 }
 
 /// Reads a log in which the events were found already.
@@ -147,9 +183,16 @@ impl Lines<'_> {
     }
 }
 
-/// Takes down lines between two events that say something.
-fn left_over(range: std::ops::Range<usize>, lines: &mut Lines<'_>, log: &mut Log) {
-    let text = &lines.text[range.clone()];
+/// Counts the non-blank lines between two events. A line that has part of an event does not count.
+fn left_over(mut range: std::ops::Range<usize>, lines: &mut Lines<'_>, log: &mut Log) {
+    let all = lines.text;
+    if range.start > 0 && !all[..range.start].ends_with('\n') {
+        range.start = all[range.clone()].find('\n').map_or(range.end, |at| range.start + at);
+    }
+    if range.end < all.len() && !all[range.end..].starts_with('\n') {
+        range.end = range.start + all[range.clone()].rfind('\n').unwrap_or(0);
+    }
+    let text = &all[range.clone()];
     let said = text.split('\n').filter(|line| !line.trim().is_empty()).count();
     if said == 0 {
         return;

@@ -2,7 +2,6 @@
 
 use super::expression::is_expression;
 use super::form::{EVENT_FIRST, Form, GOVECTOR, ONE_LINE};
-use std::borrow::Cow;
 
 /// ShiViz's own expressions, and the form that each finds as a rule.
 const USUAL: [(&str, Form); 5] = [
@@ -14,12 +13,12 @@ const USUAL: [(&str, Form); 5] = [
 ];
 
 /// A file for ShiViz.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Upload<'a> {
     /// The expression.
     pub parser: &'a str,
-    /// What parts executions.
-    pub delimiter: Option<&'a str>,
+    /// The expression that separates executions. As in ShiViz, it matches whole lines only.
+    pub delimiter: Option<String>,
     /// The log, whose lines are counted from [`Upload::LINE`] on.
     pub log: &'a str,
 }
@@ -33,16 +32,15 @@ impl<'a> Upload<'a> {
     pub fn of(text: &'a str) -> Option<Upload<'a>> {
         let (parser, rest) = text.split_once('\n').unwrap_or((text, ""));
         let (delimiter, log) = rest.split_once('\n').unwrap_or((rest, ""));
-        let delimiter = Some(delimiter.trim()).filter(|delimiter| !delimiter.is_empty());
+        let delimiter = Some(delimiter.trim()).filter(|delimiter| !delimiter.is_empty()).map(whole_line);
         is_expression(parser).then(|| Upload { parser: parser.trim(), delimiter, log })
     }
 }
 
-/// A text without the mark at its beginning and with the line ends that expressions know.
-#[must_use]
-pub fn plain_lines(text: &str) -> Cow<'_, str> {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    if text.contains('\r') { Cow::Owned(text.replace("\r\n", "\n")) } else { Cow::Borrowed(text) }
+/// Anchors an expression at both ends of a line.
+fn whole_line(source: &str) -> String {
+    let is_anchored = source.starts_with('^') && source.ends_with('$') && !source.contains('|');
+    if is_anchored { source.into() } else { format!("^(?:{source})$") }
 }
 
 /// The form that an expression finds as a rule; where lines are left over, only the expression itself can tell.

@@ -186,6 +186,8 @@ pub(crate) enum Command {
     Files(Vec<FileId>),
     /// The text of a file or a paste.
     Open(String),
+    /// Opens something, then shows warnings about how its file was read.
+    WithWarnings(Box<Command>, Vec<String>),
     /// Something about a memory trace.
     Memory(memory::Wish),
     /// Something about a history of operations.

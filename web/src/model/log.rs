@@ -13,9 +13,10 @@ pub(crate) use matches::{Asked, Matches};
 pub(crate) use sheet::Sheet;
 
 use crate::model::{Model, Store};
+use lightcone_core::base::text::{head, plain_lines, without_colours};
 use lightcone_core::imports::{
-    Clocks, Execution, Form, Found, Log, Upload, groups_of, is_json_event, plain_lines, read_found, read_known,
-    read_parts, usual_form,
+    Clocks, Execution, Form, Found, Log, Upload, groups_of, has_json_events, is_json_event, read_found, read_known,
+    read_parts, suggested_expression, usual_form,
 };
 use lightcone_core::views::diagram::LogCutReport;
 use lightcone_core::views::diagram::scene::Scene;
@@ -121,6 +122,8 @@ pub(crate) struct Desk {
     pub files: Vec<(String, usize)>,
     /// The texts, one after the other.
     text: String,
+    /// Whether terminal colour codes were removed from them.
+    had_colours: bool,
     /// What was read.
     pub log: Log,
     /// The execution that is shown, and how.
@@ -151,21 +154,39 @@ pub(crate) type DeskRef = Rc<Store<Desk>>;
 /// The desk as a property.
 pub(crate) type DeskModel = Model<Desk>;
 
-/// Whether a text is a log in a form that is known, or brings its expression.
+/// Bytes at the start of a text that show what kind of text it is.
+const KIND_BYTES: usize = 4_000;
+
+/// Whether a text is meant as a scenario, even if it has a comment, curly quotes or a Markdown fence.
+pub(crate) fn is_scenario(text: &str) -> bool {
+    let quoted = || head(text, KIND_BYTES).split(['"', '“', '”', '„', '\'']);
+    quoted().any(|word| word == "lightcone/1") || ["format", "lab"].iter().all(|key| quoted().any(|word| word == *key))
+}
+
+/// Whether a text is a log in a known form, or starts with its expression.
 pub(crate) fn is_log(text: &str) -> bool {
+    // Coordinates in a figure and ranges in a scenario can look like clocks.
+    if is_scenario(text) || head(text, KIND_BYTES).contains("<svg") {
+        return false;
+    }
     let text = plain_lines(text);
+    let text = without_colours(&text).map_or(text, Into::into);
     match Form::guess(&text) {
-        // An object may also be a scenario.
-        Some(Form::JsonLines) => text.trim_start().lines().next().is_some_and(is_json_event),
+        Some(Form::JsonLines) => {
+            has_json_events(head(&text, 25 * KIND_BYTES)) || text.trim_start().lines().next().is_some_and(is_json_event)
+        }
         known => known.is_some() || Upload::of(&text).is_some(),
     }
 }
 
-/// Whether a text may be a log in a form of its own: many lines of plain words.
+/// Whether a text may be a log in a form of its own: several lines of plain words.
 pub(crate) fn may_be_log(text: &str) -> bool {
-    let plain = |c: char| !c.is_control() || c.is_whitespace();
+    let plain = |c: char| !c.is_control() || c.is_whitespace() || c == '\x1b';
     let lines = text.lines().filter(|line| !line.trim().is_empty()).take(2).count();
-    lines == 2 && !text.trim_start().starts_with(['<', '{']) && text.chars().take(4_000).all(plain)
+    lines == 2
+        && !text.trim_start().starts_with(['<', '{'])
+        && head(text, KIND_BYTES).chars().all(plain)
+        && !is_scenario(text)
 }
 
 impl Desk {
@@ -293,16 +314,21 @@ impl Desk {
         let mut line = 1;
         for (name, text) in files {
             let text = plain_lines(&text);
+            // An uploaded expression may match the colours.
+            let plain = without_colours(&text)
+                .filter(|_| Upload::of(&text).is_none_or(|upload| !upload.parser.to_lowercase().contains("1b")));
+            self.had_colours |= plain.is_some();
+            let text = plain.map_or(text, Into::into);
             self.files.push((name, line));
             self.text += &text;
             if !text.is_empty() && !text.ends_with('\n') {
                 self.text.push('\n');
             }
-            line = 1 + self.text.bytes().filter(|b| *b == b'\n').count();
+            line += text.lines().count();
         }
         if let Some(upload) = Upload::of(&self.text) {
             self.ask.parser = upload.parser.to_string();
-            self.ask.delimiter = upload.delimiter.unwrap_or_default().to_string();
+            self.ask.delimiter = upload.delimiter.unwrap_or_default();
             self.ask.line = Upload::LINE;
             return self.read_as_typed();
         }
@@ -314,9 +340,7 @@ impl Desk {
             }
             None => {
                 self.ask.open = true;
-                if self.text.contains("{\"") {
-                    self.ask.parser = ask::IN_THE_MIDST.to_string();
-                }
+                self.ask.parser = suggested_expression(&self.text).unwrap_or_default();
             }
         }
         self.ask.open.then(|| self.ask.trial(&self.text)).flatten()
@@ -325,7 +349,7 @@ impl Desk {
     /// Shows what was read; where that is nothing, asks how to read it.
     fn put(&mut self, log: Log) {
         self.log = log;
-        self.ask.open = self.log.executions.iter().all(|execution| execution.events.is_empty());
+        self.ask.open = !self.log.has_events();
         if self.ask.open {
             let first = self.log.executions.iter().find_map(|execution| execution.impossible.first());
             self.ask.trouble = Some(match first {
@@ -385,6 +409,12 @@ impl Desk {
         }
     }
 
+    /// Sentences about the text around the events that was skipped.
+    pub(crate) fn skipped(&self) -> Vec<String> {
+        let colours = self.had_colours.then(|| "Skipped terminal colour codes.".to_string());
+        self.log.skipped().as_deref().map(sentence).into_iter().chain(colours).collect()
+    }
+
     /// Where a line stands: the file, where there are several, and its line in it.
     pub(crate) fn place(&self, line: usize) -> String {
         let file = self.files.partition_point(|(_, first)| *first <= line).saturating_sub(1);
@@ -426,8 +456,8 @@ pub(crate) fn cut_words(execution: &Execution, report: &LogCutReport) -> (bool, 
     (true, format!("✕ Not consistent: {}, inside, knows of {}, outside.{more}", said(to), said(from)))
 }
 
-/// What was said of an expression, as a sentence of its own.
-fn sentence(what: &str) -> String {
+/// A message with a capital letter and a full stop.
+pub(crate) fn sentence(what: &str) -> String {
     let mut letters = what.chars();
     let first = letters.next().map(|c| c.to_uppercase().to_string()).unwrap_or_default();
     first + letters.as_str().trim_end_matches('.') + "."

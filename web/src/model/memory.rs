@@ -4,10 +4,11 @@
 use crate::model::branches::opened::{Opened, TEXT_MAX};
 use crate::model::{Model, Store};
 use lightcone_core::base::json::list;
+use lightcone_core::base::text::Decoder;
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{
     ACCESSES_MAX, Access, Accesses, BadLine, Family, LineTally, Mix, PROCESSORS_MAX, Row, Shape, Sort, Step, Study,
-    Supplier, System, TraceReader, Wanted, WordUse, sheet,
+    Supplier, System, TraceError, TraceFile, TraceReader, Wanted, WordUse, sheet,
 };
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -149,9 +150,7 @@ pub(crate) struct Desk {
     next: VecDeque<(FileId, String, f64)>,
     /// Number of the file that is read: what comes of an earlier one is late.
     ticket: u32,
-    reader: TraceReader,
-    /// Half a line.
-    held: Vec<u8>,
+    reader: TraceFile,
     /// With which caches the tab has kept it for a reload.
     kept: Cell<Option<Shape>>,
 }
@@ -192,8 +191,7 @@ impl Default for Desk {
             ends: 0.0,
             next: VecDeque::new(),
             ticket: 0,
-            reader: TraceReader::new(PROCESSORS_MAX),
-            held: Vec::new(),
+            reader: TraceFile::new(TraceReader::new(PROCESSORS_MAX)),
             kept: Cell::default(),
         }
     }
@@ -201,13 +199,9 @@ impl Default for Desk {
 
 /// Whether a file begins as a memory trace does.
 pub(crate) fn looks_like_trace(head: &[u8]) -> bool {
-    let head = String::from_utf8_lossy(head);
-    let Some(first) = head.lines().find(|line| TraceReader::is_of_one(line.as_bytes()).is_some()) else { return false };
-    let before = head.lines().take_while(|line| *line != first);
-    let (mut reader, mut found) = (TraceReader::new(PROCESSORS_MAX), 0);
-    // Nothing but comments stands before it, and the processor is one that there may be.
-    before.chain([first]).all(|line| reader.end(line.as_bytes(), |_| found += 1).is_ok() || line == first)
-        && (found == 1 || TraceReader::is_of_one(first.as_bytes()) == Some(true))
+    let mut text = String::new();
+    let decoded = Decoder::default().push(head, head.len() < HEAD_BYTES as usize, &mut text);
+    decoded.is_ok() && TraceReader::new(PROCESSORS_MAX).recognises(&text.replace('\r', "\n"))
 }
 
 impl Desk {
@@ -244,7 +238,7 @@ impl Desk {
     /// Puts another trace onto the desk.
     fn begin(&mut self, name: String) {
         let (shape, ticket, decimal) = (self.shape, self.ticket + 1, self.decimal);
-        let reader = TraceReader::new(PROCESSORS_MAX).decimal(decimal);
+        let reader = TraceFile::new(TraceReader::new(PROCESSORS_MAX).decimal(decimal));
         *self = Desk { name, shape, ticket, decimal, reader, sort: self.sort, ..Desk::default() };
     }
 
@@ -298,8 +292,8 @@ impl Desk {
     }
 
     /// A reader for a file of one processor.
-    fn reader_of(&self, processor: usize) -> TraceReader {
-        TraceReader::new(PROCESSORS_MAX).decimal(self.decimal).of(processor)
+    fn reader_of(&self, processor: usize) -> TraceFile {
+        TraceFile::new(TraceReader::new(PROCESSORS_MAX).decimal(self.decimal).of(processor))
     }
 
     /// Takes a piece of the file; what is wanted then.
@@ -313,18 +307,16 @@ impl Desk {
             self.end_reading();
             return Wants::Nothing;
         };
-        let first = self.held.is_empty() && self.accesses.is_empty() && self.parts.is_empty();
-        if first && TraceReader::is_of_one(piece) == Some(true) {
-            self.reader = self.reader_of(0);
-        }
-        self.held.extend_from_slice(piece);
         let done = done + piece.len() as f64;
         // What ends before its end was shortened meanwhile.
         let last = done >= self.ends || piece.is_empty();
         self.stage = Stage::Reading { done: if last { self.ends } else { done }, of };
-        match self.read(last) {
+        match self.read(piece, last) {
             Ok(true) if !last => return Wants::More,
             Ok(true) => {
+                if let Some(note) = self.reader.notes().first() {
+                    self.trouble.get_or_insert(format!("{}: {note}.", self.reading));
+                }
                 if let Some((file, name, bytes)) = self.next.pop_front() {
                     (self.reading, self.ends) = (name, self.ends + bytes);
                     self.reader = self.reader_of(self.parts.len());
@@ -339,7 +331,8 @@ impl Desk {
                     grouped(ACCESSES_MAX as u64)
                 ));
             }
-            Err(BadLine { number, what }) => {
+            Err(TraceError::File(what)) => self.trouble = Some(format!("{}: {what}.", self.reading)),
+            Err(TraceError::Line(BadLine { number, what })) => {
                 self.take_turns();
                 self.trouble = Some(format!("{}, line {number}: {what}. {}", self.reading, self.kept()));
             }
@@ -378,19 +371,19 @@ impl Desk {
         }
     }
 
-    /// Reads what is held. False when there is no room for all of it.
-    fn read(&mut self, last: bool) -> Result<bool, BadLine> {
+    /// Reads a piece. False when there is no room for all of it.
+    fn read(&mut self, piece: &[u8], last: bool) -> Result<bool, TraceError> {
         let accesses = match self.parts.last_mut() {
             Some(part) => part,
             None => Rc::make_mut(&mut self.accesses),
         };
         let mut room = true;
-        let mut each = |access| room &= accesses.push(access);
-        let used = self.reader.read(&self.held, &mut each)?;
-        self.held.drain(..used);
-        if last {
-            let rest = std::mem::take(&mut self.held);
-            self.reader.end(&rest, &mut each)?;
+        // A compressed piece can hold far more accesses than there is room for.
+        for slice in piece.chunks(HEAD_BYTES as usize).chain(last.then_some(&[][..])) {
+            self.reader.push(slice, slice.is_empty(), |access| room &= accesses.push(access))?;
+            if !room {
+                break;
+            }
         }
         Ok(room)
     }
@@ -399,9 +392,8 @@ impl Desk {
     fn run_again(&mut self) {
         (self.study, self.step, self.line, self.stage) = (None, None, None, Stage::Still);
         self.overview = Overview::default();
-        self.held = Vec::new();
         if self.accesses.is_empty() {
-            self.trouble.get_or_insert_with(|| format!("{} has no accesses in it.", self.name));
+            self.trouble.get_or_insert_with(|| format!("{} is empty: it has no accesses.", self.name));
             return;
         }
         let study = self
@@ -506,7 +498,7 @@ impl Desk {
         let mut system = System::new(self.accesses.processors(), geometry, self.shape.rules());
         let names: Vec<String> = (0..system.processors()).map(|p| format!("P{p}")).collect();
         let row = |(i, access): (usize, Access)| {
-            let outcome = system.access(access.processor, access.write, access.address);
+            let outcome = system.serve(access);
             Row::of_access(&system, i as u64 + 1, access, outcome)
         };
         let rows: Vec<Row> = self.accesses.iter().enumerate().map(row).collect();

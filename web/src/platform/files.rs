@@ -1,6 +1,7 @@
 //! Files that a person has chosen: held here, so that the model need only know a number.
 
 use crate::model::memory::FileId;
+use lightcone_core::base::text::{Decoded, check_size, decode};
 use std::cell::RefCell;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::File;
@@ -42,11 +43,26 @@ async fn piece(id: FileId, from: f64, to: f64) -> Option<Vec<u8>> {
     Some(js_sys::Uint8Array::new(&buffer).to_vec())
 }
 
-/// Reads a file as text; nothing, where it is none.
-pub(crate) fn read_file(id: FileId, then: impl FnOnce(Option<String>) + 'static) {
-    spawn_local(async move { then(text(id).await) });
+/// Reads, decodes and releases files. The result has each file's name, or one sentence about the first that cannot be read.
+pub(crate) fn read_texts(ids: Vec<FileId>, then: impl FnOnce(Result<Vec<(String, Decoded)>, String>) + 'static) {
+    spawn_local(async move {
+        let texts = texts(&ids).await;
+        ids.into_iter().for_each(release);
+        then(texts);
+    });
 }
 
-async fn text(id: FileId) -> Option<String> {
-    JsFuture::from(held(id)?.text()).await.ok()?.as_string()
+async fn texts(ids: &[FileId]) -> Result<Vec<(String, Decoded)>, String> {
+    let (mut texts, mut total) = (Vec::new(), 0);
+    for &id in ids {
+        let (name, size) = name_and_size(id);
+        let refuse = |what: String| format!("{name}: {what}");
+        check_size(total + size as u64).map_err(refuse)?;
+        let bytes = piece(id, 0.0, size).await.ok_or_else(|| refuse("the browser cannot read this file".into()))?;
+        let decoded = decode(&bytes).map_err(refuse)?;
+        total += decoded.text.len() as u64;
+        check_size(total).map_err(refuse)?;
+        texts.push((name, decoded));
+    }
+    Ok(texts)
 }

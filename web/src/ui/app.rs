@@ -379,7 +379,7 @@ fn listen(link: &html::Scope<App>) -> Callback<()> {
     platform::on_window("popstate", move |_: web_sys::Event| l.send_message(Msg::Navigated));
     keys::listen(link.clone());
     close_when_left();
-    opening::log::listen_to_pastes(link.clone());
+    opening::files::listen_to_pastes(link.clone());
     let c = changed.clone();
     platform::when_fonts_are_ready(move || c.emit(()));
     changed

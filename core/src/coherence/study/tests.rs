@@ -124,7 +124,7 @@ fn wherever_one_jumps_the_state_is_that_of_a_run_to_there() {
         let position = position.min(accesses.len());
         let mut system = System::new(PROCESSORS, geometry, Family::Mesi);
         for index in 0..position {
-            let Access { processor, write, address } = accesses.get(index);
+            let Access { processor, write, address, .. } = accesses.get(index);
             system.access(processor, write, address);
         }
         assert_eq!(study.position(), position);
@@ -225,7 +225,7 @@ fn what_is_too_much_is_refused() {
     assert!(Study::new(65, geometry(64, 1, 64), Family::Mesi).is_err());
     assert!(Study::new(1, large, Family::Mesi).is_ok());
     let mut all = Accesses::default();
-    assert!(!all.push(Access { processor: 64, write: false, address: 0 }));
-    assert!(all.push(Access { processor: 63, write: true, address: u64::MAX }));
-    assert_eq!(all.get(0), Access { processor: 63, write: true, address: u64::MAX });
+    assert!(!all.push(Access { processor: 64, write: false, address: 0, escape: None }));
+    assert!(all.push(Access { processor: 63, write: true, address: u64::MAX, escape: None }));
+    assert_eq!(all.get(0), Access { processor: 63, write: true, address: u64::MAX, escape: None });
 }

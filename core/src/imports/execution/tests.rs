@@ -107,7 +107,7 @@ fn gaps_are_no_fault_and_faults_have_their_line() {
         ("a {\"a\":1,\"c\":1}\nx\n", 1, "names c, of which there is no event"),
         ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"b\":2}\nz\n", 5, "knows of fewer now"),
         ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nc {\"c\":1,\"b\":1}\nz\n", 5, "does not know those"),
-        ("a {\"a\":1}\nx\na {\"a\":-2}\ny\n", 3, "no JSON object of whole numbers"),
+        ("a {\"a\":1}\nx\na {\"a\":-2}\ny\n", 3, "not a map or list of whole numbers"),
     ] {
         let found = execution(text).impossible;
         assert!(found.iter().any(|r| r.line == line && r.what.contains(words)), "{text}: {found:?}");

@@ -1,6 +1,8 @@
 //! An execution while it is read, before all of its hosts are known.
 
-use super::clock::{Stamp, read_clock};
+use crate::base::words::shorten;
+use crate::imports::clock::Stamp;
+use crate::imports::columns::{ListEvent, assign};
 use crate::imports::execution::{Clocks, Event, Execution, Remark};
 use crate::imports::vector::VectorClock;
 use std::collections::BTreeMap;
@@ -31,6 +33,8 @@ pub(super) struct Draft {
     /// Lamport clocks as far as there are any, 0 for events without one.
     lamport: Vec<u64>,
     has_vectors: bool,
+    /// Clocks without host names, by event. They can be resolved only when all hosts are known.
+    lists: Vec<(usize, Vec<u64>)>,
     sent: BTreeMap<String, u32>,
     received: Vec<(String, u32)>,
 }
@@ -49,17 +53,11 @@ impl Draft {
     /// Takes in an event; one whose clock is none is told and left out.
     pub(super) fn event(&mut self, said: Said<'_>) {
         let n = self.events.len() as u32;
-        let mut clock = Vec::with_capacity(self.names.len());
-        let stamp = said.clock.map(str::trim).filter(|clock| !clock.is_empty());
-        match stamp.map(|text| read_clock(text, &mut |host, entry| clock.push((self.number(host), entry)))) {
-            Some(Err(what)) => return self.wrong.push(Remark::new(said.line, &what)),
-            Some(Ok(Stamp::Vector)) => self.has_vectors = true,
-            Some(Ok(Stamp::Lamport(value))) => {
-                self.lamport.resize(n as usize, 0);
-                self.lamport.push(value);
-            }
-            None => {}
-        }
+        let source = said.clock.map(str::trim).filter(|clock| !clock.is_empty());
+        let clock = match source.map(|source| self.clock(source)).transpose() {
+            Ok(clock) => clock.unwrap_or_default(),
+            Err(what) => return self.wrong.push(Remark::new(said.line, &what)),
+        };
         if let Some(id) = said.send
             && self.sent.insert(id.to_string(), n).is_some()
         {
@@ -80,8 +78,53 @@ impl Draft {
         });
     }
 
+    /// Reads the clock of the next event, and returns the entries that name their hosts.
+    fn clock(&mut self, source: &str) -> Result<Vec<(u32, u64)>, String> {
+        let wrong = |what: &str| format!("the clock is {what}: {}", shorten(source, 60));
+        if source.bytes().all(|b| b.is_ascii_digit()) {
+            let value = source.parse().map_err(|_| wrong("too large"))?;
+            self.lamport.resize(self.events.len(), 0);
+            self.lamport.push(value);
+            return Ok(Vec::new());
+        }
+        let stamp = Stamp::parse(source)
+            .ok_or_else(|| wrong("not a map or list of whole numbers, such as {\"P1\":1} or [1,0]"))?;
+        self.has_vectors = true;
+        if stamp.is_list() {
+            self.lists.push((self.events.len(), stamp.counters));
+            return Ok(Vec::new());
+        }
+        Ok(stamp.names.iter().map(|name| self.number(name)).zip(stamp.counters).collect())
+    }
+
+    /// Gives the entries of list clocks their hosts, and leaves out lines whose host has no position in the list.
+    fn resolve_lists(&mut self) {
+        let (lists, names) = (std::mem::take(&mut self.lists), self.names.clone());
+        let events: Vec<ListEvent<'_>> =
+            lists.iter().map(|(n, counters)| (&*names[self.events[*n].host as usize], &counters[..])).collect();
+        let (columns, _) = assign(&events);
+        let mut owners: BTreeMap<usize, u32> =
+            columns.iter().map(|(host, column)| (*column, self.number(host))).collect();
+        let mut keep = vec![true; self.events.len()];
+        for ((n, _), (host, counters)) in lists.iter().zip(events) {
+            let mut owner =
+                |column| *owners.entry(column).or_insert_with(|| self.number(&format!("position {}", column + 1)));
+            let clock: Vec<(u32, u64)> =
+                (0..).zip(counters).map(|(column, counter)| (owner(column), *counter)).collect();
+            self.events[*n].clock = VectorClock::new(&clock);
+            keep[*n] = columns.contains_key(host);
+            if !keep[*n] {
+                let what = format!("no position in the clock belongs to {host}, so this line is skipped");
+                self.wrong.push(Remark::new(self.events[*n].line, &what));
+            }
+        }
+        let mut keep = keep.into_iter();
+        self.events.retain(|_| keep.next() == Some(true));
+    }
+
     /// The execution, with its hosts in the order of their first events, and what is wrong with it.
     pub(super) fn finish(mut self, label: String) -> Execution {
+        self.resolve_lists();
         let mut places = vec![None; self.names.len()];
         let mut hosts = Vec::new();
         for event in &self.events {

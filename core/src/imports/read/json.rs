@@ -1,27 +1,32 @@
 //! Logs with a JSON object a line, also the traces that Lightcone writes.
 
 use super::draft::{Draft, Said};
+use crate::base::json::records;
 use crate::imports::execution::Remark;
-use crate::imports::names::{CLOCKS, EVENTS, HOSTS, RECEIVE, SEND};
+use crate::imports::names::{CLOCKS, EVENTS, Fields, HOSTS, RECEIVE, SEND, is_json_document};
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
 /// Kinds of records of a trace of Lightcone that are events of their own; the others are told of the event before them.
 const TICKS: [&str; 4] = ["local", "send", "receive", "timeout"];
 
-type Fields<'a> = BTreeMap<String, &'a RawValue>;
-
-/// Reads the events of a part of a log that begins in a line.
-pub(super) fn read(text: &str, first: usize, draft: &mut Draft) {
+/// Reads the events of a part of a log that begins in line `first`, and reports each prefix that it skips.
+pub(super) fn read(text: &str, first: usize, draft: &mut Draft, skip: &mut dyn FnMut(&str)) {
     // The last event of each process, where the log is a trace of Lightcone.
     let mut last: BTreeMap<String, usize> = BTreeMap::new();
-    for (n, line) in text.split('\n').enumerate().filter(|(_, line)| !line.trim().is_empty()) {
-        let line_number = first + n;
-        let fields: Fields<'_> = match serde_json::from_str(line.trim()) {
+    let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()).map(|(n, line)| (n, Ok(line)));
+    let records = if is_json_document(text) { records(text) } else { Box::new(lines) };
+    for (n, record) in records {
+        let line_number = first + n - 1;
+        let parsed = record.and_then(|record| {
+            let (prefix, object) = record.split_at(record.find('{').unwrap_or(0));
+            let fields = serde_json::from_str::<Fields<'_>>(object.trim()).inspect(|_| skip(prefix));
+            fields.map_err(|e| format!("this is no JSON object: {e}").replace(" at line 1 column", " at column"))
+        });
+        let fields = match parsed {
             Ok(fields) => fields,
-            Err(e) => {
-                let what = e.to_string().replace(" at line 1 column", " at column");
-                draft.wrong.push(Remark::new(line_number, &format!("this is no JSON object: {what}")));
+            Err(what) => {
+                draft.wrong.push(Remark::new(line_number, &what));
                 continue;
             }
         };
@@ -32,7 +37,7 @@ pub(super) fn read(text: &str, first: usize, draft: &mut Draft) {
         if let Err(what) = event(&fields, line_number, draft) {
             draft.wrong.push(Remark::new(line_number, &what));
         } else if own {
-            last.insert(text_of(fields["node"]), draft.events.len() - 1);
+            last.insert(text_of(fields["node"]), draft.events.len().saturating_sub(1));
         }
     }
 }
@@ -63,7 +68,13 @@ fn is_event(fields: &Fields<'_>, last: &BTreeMap<String, usize>, draft: &mut Dra
 fn event(fields: &Fields<'_>, line: usize, draft: &mut Draft) -> Result<(), String> {
     let one_of = |keys: &[&'static str]| keys.iter().copied().find(|key| fields.contains_key(*key));
     let need = |keys: &[&'static str]| one_of(keys).ok_or_else(|| format!("the key \"{}\" is missing", keys[0]));
-    let (host, event, clock) = (need(&HOSTS)?, need(&EVENTS)?, one_of(&CLOCKS));
+    let vector = CLOCKS.into_iter().find(|key| fields.get(*key).is_some_and(|raw| raw.get().contains(['{', '['])));
+    // Loggers add the machine as "host", while the clock may count by "node".
+    let is_counted =
+        |key: &&str| vector.zip(fields.get(*key)).is_some_and(|(clock, name)| fields[clock].get().contains(name.get()));
+    let host =
+        HOSTS.into_iter().filter(|key| fields.get(*key).is_some_and(|raw| raw.get().starts_with('"'))).find(is_counted);
+    let (host, event, clock) = (host.unwrap_or(need(&HOSTS)?), need(&EVENTS)?, vector.or_else(|| one_of(&CLOCKS)));
     let used = [Some(host), Some(event), clock, Some(SEND), Some(RECEIVE)];
     let others = fields.iter().filter(|(key, _)| !used.contains(&Some(key.as_str())));
     let text = |key: &str| fields.get(key).map(|raw| text_of(raw));

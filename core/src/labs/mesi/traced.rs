@@ -32,6 +32,9 @@ pub(in crate::labs) fn scenario(accesses: &Accesses, shape: Shape) -> Result<Str
         setup.text("supplier", supplier.name());
     }
     let count = accesses.len().min(ACCESSES_MAX);
+    if accesses.iter().take(count).any(|access| access.escape.is_some()) {
+        return Err("the simulated bus has only reads and writes, and this trace uses Dinero's label 3 or 4".into());
+    }
     let acts = accesses.iter().take(count).enumerate().map(|(i, access)| {
         let mut args = JsonObject::new();
         args.text("key", &format!("{:#x}", access.address));

@@ -7,7 +7,7 @@ use lightcone_core::imports::{EVENT_FIRST, GOVECTOR, Log, ONE_LINE, groups_of};
 const TRIAL_BYTES: usize = 20_000;
 
 /// A host and its clock somewhere in a line, behind a time, a level or whatever else.
-pub(super) const IN_THE_MIDST: &str = r"^(?<before>.*?)(?<host>[\w.:-]+)\W{1,3}(?<clock>\{.*?\}) *(?<event>.*)$";
+const IN_THE_MIDST: &str = r"^(?<before>.*?)(?<host>[\w.:-]+)\W{1,3}(?<clock>\{.*?\}) *(?<event>.*)$";
 
 /// Expressions that fit many logs, with what such a log looks like.
 pub(crate) const USUAL: [(&str, &str, &str); 5] = [

@@ -16,7 +16,8 @@ fn a_log_is_told_from_a_scenario_and_from_a_letter() {
     }
     let scenario = lightcone_core::labs::LABS[0].spec().scenarios[0].json();
     let line = lightcone_core::labs::parse(&scenario).expect("a scenario").to_json_line();
-    for text in [&*scenario, &line, "", "Dear diary,", "<svg>\n</svg>"] {
+    let fenced = format!("Try this:\n```json\n{}\n```", scenario.replace('"', "”"));
+    for text in [&*scenario, &line, &fenced, "", "Dear diary,", "<svg>\n</svg>"] {
         assert!(!is_log(text) && !may_be_log(text), "{text}");
     }
     assert!(may_be_log("[INFO] started up\n[INFO] went down\n"));

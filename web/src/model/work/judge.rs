@@ -11,9 +11,7 @@ use super::Job;
 use crate::model::branches::opened::Opened;
 pub(crate) use crate::model::command::history::Wish;
 use crate::model::{Model as Shared, Store};
-use lightcone_core::histories::{
-    Consistency, History, Judgement, LineError, Model, Verdict, guess, is_history, read, sentence,
-};
+use lightcone_core::histories::{Consistency, History, Judgement, LineError, Model, Verdict, guess, read, sentence};
 use lightcone_core::trace::RecordId;
 use lightcone_core::views::diagram::HistoryMap;
 use lightcone_core::views::export::history::Operations;
@@ -78,11 +76,6 @@ impl Default for Bench {
             trial: None,
         }
     }
-}
-
-/// Whether a text is a history, and nothing else that the page opens.
-pub(crate) fn looks_like_history(text: &str) -> bool {
-    is_history(text)
 }
 
 impl Bench {

@@ -1,5 +1,6 @@
 //! Wishes that open something: panels, guides, files, other scenarios, long work.
 
+pub(super) mod files;
 pub(super) mod kept;
 pub(super) mod log;
 
@@ -13,7 +14,6 @@ use crate::platform;
 use crate::ui::sight;
 use lightcone_core::labs;
 use lightcone_core::protocol::How;
-use lightcone_core::views::diagram::svg;
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -87,13 +87,11 @@ impl App {
             }
             Command::Files(files) => self.open_files(ctx, files),
             Command::Log(wish) => self.log(ctx, wish),
-            Command::Open(text) => {
-                let scenario = svg::scenario_in(&text);
-                if scenario.is_none() && text.trim_start().starts_with("<svg") {
-                    let says = "This cannot be opened. It is a picture without a run: one of a log has none, nor one of another program.";
-                    return self.say(ctx, says.into(), true);
-                }
-                self.open_text(ctx, &scenario.unwrap_or(text));
+            Command::Open(text) => self.open_scenario(ctx, &text),
+            Command::WithWarnings(command, warnings) => {
+                self.notice = None;
+                self.carry_out(ctx, *command);
+                self.add_warnings(ctx, warnings);
             }
             Command::Memory(wish) => self.memory(ctx, wish),
             Command::History(wish) => self.judge(ctx, wish),

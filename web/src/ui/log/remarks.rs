@@ -26,12 +26,19 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<Wish>) -
             if count == 1 { "1 line belongs".into() } else { format!("{} lines belong", grouped(count as u64)) };
         format!("{lines} to no event; the first is {}.", desk.place(line))
     });
-    if rests.is_none() && left.is_none() && execution.gaps.is_empty() && execution.impossible.is_empty() {
+    let skipped = desk.skipped().join(" ");
+    if rests.is_none()
+        && skipped.is_empty()
+        && left.is_none()
+        && execution.gaps.is_empty()
+        && execution.impossible.is_empty()
+    {
         return html! {};
     }
     html! {
         <section class="card log-remarks" aria-label="What to know of this log">
             if let Some(rests) = rests { <p class="says">{ rests }</p> }
+            if !skipped.is_empty() { <p class="says">{ skipped }</p> }
             { list("These clocks cannot be", "bad", &execution.impossible, desk, execution, on) }
             { list("Missing in this log", "", &execution.gaps, desk, execution, on) }
             if let Some(left) = left {

@@ -5,7 +5,7 @@ use crate::model::memory::{Desk, Wish};
 use crate::ui::controls::segmented;
 use crate::ui::panels::cache_cards;
 use lightcone_core::base::words::grouped;
-use lightcone_core::coherence::{Counters, Held, State, Step, Study};
+use lightcone_core::coherence::{Counters, Escape, Held, State, Step, Study};
 use lightcone_core::trace::frame::{CachePicture, CachePlace, CacheSet, state_tone};
 use yew::prelude::*;
 
@@ -26,7 +26,8 @@ fn processor(p: usize) -> String {
 
 fn said(step: &Step, number: usize) -> Html {
     let access = step.access;
-    let (who, verb) = (processor(access.processor), if access.write { "writes" } else { "reads" });
+    let who = processor(access.processor);
+    let has_line = access.escape != Some(Escape::Flush);
     let asked: Vec<&str> = [step.asked, step.then].into_iter().flatten().map(|t| t.name()).collect();
     let bus = if asked.is_empty() { "the bus is not asked".into() } else { asked.join(", ") };
     let from = step.from.map(|cache| format!("the line comes from {}", processor(cache)));
@@ -40,11 +41,11 @@ fn said(step: &Step, number: usize) -> Html {
     let cause = step.course.cause();
     html! {
         <div class="access" aria-live="polite">
-            <p><span class="number">{ format!("{}.", grouped(number as u64)) }</span><b>{ format!("{who} {verb} {:#x}", access.address) }</b>{ format!(", line {:#x}, set {}", step.line, step.set) }</p>
+            <p><span class="number">{ format!("{}.", grouped(number as u64)) }</span><b>{ format!("{who} {}", access.action()) }</b>if has_line { { format!(", line {:#x}, set {}", step.line, step.set) } }</p>
             <p>
                 if let Some(cause) = cause {
                     <span class={classes!("outcome", class(cause))}><i></i>{ format!("miss: {}", cause.name()) }</span>
-                } else {
+                } else if has_line {
                     <span class="outcome">{ "hit" }</span>
                 }
                 { std::iter::once(bus).chain(changes).chain(from).chain(evicted).collect::<Vec<_>>().join(" · ") }

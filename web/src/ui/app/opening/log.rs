@@ -1,10 +1,8 @@
 //! A log of one's own program in place of the simulator: opened, read in the background, painted, saved as a picture.
 
-use crate::model::command::{Command, history};
-use crate::model::log::{Desk, Kept, Wish, is_log, may_be_log};
-use crate::model::memory::{self, FileId, HEAD_BYTES, looks_like_trace};
+use crate::model::command::Command;
+use crate::model::log::{Desk, Kept, Wish};
 use crate::model::session::Session;
-use crate::model::work::judge::looks_like_history;
 use crate::platform::{self, Matcher, paint};
 use crate::ui::app::{App, Msg};
 use crate::ui::diagram::SceneRef;
@@ -13,9 +11,7 @@ use lightcone_core::labs::LABS;
 use lightcone_core::views::diagram::svg;
 use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::{tex, typst};
-use std::cell::RefCell;
-use std::rc::Rc;
-use web_sys::{ClipboardEvent, DragEvent, HtmlCanvasElement, KeyboardEvent};
+use web_sys::{DragEvent, HtmlCanvasElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// Device pixels a pixel in a picture that is saved.
@@ -26,93 +22,7 @@ const KEY_PX: f32 = 80.0;
 /// Where a tab keeps the log that is open in it.
 const STORED: &str = "lightcone.log";
 
-/// Hears what is pasted outside of a field: a log, or a scenario.
-pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
-    platform::on_window("paste", move |e: ClipboardEvent| {
-        let text = e.clipboard_data().and_then(|data| data.get_data("text/plain").ok()).unwrap_or_default();
-        // What somebody has on the clipboard for another page is no mistake of theirs.
-        let known = is_log(&text) || text.trim_start().starts_with(['{', '<']);
-        if known && !platform::is_text(e.target()) {
-            e.prevent_default();
-            link.send_message(Msg::Do(opened("pasted.log", text)));
-        }
-    });
-}
-
-/// What a text is: a history, a log, or else a scenario.
-pub(in crate::ui::app) fn opened(name: &str, text: String) -> Command {
-    if looks_like_history(&text) {
-        Command::History(history::Wish::Open(name.into(), text))
-    } else if is_log(&text) || may_be_log(&text) {
-        Command::Log(Wish::Open(vec![(name.into(), text)]))
-    } else {
-        Command::Open(text)
-    }
-}
-
-/// Opens a file as the text that it is.
-fn open_text_of(link: &html::Scope<App>, file: FileId) {
-    let (link, (name, _)) = (link.clone(), platform::name_and_size(file));
-    platform::read_file(file, move |text| {
-        platform::release(file);
-        link.send_message(match text {
-            Some(text) => Msg::Do(opened(&name, text)),
-            None => Msg::Notice("This file cannot be read as text.".into(), true),
-        });
-    });
-}
-
-/// Opens several files as one log, once all of them have been read.
-fn open_as_log(link: &html::Scope<App>, files: Vec<FileId>) {
-    let texts = Rc::new(RefCell::new(vec![None; files.len()]));
-    for (n, file) in files.into_iter().enumerate() {
-        let (texts, link) = (Rc::clone(&texts), link.clone());
-        let (name, _) = platform::name_and_size(file);
-        platform::read_file(file, move |text| {
-            platform::release(file);
-            let mut texts = texts.borrow_mut();
-            texts[n] = Some((name, text.unwrap_or_default()));
-            if texts.iter().all(Option::is_some) {
-                link.send_message(Msg::Do(Command::Log(Wish::Open(texts.drain(..).flatten().collect()))));
-            }
-        });
-    }
-}
-
 impl App {
-    /// Opens files: by the beginning of the first they are memory traces of one machine. Else one is whatever is in it, and several are
-    /// one log.
-    pub(in crate::ui::app) fn open_files(&mut self, ctx: &Context<Self>, files: Vec<FileId>) {
-        let Some(&first) = files.first() else { return };
-        let link = ctx.link().clone();
-        platform::read_piece(first, 0.0, HEAD_BYTES, move |head| {
-            if head.is_some_and(|head| looks_like_trace(&head)) {
-                link.send_message(Msg::Do(Command::Memory(memory::Wish::Open(files))));
-            } else if files.len() == 1 {
-                open_text_of(&link, first);
-            } else {
-                open_as_log(&link, files);
-            }
-        });
-    }
-
-    /// Files that are dropped anywhere on the page.
-    pub(in crate::ui::app) fn on_drop(&self, ctx: &Context<Self>) -> Callback<DragEvent> {
-        let link = ctx.link().clone();
-        Callback::from(move |e: DragEvent| {
-            e.prevent_default();
-            let files = e.data_transfer().and_then(|data| data.files());
-            let files: Vec<FileId> = files
-                .iter()
-                .flat_map(|files| (0..files.length()).filter_map(|n| files.get(n)))
-                .map(platform::hold)
-                .collect();
-            if !files.is_empty() {
-                link.send_message(Msg::Do(Command::Files(files)));
-            }
-        })
-    }
-
     /// Carries out a wish about a log.
     pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, wish: Wish) {
         match &wish {

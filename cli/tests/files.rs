@@ -1,0 +1,115 @@
+//! Files as common tools write them, through every command that reads one.
+
+mod common;
+
+use common::{complaint, file, lightcone, said, shared_data};
+use std::io::Write;
+use std::process::{Command, Output};
+
+const TRACE: &str = "memory-trace --cpus 1 --size 8192 --ways 8 --line 64";
+
+fn run(command: &str, path: &str) -> Output {
+    lightcone(&command.split(' ').chain([path]).collect::<Vec<_>>())
+}
+
+fn binary_file(name: &str, bytes: &[u8]) -> String {
+    let path = file(name, "");
+    std::fs::write(&path, bytes).expect("it can be written");
+    path
+}
+
+#[test]
+#[ignore = "reads the data beside the project; cargo xtask test runs it where they are"]
+fn every_example_file_gives_its_expected_result() {
+    let table = std::fs::read_to_string(shared_data("files/EXPECTED.tsv")).expect("the table");
+    let mut failures = Vec::new();
+    for row in table.lines().skip(1) {
+        let [name, command, expected, status, _] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("{row}") };
+        let output = run(command, shared_data(&format!("files/{name}")).to_str().expect("a path"));
+        // The table lets some files be refused, but all of them can be read, with a note that names the cause.
+        let (status, cause) = status.split_once('|').unwrap_or((status, ""));
+        let note = complaint(&output).replace(name, "");
+        if output.status.code() != status.parse().ok() || !said(&output).contains(expected) || !note.contains(cause) {
+            failures.push(format!("{name}: {}: {note}", output.status));
+        }
+    }
+    assert!(table.lines().count() > 1 && failures.is_empty(), "{failures:#?}");
+}
+
+#[test]
+fn every_command_reads_gzip_and_other_encodings_from_files_and_standard_input() {
+    for (command, text) in [
+        ("import", "A {\"A\":1} grüßt\n"),
+        ("history", "0 :invoke :write \"ü\"\n0 :ok :write \"ü\"\n"),
+        (TRACE, "0 1000 für\n1 1004\n"),
+        ("run", "{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"title\":\"ü\"}\n"),
+    ] {
+        let expected = said(&run(command, &file("utf8.txt", text)));
+        let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+        let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        gzip.write_all(&windows.encode_utf16().flat_map(u16::to_be_bytes).collect::<Vec<_>>()).expect("memory");
+        for (bytes, warns) in [(gzip.finish().expect("memory"), false), (text.chars().map(|c| c as u8).collect(), true)]
+        {
+            let path = binary_file("encoded.txt", &bytes);
+            let input = std::fs::File::open(&path).expect("it was just written");
+            let piped =
+                Command::new(env!("CARGO_BIN_EXE_lightcone")).args(command.split(' ')).arg("-").stdin(input).output();
+            for output in [run(command, &path), piped.expect("the program starts")] {
+                assert!(output.status.success() && said(&output) == expected, "{command}: {}", complaint(&output));
+                assert_eq!(complaint(&output).contains("Windows-1252"), warns, "{command}");
+            }
+        }
+    }
+}
+
+#[test]
+fn empty_archived_and_oversized_files_are_refused_in_one_sentence() {
+    let refuses = |command: &str, path: &str, cause: &str| {
+        let output = run(command, path);
+        let message = complaint(&output);
+        assert!(
+            output.status.code() == Some(2) && message.contains(cause) && message.lines().count() == 1,
+            "{message}"
+        );
+    };
+    let sparse = file("sparse.txt", "");
+    std::fs::File::create(&sparse).and_then(|file| file.set_len(257 << 20)).expect("it can be written");
+    for command in ["import", "history", "run", TRACE] {
+        refuses(command, &file("nothing.txt", ""), "is empty");
+        refuses(command, &binary_file("packed.txt", b"\xfd7zXZ\0\0"), "xz archive");
+        if command != TRACE {
+            refuses(command, &sparse, "the limit is 256 MiB");
+        }
+    }
+    std::fs::remove_file(sparse).expect("it exists");
+}
+
+#[test]
+fn one_line_says_what_was_skipped() {
+    let path = file("prefixed.log", "INFO:root:A [1,0] asks\nINFO:root:B [1,1] answers\n");
+    assert_eq!(
+        complaint(&run("import", &path)),
+        format!("lightcone: {path}: skipped a prefix such as “INFO:root:” in 2 lines\n")
+    );
+}
+
+#[test]
+fn the_histories_of_the_queue_lab_can_be_checked() {
+    for (command, scenario, verdict) in [
+        ("history --model queue", "happy-path", "linearizable"),
+        ("history --model queue", "consumer-crash", "not linearizable"),
+        ("history", "consumer-crash", "valid"),
+        ("history", "join", "valid"),
+    ] {
+        assert_eq!(said(&run(command, &format!("queue/{scenario}"))).lines().next(), Some(verdict), "{scenario}");
+    }
+}
+
+#[test]
+fn the_help_says_where_verdicts_differ_from_knossos() {
+    let help = said(&run("history", "--help")).replace('\n', " ");
+    assert!(
+        ["Knossos", "read of nil", "only the holder may release"].iter().all(|words| help.contains(words)),
+        "{help}"
+    );
+}

@@ -1,0 +1,77 @@
+//! Time to read and check logs and histories of growing length: `cargo bench -p lightcone-core --bench files`.
+#![allow(clippy::disallowed_types, reason = "a benchmark measures wall time")]
+
+use lightcone_core::base::text::decode;
+use lightcone_core::histories::{Consistency, Limits, Verdict, guess, judge};
+use lightcone_core::imports::{Expression, read};
+use std::time::Instant;
+
+/// A name, a generator of a text with a given number of events or operations, and what to do with that text.
+type Case = (&'static str, fn(usize) -> String, fn(&str));
+
+const CASES: [Case; 6] = [
+    ("log", |n| log(n, |host, a, b| format!("{host} {{\"A\":{a},\"B\":{b}}} works\n")), import),
+    (
+        "syslog, list clocks",
+        |n| log(n, |host, a, b| format!("Dec 24 03:44:11 pc app[12]: {host} [{a}, {b}] works\n")),
+        import,
+    ),
+    ("register", |n| history(n, 1, register), |text| check(text, Verdict::Yes)),
+    ("register, 4 at a time", |n| history(n, 4, register), |text| check(text, Verdict::Yes)),
+    (
+        "the same, last read wrong",
+        |n| history(n, 4, register) + &history(1, 1, |_| ("read", 9)),
+        |text| check(text, Verdict::No),
+    ),
+    (
+        "queue, 4 at a time",
+        |n| history(n / 2, 4, |k| ("enqueue", k)) + &history(n / 2, 4, |k| ("dequeue", k)),
+        |text| check(text, Verdict::Yes),
+    ),
+];
+
+fn log(events: usize, line: fn(&str, usize, usize) -> String) -> String {
+    (1..=events / 2).map(|n| line("A", n, n - 1) + &line("B", n, n)).collect()
+}
+
+fn register(n: usize) -> (&'static str, usize) {
+    (["write", "read"][n % 2], n / 2 % 5)
+}
+
+fn history(operations: usize, overlap: usize, operation: fn(usize) -> (&'static str, usize)) -> String {
+    let mut text = String::new();
+    for first in (0..operations).step_by(overlap) {
+        for kind in ["invoke", "ok"] {
+            for process in 0..overlap {
+                let (f, value) = operation(first + process);
+                text += &format!("{{:process {process}, :type :{kind}, :f :{f}, :value {value}}}\n");
+            }
+        }
+    }
+    text
+}
+
+fn import(text: &str) {
+    let log = read(text, 1, &Expression::guess(text).expect("a log"), None);
+    assert_eq!(log.executions[0].pairs().concurrent, 0);
+}
+
+fn check(text: &str, expected: Verdict) {
+    let (model, history) = guess(text).expect("a history");
+    assert_eq!(
+        judge(&history, model, Consistency::Linearizable, Limits::default()).expect("a verdict").verdict,
+        expected
+    );
+}
+
+fn main() {
+    let lengths: &[usize] = if std::env::args().any(|a| a == "--bench") { &[5_000, 50_000, 500_000] } else { &[400] };
+    for (name, generate, work) in CASES {
+        for &length in lengths {
+            let text = generate(length);
+            let start = Instant::now();
+            work(&decode(text.as_bytes()).expect("text").text);
+            println!("{name:<28} {length:>8} {:>8.3} s", start.elapsed().as_secs_f64());
+        }
+    }
+}

@@ -1,0 +1,25 @@
+//! Positions of lines and events in a log.
+
+use std::ops::Range;
+
+/// The byte ranges of the parts of an event.
+#[derive(Clone, Debug)]
+pub(super) struct Row {
+    pub(super) all: Range<usize>,
+    pub(super) host: Range<usize>,
+    pub(super) clock: Option<Range<usize>>,
+    pub(super) event: Range<usize>,
+    /// Whether a message is sent rather than received, and its id.
+    pub(super) id: Option<(bool, Range<usize>)>,
+}
+
+/// Each line with its offset.
+pub(super) fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    text.split('\n').scan(0, |next, line| Some((std::mem::replace(next, *next + line.len() + 1), line)))
+}
+
+/// The range of `part`, which must be a slice of `text`.
+pub(super) fn range_in(text: &str, part: &str) -> Range<usize> {
+    let start = part.as_ptr().addr() - text.as_ptr().addr();
+    start..start + part.len()
+}

@@ -1,0 +1,117 @@
+//! Files that are picked or dropped, and pasted text: decodes them and opens each as what it is.
+
+use crate::model::command::{Command, history};
+use crate::model::log::{self, is_log, is_scenario, may_be_log};
+use crate::model::memory::{self, FileId, HEAD_BYTES, looks_like_trace};
+use crate::platform;
+use crate::ui::app::{App, Msg};
+use lightcone_core::base::json::repair;
+use lightcone_core::histories::is_history;
+use lightcone_core::views::diagram::svg;
+use web_sys::{ClipboardEvent, DragEvent};
+use yew::prelude::*;
+
+/// Opens a log, a history or a scenario that is pasted outside a text field.
+pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
+    platform::on_window("paste", move |e: ClipboardEvent| {
+        if platform::is_text(e.target()) {
+            return;
+        }
+        let text = e.clipboard_data().and_then(|data| data.get_data("text/plain").ok()).unwrap_or_default();
+        // Other text was probably meant for another page, so it causes no error.
+        if text.trim_start().starts_with(['{', '<']) || is_scenario(&text) || is_history(&text) || is_log(&text) {
+            e.prevent_default();
+            link.send_message(Msg::Do(command_for("pasted.log".into(), text)));
+        }
+    });
+}
+
+/// The command that opens a text as a history, a log or a scenario.
+fn command_for(name: String, text: String) -> Command {
+    if is_history(&text) {
+        Command::History(history::Wish::Open(name, text))
+    } else if may_be_log(&text) || is_log(&text) {
+        Command::Log(log::Wish::Open(vec![(name, text)]))
+    } else {
+        Command::Open(text)
+    }
+}
+
+/// Opens one file as whatever it contains, or several as one log.
+fn open_texts(link: html::Scope<App>, files: Vec<FileId>) {
+    platform::read_texts(files, move |files| {
+        let files = match files {
+            Ok(files) => files,
+            Err(what) => return link.send_message(Msg::Notice(format!("This cannot be opened. {what}."), true)),
+        };
+        let (mut texts, mut warnings) = (Vec::new(), Vec::new());
+        for (name, decoded) in files {
+            warnings.extend(decoded.notes.iter().map(|note| format!("{name}: {note}.")));
+            texts.push((name, decoded.text));
+        }
+        let command = match <[_; 1]>::try_from(texts) {
+            Ok([(name, text)]) => command_for(name, text),
+            Err(texts) => Command::Log(log::Wish::Open(texts)),
+        };
+        link.send_message(Msg::Do(Command::WithWarnings(Box::new(command), warnings)));
+    });
+}
+
+impl App {
+    /// Opens files. If the first one starts like a memory trace, they are the traces of one machine.
+    pub(super) fn open_files(&mut self, ctx: &Context<Self>, files: Vec<FileId>) {
+        let Some(&first) = files.first() else { return };
+        let link = ctx.link().clone();
+        platform::read_piece(first, 0.0, HEAD_BYTES, move |head| {
+            if head.is_some_and(|head| looks_like_trace(&head)) {
+                link.send_message(Msg::Do(Command::Memory(memory::Wish::Open(files))));
+            } else {
+                open_texts(link, files);
+            }
+        });
+    }
+
+    /// Opens a scenario that a user wrote, or the one inside an exported figure.
+    pub(super) fn open_scenario(&mut self, ctx: &Context<Self>, text: &str) {
+        let embedded = svg::scenario_in(text);
+        if embedded.is_none() && text.trim_start().starts_with("<svg") {
+            let says = "This cannot be opened. It is a picture without a run: one of a log has none, nor one of another program.";
+            return self.say(ctx, says.into(), true);
+        }
+        match repair(embedded.as_deref().unwrap_or(text)) {
+            Ok(repaired) => {
+                self.open_text(ctx, &repaired.text);
+                self.add_warnings(ctx, repaired.notes.iter().map(|note| log::sentence(note)).collect());
+            }
+            Err(what) => self.say(ctx, format!("This cannot be opened. {}", log::sentence(&what)), true),
+        }
+    }
+
+    /// Adds warnings to the notice about what was just opened. It then stays until it is dismissed or replaced.
+    pub(super) fn add_warnings(&mut self, ctx: &Context<Self>, mut warnings: Vec<String>) {
+        if warnings.is_empty() || matches!(self.notice, Some((_, true))) {
+            return;
+        }
+        let offer = self.offer.take().filter(|_| self.notice.is_some());
+        warnings.extend(self.notice.take().map(|(text, _)| text));
+        self.say(ctx, warnings.join(" "), false);
+        (self.offer, self.notice_timer) = (offer, None);
+    }
+
+    /// Files that are dropped anywhere on the page.
+    pub(in crate::ui::app) fn on_drop(&self, ctx: &Context<Self>) -> Callback<DragEvent> {
+        let link = ctx.link().clone();
+        Callback::from(move |e: DragEvent| {
+            e.prevent_default();
+            let files = e.data_transfer().and_then(|data| data.files());
+            let files: Vec<FileId> = files
+                .iter()
+                .flat_map(|files| (0..files.length()).filter_map(|n| files.get(n)))
+                .map(platform::hold)
+                .collect();
+            if !files.is_empty() {
+                link.send_message(Msg::Do(Command::Files(files)));
+            }
+        })
+    }
+}
