@@ -1,21 +1,31 @@
 //! The core of Lightcone: a deterministic simulator of distributed systems, the protocols that run in it,
 //! the rules that are checked while they run, and the space-time diagrams drawn from what happened.
 //!
-//! Pure: no threads, no clocks, no randomness but [`base::draw`], no floats outside [`views::diagram`],
-//! [`views::export::picture`] and the paper of [`views::exercise`], no web types.
+//! It uses no threads, clocks, web types or outside randomness, and floats only for drawing.
 //!
-//! The folders are layers, lowest first, and none imports one that stands above it (labs and views do not know each other):
-//! [`base`] → [`coherence`], [`histories`] and [`imports`] → [`tables`] → [`trace`] → [`protocol`] → [`scenario`] → [`engine`] → [`labs`] and [`views`].
-//! Read [`protocol`] first; `docs/ARCHITECTURE.md` has the map.
+//! Each module is a crate that depends only on those before it:
+//! [`base`] → [`coherence`], [`histories`], [`imports`] → [`tables`] → [`trace`] → [`protocol`] → [`scenario`] →
+//! [`labs`], [`engine`] → [`views`]. Read [`protocol`] first.
 
-pub mod base;
-pub mod coherence;
-pub mod engine;
-pub mod histories;
-pub mod imports;
-pub mod labs;
-pub mod protocol;
-pub mod scenario;
-pub mod tables;
-pub mod trace;
-pub mod views;
+#[doc(inline)]
+pub use lightcone_base as base;
+#[doc(inline)]
+pub use lightcone_coherence as coherence;
+#[doc(inline)]
+pub use lightcone_engine as engine;
+#[doc(inline)]
+pub use lightcone_histories as histories;
+#[doc(inline)]
+pub use lightcone_imports as imports;
+#[doc(inline)]
+pub use lightcone_labs as labs;
+#[doc(inline)]
+pub use lightcone_protocol as protocol;
+#[doc(inline)]
+pub use lightcone_scenario as scenario;
+#[doc(inline)]
+pub use lightcone_tables as tables;
+#[doc(inline)]
+pub use lightcone_trace as trace;
+#[doc(inline)]
+pub use lightcone_views as views;

@@ -10,6 +10,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitCode};
 use std::time::{Duration, Instant};
 
+/// The Cargo profile of the Rust tests.
+const PROFILE: &str = "suite";
+
 /// The variable that scales the number of random cases, in percent.
 const CASES: &str = "LIGHTCONE_CASES";
 
@@ -233,7 +236,7 @@ impl Suite<'_> {
 
     /// `cargo test` with these arguments; its tests are counted.
     fn libtest(&self, args: &[&str], count: &mut Count) -> Result<(), String> {
-        let mut test = cargo(self.root, &["test", "--no-fail-fast"]);
+        let mut test = cargo(self.root, &["test", "--no-fail-fast", "--profile", PROFILE]);
         test.args(args);
         typst::offer(&mut test);
         self.set_cases(&mut test);
@@ -334,7 +337,7 @@ impl Suite<'_> {
         if self.options.stages.contains(&Stage::Rust) {
             // The tests have just built it, with all assertions.
             let built = std::env::var_os("CARGO_TARGET_DIR").map_or(self.root.join("target"), PathBuf::from);
-            let program = built.join("debug").join(format!("lightcone{}", std::env::consts::EXE_SUFFIX));
+            let program = built.join(PROFILE).join(format!("lightcone{}", std::env::consts::EXE_SUFFIX));
             playwright.env("LIGHTCONE_CLI", program);
         }
         self.set_cases(&mut playwright);

@@ -42,7 +42,7 @@ fn blocks(document: &str) -> Vec<String> {
 fn every_quote_of_the_document_is_real_code() {
     let mut sources = Vec::new();
     collect(&root().join("docs/example-lab/src"), &mut sources);
-    collect(&root().join("core/src"), &mut sources);
+    collect(&root().join("core"), &mut sources);
     let document = read(&root().join("docs/adding-a-lab.md"));
     let blocks = blocks(&document);
     assert_eq!(blocks.len(), document.matches("```rust").count(), "each block ends");

@@ -63,11 +63,7 @@ fn a_crash_inside_ends_the_turn_and_keeps_the_token() {
     let run = run(builtin("crash"));
     let said = dialogue(&run);
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden/crash.txt");
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(&path, &said).expect("the file can be written");
-    }
-    let expected = std::fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
-    assert_eq!(said, expected.replace("\r\n", "\n"), "UPDATE_GOLDEN=1 writes the new dialogue");
+    expect_test::expect_file![path].assert_eq(&said);
     assert_eq!(run.violations(), []);
 }
 

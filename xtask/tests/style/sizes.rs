@@ -8,14 +8,12 @@ use std::collections::BTreeMap;
 
 /// Most lines of a file, tests at its end not counted: about what one reads in one sitting.
 const FILE_LINES_MAX: usize = 600;
-/// Most lines of a function: about what one sees at once.
-const FUNCTION_LINES_MAX: usize = 70;
 
 /// Most lines of a part of the page: its function, or all that one file has of a type with a state.
 const COMPONENT_LINES_MAX: usize = 150;
 
 #[test]
-fn files_and_functions_are_short_enough_to_read() {
+fn files_are_short_enough_to_read() {
     let mut long = Vec::new();
     for (name, text) in sources(&ALL) {
         if excused(&text) {
@@ -25,49 +23,8 @@ fn files_and_functions_are_short_enough_to_read() {
         if lines > FILE_LINES_MAX {
             long.push(format!("{name} has {lines} lines, more than {FILE_LINES_MAX}"));
         }
-        for (start, lines, head) in functions(&text) {
-            if lines > FUNCTION_LINES_MAX {
-                long.push(format!("{name}:{start}: {lines} lines: {head}"));
-            }
-        }
     }
     assert!(long.is_empty(), "a longer one says why in a line with \"style:\"\n{}", long.join("\n"));
-}
-
-/// First line, number of lines and head of each function that does not end on its first line.
-///
-/// The code is formatted: a function ends at the first closing brace as deep as its head.
-fn functions(text: &str) -> Vec<(usize, usize, &str)> {
-    let mut found = Vec::new();
-    let mut open: Option<(usize, usize, &str)> = None;
-    for (i, line) in text.lines().enumerate() {
-        let depth = line.len() - line.trim_start().len();
-        match open {
-            None if is_function(line) => open = Some((i, depth, line.trim())),
-            Some((start, deep, head)) if depth == deep && line.trim() == "}" => {
-                found.push((start + 1, i - start + 1, head));
-                open = None;
-            }
-            // A trait's function without a body.
-            Some((_, deep, _)) if depth == deep && line.ends_with(';') => open = None,
-            _ => {}
-        }
-    }
-    found
-}
-
-fn is_function(line: &str) -> bool {
-    let modifiers = ["pub", "pub(crate)", "pub(super)", "const", "async", "unsafe"];
-    let first = line.split_whitespace().find(|word| !modifiers.contains(word));
-    first == Some("fn") && !line.ends_with(';') && !line.ends_with('}')
-}
-
-#[test]
-fn functions_are_found_and_measured() {
-    let text = "fn a() {}\nimpl X {\n    pub(super) fn b(\n        x: u8,\n    ) -> u8 {\n        x\n    }\n\n    \
-                const fn c() {\n    }\n}\ntrait Y {\n    fn d(\n        &self,\n    ) -> u8;\n    fn e(&self);\n}\n";
-    let found: Vec<(usize, usize)> = functions(text).into_iter().map(|(start, lines, _)| (start, lines)).collect();
-    assert_eq!(found, [(3, 5), (9, 2)]);
 }
 
 /// Name and number of lines of each component in a file: of a function, or of all blocks of a type.

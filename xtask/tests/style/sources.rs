@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 /// Where the sources of all members stand.
-pub(crate) const ALL: [&str; 6] = ["core/src", "cli/src", "web/src", "guides/src", "xtask/src", "docs/example-lab/src"];
+pub(crate) const ALL: [&str; 6] = ["core", "cli/src", "web/src", "guides/src", "xtask/src", "docs/example-lab/src"];
 
 /// The project's folder.
 pub(crate) fn root() -> PathBuf {
@@ -29,6 +29,7 @@ pub(crate) fn sources(folders: &[&str]) -> Vec<(String, String)> {
     for folder in folders {
         collect(&root().join(folder), &mut files);
     }
+    files.retain(|(name, _)| name.contains("/src/"));
     files.sort();
     assert!(!files.is_empty(), "{folders:?} have sources");
     files

@@ -1,0 +1,417 @@
+//! Faults where they hurt: an adversary that looks at the run as it goes.
+//!
+//! It knows no protocol. A `persist` record says that a process has just written and has perhaps still to send; the bands
+//! say who leads; messages under way say what could come late. Each run has its own temper, so that some runs see many
+//! faults of one sort. What it does are ordinary acts, and what comes out is an ordinary scenario.
+
+use super::{Limits, SPAN_US, random_within};
+use crate::Run;
+use lightcone_base::draw::Dice;
+use lightcone_protocol::How;
+use lightcone_scenario::Scenario;
+use lightcone_tables::LinkRule;
+use lightcone_trace::{Act, Kind, NO_NODE, NodeId, PlannedAct, Record, Surgery, Which};
+
+/// Most acts of one run besides workloads.
+const ACTS_MAX: u32 = 24;
+/// How often another fault is drawn where one is not allowed.
+const DRAWS_MAX: u32 = 8;
+/// How long things take at most, in microseconds: from the way of a message to a session.
+const WHILE_US: [u64; 5] = [2_000, 20_000, 150_000, 600_000, 1_500_000];
+/// Of so many of a hundred runs the length lies in this range of microseconds, for what needs two leaders or sessions one after the other.
+const LONG: (u64, (u64, u64)) = (60, (2_000_000, 6_500_000));
+/// In so many of a hundred runs only one sort of thing goes wrong: where all do, none has the time to do its own damage.
+const SINGLE: u64 = 50;
+/// In so many of a hundred runs each process asks only for some of what it could ask for.
+const FEW: u64 = 50;
+/// So many of a hundred leaders that are struck are cut off until somebody else leads.
+const DEPOSED: u64 = 70;
+/// Purposes of dice: a run's temper is drawn apart from its workload.
+const TEMPER: u64 = 0x6164_7665_7273_6172;
+
+/// How likely an adversary does what, in parts of a thousand for each occasion.
+#[derive(Clone, Copy, Debug)]
+struct Temper {
+    /// A process crashes right behind a `persist`, before it sends.
+    crash_at_persist: u64,
+    /// A process crashes right behind a `send`: others know what it has said, and its memory does not.
+    crash_at_send: u64,
+    /// A process crashes behind a `receive`, at once or while it may still be at work on it.
+    crash_at_receive: u64,
+    /// Whoever has just got an answer is cut off, paused or crashed: it counts on what it was told.
+    strike_answered: u64,
+    /// What the lab calls a situation worth having comes about.
+    situation: u64,
+    /// Whoever has begun to lead is paused, crashed or cut off.
+    strike_leader: u64,
+    /// A message that was just sent comes late, twice or never.
+    message: u64,
+    /// Anything happens to anybody.
+    anything: u64,
+    /// Percent of crashes that are followed by a restart at once.
+    at_once: u64,
+}
+
+/// How likely each of the first eight may be: never, now and then, often.
+const ODDS: [[u64; 4]; 8] = [
+    [0, 0, 40, 200],
+    [0, 0, 30, 200],
+    [0, 0, 10, 50],
+    [0, 0, 30, 200],
+    [0, 20, 60, 200],
+    [0, 300, 600, 900],
+    [0, 5, 20, 60],
+    [0, 2, 5, 12],
+];
+
+impl Temper {
+    fn draw(dice: &mut Dice) -> Temper {
+        let at_once = [20, 50, 80, 95][dice.range(0, 3) as usize];
+        let single = dice.percent(SINGLE).then(|| dice.range(0, ODDS.len() as u64 - 1) as usize);
+        let mut of = |sort: usize| match single {
+            None => ODDS[sort][dice.range(0, 3) as usize],
+            Some(single) if single == sort => ODDS[sort][3],
+            Some(_) => 0,
+        };
+        Temper {
+            crash_at_persist: of(0),
+            crash_at_send: of(1),
+            crash_at_receive: of(2),
+            strike_answered: of(3),
+            situation: of(4),
+            strike_leader: of(5),
+            message: of(6),
+            anything: of(7),
+            at_once,
+        }
+    }
+}
+
+struct Adversary<'a> {
+    limits: &'a Limits,
+    /// So many faults may still come.
+    left: u32,
+    dice: Dice,
+    temper: Temper,
+    /// What is to follow, and when, in microseconds.
+    later: Vec<(u64, Act)>,
+    /// A leader is cut off, and nobody else has begun to lead yet.
+    deposed: bool,
+    /// When one of the lab's situations is to come about, so that others take over from a leader that was struck.
+    rouse_us: Option<u64>,
+    /// The longest time that a fault may take.
+    longest_us: u64,
+    acts: u32,
+    leads: Option<&'static str>,
+    bands: usize,
+}
+
+/// What a run begins with.
+pub(super) enum Start<'a> {
+    /// Random requests.
+    Random,
+    /// These requests, on a random network.
+    Requests(&'a [PlannedAct]),
+    /// The acts of a run that saw something new.
+    Kept(&'a Scenario),
+}
+
+/// A run of a lab with an adversary, no shorter than `base` says.
+pub(super) fn play(base: &Scenario, seed: u64, start: &Start<'_>, limits: &Limits) -> Run {
+    let mut dice = Dice::new(seed ^ TEMPER);
+    let mut scenario = match start {
+        Start::Kept(kept) => shortened(kept, &mut dice),
+        _ => {
+            let span_us = if dice.percent(LONG.0) { LONG.1 } else { SPAN_US };
+            calmer(random_within(base.lab, &base.setup, seed, span_us), &mut dice)
+        }
+    };
+    if !matches!(start, Start::Kept(_)) {
+        limits.tame(&mut scenario);
+        scenario.until_us = scenario.until_us.max(base.until_us);
+    }
+    if let Start::Requests(requests) = start {
+        scenario.acts = requests.to_vec();
+    }
+    let left = limits.left(&scenario);
+    let until_us = scenario.until_us;
+    let temper = Temper::draw(&mut dice);
+    let leads = base.lab.spec().phases.map(|p| p.leads);
+    let mut run = Run::new(scenario);
+    let mut adversary = Adversary {
+        limits,
+        left,
+        dice,
+        temper,
+        later: Vec::new(),
+        deposed: false,
+        rouse_us: None,
+        longest_us: until_us.max(WHILE_US[WHILE_US.len() - 1]),
+        acts: 0,
+        leads,
+        bands: 0,
+    };
+    adversary.drive(&mut run, until_us);
+    run
+}
+
+/// Only the requests of a random scenario, and more often than there a network that loses little.
+fn calmer(mut scenario: Scenario, dice: &mut Dice) -> Scenario {
+    scenario.acts.retain(|a| matches!(a.act, Act::Workload(_)));
+    if dice.percent(60) {
+        scenario.network = LinkRule { loss_ppm: 0, duplicate_ppm: 0, ..LinkRule::default() };
+    }
+    // Who waits for one thing asks for no other: now and then each asks for a few things only.
+    if dice.percent(FEW) {
+        for act in &mut scenario.acts {
+            if let Act::Workload(load) = &mut act.act {
+                let some: Vec<NodeId> = load.nodes.iter().copied().filter(|_| dice.percent(50)).collect();
+                if !some.is_empty() {
+                    load.nodes = some;
+                }
+            }
+        }
+    }
+    // Long enough for several elections or sessions.
+    scenario.until_us += dice.range(0, 1_500_000);
+    scenario
+}
+
+/// A scenario that saw something new, without some of its last acts: the adversary goes on from there.
+fn shortened(kept: &Scenario, dice: &mut Dice) -> Scenario {
+    let mut scenario = kept.clone();
+    let loads = scenario.acts.iter().filter(|a| matches!(a.act, Act::Workload(_))).count();
+    let keep = dice.range(loads as u64, scenario.acts.len().max(loads) as u64) as usize;
+    scenario.acts.truncate(keep);
+    scenario
+}
+
+impl Adversary<'_> {
+    fn drive(&mut self, run: &mut Run, until_us: u64) {
+        let mut looked = 0;
+        loop {
+            let due = self.later.iter().enumerate().min_by_key(|(_, (us, _))| *us).map(|(i, (us, _))| (i, *us));
+            let limit_us = due.map_or(until_us, |(_, us)| us.min(until_us));
+            let complete = run.seek_time(limit_us, 1);
+            if complete {
+                match due {
+                    Some((i, us)) if us <= until_us => {
+                        let (us, act) = self.later.swap_remove(i);
+                        run.act(act, us);
+                    }
+                    _ => return,
+                }
+            }
+            if self.limits.condition.is_none() && self.limits.first(run).is_some() {
+                return;
+            }
+            while looked < run.trace().len() {
+                let record = *run.trace().record(looked);
+                looked += 1;
+                // Only what was just written can still be interfered with.
+                if looked == run.trace().len() && self.acts < ACTS_MAX && self.left > 0 {
+                    self.consider(run, record);
+                }
+            }
+        }
+    }
+
+    fn chance(&mut self, of_thousand: u64) -> bool {
+        of_thousand > 0 && self.dice.range(1, 1_000) <= of_thousand
+    }
+
+    fn consider(&mut self, run: &mut Run, record: Record) {
+        let leader = self.new_leader(run);
+        if leader.is_some() && self.deposed {
+            self.deposed = false;
+            let end_us = run.now_us() + self.dice.range(1, self.longest_us);
+            self.later.push((end_us, Act::Heal));
+            return;
+        }
+        if let Some(leader) = leader
+            && self.chance(self.temper.strike_leader)
+        {
+            if self.dice.percent(DEPOSED) {
+                return self.depose(run, leader);
+            }
+            // Now, or when it has led for a while.
+            self.strike(run, leader);
+            if self.dice.percent(50) {
+                self.rouse_us = Some(run.now_us() + self.while_us());
+            }
+            return;
+        }
+        if self.rouse_us.is_some_and(|us| us <= run.now_us()) {
+            self.rouse_us = None;
+            return self.bring_about(run);
+        }
+        match record.kind {
+            Kind::Persist | Kind::State | Kind::Deliver if self.chance(self.temper.crash_at_persist) => {
+                self.crash(run, record.node);
+            }
+            Kind::Send if self.chance(self.temper.crash_at_send) => self.crash(run, record.node),
+            Kind::Send if self.chance(self.temper.message) => self.message(run, record),
+            Kind::Receive if self.chance(self.temper.crash_at_receive) => self.crash_soon(run, record.node),
+            Kind::Reply if self.chance(self.temper.strike_answered) => self.strike(run, record.node),
+            Kind::State | Kind::Timeout | Kind::Reply if self.chance(self.temper.situation) => self.bring_about(run),
+            Kind::Receive | Kind::Reply | Kind::Timeout | Kind::Request if self.chance(self.temper.anything) => {
+                let n = run.names().len() as u64;
+                let node = if self.dice.percent(40) { record.node } else { self.dice.range(0, n - 1) as NodeId };
+                self.strike(run, node);
+            }
+            _ => {}
+        }
+    }
+
+    /// Who has begun to lead since the last look.
+    fn new_leader(&mut self, run: &Run) -> Option<NodeId> {
+        let bands = &run.trace().bands;
+        let mut leader = None;
+        while self.bands < bands.len() {
+            let change = bands.at(self.bands);
+            self.bands += 1;
+            if change.band.is_some_and(|b| Some(b.word) == self.leads) {
+                leader = Some(change.node);
+            }
+        }
+        leader
+    }
+
+    fn act(&mut self, run: &mut Run, act: Act) {
+        self.count();
+        let now_us = run.now_us();
+        run.act(act, now_us);
+    }
+
+    fn count(&mut self) {
+        self.acts += 1;
+        self.left = self.left.saturating_sub(1);
+    }
+
+    /// Some time, short or long.
+    fn while_us(&mut self) -> u64 {
+        let place = self.dice.range(0, WHILE_US.len() as u64) as usize;
+        let most = WHILE_US.get(place).copied().unwrap_or(self.longest_us);
+        self.dice.range(1, most)
+    }
+
+    fn crash(&mut self, run: &mut Run, node: NodeId) {
+        if node == NO_NODE || !self.limits.allows(&Act::Crash(node)) {
+            return;
+        }
+        self.act(run, Act::Crash(node));
+        let after_us = if self.dice.percent(self.temper.at_once) { self.dice.range(1, 5_000) } else { self.while_us() };
+        self.later.push((run.now_us() + after_us, Act::Restart(node)));
+    }
+
+    /// A crash within some milliseconds, and a restart after it.
+    fn crash_soon(&mut self, run: &Run, node: NodeId) {
+        if node != NO_NODE && self.limits.allows(&Act::Crash(node)) {
+            self.count();
+            let start_us = run.now_us() + self.dice.range(1, 20_000);
+            let end_us = start_us + self.while_us();
+            self.later.extend([(start_us, Act::Crash(node)), (end_us, Act::Restart(node))]);
+        }
+    }
+
+    /// Cuts a leader off from its like, and some of the others with it, who go on believing in it. That ends a while after somebody else
+    /// has begun to lead.
+    fn depose(&mut self, run: &mut Run, leader: NodeId) {
+        let others = (0..run.names().len() as NodeId).filter(|node| run.role(*node) != run.role(leader));
+        let mut side: Vec<NodeId> = others.filter(|_| self.dice.percent(50)).collect();
+        side.push(leader);
+        side.sort_unstable();
+        let cut = Act::Partition(vec![side]);
+        if self.limits.allows(&cut) {
+            self.act(run, cut);
+            self.deposed = true;
+        }
+    }
+
+    /// A crash, a pause or a cut of a process, with its end.
+    fn blow(&mut self, node: NodeId, n: NodeId) -> (Act, Act) {
+        match self.dice.range(0, 9) {
+            0..=2 => (Act::Crash(node), Act::Restart(node)),
+            3..=5 => (Act::Pause(node), Act::Resume(node)),
+            _ => {
+                let percent = [0, 25, 50][self.dice.range(0, 2) as usize];
+                let mut side: Vec<NodeId> = (0..n).filter(|i| *i != node && self.dice.percent(percent)).collect();
+                side.push(node);
+                side.sort_unstable();
+                (Act::Partition(vec![side]), Act::Heal)
+            }
+        }
+    }
+
+    /// One of the lab's own situations, such as all timers set to the same instant. Its faults end as all others do.
+    fn bring_about(&mut self, run: &mut Run) {
+        let possible = |how| match how {
+            How::Acts(acts) if acts.iter().all(|act| self.limits.allows(act)) => Some(acts),
+            _ => None,
+        };
+        let mut all: Vec<Vec<Act>> = run.situations().into_iter().filter_map(|s| possible(s.how)).collect();
+        if all.is_empty() {
+            return;
+        }
+        let chosen = all.swap_remove(self.dice.range(0, all.len() as u64 - 1) as usize);
+        for act in chosen {
+            let end = match act {
+                Act::Crash(node) => Some(Act::Restart(node)),
+                Act::Pause(node) => Some(Act::Resume(node)),
+                Act::Partition(_) => Some(Act::Heal),
+                _ => None,
+            };
+            if let Some(end) = end {
+                let end_us = run.now_us() + self.while_us();
+                self.later.push((end_us, end));
+            }
+            self.act(run, act);
+        }
+    }
+
+    /// Crashes, pauses or cuts off a process, now or in a while, for a while.
+    fn strike(&mut self, run: &mut Run, node: NodeId) {
+        let n = run.names().len() as NodeId;
+        if node == NO_NODE {
+            return;
+        }
+        let limits = self.limits;
+        let mut drawn = (0..DRAWS_MAX).map(|_| self.blow(node, n));
+        let Some((act, end)) = drawn.find(|(act, _)| limits.allows(act)) else { return };
+        let start_us = run.now_us() + if self.dice.percent(30) { 0 } else { self.while_us() };
+        let end_us = start_us + self.while_us();
+        self.later.push((end_us, end));
+        if start_us == run.now_us() {
+            self.act(run, act);
+        } else {
+            self.count();
+            self.later.push((start_us, act));
+        }
+    }
+
+    /// What becomes of a message.
+    fn fate(&mut self, late_us: u64) -> Vec<Surgery> {
+        match self.dice.range(0, 9) {
+            0..=4 => vec![Surgery::DeliverIn(late_us)],
+            5 | 6 => vec![Surgery::Duplicate, Surgery::DeliverIn(late_us)],
+            7 => vec![Surgery::Duplicate],
+            _ => vec![Surgery::Drop],
+        }
+    }
+
+    /// Lets a message that was just sent come late, twice, late and twice, or never.
+    fn message(&mut self, run: &mut Run, record: Record) {
+        let message = record.message + self.dice.range(0, u64::from(record.count.max(1)) - 1) as u32;
+        let which = Which::Id(message);
+        let late_us = self.while_us();
+        let (limits, left) = (self.limits, self.left as usize);
+        let mut drawn = (0..DRAWS_MAX).map(|_| self.fate(late_us));
+        let fits = |fate: &Vec<Surgery>| {
+            fate.len() <= left && fate.iter().all(|&surgery| limits.allows(&Act::Message { which, surgery }))
+        };
+        let Some(surgeries) = drawn.find(fits) else { return };
+        for surgery in surgeries {
+            self.act(run, Act::Message { which, surgery });
+        }
+    }
+}

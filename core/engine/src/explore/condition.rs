@@ -1,0 +1,356 @@
+//! A condition of one's own that a run is searched for, in place of a broken rule.
+//!
+//! Ready ones are `2 candidate` (so many processes stand so in one term, where a lab has terms), `2 down`, `3 lost`,
+//! `message over 500 ms`, `answer over 1000 ms`, and the name of each rule of the lab, which holds where that rule breaks. They are
+//! combined with `and`, `or`, `not` and parentheses; behind an `and` may stand `within 300 ms`.
+
+use crate::{Run, ViolationReport};
+use lightcone_base::json::InputError;
+use lightcone_tables::LabSpec;
+use lightcone_trace::{Kind, NodeId, RecordId};
+use std::collections::BTreeMap;
+
+/// The rule that stands in a report where a condition holds.
+pub const CONDITION: &str = "condition";
+/// Longest text of a condition, in bytes: so deep can parentheses be.
+const TEXT_BYTES_MAX: usize = 300;
+/// Longest time in a condition, in milliseconds.
+const MS_MAX: u64 = 3_600_000;
+
+/// A condition, read and checked against a lab.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Condition {
+    text: String,
+    tree: Tree,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Tree {
+    /// A rule breaks.
+    Breaks(&'static str),
+    /// So many processes are in one state of the lab's phases, in the same phase.
+    Stand(u32, &'static str),
+    /// So many processes are down at once.
+    Down(u32),
+    /// So many messages were lost.
+    Lost(u32),
+    /// A message takes longer, in microseconds.
+    Message(u64),
+    /// An answer takes longer, in microseconds.
+    Answer(u64),
+    Not(Box<Tree>),
+    Or(Box<Tree>, Box<Tree>),
+    /// Both, at most so many microseconds apart, where that is said.
+    And(Box<Tree>, Box<Tree>, Option<u64>),
+}
+
+/// Where something holds: time and record.
+type Moment = (u64, RecordId);
+
+impl Condition {
+    /// Reads a condition.
+    ///
+    /// # Errors
+    /// What cannot be read, and what could stand there.
+    pub fn parse(text: &str, spec: &'static LabSpec) -> Result<Condition, InputError> {
+        let wrong = |what: String| InputError::new("condition", what);
+        if text.len() > TEXT_BYTES_MAX {
+            return Err(wrong(format!("at most {TEXT_BYTES_MAX} bytes")));
+        }
+        let spaced = text.replace('(', " ( ").replace(')', " ) ");
+        let words: Vec<&str> = spaced.split_whitespace().collect();
+        let mut reader = Reader { words: &words, spec };
+        let tree = reader.either().map_err(wrong)?;
+        match reader.words.first() {
+            None => Ok(Condition { text: words.join(" ").replace("( ", "(").replace(" )", ")"), tree }),
+            Some(word) => Err(wrong(format!("expected \"and\" or \"or\", found {word:?}"))),
+        }
+    }
+
+    /// It as text.
+    #[must_use]
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Conditions that are ready for a lab, its rules left out, each with what it means.
+    #[must_use]
+    pub fn ready(spec: &LabSpec) -> Vec<(String, String)> {
+        let phases = spec.phases.iter().flat_map(|phases| {
+            let says = |word: &str| (format!("2 {word}"), format!("two processes are “{word}” in one {}", phases.word));
+            phases.stands.iter().chain([&phases.leads]).map(move |word| says(word))
+        });
+        let others = [
+            ("message over 500 ms", "a message is on its way for over 500 ms"),
+            ("answer over 1000 ms", "a request waits for over a second for its answer"),
+            ("2 down", "two processes are down at once"),
+            ("3 lost", "three messages are lost"),
+        ];
+        phases.chain(others.map(|(text, says)| (text.into(), says.into()))).collect()
+    }
+
+    /// Where it holds first in a run, up to the cursor.
+    #[must_use]
+    pub fn find(&self, run: &Run) -> Option<ViolationReport> {
+        let (_, id) = moments(&self.tree, run).into_iter().min()?;
+        Some(ViolationReport {
+            id,
+            rule: CONDITION,
+            explain: format!("Here this holds: {}.", self.text),
+            events: vec![id],
+        })
+    }
+}
+
+struct Reader<'a> {
+    words: &'a [&'a str],
+    spec: &'static LabSpec,
+}
+
+impl Reader<'_> {
+    fn eat(&mut self, word: &str) -> bool {
+        let here = self.words.first() == Some(&word);
+        if here {
+            self.words = &self.words[1..];
+        }
+        here
+    }
+
+    fn either(&mut self) -> Result<Tree, String> {
+        let mut tree = self.both()?;
+        while self.eat("or") {
+            tree = Tree::Or(Box::new(tree), Box::new(self.both()?));
+        }
+        Ok(tree)
+    }
+
+    fn both(&mut self) -> Result<Tree, String> {
+        let mut tree = self.single()?;
+        while self.eat("and") {
+            let other = self.single()?;
+            let within = if self.eat("within") { Some(self.millis()?) } else { None };
+            tree = Tree::And(Box::new(tree), Box::new(other), within);
+        }
+        Ok(tree)
+    }
+
+    fn single(&mut self) -> Result<Tree, String> {
+        if self.eat("not") {
+            return Ok(Tree::Not(Box::new(self.single()?)));
+        }
+        if self.eat("(") {
+            let tree = self.either()?;
+            return if self.eat(")") { Ok(tree) } else { Err("a \")\" is missing".into()) };
+        }
+        for (word, tree) in [("message", Tree::Message as fn(u64) -> Tree), ("answer", Tree::Answer)] {
+            if self.eat(word) {
+                return if self.eat("over") {
+                    Ok(tree(self.millis()?))
+                } else {
+                    Err(format!("expected \"over\" behind {word:?}"))
+                };
+            }
+        }
+        let Some((word, rest)) = self.words.split_first() else {
+            return Err("something is missing at the end".into());
+        };
+        self.words = rest;
+        if let Some(rule) = self.spec.rule(word) {
+            return Ok(Tree::Breaks(rule.name));
+        }
+        match word.parse::<u32>() {
+            Ok(n @ 1..=1_000) => self.counted(n),
+            _ => Err(format!(
+                "there is no condition {word:?}; there are the lab's rules, and such as {}",
+                self.examples()
+            )),
+        }
+    }
+
+    fn counted(&mut self, n: u32) -> Result<Tree, String> {
+        if self.eat("down") {
+            return Ok(Tree::Down(n));
+        }
+        if self.eat("lost") {
+            return Ok(Tree::Lost(n));
+        }
+        let phases = self.spec.phases.iter();
+        let mut words = phases.flat_map(|p| p.stands.iter().chain(p.follows).chain([&p.leads]));
+        match words.find(|word| self.words.first() == Some(*word)) {
+            Some(word) => {
+                self.words = &self.words[1..];
+                Ok(Tree::Stand(n, word))
+            }
+            None => Err(format!("behind a number stands what is counted, such as in {}", self.examples())),
+        }
+    }
+
+    fn examples(&self) -> String {
+        Condition::ready(self.spec).into_iter().map(|(text, _)| format!("\"{text}\"")).collect::<Vec<_>>().join(", ")
+    }
+
+    fn millis(&mut self) -> Result<u64, String> {
+        let number = self.words.first().and_then(|word| word.parse::<u64>().ok()).filter(|ms| *ms <= MS_MAX);
+        let Some(ms) = number else {
+            return Err(format!("expected a time such as 300 ms, at most {MS_MAX} ms"));
+        };
+        self.words = &self.words[1..];
+        if self.eat("ms") { Ok(ms * 1_000) } else { Err("a time ends with \"ms\"".into()) }
+    }
+}
+
+/// Where something holds: each time that it begins to.
+fn moments(tree: &Tree, run: &Run) -> Vec<Moment> {
+    let trace = run.trace();
+    let records = || (0..run.position()).map(|id| (id, trace.record(id)));
+    match tree {
+        Tree::Breaks(rule) => {
+            let broken = run.violations().into_iter().filter(|v| v.rule == *rule);
+            broken.map(|v| (trace.record(v.id).at_us, v.id)).collect()
+        }
+        Tree::Stand(n, word) => stand(run, *n, word),
+        Tree::Down(n) => {
+            let mut down = 0;
+            let mut begins = |kind| {
+                let before = down;
+                match kind {
+                    Kind::Crash => down += 1,
+                    Kind::Restart => down -= 1,
+                    _ => {}
+                }
+                down == *n && before < *n
+            };
+            records().filter(|(_, r)| begins(r.kind)).map(|(id, r)| (r.at_us, id)).collect()
+        }
+        Tree::Lost(n) => {
+            let lost = records().filter(|(_, r)| r.kind == Kind::Drop);
+            lost.skip(*n as usize - 1).take(1).map(|(id, r)| (r.at_us, id)).collect()
+        }
+        Tree::Message(us) => {
+            let took = |id| trace.message(id).sent_us;
+            let late = records().filter(|(_, r)| r.kind == Kind::Receive && r.at_us > took(r.message) + us);
+            late.map(|(id, r)| (r.at_us, id)).collect()
+        }
+        Tree::Answer(us) => {
+            let late = records().filter(|(_, r)| r.kind == Kind::Reply && r.at_us > trace.record(r.cause).at_us + us);
+            late.map(|(id, r)| (r.at_us, id)).collect()
+        }
+        Tree::Not(tree) => match run.position().checked_sub(1) {
+            Some(last) if moments(tree, run).is_empty() => vec![(trace.record(last).at_us, last)],
+            _ => Vec::new(),
+        },
+        Tree::Or(a, b) => {
+            let mut all = moments(a, run);
+            all.extend(moments(b, run));
+            all
+        }
+        Tree::And(a, b, within) => {
+            let (a, b) = (moments(a, run), moments(b, run));
+            let near = |a: &Moment, b: &Moment| within.is_none_or(|us| a.0.abs_diff(b.0) <= us);
+            let pairs = a.iter().flat_map(|a| b.iter().filter(move |b| near(a, b)).map(move |b| *a.max(b)));
+            pairs.min().into_iter().collect()
+        }
+    }
+}
+
+/// Where so many processes begin to be in one state with one number.
+fn stand(run: &Run, n: u32, word: &str) -> Vec<Moment> {
+    let trace = run.trace();
+    let mut now: BTreeMap<NodeId, Option<u32>> = BTreeMap::new();
+    let mut found = Vec::new();
+    for change in trace.bands.iter_from(0).take_while(|change| change.record < run.position()) {
+        now.remove(&change.node);
+        let Some(band) = change.band.filter(|band| band.word == word) else { continue };
+        now.insert(change.node, band.number);
+        if now.values().filter(|number| **number == band.number).count() == n as usize {
+            found.push((trace.record(change.record).at_us, change.record));
+        }
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::explore::{BATCH, Limits, Search, Tried};
+    use crate::run;
+    use crate::shrink::{BUDGET, Shrinker};
+    use lightcone_labs::{self as labs, LABS};
+    use lightcone_scenario::Scenario;
+
+    const RUN: &str = r#"{"format":"lightcone/1","lab":"vector-clocks","network":{"delay_ms":10},"acts":[
+        {"at_ms":1,"act":{"request":{"node":"P1","op":"send","args":{"to":"P2","message":"a"}}}},
+        {"at_ms":1,"act":{"message":{"from":"P1","to":"P2","n":1,"deliver_in_ms":700}}},
+        {"at_ms":20,"act":{"crash":{"node":"P3"}}},{"at_ms":300,"act":{"crash":{"node":"P1"}}},
+        {"at_ms":400,"act":{"restart":{"node":"P1"}}}],"until_ms":900}"#;
+
+    #[test]
+    fn a_condition_holds_where_it_says() {
+        let run = run(labs::parse(RUN).expect("a scenario"));
+        let at_us = |text: &str| {
+            let condition = Condition::parse(text, run.scenario().lab.spec()).unwrap_or_else(|e| panic!("{text}: {e}"));
+            condition.find(&run).map(|found| run.trace().record(found.id).at_us)
+        };
+        for (text, ms) in [
+            ("2 down", Some(300)),
+            ("1 down", Some(20)),
+            ("3 down", None),
+            ("message over 500 ms", Some(701)),
+            ("message over 700 ms", None),
+            ("1 down and message over 500 ms", Some(701)),
+            ("1 down and 2 down within 280 ms", Some(300)),
+            ("1 down and 2 down within 279 ms", None),
+            ("3 down or 2 down", Some(300)),
+            ("not 3 down", Some(701)),
+            ("not (3 down or 2 down)", None),
+            ("1 down and not clock-matches-causality", Some(701)),
+            ("clock-matches-causality or 1 lost", None),
+        ] {
+            assert_eq!(at_us(text), ms.map(|ms| ms * 1_000), "{text}");
+        }
+    }
+
+    #[test]
+    fn what_cannot_be_read_is_said() {
+        let spec = labs::find("raft-lock").expect("the lab").spec();
+        for (text, words) in [
+            ("", "missing"),
+            ("2", "behind a number"),
+            ("2 cats", "\"2 candidate\""),
+            ("cats", "no condition \"cats\""),
+            ("2 down 3 down", "\"and\" or \"or\""),
+            ("(2 down", "\")\" is missing"),
+            ("message 500 ms", "\"over\""),
+            ("message over long", "a time such as"),
+            ("2 down and 3 lost within 5", "\"ms\""),
+        ] {
+            let error = Condition::parse(text, spec).expect_err(text);
+            assert!(error.to_string().contains(words), "{text}: {error}");
+        }
+        for lab in LABS {
+            for (text, _) in Condition::ready(lab.spec()) {
+                assert_eq!(Condition::parse(&text, lab.spec()).map(|c| c.text().to_string()), Ok(text));
+            }
+        }
+    }
+
+    #[test]
+    fn two_candidates_in_one_term_are_found_and_made_small() {
+        let lab = labs::find("raft-lock").expect("the lab");
+        let condition = Condition::parse("2 candidate", lab.spec()).ok();
+        let limits = Limits { condition: condition.clone(), ..Limits::default() };
+        let mut search = Search::new(Scenario::empty(lab)).within(limits.clone());
+        let found = loop {
+            let from = search.next();
+            assert!(from < 200, "it is nothing rare");
+            let batch: Vec<Tried> = (from..from + BATCH).map(|i| search.attempt(i)).collect();
+            if let Some(found) = search.take(batch) {
+                break found;
+            }
+        };
+        let small = Shrinker::keeping(&found.scenario, limits, BUDGET / 10).expect("it holds").finish();
+        let again = run(labs::parse(&small.scenario.to_json()).expect("it was saved"));
+        assert_eq!(condition.expect("it was read").find(&again), Some(small.violation));
+        assert!(small.after.acts <= 2, "{:?}", small.scenario.acts);
+    }
+}

@@ -1,0 +1,126 @@
+//! What a run has seen, without knowing what it is: kinds of transitions, and states in the large.
+
+use crate::Run;
+use lightcone_base::ids::{NONE, RecordId};
+use lightcone_trace::{Act, Kind, NO_NODE};
+use std::collections::{BTreeMap, BTreeSet};
+use xxhash_rust::xxh64::xxh64;
+
+/// Features that were seen: each is the hash of a transition or of a state.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Coverage(BTreeSet<u64>);
+
+impl Coverage {
+    /// How many features there are.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Whether nothing was seen.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Adds what another run has seen; how much of it is new.
+    pub fn add(&mut self, other: &Coverage) -> usize {
+        let before = self.0.len();
+        self.0.extend(&other.0);
+        self.0.len() - before
+    }
+
+    /// The features, in order.
+    pub fn features(&self) -> impl Iterator<Item = u64> {
+        self.0.iter().copied()
+    }
+}
+
+/// What a run is seeing, taken down while its records are there.
+///
+/// A transition is two neighbouring records of a process, each as its kind with the sort of message, timer or request, and the band that
+/// the process is in; a state is how many processes are in which band, up or not.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Covering {
+    seen: BTreeSet<u64>,
+    /// The band of each process, and its last record as a word.
+    bands: Vec<&'static str>,
+    before: Vec<u64>,
+    next_band: usize,
+    next: RecordId,
+}
+
+impl Covering {
+    /// Takes down what has come since the last time.
+    pub(super) fn take(&mut self, run: &Run) {
+        self.bands.resize(run.trace().width(), "");
+        self.before.resize(run.trace().width(), 0);
+        for id in self.next..run.trace().len() {
+            self.see(run, id);
+        }
+        self.next = run.trace().len();
+    }
+
+    fn see(&mut self, run: &Run, id: RecordId) {
+        let trace = run.trace();
+        let record = trace.record(id);
+        let mut changed = matches!(record.kind, Kind::Crash | Kind::Restart | Kind::Pause | Kind::Resume);
+        while self.next_band < trace.bands.len() && trace.bands.at(self.next_band).record <= id {
+            let change = trace.bands.at(self.next_band);
+            self.bands[usize::from(change.node)] = change.band.map_or("", |b| b.word);
+            (self.next_band, changed) = (self.next_band + 1, true);
+        }
+        if record.node == NO_NODE {
+            return;
+        }
+        let node = usize::from(record.node);
+        match record.kind {
+            Kind::Crash => self.bands[node] = "down",
+            Kind::Pause => self.bands[node] = "paused",
+            _ => {}
+        }
+        let here = word(run, id, self.bands[node]);
+        self.seen.insert(mix(self.before[node], here));
+        self.before[node] = here;
+        if changed {
+            let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
+            for band in &self.bands {
+                *counts.entry(band).or_default() += 1;
+            }
+            let state = counts.iter().fold(1, |h, (band, count)| mix(xxh64(band.as_bytes(), h), *count));
+            self.seen.insert(state);
+        }
+    }
+
+    /// All that was seen.
+    #[must_use]
+    pub(super) fn coverage(self) -> Coverage {
+        Coverage(self.seen)
+    }
+}
+
+impl FromIterator<u64> for Coverage {
+    fn from_iter<T: IntoIterator<Item = u64>>(features: T) -> Self {
+        Coverage(features.into_iter().collect())
+    }
+}
+
+fn mix(a: u64, b: u64) -> u64 {
+    xxh64(&b.to_le_bytes(), a)
+}
+
+/// A record as a kind of event in a kind of state.
+fn word(run: &Run, id: u32, band: &str) -> u64 {
+    let record = run.trace().record(id);
+    let sort = match record.kind {
+        Kind::Send | Kind::Receive | Kind::Drop if record.message != NONE => run.message_kind(record.message),
+        Kind::Timeout => run.timer_of(record).unwrap_or_default(),
+        Kind::Request => match run.act_of(id) {
+            Some(Act::Request(request)) => request.operation.name,
+            _ => "",
+        },
+        _ => "",
+    };
+    let role = run.role(record.node);
+    [band, sort, role].iter().fold(record.kind as u64, |h, part| xxh64(part.as_bytes(), h))
+}

@@ -1,0 +1,180 @@
+//! What a search may do to a run, and what it looks for.
+
+use super::Condition;
+use crate::{Run, ViolationReport};
+use lightcone_scenario::Scenario;
+use lightcone_tables::{LinkChange, LinkRule};
+use lightcone_trace::{Act, Surgery};
+
+/// A sort of fault that a search may use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fault {
+    /// Processes crash and restart.
+    Crash,
+    /// Processes pause and resume.
+    Pause,
+    /// Groups of processes, or single links, are cut off from one another.
+    Partition,
+    /// Messages are lost.
+    Loss,
+    /// Messages arrive twice.
+    Duplication,
+    /// Messages take longer than usual.
+    Delay,
+    /// A message overtakes an earlier one on the same link.
+    Overtaking,
+}
+
+impl Fault {
+    /// All of them.
+    pub const ALL: [Fault; 7] = [
+        Fault::Crash,
+        Fault::Pause,
+        Fault::Partition,
+        Fault::Loss,
+        Fault::Duplication,
+        Fault::Delay,
+        Fault::Overtaking,
+    ];
+
+    /// The word for it.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Fault::Crash => "crash",
+            Fault::Pause => "pause",
+            Fault::Partition => "partition",
+            Fault::Loss => "loss",
+            Fault::Duplication => "duplication",
+            Fault::Delay => "delay",
+            Fault::Overtaking => "reordering",
+        }
+    }
+
+    /// What it does, in one sentence.
+    #[must_use]
+    pub const fn says(self) -> &'static str {
+        match self {
+            Fault::Crash => "Processes crash and restart.",
+            Fault::Pause => "Processes stand still for a while.",
+            Fault::Partition => "Processes are cut off from one another for a while.",
+            Fault::Loss => "Messages are lost.",
+            Fault::Duplication => "Messages arrive twice.",
+            Fault::Delay => "Messages take longer than usual.",
+            Fault::Overtaking => "A message overtakes an earlier one on the same link.",
+        }
+    }
+
+    /// The fault of a name.
+    #[must_use]
+    pub fn named(name: &str) -> Option<Fault> {
+        Fault::ALL.into_iter().find(|f| f.name() == name)
+    }
+}
+
+/// What a search keeps to. As it comes, everything is allowed and every rule counts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Limits {
+    /// Sorts of faults that a run may have.
+    pub faults: Vec<Fault>,
+    /// Most faults of one run, where what ends a fault does not count; `None` leaves that to chance.
+    pub most: Option<u32>,
+    /// Rules that count, by their names: a run is bad where one of them breaks, whatever else does. None at all: every rule.
+    pub watched: Vec<&'static str>,
+    /// A condition of one's own: then a run is bad where it holds, and rules count only as parts of it.
+    pub condition: Option<Condition>,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Limits { faults: Fault::ALL.to_vec(), most: None, watched: Vec::new(), condition: None }
+    }
+}
+
+impl Limits {
+    /// The first violation of a run that counts.
+    #[must_use]
+    pub fn first(&self, run: &Run) -> Option<ViolationReport> {
+        if !run.is_violated() {
+            return None;
+        }
+        run.violations().into_iter().find(|v| self.counts(v.rule))
+    }
+
+    /// Whether a run is bad that breaks this rule.
+    #[must_use]
+    pub fn counts(&self, rule: &str) -> bool {
+        self.watched.is_empty() || self.watched.contains(&rule)
+    }
+
+    fn has(&self, fault: Fault) -> bool {
+        self.faults.contains(&fault)
+    }
+
+    /// Whether a run may have this act.
+    #[must_use]
+    pub fn allows(&self, act: &Act) -> bool {
+        match act {
+            Act::Crash(_) => self.has(Fault::Crash),
+            Act::Pause(_) => self.has(Fault::Pause),
+            Act::Partition(_) => self.has(Fault::Partition),
+            Act::Link { change, .. } => self.allows_change(change),
+            Act::Message { surgery: Surgery::Drop, .. } => self.has(Fault::Loss),
+            Act::Message { surgery: Surgery::Duplicate, .. } => self.has(Fault::Duplication),
+            // One late message is overtaken by those behind it, whatever the link does.
+            Act::Message { .. } => self.has(Fault::Delay) && self.has(Fault::Overtaking),
+            _ => true,
+        }
+    }
+
+    fn allows_change(&self, change: &LinkChange) -> bool {
+        (change.delay.is_none() || self.has(Fault::Delay)) && (change.blocked.is_none() || self.has(Fault::Partition))
+    }
+
+    /// Takes from a random scenario what is not allowed. Its faults stand in pairs, what begins one before what ends it.
+    pub(super) fn tame(&self, scenario: &mut Scenario) {
+        self.calm(&mut scenario.network);
+        let most = self.most.map_or(usize::MAX, |n| n as usize);
+        let (loads, faults): (Vec<_>, Vec<_>) =
+            scenario.acts.drain(..).partition(|a| matches!(a.act, Act::Workload(_)));
+        let pairs = faults.chunks(2).filter(|pair| self.allows(&pair[0].act)).take(most);
+        let kept: Vec<_> = pairs.flatten().cloned().collect();
+        scenario.acts = loads;
+        scenario.acts.extend(kept);
+    }
+
+    /// Takes from the network of a scenario what is not allowed. False where its acts are not allowed either.
+    pub(super) fn fit(&self, scenario: &mut Scenario) -> bool {
+        self.calm(&mut scenario.network);
+        let begun = scenario.acts.iter().filter(|a| begins_fault(&a.act)).count();
+        scenario.acts.iter().all(|a| self.allows(&a.act)) && self.most.is_none_or(|most| begun <= most as usize)
+    }
+
+    fn calm(&self, network: &mut LinkRule) {
+        let usual = LinkRule::default();
+        if !self.has(Fault::Loss) {
+            network.loss_ppm = 0;
+        }
+        if !self.has(Fault::Duplication) {
+            network.duplicate_ppm = 0;
+        }
+        if !self.has(Fault::Delay) {
+            network.delay = usual.delay;
+        }
+        if !self.has(Fault::Overtaking) {
+            network.fifo = true;
+        }
+    }
+
+    /// How many more faults a run may have that has these acts.
+    pub(super) fn left(&self, scenario: &Scenario) -> u32 {
+        let Some(most) = self.most else { return u32::MAX };
+        let begun = scenario.acts.iter().filter(|a| begins_fault(&a.act)).count();
+        most.saturating_sub(u32::try_from(begun).unwrap_or(u32::MAX))
+    }
+}
+
+/// Whether an act is a fault, and not the end of one or a request.
+pub(super) fn begins_fault(act: &Act) -> bool {
+    matches!(act, Act::Crash(_) | Act::Pause(_) | Act::Partition(_) | Act::Link { .. } | Act::Message { .. })
+}

@@ -1,0 +1,93 @@
+//! An order as an ordinary scenario: each message takes as long as it must to arrive in its place.
+
+use super::{Event, Found, Orders};
+use crate::Run;
+use lightcone_scenario::Scenario;
+use lightcone_tables::{Delay, LinkRule, Sort};
+use lightcone_trace::{Act, NodeId, Surgery, Which};
+use std::collections::BTreeMap;
+
+/// Time from one event to the next, in microseconds: the longest first, since it is easiest to look at. What a longer one
+/// does to timers a shorter one may not.
+const PACES_US: [u64; 4] = [10_000, 1_000, 100, 1];
+
+type OnLink = (NodeId, NodeId, u32);
+
+impl Orders {
+    /// Plays the order at hand, so that the same rule breaks; `None` where it breaks only while time stands still.
+    pub(super) fn played(&self, rule: &str, settled: bool) -> Option<Found> {
+        PACES_US.into_iter().find_map(|pace_us| {
+            let mut run = self.paced(pace_us);
+            let mut scenario = run.scenario().clone();
+            scenario.until_us = run.now_us();
+            if settled {
+                run.settle();
+            }
+            let violation = self.limits.first(&run).filter(|v| v.rule == rule)?;
+            let liveness = settled || self.base.lab.spec().rule(rule).is_some_and(|r| r.sort == Sort::Liveness);
+            Some(Found { number: self.seen.states, scenario, violation, liveness })
+        })
+    }
+
+    fn paced(&self, pace_us: u64) -> Run {
+        // When each message arrives or is lost: behind so many events.
+        let mut ends: BTreeMap<OnLink, (usize, bool)> = BTreeMap::new();
+        for (i, event) in self.path.iter().enumerate() {
+            if let Event::Arrive { message, .. } | Event::Lose { message, .. } = event {
+                let m = self.history.trace.message(*message);
+                ends.insert((m.from, m.to, m.n), (i + 1, matches!(event, Event::Lose { .. })));
+            }
+        }
+        let network =
+            LinkRule { delay: Delay::Constant(pace_us), loss_ppm: 0, duplicate_ppm: 0, fifo: self.base.network.fifo };
+        let mut run = Run::new(Scenario { acts: Vec::new(), network, ..self.base.clone() });
+        run.seek_time(0, u32::MAX);
+        let mut sent = 0;
+        for done in 0..=self.path.len() {
+            while sent < run.trace().message_count() {
+                let m = *run.trace().message(sent);
+                sent += 1;
+                let never = (self.path.len() + 2, false);
+                let (end, lost) = ends.get(&(m.from, m.to, m.n)).copied().unwrap_or(never);
+                let events = end.saturating_sub(done).max(1) as u64;
+                let surgery = if lost { Surgery::Drop } else { Surgery::DeliverIn(events * pace_us) };
+                if lost || events > 1 {
+                    let which = Which::OnLink { from: m.from, to: m.to, n: m.n };
+                    run.act(Act::Message { which, surgery }, run.now_us());
+                }
+            }
+            if let Some(event) = self.path.get(done) {
+                self.play(&mut run, *event, pace_us);
+            }
+            if self.limits.first(&run).is_some() {
+                break;
+            }
+        }
+        run
+    }
+
+    fn play(&self, run: &mut Run, event: Event, pace_us: u64) {
+        let next_us = run.now_us() + pace_us;
+        match event {
+            Event::Wait => {
+                if let Some(us) = run.next_us() {
+                    run.seek_time(us, u32::MAX);
+                }
+            }
+            Event::Arrive { .. } | Event::Lose { .. } => {
+                run.seek_time(next_us, u32::MAX);
+            }
+            Event::Act(act) => {
+                run.seek_time(next_us, u32::MAX);
+                run.act(self.base.acts[act].act.clone(), next_us);
+            }
+            Event::Crash(node) => {
+                run.seek_time(next_us, u32::MAX);
+                run.act(Act::Crash(node), next_us);
+                run.act(Act::Restart(node), next_us);
+            }
+        }
+        // An act makes one record; what it leads to in the same instant belongs to the event, too.
+        run.seek_time(run.now_us(), u32::MAX);
+    }
+}

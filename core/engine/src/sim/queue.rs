@@ -1,0 +1,83 @@
+//! The one queue of what is still to come.
+
+use lightcone_trace::NodeId;
+use std::cmp::Ordering;
+use std::collections::BinaryHeap;
+
+/// What an entry stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Due {
+    /// A message under way, by its slot.
+    Flight(u32),
+    /// An armed timer: process and slot.
+    Timer(NodeId, u16),
+    /// The next request of a workload.
+    Workload(u32),
+    /// The link layer's wait for an acknowledgement is over, on a channel.
+    Resend(u32),
+}
+
+/// An entry of the queue: 24 bytes. The greatest is the next: the earliest, and of those the one that was put there first.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Event {
+    pub(super) at_us: u64,
+    pub(super) order: u64,
+    pub(super) due: Due,
+}
+
+impl Event {
+    /// Time and order as one number: comparing two takes no branch, which a processor would guess wrong half of the time.
+    fn rank(&self) -> u128 {
+        !(u128::from(self.at_us) << 64 | u128::from(self.order))
+    }
+}
+
+impl Ord for Event {
+    fn cmp(&self, other: &Event) -> Ordering {
+        self.rank().cmp(&other.rank())
+    }
+}
+
+impl PartialOrd for Event {
+    fn partial_cmp(&self, other: &Event) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for Event {
+    fn eq(&self, other: &Event) -> bool {
+        self.rank() == other.rank()
+    }
+}
+
+impl Eq for Event {}
+
+/// What is still to come, in order.
+#[derive(Clone, Default)]
+pub(super) struct Queue {
+    events: BinaryHeap<Event>,
+    /// Entries put there so far.
+    count: u64,
+}
+
+impl Queue {
+    /// Adds an entry and returns its order, which is never 0.
+    #[inline]
+    pub(super) fn put(&mut self, at_us: u64, due: Due) -> u64 {
+        self.count += 1;
+        self.events.push(Event { at_us, order: self.count, due });
+        self.count
+    }
+
+    /// When the next entry is due, in microseconds.
+    #[inline]
+    pub(super) fn next_us(&self) -> Option<u64> {
+        self.events.peek().map(|event| event.at_us)
+    }
+
+    /// Takes the next entry.
+    #[inline]
+    pub(super) fn take(&mut self) -> Option<Event> {
+        self.events.pop()
+    }
+}

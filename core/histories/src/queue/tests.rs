@@ -1,0 +1,75 @@
+use crate::model::States;
+use crate::search::{Found, Order, Search};
+use crate::{Consistency, Limits, Model, Verdict, judge, read, report};
+use lightcone_base::draw::{Purpose, draw, in_range};
+
+/// Overlapping operations with distinct enqueues, answers that are often right, and some timeouts.
+fn random(seed: u64) -> String {
+    let mut count = 0;
+    let mut dice = |most: u64| {
+        count += 1;
+        in_range(draw(seed, Purpose::Explore, 0, 0, count), 0, most)
+    };
+    let (mut open, mut enqueued, mut dequeued, mut text) = ([None; 4], 0, 0, String::new());
+    for _ in 0..dice(20) + 4 {
+        let process = dice(3) as usize;
+        let event = match open[process].take() {
+            None => {
+                let f = *open[process].insert(["enqueue", "dequeue"][dice(1) as usize]);
+                enqueued += u64::from(f == "enqueue");
+                format!(":invoke :{f} {enqueued}")
+            }
+            Some(f) if dice(5) == 0 => format!(":info :{f}"),
+            Some(f) if f == "enqueue" || dequeued >= enqueued || dice(5) == 0 => format!(":ok :{f}"),
+            Some(f) => {
+                dequeued += 1;
+                format!(":ok :{f} {}", if dice(2) == 0 { dice(enqueued) + 1 } else { dequeued })
+            }
+        };
+        text += &format!("{process} {event}\n");
+    }
+    text
+}
+
+#[test]
+fn the_sweep_agrees_with_the_search_and_its_order_is_a_linearization() {
+    let mut verdicts = [0; 2];
+    for seed in 0..4_000 {
+        let text = random(seed);
+        let history = read(&text, Model::Queue).expect("a history");
+        let operations = &history.operations;
+        let searched =
+            Search::new(Model::Queue, operations.clone(), Order::RealTime).go_on(Limits::default(), usize::MAX);
+        let swept = judge(&history, Model::Queue, Consistency::Linearizable, Limits::default()).expect("a verdict");
+        let valid = swept.verdict == Verdict::Yes;
+        assert_eq!(valid, matches!(searched, Some(Found::Order(_))), "{text}");
+        verdicts[usize::from(valid)] += 1;
+        let (mut states, mut state, mut now) = (States::new(Model::Queue), 0, 0);
+        for &n in &swept.order {
+            state = states.step(state, n, &operations[n]).expect(&text);
+            now = now.max(operations[n].invoked.place);
+            assert!(operations[n].returned.is_none_or(|mark| now < mark.place), "{text}");
+        }
+        assert_eq!(valid, (0..operations.len()).all(|n| operations[n].returned.is_none() || swept.order.contains(&n)));
+    }
+    assert!(verdicts.iter().all(|count| *count > 500), "{verdicts:?}");
+}
+
+#[test]
+fn a_total_queue_allows_reordering_and_duplicates_but_no_loss() {
+    for (operations, fifo, total) in [
+        ("enqueue 1,enqueue 1,dequeue 1,dequeue 1,dequeue nil", "linearizable", "valid"),
+        ("enqueue 1,enqueue 2,drain [1 2]", "linearizable", "valid"),
+        ("enqueue 1,enqueue 2,dequeue 2,dequeue 1", "not linearizable", "valid"),
+        ("enqueue 1,dequeue 1,dequeue 1", "not linearizable", "valid"),
+        ("enqueue 1,enqueue 1,dequeue 1", "linearizable", "not valid\nlost: enqueue 1"),
+        ("dequeue 7", "not linearizable", "not valid\nunexpected: dequeue → 7"),
+    ] {
+        let text: String = operations.split(',').map(|o| format!("0 :invoke :{o}\n0 :ok :{o}\n")).collect();
+        for (model, expected) in [(Model::Queue, fifo), (Model::TotalQueue, total)] {
+            let history = read(&text, model).expect("a history");
+            let judgement = judge(&history, model, Consistency::Linearizable, Limits::default()).expect("a verdict");
+            assert!(report(&history, &judgement).starts_with(expected), "{operations}: {model:?}");
+        }
+    }
+}

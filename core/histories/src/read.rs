@@ -1,0 +1,135 @@
+//! Histories from texts. The form is known by its content:
+//!
+//! - EDN as Jepsen writes it: a map for each call and return, one behind the other or in a vector (`{:process 0, :type :invoke,
+//!   :f :write, :value 3}`); with `:key` it is the form in which porcupine has its key-value histories.
+//! - Jepsen's `history.txt` and its logs: `0 :invoke :write 3`, perhaps after a logger's prefix.
+//! - JSON as `lightcone run --history` writes it, or with the keys of the EDN form: lines, pretty-printed objects or an array.
+//!
+//! A return that says `:fail` means that the operation did not happen, `:info` and no return that nobody knows.
+
+mod datum;
+mod edn;
+mod jepsen;
+mod json;
+mod log;
+mod own;
+
+use super::model::Model;
+use super::operation::History;
+use lightcone_base::text::{head, plain_lines, without_colours};
+use std::fmt;
+
+/// What is wrong with a text, and in which line, counted from 1.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LineError {
+    /// The line; 0 where it is the whole text.
+    pub line: usize,
+    /// One sentence.
+    pub what: String,
+}
+
+impl LineError {
+    pub(super) fn new(line: usize, what: impl Into<String>) -> LineError {
+        // Names out of the text may hold anything, and a sentence stands on one line.
+        let what = what.into().chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
+        LineError { line, what }
+    }
+}
+
+impl fmt::Display for LineError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.line == 0 { f.write_str(&self.what) } else { write!(f, "line {}: {}", self.line, self.what) }
+    }
+}
+
+impl std::error::Error for LineError {}
+
+/// Reads a history for a model.
+///
+/// # Errors
+/// One sentence with the line, where the text is in none of the forms, is cut off, or has an operation that the model lacks.
+pub fn read(text: &str, model: Model) -> Result<History, LineError> {
+    let text = plain_lines(text);
+    let text = &*without_colours(&text).map_or(text, Into::into);
+    match notation(text) {
+        Some(Notation::Json) => json::read(text, model),
+        Some(Notation::Edn) => edn::read(text, model),
+        Some(Notation::Columns) => log::read(text, model),
+        None => Err(match text.lines().position(|line| !line.trim().is_empty()) {
+            None => LineError::new(0, "this history is empty"),
+            Some(blank) => LineError::new(blank + 1, UNKNOWN_NOTATION),
+        }),
+    }
+}
+
+const UNKNOWN_NOTATION: &str = "this is no history: expected EDN maps such as {:process 0, :type :invoke, :f :read, :value nil}, \
+    the same in JSON, lines such as \"0 :invoke :read nil\", or the output of lightcone run --history";
+/// Bytes at the start of a text in which the keys of a history must appear.
+const KEYS_BYTES: usize = 20_000;
+
+enum Notation {
+    Json,
+    Edn,
+    Columns,
+}
+
+fn notation(text: &str) -> Option<Notation> {
+    let start = text.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, ',' | '\u{feff}'));
+    match start.strip_prefix(['[', '(']).unwrap_or(start).trim_start().strip_prefix('{') {
+        Some(map) if map.trim_start().starts_with('"') => Some(Notation::Json),
+        Some(_) => Some(Notation::Edn),
+        None if start.starts_with(';') || start.starts_with("#jepsen") => Some(Notation::Edn),
+        None if log::looks_like(text) => Some(Notation::Columns),
+        None => start.starts_with(['[', '(', '#']).then_some(Notation::Edn),
+    }
+}
+
+/// Whether a text is a history rather than a log or a scenario.
+#[must_use]
+pub fn is_history(text: &str) -> bool {
+    let has = |keys: &[&str]| keys.iter().all(|key| head(text, KEYS_BYTES).contains(key));
+    match notation(without_colours(text).as_deref().unwrap_or(text)) {
+        Some(Notation::Json) => has(&["\"process\"", "\"type\""]) && (has(&["\"f\""]) || has(&["\"operation\""])),
+        Some(Notation::Edn) => has(&[":type ", ":process "]) || has(&[":type ", ":f "]),
+        Some(Notation::Columns) => text.contains(":invoke") || text.contains("\tinvoke"),
+        None => false,
+    }
+}
+
+/// Reads a history of whatever model has most of its operations.
+///
+/// # Errors
+/// As [`read()`], for the model that comes furthest.
+pub fn guess(text: &str) -> Result<(Model, History), LineError> {
+    let mut best: Option<(Model, History)> = None;
+    let mut wrong: Option<LineError> = None;
+    for model in Model::ALL {
+        match read(text, model) {
+            Ok(history) => {
+                let left_out = history.notes.len();
+                if best.as_ref().is_none_or(|(_, best)| left_out < best.notes.len()) {
+                    best = Some((model, history));
+                }
+                if left_out == 0 {
+                    break;
+                }
+            }
+            Err(e) if wrong.as_ref().is_none_or(|wrong| e.line > wrong.line) => wrong = Some(e),
+            Err(_) => {}
+        }
+    }
+    match (best, wrong) {
+        // Registers with names are keys.
+        (Some((Model::Register, history)), _) if history.operations.iter().any(|o| o.key.is_some()) => {
+            Ok((Model::Kv, history))
+        }
+        // A simulated queue delivers at least once, so it makes no claim to be FIFO.
+        (Some((Model::Queue, history)), _) if history.undrained => Ok((Model::TotalQueue, history)),
+        (Some(best), _) => Ok(best),
+        (None, Some(wrong)) => Err(wrong),
+        (None, None) => Err(LineError::new(0, "this history is empty")),
+    }
+}
+
+#[cfg(test)]
+mod tests;

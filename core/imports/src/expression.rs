@@ -1,0 +1,169 @@
+//! Expressions that say how to read a log: in the dialect of JavaScript, since ShiViz runs in a browser.
+
+use super::form::{Form, ONE_LINE, suggested_expression};
+use super::found::{NONE, Part};
+use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
+use std::fmt;
+
+/// Longest expression, in bytes: reading one recurses for each group within a group.
+pub const EXPRESSION_BYTES_MAX: usize = 2_000;
+
+/// The groups that an event needs; in place of a clock it may have both ids of messages.
+const GROUPS: [&str; 3] = [HOST, CLOCK, EVENT];
+
+/// A regular expression of JavaScript; `^` and `$` hold at each line.
+#[derive(Clone)]
+pub struct Regex(pub(super) regress::Regex);
+
+impl fmt::Debug for Regex {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Regex")
+    }
+}
+
+impl Regex {
+    /// Reads an expression.
+    ///
+    /// # Errors
+    /// One sentence, where it is none, or too long.
+    pub fn new(source: &str) -> Result<Regex, String> {
+        if source.len() > EXPRESSION_BYTES_MAX {
+            return Err(format!("an expression may have {EXPRESSION_BYTES_MAX} bytes, this has {}", source.len()));
+        }
+        let wrong = |e: regress::Error| format!("this is no regular expression: {}", e.to_string().replace('\n', " "));
+        regress::Regex::with_flags(source, "m").map(Regex).map_err(wrong)
+    }
+
+    /// All matches of a text that begins at an offset, as rows of [`Part`].
+    pub(super) fn rows(&self, text: &str, start: usize, groups: &[String]) -> Vec<u32> {
+        let mut rows = Vec::new();
+        for found in self.0.find_iter(text).filter(|found| !found.range().is_empty()) {
+            let named = groups.iter().map(|name| found.named_group(name));
+            for range in std::iter::once(Some(found.range())).chain(named) {
+                let (from, to) = range.map_or((NONE, NONE), |r| ((start + r.start) as u32, (start + r.end) as u32));
+                rows.extend([from, to]);
+            }
+        }
+        rows
+    }
+
+    /// What lies between its matches in a text; a group `trace` says what the next part is called.
+    pub(super) fn parts(&self, text: &str) -> Vec<Part> {
+        let mut parts = vec![Part::default()];
+        for found in self.0.find_iter(text).filter(|found| !found.range().is_empty()) {
+            let label = found.named_group("trace").map(|range| text[range].to_string()).unwrap_or_default();
+            if let Some(part) = parts.last_mut() {
+                part.range.end = found.start();
+            }
+            parts.push(Part { label, range: found.end()..found.end(), rows: Vec::new() });
+        }
+        if let Some(part) = parts.last_mut() {
+            part.range.end = text.len();
+        }
+        parts
+    }
+}
+
+/// How to find the events of a log.
+#[derive(Clone, Debug)]
+pub enum Expression {
+    /// Named groups `host`, `clock` and `event`, perhaps `send` and `receive`; the others become fields.
+    Groups {
+        /// The expression.
+        regex: Regex,
+        /// The names of its groups.
+        groups: Vec<String>,
+    },
+    /// A form that needs none.
+    Known(Form),
+}
+
+impl Expression {
+    /// An expression with its groups.
+    ///
+    /// # Errors
+    /// One sentence, where it is none, or lacks a group.
+    pub fn new(source: &str) -> Result<Expression, String> {
+        let groups = groups_of(source)?;
+        let regex = Regex::new(source)?;
+        Ok(Expression::Groups { regex, groups })
+    }
+
+    /// The form of a log that comes without an expression.
+    ///
+    /// # Errors
+    /// One sentence, where it is in none of the known forms.
+    pub fn guess(text: &str) -> Result<Expression, String> {
+        Form::guess(text).map(Expression::Known).ok_or_else(|| match suggested_expression(text) {
+            Some(source) => format!("the format of this log is ambiguous; if each vector clock follows its host, use --parser '{source}'"),
+            None if text.trim().is_empty() => "this log is empty".into(),
+            None => format!("no line has a host and a clock such as P1 {{\"P1\":1}}; --parser says how to read this log, for example '{ONE_LINE}'"),
+        })
+    }
+}
+
+/// Whether a line is an expression for logs, as the first line of a file for ShiViz is.
+#[must_use]
+pub fn is_expression(line: &str) -> bool {
+    groups_of(line).is_ok()
+}
+
+/// The names of the groups of an expression for logs, in their order.
+///
+/// # Errors
+/// One sentence, where it lacks a group.
+pub fn groups_of(source: &str) -> Result<Vec<String>, String> {
+    let names = group_names(source);
+    let has = |group: &str| names.iter().any(|name| name == group);
+    let clock = has(CLOCK) || (has(SEND) && has(RECEIVE));
+    match GROUPS.iter().find(|group| if **group == CLOCK { !clock } else { !has(group) }) {
+        Some(missing) => Err(format!("the expression lacks the group (?<{missing}>…); it needs host, clock and event")),
+        None => Ok(names),
+    }
+}
+
+/// The names of the groups of an expression.
+fn group_names(source: &str) -> Vec<String> {
+    let name = |rest: &str| {
+        let end = rest.find('>')?;
+        let name = &rest[..end];
+        let fits = |c: char| c.is_alphanumeric() || c == '_' || c == '$';
+        (!name.is_empty() && name.chars().all(fits)).then(|| name.to_string())
+    };
+    let mut names: Vec<String> = Vec::new();
+    for name in source.split("(?<").skip(1).filter_map(name) {
+        // In two alternatives the same name may stand twice.
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    names
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::GOVECTOR;
+
+    #[test]
+    fn groups_are_found_and_lookbehind_is_none() {
+        assert_eq!(group_names(r"(?<a>x)(?<=y)(?<!z)(?<host>\S+)"), ["a", "host"]);
+        assert!(is_expression(GOVECTOR) && !is_expression("P1 {\"P1\":1}"));
+        assert!(is_expression(r"(?<host>\S+) (?<event>(sent (?<send>\d+)|got (?<receive>\d+)|.*))"));
+        assert!(Expression::new(r"(?<host>\S+)").expect_err("two are missing").contains("clock"));
+        assert!(Expression::new(r"(?<host>(?<clock>(?<event>").expect_err("open").contains("no regular expression"));
+    }
+
+    #[test]
+    fn a_form_is_guessed_by_the_first_lines() {
+        let source = |text: &str| match Expression::guess(text) {
+            Ok(Expression::Groups { .. }) => "groups",
+            Ok(Expression::Known(Form::JsonLines)) => "json",
+            Ok(Expression::Known(_)) => "known",
+            Err(_) => "none",
+        };
+        assert_eq!(source("{\"host\":\"a\",\"clock\":{\"a\":1},\"event\":\"x\"}"), "json");
+        assert_eq!(source("a {\"a\":1}\nstarted"), "known");
+        assert_eq!(source("hello\nworld"), "none");
+    }
+}

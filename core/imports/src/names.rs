@@ -1,0 +1,45 @@
+//! What the parts of an event are called, in expressions and in JSON.
+
+use lightcone_base::json::records;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+/// The groups of an expression.
+pub(super) const HOST: &str = "host";
+pub(super) const CLOCK: &str = "clock";
+pub(super) const EVENT: &str = "event";
+pub(super) const SEND: &str = "send";
+pub(super) const RECEIVE: &str = "receive";
+
+/// Synonyms among the keys of a JSON object, by priority. The capitalised ones are those of DistributedClocks/tracing.
+pub(super) const HOSTS: [&str; 6] = [HOST, "node", "process", "TracerIdentity", "node_id", "process_id"];
+pub(super) const CLOCKS: [&str; 8] =
+    [CLOCK, "vector", "vc", "VectorClock", "vectorClock", "vector_clock", "vclock", "lamport"];
+pub(super) const EVENTS: [&str; 6] = [EVENT, "label", "text", "msg", "message", "Tag"];
+
+/// The fields of a JSON object.
+pub(super) type Fields<'a> = BTreeMap<String, &'a RawValue>;
+
+/// Whether a text is a JSON array of objects or starts with a pretty-printed object.
+pub(super) fn is_json_document(text: &str) -> bool {
+    let text = text.trim_start();
+    text.starts_with("{\n") || text.strip_prefix('[').is_some_and(|rest| rest.trim_start().starts_with('{'))
+}
+
+/// Whether the start of a log has a JSON object with a host, a description, and something that orders it.
+#[must_use]
+pub fn has_json_events(text: &str) -> bool {
+    let is_event = |text: &str| {
+        let record = text.find('{').and_then(|start| records(&text[start..]).next()?.1.ok());
+        let Some(Ok(fields)) = record.map(serde_json::from_str::<Fields<'_>>) else { return false };
+        let has = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));
+        has(&HOSTS) && has(&EVENTS) && (has(&CLOCKS) || has(&[SEND, RECEIVE, "at_us"]))
+    };
+    if is_json_document(text) {
+        return is_event(text);
+    }
+    // In a log of another form, a description may quote a message that has the same keys.
+    let count = text.lines().filter(|line| is_event(line)).count();
+    count > 0 && text.trim_start().starts_with('{')
+        || 2 * count > text.lines().filter(|line| line.contains('{')).count()
+}

@@ -1,0 +1,115 @@
+//! Finding a pattern of messages in a log, such as a request and its answer.
+
+use super::execution::Execution;
+
+/// Messages of one host that are looked at for each arrow: what comes later has as a rule nothing to do with it.
+const NEAR: usize = 24;
+/// Most lanes of a pattern.
+pub const PATTERN_LANES: usize = 4;
+
+/// A message of the log as a pair of events, at the place of one of its hosts.
+type Message = (u32, u32);
+
+struct Search<'a> {
+    execution: &'a Execution,
+    arrows: &'a [(usize, usize)],
+    /// The messages that each host sends, and those that it receives, in the order of its events.
+    sent: Vec<Vec<Message>>,
+    received: Vec<Vec<Message>>,
+}
+
+/// What is found so far: the host of each lane with the last event on it.
+type Lanes = [Option<(u32, u32)>; PATTERN_LANES];
+
+impl Execution {
+    /// Where messages go as a pattern says: its arrows lead from lane to lane, in the order in which they happen on each lane; each lane is
+    /// another host, whichever. Each finding has its events in the order of the arrows; of those that begin with the same message only the
+    /// first counts. An arrow that shares no lane with those before it finds nothing.
+    #[must_use]
+    pub fn find_pattern(&self, arrows: &[(usize, usize)]) -> Vec<Vec<u32>> {
+        let fits = |(from, to): &(usize, usize)| from != to && *from.max(to) < PATTERN_LANES;
+        let Some((first, rest)) = arrows.split_first().filter(|_| arrows.iter().all(fits)) else { return Vec::new() };
+        let (mut sent, mut received) = (vec![Vec::new(); self.hosts.len()], vec![Vec::new(); self.hosts.len()]);
+        let mut all: Vec<Message> = Vec::new();
+        for (to, place) in self.placed().into_iter().enumerate() {
+            all.extend(place.heard.iter().map(|(from, _)| (*from, to as u32)));
+        }
+        all.sort_unstable();
+        all.iter().for_each(|message| sent[self.host(message.0)].push(*message));
+        all.sort_unstable_by_key(|(from, to)| (*to, *from));
+        all.iter().for_each(|message| received[self.host(message.1)].push(*message));
+        let search = Search { execution: self, arrows: rest, sent, received };
+        let begin = |message: &Message| {
+            let lanes = search.put([None; PATTERN_LANES], *first, *message)?;
+            let mut events = vec![message.0, message.1];
+            search.go_on(0, lanes, &mut events).then_some(events)
+        };
+        all.sort_unstable();
+        all.iter().filter_map(begin).collect()
+    }
+
+    fn host(&self, event: u32) -> usize {
+        self.events[event as usize].host as usize
+    }
+}
+
+impl Search<'_> {
+    /// The lanes with one more message, if it fits onto them.
+    fn put(&self, mut lanes: Lanes, (from, to): (usize, usize), (sends, receives): Message) -> Option<Lanes> {
+        for (lane, event) in [(from, sends), (to, receives)] {
+            let host = self.execution.host(event) as u32;
+            let fits = match lanes[lane] {
+                Some((known, last)) => known == host && last <= event,
+                None => lanes.iter().flatten().all(|(other, _)| *other != host),
+            };
+            if !fits {
+                return None;
+            }
+            lanes[lane] = Some((host, event));
+        }
+        Some(lanes)
+    }
+
+    fn go_on(&self, place: usize, lanes: Lanes, events: &mut Vec<u32>) -> bool {
+        let Some(&arrow) = self.arrows.get(place) else { return true };
+        let near = match (lanes[arrow.0], lanes[arrow.1]) {
+            (Some((host, last)), _) => {
+                let list = &self.sent[host as usize];
+                &list[list.partition_point(|(from, _)| *from < last)..]
+            }
+            (None, Some((host, last))) => {
+                let list = &self.received[host as usize];
+                &list[list.partition_point(|(_, to)| *to < last)..]
+            }
+            (None, None) => return false,
+        };
+        for message in near.iter().take(NEAR) {
+            let used = events.chunks_exact(2).any(|pair| (pair[0], pair[1]) == *message);
+            let Some(next) = self.put(lanes, arrow, *message).filter(|_| !used) else { continue };
+            events.extend([message.0, message.1]);
+            if self.go_on(place + 1, next, events) {
+                return true;
+            }
+            events.truncate(events.len() - 2);
+        }
+        false
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Form, read_known};
+
+    #[test]
+    fn requests_broadcasts_and_gatherings_are_found() {
+        let text = "a send 1\nb receive 1\nb send 2\na receive 2\na send 3\nb receive 3\nc receive 3\nb send 4\nc send 5\na receive 4\na receive 5\n";
+        let log = read_known(text, 1, Form::Plain);
+        let found = |arrows: &[(usize, usize)]| log.executions[0].find_pattern(arrows);
+        assert_eq!(found(&[(0, 1), (1, 0)])[0], [0, 1, 2, 3], "a request and its answer");
+        assert_eq!(found(&[(0, 1), (0, 2)]).first().map(Vec::as_slice), Some(&[0, 1, 4, 6][..]));
+        assert!(found(&[(0, 1), (0, 2)]).contains(&vec![4, 5, 4, 6]), "a broadcast");
+        assert!(found(&[(1, 0), (2, 0)]).contains(&vec![7, 9, 8, 10]), "a gathering");
+        assert!(found(&[(0, 1), (2, 3)]).is_empty() && found(&[(0, 0)]).is_empty() && found(&[]).is_empty());
+        assert!(found(&[(0, 1), (1, 2), (2, 3)]).is_empty(), "there are only three hosts");
+    }
+}

@@ -1,0 +1,295 @@
+//! An execution while it is read, before all of its hosts are known.
+
+use crate::clock::Stamp;
+use crate::columns::{ListEvent, assign};
+use crate::execution::{Clocks, Event, Execution, Remark};
+use crate::vector::VectorClock;
+use lightcone_base::words::shorten;
+use std::collections::BTreeMap;
+
+/// Most entries of clocks that are worked out from messages: where thousands of hosts know of each other, memory ends.
+const ENTRIES_MAX: usize = 20_000_000;
+
+/// What a log says of an event.
+#[derive(Default)]
+pub(super) struct Said<'a> {
+    pub(super) line: usize,
+    pub(super) host: &'a str,
+    pub(super) clock: Option<&'a str>,
+    /// Ids of messages that it sends and that it receives.
+    pub(super) send: Option<&'a str>,
+    pub(super) receive: Option<&'a str>,
+    pub(super) text: String,
+    pub(super) fields: Vec<(String, String)>,
+}
+
+/// Events with hosts numbered in the order in which they are named, be it in a clock.
+#[derive(Default)]
+pub(super) struct Draft {
+    names: Vec<String>,
+    numbers: BTreeMap<String, u32>,
+    pub(super) events: Vec<Event>,
+    pub(super) wrong: Vec<Remark>,
+    /// Lamport clocks as far as there are any, 0 for events without one.
+    lamport: Vec<u64>,
+    has_vectors: bool,
+    /// Clocks without host names, by event. They can be resolved only when all hosts are known.
+    lists: Vec<(usize, Vec<u64>)>,
+    sent: BTreeMap<String, u32>,
+    received: Vec<(String, u32)>,
+}
+
+impl Draft {
+    fn number(&mut self, host: &str) -> u32 {
+        if let Some(number) = self.numbers.get(host) {
+            return *number;
+        }
+        let number = self.names.len() as u32;
+        self.names.push(host.to_string());
+        self.numbers.insert(host.to_string(), number);
+        number
+    }
+
+    /// Takes in an event; one whose clock is none is told and left out.
+    pub(super) fn event(&mut self, said: Said<'_>) {
+        let n = self.events.len() as u32;
+        let source = said.clock.map(str::trim).filter(|clock| !clock.is_empty());
+        let clock = match source.map(|source| self.clock(source)).transpose() {
+            Ok(clock) => clock.unwrap_or_default(),
+            Err(what) => return self.wrong.push(Remark::new(said.line, &what)),
+        };
+        if let Some(id) = said.send
+            && self.sent.insert(id.to_string(), n).is_some()
+        {
+            self.wrong
+                .push(Remark::new(said.line, &format!("message {id} is sent a second time: an id is for one message")));
+        }
+        if let Some(id) = said.receive {
+            self.received.push((id.to_string(), n));
+        }
+        let host = self.number(said.host);
+        self.events.push(Event {
+            line: said.line,
+            host,
+            text: said.text.into(),
+            fields: said.fields.into(),
+            // In the order of the text, until all hosts are known.
+            clock: VectorClock::new(&clock),
+        });
+    }
+
+    /// Reads the clock of the next event, and returns the entries that name their hosts.
+    fn clock(&mut self, source: &str) -> Result<Vec<(u32, u64)>, String> {
+        let wrong = |what: &str| format!("the clock is {what}: {}", shorten(source, 60));
+        if source.bytes().all(|b| b.is_ascii_digit()) {
+            let value = source.parse().map_err(|_| wrong("too large"))?;
+            self.lamport.resize(self.events.len(), 0);
+            self.lamport.push(value);
+            return Ok(Vec::new());
+        }
+        let stamp = Stamp::parse(source)
+            .ok_or_else(|| wrong("not a map or list of whole numbers, such as {\"P1\":1} or [1,0]"))?;
+        self.has_vectors = true;
+        if stamp.is_list() {
+            self.lists.push((self.events.len(), stamp.counters));
+            return Ok(Vec::new());
+        }
+        Ok(stamp.names.iter().map(|name| self.number(name)).zip(stamp.counters).collect())
+    }
+
+    /// Gives the entries of list clocks their hosts, and leaves out lines whose host has no position in the list.
+    fn resolve_lists(&mut self) {
+        let (lists, names) = (std::mem::take(&mut self.lists), self.names.clone());
+        let events: Vec<ListEvent<'_>> =
+            lists.iter().map(|(n, counters)| (&*names[self.events[*n].host as usize], &counters[..])).collect();
+        let (columns, _) = assign(&events);
+        let mut owners: BTreeMap<usize, u32> =
+            columns.iter().map(|(host, column)| (*column, self.number(host))).collect();
+        let mut keep = vec![true; self.events.len()];
+        for ((n, _), (host, counters)) in lists.iter().zip(events) {
+            let mut owner =
+                |column| *owners.entry(column).or_insert_with(|| self.number(&format!("position {}", column + 1)));
+            let clock: Vec<(u32, u64)> =
+                (0..).zip(counters).map(|(column, counter)| (owner(column), *counter)).collect();
+            self.events[*n].clock = VectorClock::new(&clock);
+            keep[*n] = columns.contains_key(host);
+            if !keep[*n] {
+                let what = format!("no position in the clock belongs to {host}, so this line is skipped");
+                self.wrong.push(Remark::new(self.events[*n].line, &what));
+            }
+        }
+        let mut keep = keep.into_iter();
+        self.events.retain(|_| keep.next() == Some(true));
+    }
+
+    /// The execution, with its hosts in the order of their first events, and what is wrong with it.
+    pub(super) fn finish(mut self, label: String) -> Execution {
+        self.resolve_lists();
+        let mut places = vec![None; self.names.len()];
+        let mut hosts = Vec::new();
+        for event in &self.events {
+            places[event.host as usize].get_or_insert_with(|| {
+                hosts.push(self.names[event.host as usize].clone());
+                hosts.len() as u32 - 1
+            });
+        }
+        let mut strangers: BTreeMap<u32, usize> = BTreeMap::new();
+        for event in &mut self.events {
+            event.host = places[event.host as usize].unwrap_or_default();
+            let mut clock: Vec<(u32, u64)> = Vec::with_capacity(event.clock.len());
+            // Of an entry that stands there twice the last one counts, as in JSON everywhere.
+            for (host, entry) in event.clock.iter().rev() {
+                match places[host as usize] {
+                    Some(place) => clock.push((place, entry)),
+                    None if entry > 0 => drop(strangers.entry(host).or_insert(event.line)),
+                    None => {}
+                }
+            }
+            clock.sort_by_key(|(host, _)| *host);
+            clock.dedup_by_key(|(host, _)| *host);
+            clock.retain(|(_, entry)| *entry > 0);
+            event.clock = VectorClock::new(&clock);
+        }
+        for (host, line) in strangers {
+            let name = &self.names[host as usize];
+            self.wrong.push(Remark::new(line, &format!("the clock names {name}, of which there is no event")));
+        }
+        let mut lamport = self.lamport;
+        if !lamport.is_empty() {
+            lamport.resize(self.events.len(), 0);
+        }
+        let mut execution =
+            Execution { label, hosts, events: self.events, lamport, impossible: self.wrong, ..Execution::default() };
+        if self.has_vectors || execution.events.is_empty() {
+            execution.lamport = Vec::new();
+            execution.look_at_clocks();
+        } else if !self.sent.is_empty() || !self.received.is_empty() {
+            execution.pair(&self.sent, self.received);
+        } else if !execution.lamport.is_empty() {
+            execution.clocks = Clocks::Lamport;
+            execution.count();
+        } else {
+            let line = execution.events[0].line;
+            let what = "no event has a clock, or the id of a message that it sends or receives";
+            execution = Execution { label: execution.label, impossible: execution.impossible, ..Execution::default() };
+            execution.impossible.push(Remark::new(line, what));
+        }
+        execution.look_at_lamport();
+        execution.impossible.sort_by_key(|remark| remark.line);
+        execution.gaps.sort_by_key(|remark| remark.line);
+        execution
+    }
+}
+
+impl Execution {
+    /// Gives each event its number at its host as the one entry of its clock.
+    fn count(&mut self) {
+        let mut counts = vec![0; self.hosts.len()];
+        for event in &mut self.events {
+            let count = &mut counts[event.host as usize];
+            *count += 1;
+            event.clock = VectorClock::new(&[(event.host, *count)]);
+        }
+    }
+
+    /// Pairs sendings and receipts, and works clocks out from them.
+    fn pair(&mut self, sent: &BTreeMap<String, u32>, received: Vec<(String, u32)>) {
+        self.clocks = Clocks::Messages;
+        for (id, to) in received {
+            let line = self.events[to as usize].line;
+            match sent.get(&id) {
+                Some(from) if *from != to => self.messages.push((*from, to)),
+                Some(_) => {
+                    self.impossible.push(Remark::new(line, &format!("message {id} is received in its own sending")))
+                }
+                None => self
+                    .gaps
+                    .push(Remark::new(line, &format!("message {id} is received, and the log lacks its sending"))),
+            }
+        }
+        let placed = self.placed();
+        let (kept, early): (Vec<_>, Vec<_>) = std::mem::take(&mut self.messages)
+            .into_iter()
+            .partition(|(from, to)| placed[*to as usize].heard.iter().any(|(source, _)| source == from));
+        self.messages = kept;
+        for (from, to) in early {
+            let what =
+                format!("a message is received that is sent only later, in line {}", self.events[from as usize].line);
+            self.impossible.push(Remark::new(self.events[to as usize].line, &what));
+        }
+        let mut order: Vec<u32> = (0..placed.len() as u32).collect();
+        order.sort_by_key(|n| placed[*n as usize].step);
+        let mut last: Vec<Vec<(u32, u64)>> = vec![Vec::new(); self.hosts.len()];
+        let mut entries = 0;
+        for n in order {
+            let host = self.events[n as usize].host;
+            let mut clock = std::mem::take(&mut last[host as usize]);
+            if entries < ENTRIES_MAX {
+                for (source, _) in &placed[n as usize].heard {
+                    clock = joined(&clock, &self.events[*source as usize].clock);
+                }
+            }
+            match clock.binary_search_by_key(&host, |(host, _)| *host) {
+                Ok(at) => clock[at].1 += 1,
+                Err(at) => clock.insert(at, (host, 1)),
+            }
+            entries += clock.len();
+            self.events[n as usize].clock = VectorClock::new(&clock);
+            last[host as usize] = clock;
+        }
+        if entries >= ENTRIES_MAX {
+            let what = "so many hosts know of each other that clocks are not worked out to the end";
+            self.impossible.push(Remark::new(self.events.last().map_or(1, |event| event.line), what));
+        }
+    }
+
+    /// Lamport clocks grow at each host, and from a sending to its receipt.
+    fn look_at_lamport(&mut self) {
+        if self.lamport.is_empty() {
+            return;
+        }
+        let mut last = vec![0; self.hosts.len()];
+        for (event, &value) in self.events.iter().zip(&self.lamport).filter(|(_, value)| **value > 0) {
+            let before = std::mem::replace(&mut last[event.host as usize], value);
+            if value <= before {
+                let host = &self.hosts[event.host as usize];
+                let what =
+                    format!("the clock of {host} is {value}, and was {before} before: it must grow with each event");
+                self.impossible.push(Remark::new(event.line, &what));
+            }
+        }
+        for &(from, to) in &self.messages {
+            let (sent, received) = (self.lamport[from as usize], self.lamport[to as usize]);
+            if received > 0 && received <= sent {
+                let what = format!(
+                    "the clock is {received}, and was {sent} when the message was sent: a receipt has the larger one"
+                );
+                self.impossible.push(Remark::new(self.events[to as usize].line, &what));
+            }
+        }
+    }
+}
+
+/// The larger entry of each host.
+fn joined(one: &[(u32, u64)], other: &VectorClock) -> Vec<(u32, u64)> {
+    let mut all: Vec<(u32, u64)> = Vec::with_capacity(one.len().max(other.len()) + 1);
+    let (mut one, mut other) = (one.iter().copied().peekable(), other.iter().peekable());
+    loop {
+        match (one.peek().copied(), other.peek().copied()) {
+            (Some((a, x)), Some((b, y))) if a == b => {
+                all.push((a, x.max(y)));
+                one.next();
+                other.next();
+            }
+            (Some(entry), next) if next.is_none_or(|(b, _)| entry.0 < b) => {
+                all.push(entry);
+                one.next();
+            }
+            (_, Some(entry)) => {
+                all.push(entry);
+                other.next();
+            }
+            _ => return all,
+        }
+    }
+}

@@ -1,0 +1,243 @@
+//! The rules, watched from outside: by what each process had sent and delivered, never by the protocol's own
+//! vectors. A multicast is known by its origin and its number.
+
+use super::words::{all_lacking, name_of, short};
+use super::{About, CausalMulticast, Letter, missing};
+use lightcone_base::log::Log;
+use lightcone_kit::deliveries::{Known, Once};
+use lightcone_protocol::{Broken, Check, Context, Guard, Seen, Watch};
+use lightcone_trace::{Kind, NodeId, Record, RecordId};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+type Watching<'a> = Watch<'a, CausalMulticast>;
+
+pub(super) fn all(ctx: &Context<CausalMulticast>) -> Vec<Guard<CausalMulticast>> {
+    let sent = Sent(vec![Log::default(); ctx.processes()]);
+    let (delivered, pasts) = (Known::new(ctx.processes()), vec![Log::default(); ctx.processes()]);
+    let newest = vec![ctx.setup.clocks.iter().enumerate().map(|(me, clock)| clock[me]).collect(); ctx.processes()];
+    let order =
+        CausalOrder { sent: sent.clone(), delivered: delivered.clone(), pasts, newest, private: BTreeMap::new() };
+    vec![
+        Guard::of("causal-order", order),
+        Guard::of("no-duplication", Once::new(ctx, called)),
+        Guard::of("stuck", Stuck { sent, delivered }),
+    ]
+}
+
+fn called(watch: &Watching<'_>, record: &Record) -> String {
+    let letter = delivers(watch, record).expect("it is a delivery");
+    format!("{}, “{}”,", name_of(watch.ctx, letter), short(letter))
+}
+
+/// The multicast that a record sends.
+fn sends<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'a Arc<Letter>> {
+    let letter = (record.kind == Kind::Send).then(|| watch.history.messages.at(record.message as usize));
+    letter.filter(|letter| letter.private.is_none())
+}
+
+/// The multicast that a record delivers.
+fn delivers<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'a Letter> {
+    match &watch.history.note(record)?.about {
+        About::Delivered(letter, _) if record.kind == Kind::Deliver => Some(letter),
+        _ => None,
+    }
+}
+
+/// A multicast that was sent.
+#[derive(Clone, Debug)]
+struct One {
+    seq: u32,
+    letter: Arc<Letter>,
+    send: RecordId,
+    /// What its sender had sent and delivered since its last multicast: a part of the sender's past.
+    past: (u32, u32),
+}
+
+/// Everything that was sent, by origin; the numbers of each rise.
+#[derive(Clone, Debug)]
+struct Sent(Vec<Log<One>>);
+
+impl Sent {
+    fn add(&mut self, letter: &Arc<Letter>, send: RecordId, past: (u32, u32)) {
+        let one = One { seq: letter.seq(), letter: Arc::clone(letter), send, past };
+        self.0[usize::from(letter.origin)].push(one);
+    }
+
+    fn find(&self, origin: NodeId, seq: u32) -> Option<&One> {
+        let log = &self.0[usize::from(origin)];
+        log.get(log.partition_point(|one| one.seq < seq)).filter(|one| one.seq == seq)
+    }
+}
+
+/// Nobody delivers a multicast before everything that its sender had sent or delivered when it sent it.
+///
+/// It is enough to ask for what is new since the sender's last multicast: that one is among it, and was held to
+/// the same when it was delivered. Once something was delivered too early this no longer holds, but then the
+/// rule is broken already.
+#[derive(Clone, Debug)]
+struct CausalOrder {
+    sent: Sent,
+    delivered: Known,
+    /// What each process has sent and delivered, in order.
+    pasts: Vec<Log<(NodeId, u32)>>,
+    /// Of each process, the newest multicast of each origin that it has sent or delivered.
+    newest: Vec<Vec<u32>>,
+    /// The same of its sender for each message to one process, and the record that sent it.
+    private: BTreeMap<(NodeId, u32), (Vec<u32>, RecordId)>,
+}
+
+impl CausalOrder {
+    /// A process takes note of a multicast.
+    fn note(&mut self, me: NodeId, letter: &Letter) {
+        let newest = &mut self.newest[usize::from(me)][usize::from(letter.origin)];
+        *newest = letter.seq().max(*newest);
+    }
+
+    /// A message to one process is handed up: the same is asked of it, though it is in nobody's past itself.
+    fn private(&self, ctx: &Context<CausalMulticast>, id: RecordId, me: NodeId, letter: &Letter) -> Option<Broken> {
+        let (known, send) = self.private.get(&(letter.origin, letter.private?))?;
+        let have = &self.newest[usize::from(me)];
+        let origin = known.iter().zip(have).position(|(known, have)| known > have)?;
+        let log = &self.sent.0[origin];
+        let before = log.get(log.partition_point(|one| one.seq <= have[origin]))?;
+        Some(Broken {
+            explain: format!(
+                "{} hands up “{}” of {} before {}, “{}”, which {} had {} when it sent it.",
+                ctx.name(me),
+                short(letter),
+                ctx.name(letter.origin),
+                name_of(ctx, &before.letter),
+                short(&before.letter),
+                ctx.name(letter.origin),
+                if origin == usize::from(letter.origin) { "sent" } else { "delivered" },
+            ),
+            events: vec![before.send, *send, id],
+        })
+    }
+}
+
+impl Check<CausalMulticast> for CausalOrder {
+    fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
+        let me = usize::from(record.node);
+        if let Some(letter) = sends(watch, record) {
+            let past = &mut self.pasts[me];
+            let log = &self.sent.0[me];
+            let from = log.len().checked_sub(1).map_or(0, |last| log.at(last).past.1);
+            self.sent.add(letter, id, (from, past.len() as u32));
+            past.push((letter.origin, letter.seq()));
+            self.note(record.node, letter);
+            return None;
+        }
+        if record.kind == Kind::Send {
+            let letter = watch.history.messages.at(record.message as usize);
+            let known = self.newest[me].clone();
+            self.private.extend(letter.private.map(|number| ((letter.origin, number), (known, id))));
+            return None;
+        }
+        if let (Kind::State, Some(About::Delivered(letter, _))) =
+            (record.kind, watch.history.note(record).map(|note| &note.about))
+        {
+            return self.private(watch.ctx, id, record.node, letter);
+        }
+        let letter = delivers(watch, record)?;
+        self.note(record.node, letter);
+        let item = letter.item()?;
+        let one = self.sent.find(letter.origin, letter.seq())?;
+        let past = &self.pasts[usize::from(letter.origin)];
+        let needed = (one.past.0..one.past.1).map(|i| *past.at(i as usize));
+        let lacks = needed.clone().find(|&(origin, seq)| !self.delivered.has(record.node, (origin, seq.into())));
+        if self.delivered.add(record.node, item) && letter.origin != record.node {
+            self.pasts[me].push((letter.origin, letter.seq()));
+        }
+        let (origin, seq) = lacks?;
+        let One { letter: before, send: first, .. } = self.sent.find(origin, seq)?;
+        let ctx = watch.ctx;
+        Some(Broken {
+            explain: format!(
+                "{} delivers {}, “{}”, before {}, “{}”, which {} had {} when it sent it.",
+                ctx.name(record.node),
+                name_of(ctx, letter),
+                short(letter),
+                name_of(ctx, before),
+                short(before),
+                ctx.name(letter.origin),
+                if origin == letter.origin { "sent" } else { "delivered" },
+            ),
+            events: vec![*first, one.send, id],
+        })
+    }
+}
+
+/// In the end everybody has delivered everything, and no buffer holds anything.
+#[derive(Clone, Debug)]
+struct Stuck {
+    sent: Sent,
+    delivered: Known,
+}
+
+impl Stuck {
+    /// The earliest multicast that somebody has not delivered, and who.
+    fn earliest(&self) -> Option<(NodeId, NodeId, &One)> {
+        let all = 0..self.sent.0.len() as NodeId;
+        let lacks = all.clone().flat_map(|me| {
+            all.clone().filter_map(move |origin| {
+                let lacked = |one: &&One| !self.delivered.has(me, (origin, one.seq.into()));
+                let one = self.sent.0[usize::from(origin)].iter_from(0).find(lacked)?;
+                Some((me, origin, one))
+            })
+        });
+        lacks.min_by_key(|(me, _, one)| (one.send, *me))
+    }
+
+    /// For what a message in a buffer waits, and whether that can come at all.
+    fn waits(&self, ctx: &Context<CausalMulticast>, vector: &[u32], letter: &Letter) -> String {
+        let lacks = missing(vector, letter);
+        let Some(first) = lacks.first() else { return "nobody looks at it again, though nothing is missing".into() };
+        let lost = self.sent.find(first.component, first.has + 1).is_none();
+        let never = if lost { ", which was never sent" } else { "" };
+        format!("it waits for {}{never}", all_lacking(ctx, &lacks))
+    }
+}
+
+impl Check<CausalMulticast> for Stuck {
+    fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
+        if let Some(letter) = sends(watch, record) {
+            self.sent.add(letter, id, (0, 0));
+        } else if let Some(letter) = delivers(watch, record) {
+            self.delivered.add(record.node, (letter.origin, letter.seq().into()));
+        }
+        None
+    }
+
+    fn settled(&mut self, watch: &Watching<'_>, seen: &[Seen<'_, CausalMulticast>]) -> Option<Broken> {
+        let ctx = watch.ctx;
+        if let Some((me, origin, one)) = self.earliest() {
+            let disk = seen[usize::from(me)].durable;
+            let held = disk.buffer.iter().find(|(l, _)| (l.origin, l.seq()) == (origin, one.seq));
+            let why = match held {
+                Some((letter, _)) => format!("in its buffer {}", self.waits(ctx, &disk.vector, letter)),
+                None => "it has not arrived".into(),
+            };
+            let trace = &watch.history.trace;
+            let arrived = |&id: &RecordId| {
+                let record = trace.record(id);
+                (record.kind, record.node, record.cause) == (Kind::Receive, me, one.send)
+            };
+            let receive = (one.send.max(trace.first())..trace.len()).find(arrived);
+            let (name, from, seq) = (ctx.name(me), ctx.name(origin), one.seq);
+            return Some(Broken {
+                explain: format!("{name} will never deliver {from}'s multicast {seq}: {why}."),
+                events: [one.send].into_iter().chain(receive).collect(),
+            });
+        }
+        let full = seen.iter().position(|s| !s.durable.buffer.is_empty() || s.durable.owed.is_some())?;
+        let waits =
+            seen[full].durable.buffer.first().map(|(letter, _)| self.waits(ctx, &seen[full].durable.vector, letter));
+        let explain = match waits {
+            Some(waits) => format!("{} still holds a message back: {waits}.", ctx.names[full]),
+            None => format!("{} still owes a delivery.", ctx.names[full]),
+        };
+        Some(Broken { explain, events: Vec::new() })
+    }
+}

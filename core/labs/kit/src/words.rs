@@ -1,0 +1,77 @@
+//! Words that several labs say alike.
+
+use lightcone_base::json::{JsonObject, Payload};
+use lightcone_base::words as base;
+use lightcone_protocol::{Context, Protocol};
+use lightcone_trace::NodeId;
+
+/// Longest text of a message as its label in the diagram, in characters: the inspector has the whole.
+const MESSAGE_CHARS_MAX: usize = 24;
+/// Longest name or value within a label, in characters.
+const NAME_CHARS_MAX: usize = 16;
+
+/// What a message says, as its label.
+pub fn message(text: &str) -> String {
+    base::shorten(text, MESSAGE_CHARS_MAX)
+}
+
+/// A name or a value within a label.
+pub fn shorten(text: &str) -> String {
+    base::shorten(text, NAME_CHARS_MAX)
+}
+
+/// A user's text within a sentence.
+pub fn quoted(text: &str) -> String {
+    format!("\"{text}\"")
+}
+
+/// The name of a key, queue, lock or node, in quotes unless it is a single word.
+pub fn quote_name(text: &str) -> String {
+    if text.is_empty() || text.contains(char::is_whitespace) { quoted(text) } else { text.into() }
+}
+
+/// Like [`quote_name`], shortened for a label.
+pub fn short_name(text: &str) -> String {
+    quote_name(&shorten(text))
+}
+
+/// Whether a label puts the user's text in quotes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Quoting {
+    /// For a label on its own: beside an arrow or in a trace.
+    Off,
+    /// For a label within a sentence.
+    On,
+}
+
+impl Quoting {
+    /// The text, quoted if quoting is on.
+    #[must_use]
+    pub fn text(self, text: String) -> String {
+        if self == Quoting::On { quoted(&text) } else { text }
+    }
+
+    /// A JSON value, cut down by `shorten`. Only strings are quoted, so that 1 and "1" stay distinct.
+    pub fn value(self, value: &Payload, shorten: fn(&str) -> String) -> String {
+        let text = shorten(&value.shown());
+        if value.json().starts_with('"') { self.text(text) } else { text }
+    }
+}
+
+/// A vector as an object, for `data`: the first processes by their names, each with its number.
+pub fn vector<P: Protocol>(ctx: &Context<P>, vector: &[u32]) -> String {
+    let mut o = JsonObject::new();
+    for (name, value) in ctx.names.iter().zip(vector) {
+        o.int(name, *value);
+    }
+    o.end()
+}
+
+/// Names of processes in a sentence: `P1, P2 and P3`.
+pub fn names<P: Protocol>(ctx: &Context<P>, nodes: &[NodeId], joint: &str) -> String {
+    let names: Vec<&str> = nodes.iter().map(|&node| ctx.name(node)).collect();
+    match names.split_last() {
+        Some((last, rest)) if !rest.is_empty() => format!("{} {joint} {last}", rest.join(", ")),
+        _ => names.concat(),
+    }
+}

@@ -1,0 +1,72 @@
+//! What the settings lead to.
+
+use crate::Setup;
+use lightcone_base::json::millis_text;
+use lightcone_protocol::Outlook;
+use lightcone_tables::LinkRule;
+use lightcone_trace::frame::{Field, Mark};
+
+/// Whether a consumer is done before its message is somebody else's.
+pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
+    let ms = |us: u64| format!("{} ms", millis_text(us / 1000 * 1000));
+    let round_us = 2 * rule.delay.slow_us();
+    // There and back, perhaps through another broker, with a write to disk.
+    let needs_us = setup.process_us + 2 * round_us + setup.disk_us;
+    let numbers = vec![
+        Field::new("a message is invisible", format!("for {}", ms(setup.visibility_us))),
+        Field::new("until it is acknowledged", format!("seldom over {}", ms(needs_us))),
+        Field::new("a dead broker is suspected", format!("after {}", ms(setup.suspect_us))),
+        Field::new("a round trip", format!("seldom over {}", ms(round_us))),
+    ];
+    let (mark, says) = if setup.process_us >= setup.visibility_us && setup.accept_late_ack {
+        (
+            Mark::Bad,
+            "Processing takes longer than the visibility timeout: a consumer that asks in the meantime gets the same message again.",
+        )
+    } else if setup.process_us >= setup.visibility_us {
+        (
+            Mark::Bad,
+            "A consumer works longer than its message is invisible: every acknowledgement comes too late, and the message is delivered \
+             again and again.",
+        )
+    } else if needs_us >= setup.visibility_us {
+        (Mark::Held, "Some acknowledgements come too late, and their messages may be delivered twice.")
+    } else if round_us >= setup.suspect_us {
+        (Mark::Bad, "Heartbeats take longer than the brokers wait for each other: they take living ones for dead.")
+    } else {
+        (Mark::Plain, "Steady: a message is delivered twice only where something fails.")
+    };
+    Outlook { title: "Timing", numbers, says: says.into(), mark }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lightcone_engine::run;
+
+    #[test]
+    fn the_outlook_says_what_happens() {
+        let played = |setup: &str| {
+            let act = |at, node, op, args| {
+                format!(r#"{{"at_ms":{at},"act":{{"request":{{"node":"{node}","op":"{op}","args":{args}}}}}}}"#)
+            };
+            let acts = [act(50, "p1", "produce", r#"{"message":"pay"}"#), act(200, "w1", "drain", "{}")].join(",");
+            run(crate::parse(&format!(
+                r#"{{"format":"lightcone/1","lab":"queue","setup":{setup},"acts":[{acts}],"until_ms":3000}}"#
+            ))
+            .expect("a scenario"))
+        };
+        let redelivered = |run: &lightcone_engine::Run| {
+            run.metrics().into_iter().find(|(name, _)| *name == "redelivered").map_or(0, |(_, value)| value)
+        };
+        for (setup, mark, again) in [
+            ("{}", Mark::Plain, false),
+            (r#"{"process_ms":400}"#, Mark::Bad, false),
+            (r#"{"process_ms":400,"late_ack":"refuse"}"#, Mark::Bad, true),
+        ] {
+            let run = played(setup);
+            assert_eq!(run.outlook().expect("this lab has one").mark, mark, "{setup}");
+            assert_eq!(redelivered(&run) > 0, again, "{setup}");
+        }
+    }
+}

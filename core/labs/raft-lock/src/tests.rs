@@ -1,0 +1,22 @@
+//! Tests beside the protocol: facts with known answers, dialogues, numbers of messages.
+
+mod facts;
+mod golden;
+mod leases;
+mod numbers;
+mod policies;
+mod scenarios;
+mod situations;
+
+use lightcone_engine::{Run, run};
+use serde_json::Value;
+
+/// Runs a scenario given as JSON.
+fn play(text: &str) -> Run {
+    run(crate::parse(text).unwrap_or_else(|e| panic!("{e}\n{text}")))
+}
+
+/// The lines of a trace.
+fn lines(run: &Run) -> Vec<Value> {
+    (0..run.trace().len()).map(|id| serde_json::from_str(&run.line(id)).expect("a line is JSON")).collect()
+}

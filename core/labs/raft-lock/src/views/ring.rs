@@ -1,0 +1,64 @@
+//! What stands beside the processes in the cluster: the votes of those who want to lead, and places in the queues of locks.
+
+use super::{Saw, Server, newest, server_of};
+use crate::{Ctx, Standing};
+use lightcone_kit::words::shorten;
+use lightcone_trace::NodeId;
+use lightcone_trace::frame::{Badge, Sign};
+use std::collections::BTreeMap;
+
+/// Whether a server's votes are news: it asks for them, or it has just won with them.
+pub(super) fn counts_votes(server: &Server) -> bool {
+    match server.role {
+        Standing::PreCandidate | Standing::Candidate => true,
+        Standing::Leader => server.lead.as_ref().is_some_and(|lead| server.commit < lead.first),
+        Standing::Follower => false,
+    }
+}
+
+/// Who is for a server, as a bit for each: those that it has heard, and once it has won also those that have said so since.
+pub(super) fn yes(server: &Server, me: NodeId, servers: &[Saw<'_>]) -> u16 {
+    let given = |other: &Saw<'_>| other.durable.term == server.term && other.durable.voted_for == Some(me);
+    let late = servers.iter().enumerate().filter(|(_, other)| server.role == Standing::Leader && given(other));
+    late.fold(server.votes.0, |all, (i, _)| all | 1 << i)
+}
+
+/// For each candidate a sign for each server's vote, for each client that waits its place in the queue.
+pub(crate) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
+    let servers = &seen[..ctx.setup.servers.count()];
+    let stands = |(me, seen): (usize, &Saw<'_>)| {
+        let server = server_of(seen).filter(|server| counts_votes(server))?;
+        let me = me as NodeId;
+        let yes = yes(server, me, servers);
+        let vote = |other: usize| {
+            let bit = 1 << other;
+            let disk = servers[other].durable;
+            // Given and on disk there. Of a PreVote no disk knows.
+            let given = disk.term == server.term && disk.voted_for == Some(me);
+            let sign = match server.votes.1 {
+                _ if yes & bit != 0 => Sign::Have,
+                no if no & bit != 0 => Sign::Refused,
+                _ if given && server.role == Standing::Candidate => Sign::Coming,
+                _ => Sign::Open,
+            };
+            Badge { sign, name: ctx.names[other].clone(), says: format!("vote of {}", ctx.names[other]) }
+        };
+        Some((me, (0..servers.len()).map(vote).collect()))
+    };
+    let mut all: Vec<(NodeId, Vec<Badge>)> = servers.iter().enumerate().filter_map(stands).collect();
+    all.extend(places(servers));
+    all
+}
+
+/// Who waits for a lock, and as which one, as the server knows that has applied most.
+fn places(servers: &[Saw<'_>]) -> BTreeMap<NodeId, Vec<Badge>> {
+    let mut all = BTreeMap::<NodeId, Vec<Badge>>::new();
+    for (lock, resource) in newest(servers).into_iter().flat_map(|server| &server.machine.resources) {
+        for (i, waiter) in resource.queue.iter().enumerate() {
+            let name = (i + 1).to_string();
+            let says = format!("place {name} in the queue for {}", shorten(lock));
+            all.entry(waiter.client).or_default().push(Badge { sign: Sign::Open, name, says });
+        }
+    }
+    all
+}

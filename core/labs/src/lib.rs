@@ -1,0 +1,50 @@
+//! The list of all labs.
+//!
+//! Each lab is a crate with a protocol, its tables, checks, scenarios and tests. It depends on neither the simulator nor
+//! another lab; shared code is in [`kit`]. All other code finds labs through [`LABS`], [`find`] and [`parse`].
+
+pub use lightcone_causal_kv as causal_kv;
+pub use lightcone_causal_multicast as causal_multicast;
+pub use lightcone_kit as kit;
+pub use lightcone_mesi as mesi;
+pub use lightcone_queue as queue;
+pub use lightcone_raft_lock as raft_lock;
+pub use lightcone_total_order as total_order;
+pub use lightcone_vector_clocks as vector_clocks;
+pub use lightcone_zk_lock as zk_lock;
+
+use lightcone_base::json::InputError;
+use lightcone_protocol::Lab;
+use lightcone_scenario::Scenario;
+
+/// All labs, in the order in which they are shown.
+pub static LABS: &[&dyn Lab] = &[
+    &vector_clocks::LAB,
+    &total_order::LAB,
+    &causal_multicast::LAB,
+    &causal_kv::LAB,
+    &zk_lock::LAB,
+    &raft_lock::LAB,
+    &queue::LAB,
+    &mesi::LAB,
+];
+
+/// A lab by its id.
+#[must_use]
+pub fn find(id: &str) -> Option<&'static dyn Lab> {
+    LABS.iter().copied().find(|lab| lab.spec().id == id)
+}
+
+/// The ids of all labs.
+#[must_use]
+pub fn ids() -> Vec<&'static str> {
+    LABS.iter().map(|lab| lab.spec().id).collect()
+}
+
+/// Reads a scenario of one of the [`LABS`].
+///
+/// # Errors
+/// One sentence with the JSON path of what is wrong.
+pub fn parse(text: &str) -> Result<Scenario, InputError> {
+    Scenario::parse(text, LABS)
+}

@@ -1,0 +1,120 @@
+//! A log of somebody's own program as a scenario: its events and messages in the same order, so that one can break them.
+
+use lightcone_base::json::{JsonObject, millis_text, quote};
+use lightcone_imports::{Clocks, Execution};
+use lightcone_kit::group::PROCESSES_MAX;
+
+/// Most events that become acts: what one can still follow, and a file that one can still read.
+const EVENTS_MAX: usize = 300;
+/// From one step of the log to the next, in microseconds.
+const EVERY_US: u64 = 10_000;
+/// An event that both receives and sends is two here: the second comes so much later, in microseconds.
+const SPLIT_US: u64 = 2_000;
+/// Longest text of a message, in characters: it stands beside its arrow.
+const TEXT_CHARS: usize = 40;
+
+/// The scenario as JSON.
+pub(crate) fn scenario(execution: &Execution) -> Result<String, String> {
+    let processes = execution.hosts.len() as u64;
+    if processes > PROCESSES_MAX {
+        return Err(format!("the lab has at most {PROCESSES_MAX} processes, and this log has {processes} hosts"));
+    }
+    if execution.clocks == Clocks::Lamport {
+        return Err("Lamport clocks do not say which messages there were".into());
+    }
+    let placed = execution.placed();
+    let mut order: Vec<usize> = (0..placed.len()).collect();
+    order.sort_by_key(|n| placed[*n].step);
+    let source = match order.len() > EVENTS_MAX {
+        true => format!("From the first {EVENTS_MAX} events of a log"),
+        false => "From a log".into(),
+    };
+    order.truncate(EVENTS_MAX);
+    let end = order.last().map_or(0, |n| placed[*n].step);
+    let mut receipts: Vec<Vec<usize>> = vec![Vec::new(); placed.len()];
+    for (n, place) in placed.iter().enumerate() {
+        place.heard.iter().for_each(|(source, _)| receipts[*source as usize].push(n));
+    }
+    let host = |n: usize| execution.events[n].host as usize;
+    let mut sent = vec![vec![0u64; execution.hosts.len()]; execution.hosts.len()];
+    let mut acts = Vec::new();
+    for n in order {
+        let at_us = u64::from(placed[n].step) * EVERY_US;
+        let heard = !placed[n].heard.is_empty();
+        receipts[n].sort_by_key(|to| host(*to));
+        receipts[n].dedup_by_key(|to| host(*to));
+        if receipts[n].is_empty() {
+            if !heard {
+                acts.push(act(at_us, "request", &request(host(n), "local", "{}")));
+            }
+            continue;
+        }
+        let at_us = at_us + if heard { SPLIT_US } else { 0 };
+        let text: String = execution.events[n].text.chars().take(TEXT_CHARS).collect();
+        let mut args = JsonObject::new();
+        args.text("message", &text).list("to", receipts[n].iter().map(|to| quote(&name(host(*to)))));
+        acts.push(act(at_us, "request", &request(host(n), "multicast", &args.end())));
+        for &to in &receipts[n] {
+            let count = &mut sent[host(n)][host(to)];
+            *count += 1;
+            let flight_us = u64::from(placed[to].step) * EVERY_US - at_us - 1;
+            let mut message = JsonObject::new();
+            message.text("from", &name(host(n))).text("to", &name(host(to))).int("n", *count);
+            acts.push(act(at_us + 1, "message", &message.raw("deliver_in_ms", &millis_text(flight_us)).end()));
+        }
+    }
+    let hosts = execution.hosts.iter().enumerate().map(|(n, host)| format!("{} is {host}", name(n)));
+    let mut o = JsonObject::new();
+    o.text("format", "lightcone/1").text("lab", super::SPEC.id);
+    o.text("title", &format!("{source}: {}", hosts.collect::<Vec<_>>().join(", "))).int("seed", 1);
+    o.raw("setup", &JsonObject::new().int("processes", processes).end());
+    o.raw("network", &JsonObject::new().raw("delay_ms", &millis_text(EVERY_US)).end());
+    o.list("acts", acts).raw("until_ms", &millis_text((u64::from(end) + 1) * EVERY_US));
+    Ok(o.end())
+}
+
+fn name(host: usize) -> String {
+    format!("P{}", host + 1)
+}
+
+fn request(host: usize, op: &str, args: &str) -> String {
+    JsonObject::new().text("node", &name(host)).text("op", op).raw("args", args).end()
+}
+
+fn act(at_us: u64, kind: &str, json: &str) -> String {
+    let act = JsonObject::new().raw(kind, json).end();
+    JsonObject::new().raw("at_ms", &millis_text(at_us)).raw("act", &act).end()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lightcone_imports::{Form, read_known};
+
+    #[test]
+    fn in_the_lab_the_events_of_a_log_stand_to_each_other_as_in_the_log() {
+        let text = "anna send 1\nben thinks\nben receive 1\nben send 2\ncleo receive 2\nanna receive 2\nanna rests\ncleo send 3\nben receive 3\n";
+        let log = read_known(text, 1, Form::Plain);
+        let execution = &log.executions[0];
+        let scenario = crate::parse(&scenario(execution).expect("a scenario")).expect("it is one");
+        assert_eq!(scenario.title, "From a log: P1 is anna, P2 is ben, P3 is cleo");
+        let run = lightcone_engine::run(scenario);
+        let events: Vec<u32> = (0..run.trace().len()).filter(|id| run.trace().record(*id).kind.ticks()).collect();
+        assert_eq!(events.len(), execution.events.len());
+        let clocks: Vec<_> =
+            events.iter().map(|id| run.trace().vector(run.trace().record(*id)).expect("a clock")).collect();
+        let less = |a: &[u32], b: &[u32]| a != b && a.iter().zip(b).all(|(a, b)| a <= b);
+        let before = clocks.iter().map(|a| clocks.iter().filter(|b| less(a, b)).count() as u64).sum::<u64>();
+        assert_eq!(before, execution.pairs().happens_before);
+        assert!(run.violations().is_empty());
+    }
+
+    #[test]
+    fn what_the_lab_cannot_show_is_said() {
+        let many: String = (0..27).map(|n| format!("h{n} {{\"h{n}\":1}} x\n")).collect();
+        for (text, words) in [("a 1 x\nb 2 y\n", "Lamport"), (&many, "at most 26 processes")] {
+            let log = read_known(text, 1, Form::guess(text).expect("a form"));
+            assert!(scenario(&log.executions[0]).expect_err("it cannot").contains(words));
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! Locks that nobody will release, because their holder does not know about them.
+
+use super::super::setup::Job;
+use super::super::tree::{Op, Path, Tree, name, parent, place};
+use super::super::{Note, ZkLock};
+use super::Watching;
+use super::settled::{clients, leader};
+use lightcone_kit::words;
+use lightcone_protocol::{Broken, Check, Seen};
+use lightcone_trace::{NodeId, Record, RecordId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// No request is granted after its client was closed, and no live session holds a lock that its client is unaware of.
+#[derive(Clone, Debug, Default)]
+pub(super) struct NoOrphanLock {
+    /// Each client's last completed `close` request.
+    closed: BTreeMap<NodeId, RecordId>,
+    /// Paths given to `create`. A user who builds a lock node by hand knows about it.
+    created_by_hand: BTreeSet<(NodeId, Path)>,
+}
+
+/// The lock that the node at `path` holds, if it is a lock node and no conflicting node comes before it.
+fn lock_held_by<'a>(tree: &Tree, path: &'a str) -> Option<&'a str> {
+    let (lock, own) = (parent(path)?, place(name(path))?);
+    let mut queue = tree.children(lock)?.into_iter().filter_map(place);
+    queue.all(|other| other.seq >= own.seq || other.shared && own.shared).then_some(lock)
+}
+
+impl Check<ZkLock> for NoOrphanLock {
+    fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
+        let Note::Replied(replied) = watch.history.note(record)? else { return None };
+        let (client, request) = (record.node, record.cause);
+        match &replied.job {
+            Job::Tree(Op::Close) => {
+                self.closed.insert(client, request);
+            }
+            Job::Tree(Op::Create { path, .. }) => {
+                self.created_by_hand.insert((client, Rc::clone(path)));
+            }
+            Job::Lock { path, .. } if replied.ok => {
+                let close = *self.closed.get(&client).filter(|close| request < **close)?;
+                let explain = format!(
+                    "{} gets {} for a request from before it was closed, so nobody is left to release the lock.",
+                    watch.ctx.name(client),
+                    words::quote_name(path)
+                );
+                return Some(Broken { explain, events: vec![request, close, id] });
+            }
+            _ => {}
+        }
+        None
+    }
+
+    /// Only now is an unknown node a violation: until the run settles, the answer to its `create` may be in transit.
+    fn settled(&mut self, watch: &Watching<'_>, seen: &[Seen<'_, ZkLock>]) -> Option<Broken> {
+        let tree = &leader(seen)?.tree;
+        clients(seen).filter(|(_, client)| !client.is_asking()).find_map(|(me, client)| {
+            let is_known = |path: &Path| {
+                let unnumbered = path.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-');
+                client.locks.values().any(|attempt| attempt.node.as_ref().is_some_and(|node| node.path == *path))
+                    || self.created_by_hand.iter().any(|(by, given)| *by == me && given.starts_with(unnumbered))
+            };
+            let mut unknown = tree.owned(client.session).filter(|(path, _)| !is_known(path));
+            let (path, lock) = unknown.find_map(|(path, _)| Some((path, lock_held_by(tree, path)?)))?;
+            let (holder, lock) = (watch.ctx.name(me), words::quote_name(lock));
+            let explain = format!("{holder} holds {lock} with the node {}, but was never told about it.", name(path));
+            Some(Broken { explain, events: Vec::new() })
+        })
+    }
+}

@@ -1,0 +1,30 @@
+//! Tests beside the protocol: dialogues, scenarios, lost messages, settings.
+
+mod closing;
+mod dialogue;
+mod ensemble;
+mod lost;
+mod recipe;
+mod reports;
+mod scenarios;
+mod setup;
+mod znodes;
+
+use lightcone_engine::{Run, run};
+use serde_json::Value;
+
+/// Runs a scenario given as JSON.
+fn play(text: &str) -> Run {
+    run(crate::parse(text).unwrap_or_else(|e| panic!("{e}\n{text}")))
+}
+
+/// The lines of a trace.
+fn lines(run: &Run) -> Vec<Value> {
+    (0..run.trace().len()).map(|id| serde_json::from_str(&run.line(id)).expect("a line is JSON")).collect()
+}
+
+/// The labels of a process's records of one kind.
+fn labels(run: &Run, node: &str, kind: &str) -> Vec<String> {
+    let own = lines(run).into_iter().filter(|line| line["node"] == node && line["kind"] == kind);
+    own.map(|line| labs::golden::word(&line["label"])).collect()
+}

@@ -1,0 +1,74 @@
+//! The file: its text, and who has used it under which token.
+
+use super::{Saw, file_of};
+use crate::Ctx;
+use crate::file::{File, Past};
+use crate::words::deed_text;
+use lightcone_base::json::JsonObject;
+use lightcone_kit::words::message;
+use lightcone_trace::frame::{Cell, Mark, Panel};
+
+/// Most accesses in sight: the newest.
+const PAST_MAX: usize = 16;
+/// Most lines in sight: the newest.
+const LINES_MAX: usize = 20;
+
+fn file<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<&'a File> {
+    file_of(seen.get(usize::from(ctx.setup.file_node()))?)
+}
+
+/// Whether the file has seen an access with an outdated token.
+pub(super) fn has_stale_access(ctx: &Ctx, seen: &[Saw<'_>]) -> bool {
+    file(ctx, seen).is_some_and(|file| file.past.iter_from(0).any(is_stale))
+}
+
+fn is_stale(past: &Past) -> bool {
+    past.old || !past.accepted
+}
+
+/// The newest accesses. Those with an outdated token come first, because they are what fencing is about.
+pub(super) fn accesses(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
+    let title = "File access log".to_string();
+    let Some(file) = file(ctx, seen).filter(|file| !file.past.is_empty()) else {
+        let says = "Nobody has used the file.".into();
+        return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
+    };
+    let row = |(i, past): (usize, &Past)| {
+        let (result, mark) = match past.accepted {
+            true if past.old => ("accepted, though old", Mark::Bad),
+            true => ("accepted", Mark::Plain),
+            false => ("rejected", Mark::Missing),
+        };
+        let cells = vec![
+            Cell::marked(result, mark),
+            Cell::plain(ctx.name(past.by)),
+            Cell::marked(past.access.token.to_string(), if past.old { Mark::Behind } else { Mark::Plain }),
+            Cell::plain(deed_text(&past.access.deed, &mut JsonObject::new())),
+            Cell::plain((past.at_us / 1000).to_string()),
+        ];
+        ((i + 1).to_string(), cells)
+    };
+    let newest = || (0..file.past.len()).rev().map(|i| (i, file.past.at(i)));
+    let stale = newest().filter(|(_, past)| is_stale(past)).take(PAST_MAX / 2);
+    Panel::Table {
+        title,
+        says: "Accesses with an outdated token first, then the newest.".into(),
+        columns: ["result", "client", "token", "access", "ms"].map(String::from).to_vec(),
+        rows: stale.chain(newest().filter(|(_, past)| !is_stale(past))).take(PAST_MAX).map(row).collect(),
+    }
+}
+
+/// Counter and lines.
+pub(super) fn text(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
+    let (mut counter, mut lines) = (Vec::new(), Vec::new());
+    if let Some(file) = file(ctx, seen) {
+        counter.push(Cell::marked(file.counter.to_string(), Mark::Own));
+        let skip = file.lines.len().saturating_sub(LINES_MAX);
+        lines.extend(file.lines.iter_from(skip).map(|line| Cell::plain(message(line))));
+    }
+    Panel::Lists {
+        title: "File".into(),
+        says: "The counter, and the lines of text, the newest last.".into(),
+        lists: vec![("counter".into(), counter), ("lines".into(), lines)],
+    }
+}

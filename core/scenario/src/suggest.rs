@@ -1,0 +1,47 @@
+//! Values for an argument that nobody has given yet.
+
+use lightcone_protocol::machine::Machine;
+use lightcone_tables::{Asked, Operation, Param, Takes, Value, made_up, typed};
+use lightcone_trace::{Act, NO_NODE, PlannedAct};
+
+/// Most values that are suggested for an argument.
+const SUGGESTIONS_MAX: usize = 8;
+/// So many values are made up to find them.
+const SUGGESTIONS_TRIED: u64 = 48;
+/// Numbers times this have bits of all sorts: 2^64 divided by the golden ratio.
+const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
+/// Values for an argument as a person would type them, the first one to begin with and each once.
+pub(super) fn suggestions(machine: &dyn Machine, operation: &Operation, param: &Param) -> Vec<String> {
+    let own = |number: u64| machine.make_up(operation.name, param.name, number.wrapping_mul(SPREAD));
+    let asked = Asked { roles: machine.roles(), node: NO_NODE };
+    let first = own(0).or_else(|| made_up(param, asked, 0, 0));
+    let mut found: Vec<String> = first.iter().map(|value| typed(param, value, machine.names())).collect();
+    for number in 1..=SUGGESTIONS_TRIED {
+        // Of numbers one will do.
+        let text = own(number).filter(|value| !matches!(value, Value::Int(_)));
+        let text = text.map(|value| typed(param, &value, machine.names()));
+        found.extend(text.filter(|text| found.len() < SUGGESTIONS_MAX && !found.contains(text)));
+    }
+    if let Some((_, others)) = found.split_first_mut() {
+        others.sort_by_cached_key(|text| (text.len(), text.clone()));
+    }
+    found
+}
+
+/// What several requests name as this argument, most of all: that is what they are about.
+pub(super) fn often_named(acts: &[PlannedAct], param: &Param) -> Option<String> {
+    if !matches!(param.takes, Takes::Text { .. }) || param.default.is_some() {
+        return None;
+    }
+    let mut named: Vec<(&str, usize)> = Vec::new();
+    for act in acts {
+        let Act::Request(request) = &act.act else { continue };
+        let Some(Value::Text(text)) = request.args.given(param.name) else { continue };
+        match named.iter_mut().find(|(name, _)| name == text) {
+            Some((_, times)) => *times += 1,
+            None => named.push((text, 1)),
+        }
+    }
+    let most = named.iter().map(|(_, times)| *times).max().filter(|&most| most > 1)?;
+    named.into_iter().find(|(_, times)| *times == most).map(|(name, _)| name.into())
+}

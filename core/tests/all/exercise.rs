@@ -1,0 +1,430 @@
+//! Exercises, answered a second time from what is given alone.
+
+use crate::common::{all_cases, cases};
+use lightcone_core::engine::run;
+use lightcone_core::labs::{LABS, parse};
+use lightcone_core::protocol::Lab;
+use lightcone_core::tables::ExerciseKind;
+use lightcone_core::views::diagram::font::text_width;
+use lightcone_core::views::diagram::scene::{Anchor, Rect, Shape};
+use lightcone_core::views::exercise::{Exercise, Level, Question};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Every kind of every lab at each level.
+fn all_kinds() -> impl Iterator<Item = (&'static dyn Lab, ExerciseKind, Level)> {
+    let kinds = |lab: &&'static dyn Lab| {
+        let lab = *lab;
+        lab.spec().exercises.all().flat_map(move |kind| Level::ALL.map(|level| (lab, kind, level)))
+    };
+    LABS.iter().flat_map(kinds)
+}
+
+type Clocks = BTreeMap<String, Vec<u32>>;
+
+fn words(value: &Value) -> Vec<String> {
+    value.as_array().expect("a list").iter().map(|v| v.as_str().expect("text").to_string()).collect()
+}
+
+/// The vector clock of each event: lane by lane, as far as the sendings are known, until all are.
+fn solve(given: &Value) -> Clocks {
+    let lanes = given["lanes"].as_array().expect("lanes");
+    let total: usize = lanes.iter().map(|l| l["events"].as_array().expect("events").len()).sum();
+    let (mut solved, mut sent) = (BTreeMap::new(), BTreeMap::new());
+    let mut at = vec![(0, vec![0u32; lanes.len()]); lanes.len()];
+    while solved.len() < total {
+        let before = solved.len();
+        for (me, lane) in lanes.iter().enumerate() {
+            while let Some(event) = lane["events"].get(at[me].0) {
+                let messages = words(&event["messages"]);
+                if event["does"] == "receive" {
+                    let Some(carried): Option<&Vec<u32>> = sent.get(&messages[0]) else { break };
+                    at[me].1.iter_mut().zip(carried).for_each(|(mine, other)| *mine = (*mine).max(*other));
+                }
+                at[me].1[me] += 1;
+                at[me].0 += 1;
+                if event["does"] == "send" {
+                    sent.extend(messages.into_iter().map(|message| (message, at[me].1.clone())));
+                }
+                solved.insert(event["id"].as_str().expect("an id").to_string(), at[me].1.clone());
+            }
+        }
+        assert!(solved.len() > before, "a receive without a sending: {given}");
+    }
+    solved
+}
+
+fn below(a: &[u32], b: &[u32]) -> bool {
+    a.iter().zip(b).all(|(x, y)| x <= y)
+}
+
+fn relation(a: &[u32], b: &[u32]) -> &'static str {
+    match (below(a, b), below(b, a)) {
+        (true, _) => "→",
+        (_, true) => "←",
+        _ => "∥",
+    }
+}
+
+/// All orders of some words.
+fn orders(left: &[String]) -> Vec<Vec<String>> {
+    if left.is_empty() {
+        return vec![Vec::new()];
+    }
+    let mut all = Vec::new();
+    for (i, first) in left.iter().enumerate() {
+        let rest = [&left[..i], &left[i + 1..]].concat();
+        all.extend(orders(&rest).into_iter().map(|order| [vec![first.clone()], order].concat()));
+    }
+    all
+}
+
+/// The messages that are received inside of a cut and sent outside; in the words of the answers.
+fn cut(given: &Value, about: &[String]) -> BTreeSet<String> {
+    let place = |event: &str| {
+        let (process, number) = event.rsplit_once('.').expect("process and number");
+        (process.to_string(), number.parse::<u32>().expect("a number"))
+    };
+    let bounds: BTreeMap<String, u32> = about.iter().map(|event| place(event)).collect();
+    let inside = |event: &str| place(event).1 <= bounds[&place(event).0];
+    let breaks = |message: &&Value| {
+        let received = words(&message["received"]);
+        !inside(message["sent"].as_str().expect("an event")) && received.iter().any(|event| inside(event))
+    };
+    let messages = given["messages"].as_array().expect("messages").iter();
+    let found: BTreeSet<String> =
+        messages.filter(breaks).map(|message| message["id"].as_str().expect("a name").to_string()).collect();
+    if found.is_empty() { BTreeSet::from(["consistent".to_string()]) } else { found }
+}
+
+/// All events in the order in which they are drawn, each with its process.
+fn in_order(given: &Value) -> Vec<(usize, &Value)> {
+    let lanes = given["lanes"].as_array().expect("lanes").iter().enumerate();
+    let events = |(me, lane): (usize, &'_ Value)| {
+        let lane = lane["events"].as_array().expect("events").len();
+        (0..lane).map(move |i| (me, i)).collect::<Vec<_>>()
+    };
+    let mut all: Vec<(usize, &Value)> =
+        lanes.flat_map(events).map(|(me, i)| (me, &given["lanes"][me]["events"][i])).collect();
+    all.sort_by_key(|(_, event)| event["place"].as_u64());
+    all
+}
+
+/// What else is said of the message of a receive, and of a message of a send.
+fn said(given: &Value, event: &Value) -> Option<String> {
+    let message = words(&event["messages"]).into_iter().next()?;
+    let known = given["messages"].as_array().expect("messages").iter().find(|m| m["id"] == message.as_str());
+    known?["says"].as_str().map(String::from)
+}
+
+/// What waits after each event where multicasts are delivered in causal order: a multicast counts how many of each process its
+/// sender had delivered.
+fn causal(given: &Value) -> BTreeMap<String, String> {
+    let count = given["lanes"].as_array().expect("lanes").len();
+    let mut delivered = vec![vec![0u32; count]; count];
+    let mut waits: Vec<BTreeMap<String, (usize, Vec<u32>)>> = vec![BTreeMap::new(); count];
+    let mut sent = BTreeMap::new();
+    let mut found = BTreeMap::new();
+    for (me, event) in in_order(given) {
+        match said(given, event) {
+            Some(name) if event["does"] == "send" => {
+                delivered[me][me] += 1;
+                sent.insert(name, (me, delivered[me].clone()));
+            }
+            Some(name) => drop(waits[me].insert(name.clone(), sent[&name].clone())),
+            None => {}
+        }
+        let ready = |(from, stamp): &(usize, Vec<u32>), has: &[u32]| {
+            (0..count).all(|k| if k == *from { stamp[k] == has[k] + 1 } else { stamp[k] <= has[k] })
+        };
+        while let Some(next) = waits[me].iter().find(|(_, m)| ready(m, &delivered[me])).map(|(name, _)| name.clone()) {
+            let (from, _) = waits[me].remove(&next).expect("it waits");
+            delivered[me][from] += 1;
+        }
+        let left: Vec<&str> = waits[me].keys().map(String::as_str).collect();
+        found.insert(event["id"].as_str().expect("an id").into(), left.join(", "));
+    }
+    found
+}
+
+/// The same where they are delivered in one order for all: by Lamport's clocks, and when everybody has been heard of.
+fn total(given: &Value) -> BTreeMap<String, String> {
+    let count = given["lanes"].as_array().expect("lanes").len();
+    let mut clocks = vec![0u32; count];
+    let mut heard = vec![vec![0u32; count]; count];
+    let mut queues: Vec<BTreeMap<(u32, usize), String>> = vec![BTreeMap::new(); count];
+    let mut sent: BTreeMap<String, (usize, u32)> = BTreeMap::new();
+    let mut found = BTreeMap::new();
+    for (me, event) in in_order(given) {
+        let messages = words(&event["messages"]);
+        if event["does"] == "receive" {
+            let (from, stamp) = sent[&messages[0]];
+            clocks[me] = clocks[me].max(stamp) + 1;
+            heard[me][from] = heard[me][from].max(stamp);
+            queues[me].extend(said(given, event).map(|name| ((stamp, from), name)));
+        } else {
+            clocks[me] += 1;
+            sent.extend(messages.into_iter().map(|message| (message, (me, clocks[me]))));
+            if event["does"] == "send" {
+                queues[me].extend(said(given, event).map(|name| ((clocks[me], me), name)));
+            }
+        }
+        while let Some((&(stamp, from), _)) = queues[me].first_key_value() {
+            if (0..count).any(|q| q != me && q != from && heard[me][q] < stamp) {
+                break;
+            }
+            queues[me].pop_first();
+        }
+        let mut left: Vec<&str> = queues[me].values().map(String::as_str).collect();
+        left.sort_unstable();
+        found.insert(event["id"].as_str().expect("an id").into(), left.join(", "));
+    }
+    found
+}
+
+/// Role and term after each event, by the rules that the sheet has.
+fn roles(given: &Value) -> BTreeMap<String, String> {
+    let servers = given["lanes"]
+        .as_array()
+        .expect("lanes")
+        .iter()
+        .filter(|l| l["process"].as_str().expect("a name").starts_with('S'));
+    let majority = servers.count() / 2 + 1;
+    let count = given["lanes"].as_array().expect("lanes").len();
+    let mut now = vec![("follower", 0u32, [0usize; 2]); count];
+    let mut found = BTreeMap::new();
+    for (me, event) in in_order(given) {
+        let (role, term, votes) = &mut now[me];
+        if event["says"] == "election timeout" {
+            (*role, *term, *votes) = ("candidate", *term + 1, [1, 0]);
+        }
+        if let Some(says) = said(given, event).filter(|_| event["does"] == "receive") {
+            let of_term = says.rsplit_once("term ").and_then(|(_, n)| n.trim_start_matches("is ").parse::<u32>().ok());
+            let leads = says.starts_with("append") || says.starts_with("heartbeat");
+            if let Some(of_term) = of_term.filter(|t| t > term || (t == term && leads)) {
+                (*role, *term) = ("follower", of_term);
+            }
+            for (i, (word, then)) in [("yes", "leader"), ("no", "follower")].into_iter().enumerate() {
+                if *role == "candidate" && says == format!("vote {word} term {term}") {
+                    votes[i] += 1;
+                    *role = if votes[i] >= majority { then } else { "candidate" };
+                }
+            }
+        }
+        found.insert(event["id"].as_str().expect("an id").into(), format!("{role} {term}"));
+    }
+    found
+}
+
+/// The states of a line in all caches after each access (MESI).
+fn lines(given: &Value) -> BTreeMap<String, String> {
+    let mut states = vec!['I'; given["lanes"].as_array().expect("lanes").len()];
+    let mut found = BTreeMap::new();
+    for (me, event) in in_order(given) {
+        if event["says"].as_str().expect("an access").starts_with("write") {
+            states.fill('I');
+            states[me] = 'M';
+        } else if states[me] == 'I' {
+            let shared = states.iter().any(|state| *state != 'I');
+            states.iter_mut().filter(|state| **state != 'I').for_each(|state| *state = 'S');
+            states[me] = if shared { 'S' } else { 'E' };
+        }
+        let texts: Vec<String> = states.iter().map(char::to_string).collect();
+        found.insert(event["id"].as_str().expect("an id").into(), texts.join(", "));
+    }
+    found
+}
+
+/// Every right answer of a question, from what is given alone.
+fn answers(given: &Value, solved: &Clocks, about: &[String]) -> BTreeSet<String> {
+    let one = |answer: String| BTreeSet::from([answer]);
+    match given["kind"].as_str().expect("a kind") {
+        "clocks" => {
+            let parts: Vec<String> = solved[&about[0]].iter().map(u32::to_string).collect();
+            one(format!("({})", parts.join(", ")))
+        }
+        "relation" => one(relation(&solved[&about[0]], &solved[&about[1]]).to_string()),
+        "order" => {
+            let fits = |order: &Vec<String>| {
+                let later = |i: usize| order[i + 1..].iter();
+                (0..order.len()).all(|i| later(i).all(|b| relation(&solved[&order[i]], &solved[b]) != "←"))
+            };
+            orders(about).into_iter().filter(fits).map(|order| order.join(", ")).collect()
+        }
+        "cut" => cut(given, about),
+        kind => {
+            let after = match (kind, given["scenario"]["lab"].as_str().expect("a lab")) {
+                ("hold-back", "causal-multicast") => causal(given),
+                ("hold-back", "total-order") => total(given),
+                ("states", "raft-lock") => roles(given),
+                ("states", "mesi") => lines(given),
+                other => panic!("nobody has answered {other:?} yet"),
+            };
+            one(after[&about[0]].clone()).into_iter().map(|a| if a.is_empty() { "none".into() } else { a }).collect()
+        }
+    }
+}
+
+/// Holds an exercise against what is given in it; the first right answer to each question.
+fn hold(exercise: &Exercise) -> Vec<String> {
+    let data: Value = serde_json::from_str(&exercise.json().expect("it is written")).expect("JSON");
+    let solved = solve(&data);
+    let mut found = Vec::new();
+    for question in data["questions"].as_array().expect("questions") {
+        let own = answers(&data, &solved, &words(&question["about"]));
+        let accepted = words(&question["accept"]);
+        assert_eq!(accepted.iter().cloned().collect::<BTreeSet<_>>(), own, "{data}");
+        assert_eq!(accepted.len(), own.len(), "no answer stands there twice: {data}");
+        found.push(accepted[0].clone());
+    }
+    assert!(!found.is_empty(), "{data}");
+    found
+}
+
+#[test]
+fn who_reads_only_what_is_given_of_random_runs_comes_to_the_same_answers() {
+    let mut made = BTreeMap::<(&str, u8), u64>::new();
+    let mut said = BTreeMap::<&str, BTreeSet<String>>::new();
+    for (number, lab) in (0..).zip(LABS) {
+        for (kind, level) in lab.spec().exercises.all().flat_map(|k| Level::ALL.map(|l| (k, l))) {
+            // Some kinds are those of one lab alone.
+            let labs = LABS.iter().filter(|lab| lab.spec().exercises.all().any(|other| other == kind)).count() as u64;
+            for seed in 0..cases(if all_cases() { 10_000 } else { 320 }).div_ceil(labs) {
+                // Neighbouring labs have different seeds.
+                let seed = seed * 1_000 + number;
+                let exercise = Exercise::random(*lab, kind, level, seed).expect("a random run has something to ask");
+                said.entry(kind.name()).or_default().extend(hold(&exercise));
+                *made.entry((kind.name(), u8::from(level))).or_default() += 1;
+            }
+        }
+    }
+    assert!(made.len() == 18 && made.values().all(|&n| n >= cases(320)), "{made:?}");
+    assert_eq!(said["relation"].len(), 3, "each of the three relations is asked for");
+    assert!(said["cut"].contains("consistent") && said["cut"].len() > 3, "{:?}", said["cut"]);
+}
+
+#[test]
+fn the_same_holds_of_the_beginning_of_every_scenario() {
+    let mut made = 0;
+    for lab in LABS {
+        for builtin in lab.spec().scenarios {
+            let run = run(parse(&builtin.json()).expect("a scenario"));
+            for (kind, level) in lab.spec().exercises.all().flat_map(|k| Level::ALL.map(|l| (k, l))) {
+                let Ok(exercise) = Exercise::of(&run, kind, level, 1) else { continue };
+                hold(&exercise);
+                made += 1;
+            }
+        }
+    }
+    assert!(made > 300, "{made}");
+}
+
+#[test]
+fn another_seed_is_another_exercise_and_the_same_one_the_same() {
+    for lab in LABS {
+        let mut seen = BTreeSet::new();
+        for seed in 0..20 {
+            let make = || Exercise::random(*lab, ExerciseKind::Clocks, Level::Two, seed).expect("an exercise");
+            let (exercise, again) = (make(), make());
+            assert_eq!(exercise.json(), again.json());
+            let Exercise { lanes, messages, questions, .. } = exercise;
+            assert!(seen.insert(format!("{lanes:?} {messages:?} {questions:?}")), "{} {seed}", lab.spec().id);
+        }
+    }
+}
+
+#[test]
+fn the_run_in_the_data_is_the_one_that_it_is_about() {
+    let lab = LABS[0];
+    let exercise = Exercise::random(lab, ExerciseKind::Cut, Level::Three, 7).expect("an exercise");
+    let data: Value = serde_json::from_str(&exercise.json().expect("it is written")).expect("JSON");
+    let run = run(parse(&data["scenario"].to_string()).expect("a scenario"));
+    assert_eq!(Exercise::of(&run, ExerciseKind::Cut, Level::Three, 7), Ok(exercise));
+    assert!(data["messages"].as_array().expect("messages").len() > 3);
+}
+
+#[test]
+fn a_setting_of_the_size_exists_and_takes_its_values() {
+    for lab in LABS {
+        let spec = lab.spec();
+        for (field, sizes) in spec.exercises.size {
+            for size in sizes {
+                let plain = lightcone_core::scenario::Scenario::empty(*lab);
+                assert!(plain.with_setup_field(field, &size.to_string()).is_ok(), "{} {field} {size}", spec.id);
+            }
+        }
+        for own in spec.exercises.own {
+            let plain = lightcone_core::scenario::Scenario::empty(*lab);
+            let values = own.setup.iter().flat_map(|(field, values)| values.map(|value| (*field, value)));
+            for (field, value) in own.needs.iter().copied().chain(values) {
+                assert!(plain.with_setup_field(field, value).is_ok(), "{} {field} {value}", spec.id);
+            }
+            assert!(own.turns.iter().all(|(name, _)| spec.operation(name).is_some()), "{}", spec.id);
+        }
+        for name in spec.exercises.operations {
+            assert!(spec.operation(name).is_some(), "{} {name}", spec.id);
+        }
+    }
+}
+
+/// The ground of a text.
+fn ground(shape: &Shape) -> Option<(Rect, &str)> {
+    let Shape::Text { at, size, bold, anchor, text, along: None, .. } = shape else { return None };
+    let w = text_width(text, *size, *bold);
+    let x = match anchor {
+        Anchor::Start => at.0,
+        Anchor::Middle => at.0 - w / 2.0,
+        Anchor::End => at.0 - w,
+    };
+    Some((Rect { x, y: at.1 - size * 0.72, w, h: size * 0.74 }, text))
+}
+
+#[test]
+fn on_a_sheet_no_text_lies_on_another_and_all_of_it_is_on_the_page() {
+    for (lab, kind, level) in all_kinds() {
+        for seed in 0..cases(6) {
+            let exercise = Exercise::random(lab, kind, level, seed).expect("an exercise");
+            for with_answers in [false, true] {
+                let sheet = exercise.sheet(with_answers);
+                let texts: Vec<(Rect, &str)> = sheet.items.iter().filter_map(|item| ground(&item.shape)).collect();
+                let what = format!("{} {kind:?} {level:?} {seed} {with_answers}", lab.spec().id);
+                for (i, (rect, text)) in texts.iter().enumerate() {
+                    let inside = rect.x >= 30.0
+                        && rect.x + rect.w <= sheet.width - 30.0
+                        && rect.y + rect.h <= sheet.height - 20.0;
+                    assert!(inside, "{what}: {text}");
+                    if let Some((_, other)) = texts[i + 1..].iter().find(|(other, _)| other.overlaps(rect)) {
+                        panic!("{what}: {text} on {other}");
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_right_answer_is_right_in_every_notation() {
+    use ExerciseKind::{Clocks, HoldBack, Order, Relation, States};
+    let cases: [(ExerciseKind, &str, &[&str], &[&str]); 6] = [
+        (Clocks, "(3,0,1)", &["3 0 1", "[3, 0, 1]", "<3,0,1>", "(3,0,1)."], &["3 0", "301", "(3,1,0)"]),
+        (
+            Order,
+            "P3.1, P1.1, P2.1",
+            &["P3.1 → P1.1 → P2.1", "p3.1 -> p1.1 -> p2.1"],
+            &["P1.1, P3.1, P2.1", "P31 P11 P21"],
+        ),
+        (HoldBack, "a, b", &["b and a", "{a, b}", "a b."], &["a", "ab", "a, c"]),
+        (States, "M, I", &["MI", "m/i", "M and I"], &["IM", "M", "M, S"]),
+        (States, "candidate 1", &["candidate, term 1", "Candidate term 1"], &["candidate 2", "candidate1"]),
+        (Relation, "→", &["→"], &["", "←", "∥"]),
+    ];
+    for (kind, right, same, other) in cases {
+        let question = Question { id: "q1".into(), about: Vec::new(), text: String::new(), accept: vec![right.into()] };
+        for given in same {
+            assert!(question.accepts(given, kind), "{given} is {right}");
+        }
+        for given in other {
+            assert!(!question.accepts(given, kind), "{given} is not {right}");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! Runs that the search for a bad run has found while nothing was broken on purpose, made small: what was wrong is mended, and they are
+//! sound now.
+
+use lightcone_core::engine::explore::{attempt, by_itself, run_and_settle};
+use lightcone_core::engine::{Run, run};
+use lightcone_core::labs;
+use std::path::Path;
+
+#[test]
+fn what_was_found_is_mended() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/found");
+    let mut files: Vec<_> =
+        std::fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path()).collect();
+    files.sort();
+    assert!(files.len() >= 10);
+    for file in files {
+        let scenario = labs::parse(&std::fs::read_to_string(&file).expect("a text")).expect("a scenario");
+        let run = run_and_settle(scenario);
+        assert_eq!(run.violations(), [], "{}", file.display());
+    }
+}
+
+fn settled(text: &str) -> Run {
+    run_and_settle(labs::parse(text).expect("a scenario"))
+}
+
+fn rules(run: &Run) -> Vec<&'static str> {
+    run.violations().iter().map(|violation| violation.rule).collect()
+}
+
+fn says(run: &Run, words: &str) -> bool {
+    (0..run.trace().len()).any(|id| run.label(id).contains(words))
+}
+
+#[test]
+fn a_watch_for_a_node_that_is_to_come_outlives_its_connection() {
+    let run = settled(
+        r#"{"format":"lightcone/1","lab":"zk-lock","setup":{"clients":2},"network":{"delay_ms":5},"acts":[
+        {"at_ms":600,"act":{"request":{"node":"c1","op":"stat","args":{"path":"/x","watch":true}}}},
+        {"at_ms":800,"act":{"crash":{"node":"zk1"}}},{"at_ms":900,"act":{"restart":{"node":"zk1"}}},
+        {"at_ms":2500,"act":{"request":{"node":"c2","op":"create","args":{"path":"/x"}}}}],"until_ms":3000}"#,
+    );
+    assert!(says(&run, "NodeCreated"), "c1 hears that it came");
+}
+
+#[test]
+fn nothing_is_written_under_a_lock_that_was_given_back() {
+    for end in ["unlock", "close"] {
+        let run = settled(&format!(
+            r#"{{"format":"lightcone/1","lab":"zk-lock","seed":1,"setup":{{"clients":2,"work_ms":100}},"network":{{"delay_ms":5}},"acts":[
+            {{"at_ms":600,"act":{{"request":{{"node":"c1","op":"lock"}}}}}},{{"at_ms":700,"act":{{"request":{{"node":"c2","op":"lock"}}}}}},
+            {{"at_ms":790,"act":{{"link":{{"from":"zk1","to":"c1","delay_ms":90}}}}}},
+            {{"at_ms":800,"act":{{"request":{{"node":"c1","op":"append","args":{{"text":"late"}}}}}}}},
+            {{"at_ms":810,"act":{{"request":{{"node":"c1","op":"{end}"}}}}}}],"until_ms":1500}}"#
+        ));
+        assert!(!says(&run, "accepted: append"), "{end}: c2 has the lock by then");
+    }
+}
+
+#[test]
+fn an_effect_that_is_read_without_its_cause_breaks_a_rule() {
+    let run = settled(
+        r#"{"format":"lightcone/1","lab":"causal-kv","setup":{"nodes":2,"clients":2,"broken":["no-client-context"]},"network":{"delay_ms":5},"acts":[
+        {"at_ms":1,"act":{"link":{"from":"node1","to":"node2","delay_ms":400}}},
+        {"at_ms":100,"act":{"request":{"node":"client1","op":"put","args":{"node":"node1","key":"question","value":"lunch?"}}}},
+        {"at_ms":150,"act":{"request":{"node":"client1","op":"put","args":{"node":"node1","key":"answer","value":"yes"}}}},
+        {"at_ms":200,"act":{"request":{"node":"client2","op":"get","args":{"node":"node1","key":"answer"}}}},
+        {"at_ms":250,"act":{"request":{"node":"client2","op":"get","args":{"node":"node2","key":"question"}}}}],"until_ms":300}"#,
+    );
+    assert_eq!(rules(&run), ["fitting-reads"]);
+}
+
+#[test]
+fn a_message_to_one_process_is_held_to_what_came_before_it_as_well() {
+    let text = r#"{"format":"lightcone/1","lab":"causal-multicast","setup":{"processes":3,"broken":[SWITCH]},"network":{"delay_ms":5},"acts":[
+        {"at_ms":1,"act":{"link":{"from":"P1","to":"P3","delay_ms":200}}},
+        {"at_ms":10,"act":{"request":{"node":"P1","op":"multicast","args":{"payload":"question"}}}},
+        {"at_ms":50,"act":{"request":{"node":"P2","op":"send","args":{"to":"P3","payload":"answer"}}}}],"until_ms":500}"#;
+    assert_eq!(rules(&settled(&text.replace("SWITCH", ""))), [""; 0]);
+    assert_eq!(rules(&settled(&text.replace("SWITCH", "\"no-buffer\""))), ["causal-order"]);
+}
+
+#[test]
+fn what_breaks_a_safety_rule_only_while_it_settles_is_written_so_that_it_does_so_by_itself() {
+    let base = labs::parse(r#"{"format":"lightcone/1","lab":"mesi","setup":{"broken":["stale-upgrade"]}}"#);
+    let base = base.expect("a scenario");
+    let late = (0..2_000).filter_map(|number| attempt(&base, number));
+    let late = late.filter(|found| found.liveness && found.violation.rule != "stuck").take(2);
+    let late: Vec<_> = late.collect();
+    assert!(!late.is_empty(), "some do");
+    for found in late {
+        let (scenario, settles) = by_itself(&found.scenario, found.violation.rule, found.liveness);
+        assert!(!settles);
+        let again = labs::parse(&scenario.to_json()).expect("it was just written");
+        assert!(rules(&run(again)).contains(&found.violation.rule));
+    }
+}

@@ -1,0 +1,84 @@
+//! Broken logs of every kind: what is wrong has its line and one sentence, the rest is drawn, nothing panics.
+
+use crate::common::{Dice, long_cases, on_all_processors};
+use lightcone_core::base::text::plain_lines;
+use lightcone_core::imports::{Form, Upload, read_known};
+use lightcone_core::views::diagram::lay_out_log;
+
+/// A log of three hosts that send each other messages.
+fn whole(form: Form, dice: &mut Dice) -> String {
+    let mut clocks = [[0u64; 3]; 3];
+    let mut text = String::new();
+    for n in 0..9u64 {
+        let (host, from) = (dice.range(0, 2) as usize, dice.range(0, 2) as usize);
+        let heard = clocks[from];
+        clocks[host].iter_mut().zip(heard).for_each(|(own, other)| *own = other.max(*own));
+        clocks[host][host] += 1;
+        let entries: Vec<String> = clocks[host].iter().enumerate().map(|(h, v)| format!("\"h{h}\":{v}")).collect();
+        let clock = format!("{{{}}}", entries.join(", "));
+        text += &match form {
+            Form::HostFirst => format!("h{host} {clock}\nevent {n}\n"),
+            Form::EventFirst => format!("event {n}\nh{host} {clock}\n"),
+            Form::OneLine => format!("h{host} {clock} event {n}\n"),
+            Form::Plain if n % 2 == 0 => format!("h{host} {n} send m{n}\n"),
+            Form::Plain => format!("h{host} {n} receive m{}\n", n - 1),
+            _ => format!("{{\"host\":\"h{host}\",\"clock\":{clock},\"event\":\"event {n}\"}}\n"),
+        };
+        if n == 5 && dice.percent(20) {
+            text += "=== second ===\n";
+        }
+    }
+    text
+}
+
+/// What breaks a log: bytes, and whole pieces of it elsewhere.
+fn broken(text: &str, dice: &mut Dice) -> String {
+    let mut bytes = text.as_bytes().to_vec();
+    for _ in 0..dice.range(1, 4) {
+        let at = dice.range(0, bytes.len() as u64 - 1) as usize;
+        let to = at + dice.range(0, (bytes.len() - at) as u64) as usize;
+        match dice.range(0, 6) {
+            0 => bytes[at] = dice.bits() as u8,
+            1 => bytes.insert(at, dice.of(b"{}\":,\n 90-\\=\xff\r\t")),
+            2 => drop(bytes.drain(at..to.min(at + 9))),
+            3 => bytes.truncate(at),
+            4 => bytes.extend_from_within(at..to),
+            5 => bytes[at..to].reverse(),
+            _ => drop(bytes.splice(at..at, *b"99999999999999999999")),
+        }
+        if bytes.is_empty() {
+            break;
+        }
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+#[test]
+fn a_million_broken_logs_are_read_as_far_as_they_go() {
+    let drawn = on_all_processors(
+        0..long_cases(1_000_000),
+        |seed, drawn: &mut u64| {
+            let mut dice = Dice::new(seed);
+            let form = dice.of(&[Form::HostFirst, Form::EventFirst, Form::OneLine, Form::Plain, Form::JsonLines]);
+            let text = broken(&whole(form, &mut dice), &mut dice);
+            let text = plain_lines(&text);
+            assert!(Upload::of(&text).is_none(), "seed {seed}");
+            // It is read in its own form and in the one that it seems to have.
+            for form in [Some(form), Form::guess(&text)].into_iter().flatten() {
+                let log = read_known(&text, 1, form);
+                let lines = text.matches('\n').count() + 1;
+                for execution in &log.executions {
+                    for remark in execution.gaps.iter().chain(&execution.impossible) {
+                        assert!((1..=lines).contains(&remark.line), "seed {seed}: {remark:?}");
+                        assert!(!remark.what.is_empty() && !remark.what.contains('\n'), "seed {seed}: {remark:?}");
+                    }
+                    let scene = lay_out_log(execution, false);
+                    assert_eq!(scene.events.len(), execution.events.len(), "seed {seed}");
+                    *drawn += scene.events.len() as u64;
+                }
+            }
+        },
+        |all, told| *all += told,
+    );
+    assert!(drawn > long_cases(1_000_000), "most of each log is still there: {drawn}");
+}

@@ -1,0 +1,295 @@
+//! Figures in the sizes that reports use.
+
+use super::super::index::Arrow;
+use super::super::scene::Scene;
+use super::super::{Axis, Index, View, font, layout};
+use super::{Only, WHOLE};
+use lightcone_engine::Run;
+use lightcone_trace::causality::is_event;
+use lightcone_trace::frame::Frame;
+use lightcone_trace::{Kind, NodeId, RecordId};
+use std::collections::BTreeSet;
+use std::iter;
+
+/// Size of the smallest type of a picture, in its own units.
+const TYPE: f32 = layout::SMALL;
+/// Distances of two lanes in a figure, in the same units: the first at which messages bear names is taken.
+const LANES: [f32; 3] = [42.0, 63.0, 84.0];
+/// Most that a figure is high, in millimetres: a page of A4 has room for it with its legend and caption.
+const HIGHEST_MM: f32 = 230.0;
+/// How much of the story has room in a figure: a unit in its own units.
+const UNIT: f64 = 38.0;
+/// Where in a figure that which it is about stands, as a share of it: what led to it stands before.
+const BROKEN_AT: f64 = 0.85;
+const STOP_AT: f64 = 0.8;
+const STARTS_AT: f64 = 0.25;
+const FAULT_AT: f64 = 0.12;
+const FIRST_AT: f64 = 0.06;
+/// How far the moment that a run is about may stand behind the fault that led to it, as a share of a figure that shows both.
+const BOTH: f64 = 0.8;
+/// The same where it says where it begins: most of the figure is about that.
+const LED: f64 = 0.6;
+/// Fewest events that tell anything.
+const TELLS: usize = 5;
+/// So many times as many events another part of a run may tell.
+const LESS: usize = 3;
+/// Fewest events of what a run is about.
+const TELLS_LITTLE: usize = 2;
+/// More messages than this for each process that takes part are a knot.
+const KNOT: usize = 5;
+/// Of so many hundred messages in a figure so many bear their names, where that can be.
+const NAMED_PERCENT: u32 = 80;
+/// Half the width of a mark, with some air.
+const MARK: f32 = 8.0;
+/// More of a run may bring more marks that are cut; after so many tries that is left as it is.
+const UNCUT_TRIES: usize = 4;
+/// A stretch that is a knot, or in which names find no room, is cut to these shares of its length, one after the other.
+const LENGTHS: [f64; 3] = [1.0, 0.75, SHORTEST];
+const SHORTEST: f64 = 0.5;
+
+/// A size of figures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Preset {
+    /// One column of a paper: 85 mm, type of 8 pt.
+    Column,
+    /// The width of a page: 170 mm, type of 9 pt.
+    Page,
+    /// A slide of 16:9, 13⅓ × 7½ inches: type of 18 pt.
+    Slide,
+}
+
+impl Preset {
+    /// All of them.
+    pub const ALL: [Preset; 3] = [Preset::Column, Preset::Page, Preset::Slide];
+
+    /// Its name.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Preset::Column => "column",
+            Preset::Page => "page",
+            Preset::Slide => "slide",
+        }
+    }
+
+    /// Its width, in millimetres.
+    #[must_use]
+    pub const fn width_mm(self) -> f32 {
+        match self {
+            Preset::Column => 85.0,
+            Preset::Page => 170.0,
+            Preset::Slide => 338.667,
+        }
+    }
+
+    /// Its smallest type, in points.
+    #[must_use]
+    pub const fn type_pt(self) -> f32 {
+        match self {
+            Preset::Column => 8.0,
+            Preset::Page => 9.0,
+            Preset::Slide => 18.0,
+        }
+    }
+
+    /// Its width in units of the picture, of which the smallest type has as many as everywhere.
+    #[must_use]
+    pub fn width(self) -> f32 {
+        self.width_mm() / 25.4 * 72.0 / self.type_pt() * TYPE
+    }
+}
+
+/// A picture of a run, or of the part of it that tells most, in a size for reports.
+#[must_use]
+pub fn figure(run: &Run, index: &Index, axis: Axis, preset: Preset, stretch: Option<(f64, f64)>) -> View {
+    let stretches = match stretch {
+        Some(stretch) => vec![stretch],
+        None => telling(run, index, axis, f64::from(preset.width())),
+    };
+    let frame = run.frame();
+    // A slide has its height, however far its lanes stand apart.
+    let lanes = if preset == Preset::Slide { &LANES[..1] } else { &LANES[..] };
+    let mut best: Option<(u32, View)> = None;
+    for stretch in stretches {
+        let mut legible: Option<(u32, View)> = None;
+        for &lane in lanes {
+            let (view, scene) = uncut(run, index, view_of(run, index, axis, preset, stretch, lane), &frame);
+            let (named, all) = scene.named;
+            let percent = (named * 100).checked_div(all).unwrap_or(100);
+            if percent >= NAMED_PERCENT {
+                if scene.clockless == 0 {
+                    return view;
+                }
+                if legible.as_ref().is_none_or(|(least, _)| scene.clockless < *least) {
+                    legible = Some((scene.clockless, view));
+                }
+            } else if best.as_ref().is_none_or(|(most, _)| percent > *most) {
+                best = Some((percent, view));
+            }
+        }
+        if let Some((_, view)) = legible {
+            return view;
+        }
+    }
+    best.expect("there is a stretch").1
+}
+
+/// A picture whose ends cut no mark in two: it shows a little more, as long as that helps.
+fn uncut(run: &Run, index: &Index, mut view: View, frame: &Frame) -> (View, Scene) {
+    let mut scene = layout::lay_out(run, index, &view, frame);
+    for _ in 0..UNCUT_TRIES {
+        let Some(plot) = scene.plot else { break };
+        let (left, right) = scene.events.iter().fold((0.0_f32, 0.0_f32), |(left, right), event| {
+            let x = event.at.0 - plot.x;
+            (left.max(MARK - x), right.max(x + MARK - plot.w))
+        });
+        // An arrow that ends right behind the edge has its head in the picture, and so it has what it leads to.
+        let ends =
+            scene.arrows.iter().map(|arrow| arrow.to.0 - plot.x - plot.w).filter(|over| (0.0..MARK).contains(over));
+        let right = ends.fold(right, |right, over| right.max(over + MARK));
+        if left <= 0.0 && right <= 0.0 {
+            break;
+        }
+        let unit = (view.to - view.from) / f64::from(plot.w);
+        (view.from, view.to) = (view.from - f64::from(left) * unit, view.to + f64::from(right) * unit);
+        scene = layout::lay_out(run, index, &view, frame);
+    }
+    (view, scene)
+}
+
+fn view_of(run: &Run, index: &Index, axis: Axis, preset: Preset, (from, to): (f64, f64), lane: f32) -> View {
+    let left_out = index.only().map(Only::lanes_left_out).unwrap_or_default();
+    let lanes = (run.names().len() - left_out.len()).max(1);
+    let width = preset.width();
+    let around = layout::TOP + layout::BOTTOM;
+    let height = match preset {
+        Preset::Slide => width * 9.0 / 16.0,
+        // With many lanes it still fits on a page of paper.
+        _ => around + lane.min((HIGHEST_MM * width / preset.width_mm() - around) / lanes as f32) * lanes as f32,
+    };
+    let margin = (to - from) * 0.02;
+    let view = View {
+        height,
+        axis,
+        folded: axis == Axis::Story,
+        labels: run.scenario().lab.spec().clocks,
+        millimetres: Some(preset.width_mm()),
+        left_out,
+        lit: run.blamed(),
+        ..View::whole(width, lanes, from - margin, to + margin)
+    };
+    match preset {
+        Preset::Slide => view,
+        _ => View { height: height.min(layout::height_max(run, index, &view)), ..view },
+    }
+}
+
+/// The whole run where it has room; else what leads to a broken rule, or to the moment that a built-in scenario is about, or what
+/// follows from the first fault, or its beginning. After it the same once more, ever shorter.
+fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> {
+    let trace = run.trace();
+    let (first, end) = match index.only().and_then(Only::ends) {
+        Some((first, last)) => (index.units(axis, trace, first), index.units(axis, trace, last)),
+        None => (0.0, index.end(axis, run.scenario().until_us as f64)),
+    };
+    let names = run.names().iter().map(|name| font::text_width(name, 13.0, true)).fold(0.0, f32::max);
+    let span = match axis {
+        Axis::Story => (width - f64::from(names) - 44.0) / UNIT * index.story_unit(),
+        _ => f64::MAX,
+    };
+    // Who asks for the story of something wants to see how it ends.
+    if end - first <= span * WHOLE || index.only().is_some() {
+        return vec![(first, end)];
+    }
+    let around = |&(at, share): &(f64, f64), length: f64| {
+        let from = (at - span * length * share).clamp(first, end - span * length);
+        (from, from + span * length)
+    };
+    // Whatever it is about, something must happen there.
+    let told = |(from, to): (f64, f64)| {
+        let records = index.bound_at(axis, trace, from)..index.bound_at(axis, trace, to);
+        records.filter(|&id| is_event(trace.record(id)) && !index.is_routine(id)).count()
+    };
+    let tells = |place: &Spot, length: f64| told(around(place, length)) >= TELLS;
+    let (about, begun) = moments(run, index, axis, span);
+    let beginnings: Vec<Spot> = begun.into_iter().chain([(first, 0.0)]).collect();
+    let clear = |places: &[Spot]| {
+        LENGTHS.into_iter().find_map(|length| {
+            // What tells much less than the next best is not what the run is about.
+            let most = places.iter().map(|place| told(around(place, length))).max().unwrap_or(0);
+            let tells = |place: &Spot| told(around(place, length)) >= TELLS.max(most / LESS);
+            let is_clear = |place: &&Spot| tells(place) && !is_knot(run, index, axis, around(place, length));
+            Some((*places.iter().find(is_clear)?, length))
+        })
+    };
+    // A run that breaks a rule is about that, whatever stands around it; so is one that says where its figure begins.
+    let said = run.scenario().builtin().is_some_and(|builtin| builtin.figure_us.is_some());
+    let sure = about.first().copied().filter(|_| said || run.is_violated());
+    // Better a little of what it is about than much of something else.
+    let little = || {
+        let most = about.iter().map(|place| told(around(place, 1.0))).max().unwrap_or(0);
+        let place = about.iter().find(|place| told(around(place, 1.0)) >= TELLS_LITTLE.max(most / LESS));
+        place.map(|place| (*place, 1.0))
+    };
+    // Where all of it is a knot, its beginning; where nothing tells enough, what tells most.
+    let loosest = || tells(&(first, 0.0), SHORTEST).then_some(((first, 0.0), SHORTEST));
+    let most = || Some((*about.iter().chain(&beginnings).max_by_key(|place| told(around(place, 1.0)))?, 1.0));
+    let found = match sure {
+        Some(place) => Some(clear(&[place]).unwrap_or((place, if tells(&place, SHORTEST) { SHORTEST } else { 1.0 }))),
+        None => clear(&about).or_else(little).or_else(|| clear(&beginnings)).or_else(loosest).or_else(most),
+    };
+    let (place, longest) = found.expect("a run has a beginning");
+    let shorter = LENGTHS.into_iter().filter(|&length| length < longest && tells(&place, length));
+    iter::once(longest).chain(shorter).map(|length| around(&place, length)).collect()
+}
+
+/// A place, in units of the axis, and where in the figure it is to stand, as a share of it.
+type Spot = (f64, f64);
+
+/// What a figure of so many units may be about, the best first: where it is, and where in the figure it is to stand.
+/// The second is where it begins to tell something.
+fn moments(run: &Run, index: &Index, axis: Axis, span: f64) -> (Vec<Spot>, Option<Spot>) {
+    let trace = run.trace();
+    let is_fault = |id: &&RecordId| matches!(trace.record(**id).kind, Kind::Crash | Kind::Pause | Kind::Partition);
+    let broken = run.violations().first().and_then(|v| v.events.last().copied());
+    let stop = run.scenario().builtin().and_then(|builtin| trace.count_until(builtin.stop_us).checked_sub(1));
+    let fault = index.changes().iter().find(is_fault).copied();
+    // A run begins to tell something with its first moment: a timer that runs out, a first answer.
+    let begun = index.moments(run).first().map(|moment| index.bound_at(Axis::Time, trace, moment.at_us as f64 - 1.0));
+    let begun = begun.filter(|&id| id < trace.len());
+    let place = |id: RecordId| index.units(axis, trace, id);
+    // What went wrong and what came of it, where both have room.
+    let both = fault.zip(stop).filter(|&(fault, stop)| fault < stop && place(stop) - place(fault) < span * BOTH);
+    let both = both.map(|(fault, _)| fault);
+    // A scenario that bears the name of its fault is about that, whatever comes of it later.
+    let builtin = run.scenario().builtin();
+    let id = builtin.map_or("", |builtin| builtin.id);
+    let named = fault.filter(|&fault| id.contains(trace.record(fault).kind.name()));
+    let said = builtin.and_then(|builtin| builtin.figure_us).map(|us| trace.count_until(us.saturating_sub(1)));
+    // And so is one that says what its figure is about, with the crash before it where both have room.
+    let crash = fault.filter(|&fault| trace.record(fault).kind == Kind::Crash);
+    let led = crash.zip(said).filter(|&(crash, said)| crash < said && place(said) - place(crash) < span * LED);
+    let found = [
+        (broken, BROKEN_AT),
+        (led.map(|(crash, _)| crash), FAULT_AT),
+        (said, FIRST_AT),
+        (both, FAULT_AT),
+        (named, FAULT_AT),
+        (stop, STOP_AT),
+        (stop, STARTS_AT),
+        (fault, FAULT_AT),
+    ];
+    let about = found.into_iter().filter_map(|(id, share)| Some((place(id?), share))).collect();
+    (about, begun.map(|id| (place(id), FIRST_AT)))
+}
+
+/// Whether so many messages are under way in a stretch that nobody can follow them.
+fn is_knot(run: &Run, index: &Index, axis: Axis, (from, to): (f64, f64)) -> bool {
+    let trace = run.trace();
+    let us = |units: f64| index.us_at(axis, trace, units).max(0.0) as u64;
+    let seen = |arrow: &&Arrow| !arrow.link && !index.is_routine_message(arrow.message);
+    let messages: Vec<_> =
+        index.arrows_between(us(from), us(to)).filter(seen).map(|a| trace.message(a.message)).collect();
+    let nodes: BTreeSet<NodeId> = messages.iter().flat_map(|message| [message.from, message.to]).collect();
+    messages.len() > KNOT * nodes.len()
+}

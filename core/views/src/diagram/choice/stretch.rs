@@ -1,0 +1,53 @@
+//! A stretch of time that somebody has named, along an axis.
+
+use super::super::{Axis, Index, LOGICAL_STEP};
+use lightcone_engine::Run;
+
+/// Where a stretch from one time to another, in microseconds, begins and ends in units of an axis. On the axes on which time has
+/// no length of its own, what happens at both ends is inside.
+#[must_use]
+pub fn stretch(run: &Run, index: &Index, axis: Axis, from_us: u64, to_us: u64) -> (f64, f64) {
+    let until_us = run.scenario().until_us;
+    let place = |us: u64| index.units_at(axis, run.trace(), us as f64);
+    match axis {
+        Axis::Time => (from_us as f64, to_us as f64),
+        Axis::Story => (place(from_us), if to_us >= until_us { index.end(axis, to_us as f64) } else { place(to_us) }),
+        Axis::Logical => {
+            let step = |us: u64| match run.trace().count_until(us) {
+                0 => 0.0,
+                count => f64::from(index.step(count - 1)) * LOGICAL_STEP,
+            };
+            (step(from_us.saturating_sub(1)), step(to_us) + LOGICAL_STEP)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lightcone_labs::{self as labs, LABS};
+    use lightcone_trace::RecordId;
+
+    #[test]
+    fn what_happens_in_a_stretch_lies_in_it_on_every_axis() {
+        for lab in LABS {
+            let scenario = labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
+            let run = lightcone_engine::run(scenario);
+            let index = Index::of(&run);
+            let trace = run.trace();
+            let inner = trace.len() / 3..=2 * trace.len() / 3;
+            let (from_us, to_us) = (trace.record(*inner.start()).at_us, trace.record(*inner.end()).at_us);
+            for axis in [Axis::Time, Axis::Logical, Axis::Story] {
+                let (from, to) = stretch(&run, &index, axis, from_us, to_us);
+                assert!(from < to, "{} {axis:?}: {from} {to}", lab.spec().id);
+                let ids: Vec<RecordId> = (trace.first_at(from_us)..trace.count_until(to_us)).collect();
+                // On the bent axis, what happens at the last instant may stand behind its beginning.
+                let inside = |id: &&RecordId| {
+                    let at = index.units(axis, trace, **id);
+                    at >= from && (at <= to || trace.record(**id).at_us == to_us)
+                };
+                assert_eq!(ids.iter().filter(inside).count(), ids.len(), "{} {axis:?}", lab.spec().id);
+            }
+        }
+    }
+}

@@ -1,0 +1,307 @@
+//! Where a text finds room: never on another text, nor on an arrow.
+
+use super::scene::{Point, Rect};
+use lightcone_trace::MessageId;
+use std::iter;
+use std::ops::RangeInclusive;
+
+/// Size of a cell of the grid in which taken ground is looked up: about that of a label.
+const CELL: (f32, f32) = (48.0, 18.0);
+/// Distance of the points that refuse most places, in pixels: less than the height of a label, and than a piece of a line. A power of
+/// two, so that dividing by it rounds nothing.
+const POINTS: f32 = 4.0;
+/// Length of the pieces of a slanted text, in pixels.
+const STRIP: f32 = 5.0;
+/// Least distance of two texts side by side.
+const APART: f32 = 2.0;
+/// How far a text is moved off hatched ground that it touches, in pixels.
+const NUDGE: f32 = 4.0;
+/// Room kept free around what is drawn.
+const MARGIN: f32 = 1.5;
+
+/// Which arrow a line belongs to: its message, and which copy.
+pub(super) type Own = (MessageId, u16);
+
+/// By what ground is taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Taken {
+    /// A mark or a text: nothing may lie on it.
+    Whole,
+    /// The line of an arrow: a hairline may cross it, and its own name may stand close to it.
+    Line(Own),
+}
+
+/// Ground that is taken, in the list of one cell.
+#[derive(Debug)]
+struct Entry {
+    rect: Rect,
+    by: Taken,
+    /// The next one in the same cell.
+    next: Option<u32>,
+}
+
+/// What ground is taken.
+#[derive(Debug)]
+pub(super) struct Room {
+    /// For each cell what was taken last of what touches it.
+    cells: Vec<Option<u32>>,
+    entries: Vec<Entry>,
+    points: Points,
+    columns: usize,
+    rows: usize,
+    bounds: Rect,
+    /// Hatched ground, on which a text stands only where there is no other.
+    hatched: Vec<Rect>,
+}
+
+impl Room {
+    pub(super) fn new(bounds: Rect) -> Room {
+        let columns = (bounds.w / CELL.0).ceil().max(1.0) as usize + 1;
+        let rows = (bounds.h / CELL.1).ceil().max(1.0) as usize + 1;
+        let (cells, points) = (vec![None; columns * rows], Points::new(&bounds));
+        Room { cells, entries: Vec::new(), points, columns, rows, bounds, hatched: Vec::new() }
+    }
+
+    /// The rows and columns of cells that a rectangle touches; what lies outside counts to the cells at the edge.
+    fn cells_of(&self, rect: &Rect) -> (RangeInclusive<usize>, RangeInclusive<usize>) {
+        let place = |at: f32, size: f32, count: usize| ((at / size).max(0.0) as usize).min(count - 1);
+        let (x, y) = (rect.x - self.bounds.x, rect.y - self.bounds.y);
+        let columns = place(x, CELL.0, self.columns)..=place(x + rect.w, CELL.0, self.columns);
+        (place(y, CELL.1, self.rows)..=place(y + rect.h, CELL.1, self.rows), columns)
+    }
+
+    /// Whether a rectangle shares ground with what is taken in some way.
+    fn meets(&self, rect: &Rect, counts: impl Fn(Taken) -> bool) -> bool {
+        let (rows, columns) = self.cells_of(rect);
+        for row in rows {
+            for column in columns.clone() {
+                let mut next = self.cells[row * self.columns + column];
+                while let Some(i) = next {
+                    let entry = &self.entries[i as usize];
+                    if entry.rect.overlaps(rect) && counts(entry.by) {
+                        return true;
+                    }
+                    next = entry.next;
+                }
+            }
+        }
+        false
+    }
+
+    /// Marks ground as taken.
+    pub(super) fn take(&mut self, rect: Rect) {
+        self.take_as(rect, Taken::Whole);
+    }
+
+    /// Says that ground is hatched.
+    pub(super) fn hatch(&mut self, rect: Rect) {
+        self.hatched.push(rect);
+    }
+
+    /// The hatched ground that a rectangle touches.
+    pub(super) fn hatched_under(&self, rect: Rect) -> impl Iterator<Item = Rect> + '_ {
+        self.hatched.iter().filter(move |hatched| hatched.overlaps(&rect)).copied()
+    }
+
+    /// The same place a little up or down, where that is off the hatched ground that it only touches.
+    fn off_hatching(&self, rect: Rect) -> Option<Rect> {
+        let under = self.hatched_under(rect).next()?;
+        let (up, down) = (rect.y + rect.h - under.y + 0.1, under.y + under.h - rect.y + 0.1);
+        let by = if up < down { -up } else { down };
+        (by.abs() <= NUDGE).then_some(Rect { y: rect.y + by, ..rect })
+    }
+
+    fn take_as(&mut self, rect: Rect, by: Taken) {
+        self.points.take(&rect);
+        let (rows, columns) = self.cells_of(&rect);
+        for row in rows {
+            for column in columns.clone() {
+                let last = &mut self.cells[row * self.columns + column];
+                let next = last.replace(self.entries.len() as u32);
+                self.entries.push(Entry { rect, by, next });
+            }
+        }
+    }
+
+    /// Marks a line as taken, piece by piece.
+    pub(super) fn take_line(&mut self, a: Point, b: Point, of: Own) {
+        let left = self.bounds.x - CELL.0;
+        let right = self.bounds.x + self.bounds.w + CELL.0;
+        for piece in pieces(a, b, MARGIN).filter(|piece| piece.x + piece.w >= left && piece.x <= right) {
+            self.take_as(piece, Taken::Line(of));
+        }
+    }
+
+    /// Whether a hairline touches no mark and no text.
+    pub(super) fn is_clear(&self, a: Point, b: Point) -> bool {
+        !pieces(a, b, 0.5).any(|piece| self.meets(&piece, |by| by == Taken::Whole))
+    }
+
+    /// Whether a rectangle is free and inside.
+    pub(super) fn is_free(&self, rect: &Rect) -> bool {
+        self.is_inside(rect) && !self.is_taken(rect)
+    }
+
+    fn is_inside(&self, rect: &Rect) -> bool {
+        let b = &self.bounds;
+        rect.x >= b.x && rect.y >= b.y && rect.x + rect.w <= b.x + b.w && rect.y + rect.h <= b.y + b.h
+    }
+
+    fn is_taken(&self, rect: &Rect) -> bool {
+        self.points.are_taken(rect) || self.meets(rect, |_| true)
+    }
+
+    /// Takes a strip along a line where all of it is free: its middle, its direction, its length and its height.
+    pub(super) fn place_strip(&mut self, middle: Point, along: Point, (w, h): (f32, f32), own: Own) -> bool {
+        let strip: Vec<Rect> = strip(middle, along, (w + 2.0 * APART, h)).collect();
+        let taken = |rect: &Rect| self.meets(rect, |by| by != Taken::Line(own));
+        let is_hatched = |rect: &Rect| self.hatched_under(*rect).next().is_some();
+        let free = strip.iter().all(|rect| self.is_inside(rect) && !taken(rect) && !is_hatched(rect));
+        if free {
+            strip.into_iter().for_each(|rect| self.take(rect));
+        }
+        free
+    }
+
+    /// Takes the first free one of some places; one on hatched ground only if no other is free.
+    pub(super) fn place(&mut self, candidates: impl IntoIterator<Item = Rect>) -> Option<Rect> {
+        // One search for all sorts of labels: a copy of it for each would be a good part of the program.
+        self.place_first(&mut candidates.into_iter())
+    }
+
+    /// Takes the first place that covers no mark, arrowhead or text. For opaque tags, which may cover lines.
+    pub(super) fn place_over_lines(&mut self, mut candidates: impl Iterator<Item = Rect>) -> Option<Rect> {
+        let apart = |rect: &Rect| Rect { x: rect.x - 1.0, w: rect.w + 2.0, ..*rect };
+        let rect =
+            candidates.find(|rect| self.is_inside(rect) && !self.meets(&apart(rect), |by| by == Taken::Whole))?;
+        self.take(rect);
+        Some(rect)
+    }
+
+    fn place_first(&mut self, candidates: &mut dyn Iterator<Item = Rect>) -> Option<Rect> {
+        let apart = |rect: &Rect| Rect { x: rect.x - APART, w: rect.w + 2.0 * APART, ..*rect };
+        let places = candidates.flat_map(|rect| iter::once(rect).chain(self.off_hatching(rect)));
+        let mut free = places.filter(|rect| self.is_inside(rect) && !self.is_taken(&apart(rect)));
+        let first = free.next()?;
+        let is_plain = |rect: &Rect| self.hatched_under(*rect).next().is_none();
+        let rect = if is_plain(&first) { first } else { free.find(is_plain).unwrap_or(first) };
+        drop(free);
+        self.take(rect);
+        Some(rect)
+    }
+}
+
+/// Points all over the ground, and which of them lie within what is taken. In a crowded picture nearly every place is refused, and
+/// these refuse most of them at once.
+#[derive(Debug)]
+struct Points {
+    /// A bit for each point, row by row.
+    bits: Vec<u64>,
+    /// Points in a row, and rows.
+    count: (usize, usize),
+    origin: Point,
+}
+
+impl Points {
+    fn new(bounds: &Rect) -> Points {
+        let count = ((bounds.w / POINTS).ceil().max(1.0) as usize, (bounds.h / POINTS).ceil().max(1.0) as usize);
+        Points { bits: vec![0; count.0.div_ceil(64) * count.1], count, origin: (bounds.x, bounds.y) }
+    }
+
+    /// Goes through the points within a rectangle, those on its edge left out: as words of the list, and which bits of each. Stops where
+    /// it is told to.
+    fn within(&self, rect: &Rect, mut each: impl FnMut(usize, u64) -> bool) -> bool {
+        let along = |from: f32, to: f32, count: usize| {
+            (((from / POINTS).floor() + 1.0).max(0.0) as usize, ((to / POINTS).ceil().max(0.0) as usize).min(count))
+        };
+        let (left, right) = along(rect.x - self.origin.0, rect.x + rect.w - self.origin.0, self.count.0);
+        let (top, bottom) = along(rect.y - self.origin.1, rect.y + rect.h - self.origin.1, self.count.1);
+        if left >= right {
+            return false;
+        }
+        let words = self.count.0.div_ceil(64);
+        for row in top..bottom {
+            for word in left / 64..=(right - 1) / 64 {
+                let (from, to) = (left.max(word * 64) % 64, (right - 1).min(word * 64 + 63) % 64);
+                if each(row * words + word, (u64::MAX << from) & (u64::MAX >> (63 - to))) {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    fn take(&mut self, rect: &Rect) {
+        let mut bits = std::mem::take(&mut self.bits);
+        self.within(rect, |word, mask| {
+            bits[word] |= mask;
+            false
+        });
+        self.bits = bits;
+    }
+
+    fn are_taken(&self, rect: &Rect) -> bool {
+        self.within(rect, |word, mask| self.bits[word] & mask != 0)
+    }
+}
+
+/// A slanted strip as rectangles that cover it, each a short piece of it.
+fn strip(middle: Point, (dx, dy): Point, (w, h): (f32, f32)) -> impl Iterator<Item = Rect> {
+    let count = (w / STRIP).ceil().max(1.0);
+    let long = w / count;
+    let (wide, high) = (long * dx.abs() + h * dy.abs(), long * dy.abs() + h * dx.abs());
+    (0..count as usize).map(move |i| {
+        let off = (i as f32 + 0.5) * long - w / 2.0;
+        Rect { x: middle.0 + dx * off - wide / 2.0, y: middle.1 + dy * off - high / 2.0, w: wide, h: high }
+    })
+}
+
+/// A line as small rectangles with some margin.
+fn pieces(a: Point, b: Point, margin: f32) -> impl Iterator<Item = Rect> {
+    let (dx, dy) = (b.0 - a.0, b.1 - a.1);
+    let count = (dx.abs().max(dy.abs()) / 9.0).ceil().clamp(1.0, 200.0);
+    let (px, py) = (dx / count, dy / count);
+    (0..count as usize).map(move |i| {
+        let (x, y) = (a.0 + px * i as f32, a.1 + py * i as f32);
+        let (x, y) = (x.min(x + px) - margin, y.min(y + py) - margin);
+        Rect { x, y, w: px.abs() + 2.0 * margin, h: py.abs() + 2.0 * margin }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+
+    #[test]
+    fn a_place_is_given_once_and_never_on_a_line() {
+        let mut room = Room::new(Rect { x: 0.0, y: 0.0, w: 300.0, h: 100.0 });
+        room.take_line((0.0, 0.0), (100.0, 100.0), (0, 1));
+        let on_line = Rect { x: 40.0, y: 40.0, w: 20.0, h: 10.0 };
+        let beside = Rect { x: 80.0, y: 20.0, w: 20.0, h: 10.0 };
+        assert_eq!(room.place([on_line, beside]), Some(beside));
+        assert_eq!(room.place([beside]), None);
+        assert_eq!(room.place([Rect { x: 290.0, y: 0.0, w: 20.0, h: 10.0 }]), None, "outside");
+    }
+
+    proptest! {
+        #[test]
+        fn ground_is_taken_where_it_shares_some_with_what_was_taken(
+            taken in vec((-20.0..420.0_f32, -20.0..120.0_f32, 0.0..90.0_f32, 0.0..30.0_f32), 1..12),
+            asked in vec((0.0..300.0_f32, 0.0..80.0_f32, 0.0..100.0_f32, 0.0..20.0_f32), 1..40),
+            whole in any::<bool>(),
+        ) {
+            // Whole numbers too: there edges meet, and points lie on them.
+            let rect = |(x, y, w, h): (f32, f32, f32, f32)| {
+                if whole { Rect { x: x.round(), y: y.round(), w: w.round(), h: h.round() } } else { Rect { x, y, w, h } }
+            };
+            let mut room = Room::new(Rect { x: 7.5, y: 3.0, w: 400.0, h: 100.0 });
+            let taken: Vec<Rect> = taken.into_iter().map(rect).collect();
+            taken.iter().for_each(|rect| room.take(*rect));
+            for asked in asked.into_iter().map(rect) {
+                prop_assert_eq!(room.is_taken(&asked), taken.iter().any(|taken| taken.overlaps(&asked)));
+            }
+        }
+    }
+}

@@ -1,0 +1,243 @@
+//! Messages: slanted lines from their true sending to their true end.
+
+use super::super::index::Arrow;
+use super::super::marks::{head, short_of};
+use super::super::scene::{ArrowPlace, Part, Point, Rect, Shape};
+use super::super::sort_of_message;
+use super::super::theme::Ink;
+use super::{Cone, Sheet};
+use lightcone_trace::causality::path;
+use lightcone_trace::frame::FlightFrame;
+use lightcone_trace::{Kind, MessageId, NONE, NodeId, RecordId};
+use std::collections::BTreeMap;
+
+/// How strongly an arrow is drawn that begins or ends on a collapsed lane.
+const FAINT: f32 = 0.35;
+/// How far before a lane the cross of a message stands at most, as a share of the distance of two lanes.
+const LOST_BEFORE: f32 = 0.2;
+/// How strongly one is drawn that neither begins nor ends in sight.
+const PASSES: f32 = 0.3;
+
+/// A message's line, ready to be drawn.
+struct Line {
+    from: Point,
+    to: Point,
+    sender: NodeId,
+    alpha: f32,
+    dash: Option<(f32, f32)>,
+    lost: bool,
+    /// Where the receiver took it in, if it waited there because of a pause.
+    taken_in: Option<Point>,
+    place: ArrowPlace,
+}
+
+impl Sheet<'_> {
+    pub(super) fn draw_arrows(&mut self) {
+        let arrows = self.index.arrows_between(self.stretch_us.0, self.stretch_us.1);
+        let seen = |f: &&FlightFrame| {
+            let message = f.message.unwrap_or(NONE);
+            self.shows(f.link, message) && !self.is_folded_message(message) && !self.index.leaves_out(f.origin)
+        };
+        let flights: Vec<FlightFrame> = self.frame.in_flight.iter().filter(seen).cloned().collect();
+        let mut lines: Vec<Line> = arrows.filter_map(|a| self.ended(a)).collect();
+        let key = |line: &Line| (line.place.origin, line.place.message, line.place.copy);
+        let to_come = lines.iter().filter(|line| line.place.end.is_some_and(|end| self.is_ahead(end)));
+        let ends: BTreeMap<_, Point> = to_come.map(|line| (key(line), line.to)).collect();
+        let end_of = |f: &FlightFrame| ends.get(&(f.origin, f.message.unwrap_or(NONE), f.copy)).copied();
+        lines.extend(flights.iter().map(|f| self.under_way(f, end_of(f))));
+        for line in &lines {
+            self.room.take_line(line.from, line.to, (line.place.message, line.place.copy));
+        }
+        // What fades lies under what does not.
+        for faded in [true, false] {
+            for line in lines.iter().filter(|line| (line.alpha < 1.0) == faded) {
+                self.draw_line(line);
+            }
+        }
+    }
+
+    fn ended(&self, arrow: &Arrow) -> Option<Line> {
+        if self.is_folded_message(arrow.message)
+            || !self.shows(arrow.link, arrow.message)
+            || self.index.leaves_out(arrow.origin)
+            || self.index.leaves_out(arrow.end)
+            || (self.is_ahead(arrow.origin) && self.is_ahead(arrow.end) && self.shown_us().is_none())
+        {
+            return None;
+        }
+        let (send, end) = (*self.trace.record(arrow.origin), *self.trace.record(arrow.end));
+        let lost = end.kind == Kind::Drop;
+        let from = self.place_of(arrow.origin);
+        let receiver = if lost { self.receiver(arrow)? } else { end.node };
+        // Where its mark stands: beside the lane, maybe, where several things happen at once.
+        let goal = if lost { self.lane(receiver) } else { self.place_of(arrow.end).1 };
+        // When the network brought it: a frame that was sent again has its own time, which nobody wrote down.
+        let due_us = if arrow.link { end.at_us } else { self.trace.message(arrow.message).due_us };
+        let waited = !lost && arrow.copy == 1 && self.was_paused(receiver, due_us, end.at_us);
+        let to = if waited {
+            (self.x_of_time(due_us).max(from.0), goal)
+        } else if lost {
+            let flight = (due_us.max(send.at_us + 1) - send.at_us) as f32;
+            let share = if arrow.link { 0.55 } else { (end.at_us - send.at_us) as f32 / flight };
+            // What was lost at the very end has its cross right before the lane, however far that is.
+            let most = (1.0 - self.gap * LOST_BEFORE / (goal - from.1).abs().max(1.0)).max(0.5);
+            (self.x_of(arrow.end), from.1 + (goal - from.1) * share.clamp(0.1, most))
+        } else {
+            (self.x_of(arrow.end), goal)
+        };
+        let cone = if lost {
+            self.cone(arrow.origin)
+        } else {
+            let (a, b) = (self.cone(arrow.origin), self.cone(arrow.end));
+            if a == Cone::Outside || b == Cone::Outside || (a == Cone::Past && b == Cone::Future) {
+                Cone::Outside
+            } else {
+                a
+            }
+        };
+        let place = ArrowPlace {
+            message: arrow.message,
+            copy: arrow.copy,
+            origin: arrow.origin,
+            end: Some(arrow.end),
+            from,
+            to,
+            in_flight: false,
+            link: arrow.link,
+        };
+        let dash = dashes(arrow.link, arrow.copy);
+        let ahead = self.is_ahead(arrow.end);
+        let taken_in = waited.then(|| (self.x_of(arrow.end), goal));
+        let alpha = self.arrow_alpha(cone, ahead, send.node, receiver) * self.strength(arrow.message, cone);
+        let alpha = if self.passes(from.0, to.0) { alpha * PASSES } else { alpha };
+        Some(Line { from, to, sender: send.node, alpha, dash, lost, taken_in, place })
+    }
+
+    /// Whether something neither begins nor ends in sight.
+    fn passes(&self, from: f32, to: f32) -> bool {
+        from < self.plot.x && to > self.plot.x + self.plot.w
+    }
+
+    /// Whether a message is wanted in the picture.
+    fn shows(&self, link: bool, message: MessageId) -> bool {
+        let hidden = &self.view.hidden;
+        hidden.is_empty() || !hidden.contains(&sort_of_message(self.run, Some(message), link))
+    }
+
+    /// Where something was on its way to.
+    fn receiver(&self, arrow: &Arrow) -> Option<NodeId> {
+        if arrow.message == NONE {
+            self.run.link_peer(arrow.origin)
+        } else {
+            Some(self.trace.message(arrow.message).to)
+        }
+    }
+
+    /// Whether a process was paused at a time, until another.
+    fn was_paused(&self, node: NodeId, from_us: u64, until_us: u64) -> bool {
+        let mut paused = false;
+        for record in self.index.changes().iter().map(|&id| self.trace.record(id)) {
+            if record.at_us > from_us {
+                return paused && from_us < until_us;
+            }
+            if record.node == node {
+                paused = record.kind == Kind::Pause;
+            }
+        }
+        false
+    }
+
+    /// A message in transit. If its `end` is known, it moves along the faint arrow that leads there.
+    fn under_way(&self, flight: &FlightFrame, end: Option<Point>) -> Line {
+        let from = self.place_of(flight.origin);
+        let goal = self.lane(flight.to);
+        let now_us = self.shown_us().unwrap_or(self.frame.at_us).max(flight.sent_us);
+        let length = (flight.arrive_us.max(flight.sent_us + 1) - flight.sent_us) as f32;
+        let share = ((now_us - flight.sent_us) as f32 / length).clamp(0.02, 0.97);
+        let x = self.x_of_now().unwrap_or_else(|| self.x_of_time(self.frame.at_us)).max(from.0 + 0.5);
+        let along = |end: Point| (end.1, ((x - from.0) / (end.0 - from.0)).clamp(0.02, 0.97));
+        let (goal, share) = end.filter(|end| end.0 > from.0).map_or((goal, share), along);
+        let to = (x, from.1 + (goal - from.1) * share);
+        let cone = self.cone(flight.origin);
+        let place = ArrowPlace {
+            message: flight.message.unwrap_or(NONE),
+            copy: flight.copy,
+            origin: flight.origin,
+            end: None,
+            from,
+            to,
+            in_flight: true,
+            link: flight.link,
+        };
+        let dash = dashes(flight.link, flight.copy);
+        let alpha =
+            self.arrow_alpha(cone, false, flight.from, flight.to) * self.strength(flight.message.unwrap_or(NONE), cone);
+        Line { from, to, sender: flight.from, alpha, dash, lost: false, taken_in: None, place }
+    }
+
+    fn strength(&self, message: MessageId, cone: Cone) -> f32 {
+        if self.is_quiet(message, cone) { FAINT } else { 1.0 }
+    }
+
+    fn arrow_alpha(&self, cone: Cone, ahead: bool, from: NodeId, to: NodeId) -> f32 {
+        let faint = self.is_collapsed(from) || self.is_collapsed(to);
+        self.alpha(cone, ahead) * if faint { FAINT } else { 1.0 }
+    }
+
+    fn draw_line(&mut self, line: &Line) {
+        let backwards = !line.place.link && self.runs_backwards(line.place.message);
+        let ink = if backwards { Ink::Bad } else { Self::ink_of(line.sender) };
+        let (alpha, width) = if backwards { (1.0, 3.2) } else { (line.alpha, 1.6) };
+        let start = short_of(line.to, line.from, self.r * 0.6);
+        let r = self.r;
+        self.part = Some(Part::Arrow(self.scene.arrows.len()));
+        if line.place.in_flight {
+            self.put(Shape::Line { from: start, to: line.to, width, dash: line.dash }, ink, alpha);
+            self.put(head(line.from, line.to, r * 1.7), ink, alpha);
+            self.reserve(short_of(line.from, line.to, r * 0.9), r * 1.3);
+        } else if line.lost {
+            let dash = Some((4.0, 3.0));
+            self.put(Shape::Line { from: start, to: line.to, width: 1.4, dash }, ink, alpha * 0.9);
+            let ((x, y), d) = (line.to, r * 0.95);
+            for (a, b) in [((x - d, y - d), (x + d, y + d)), ((x - d, y + d), (x + d, y - d))] {
+                self.put(Shape::Line { from: a, to: b, width: 2.2, dash: None }, Ink::Bad, line.alpha);
+            }
+            self.reserve(line.to, d + 1.0);
+        } else {
+            let tip = short_of(line.from, line.to, r * 1.15);
+            let end = short_of(line.from, tip, r * 1.2);
+            self.put(Shape::Line { from: start, to: end, width, dash: line.dash }, ink, alpha);
+            self.put(head(line.from, tip, r * 1.9), ink, alpha);
+            self.reserve(end, r);
+            if let Some(at) = line.taken_in {
+                let dash = Some((1.5, 3.0));
+                self.put(Shape::Line { from: line.to, to: at, width: 2.6, dash }, ink, line.alpha);
+            }
+        }
+        self.part = None;
+        self.scene.arrows.push(line.place);
+    }
+
+    /// Keeps labels off a place.
+    pub(super) fn reserve(&mut self, (x, y): Point, r: f32) {
+        self.room.take(Rect { x: x - r, y: y - r, w: 2.0 * r, h: 2.0 * r });
+    }
+
+    /// One causal path between the two chosen events.
+    pub(super) fn draw_path(&mut self) {
+        let [Some(a), Some(b)] = self.view.chosen else { return };
+        if !self.has_lane(a) || !self.has_lane(b) {
+            return;
+        }
+        let way: Vec<RecordId> = path(self.trace, a.min(b), a.max(b));
+        for pair in way.windows(2) {
+            let (from, to) = (self.place_of(pair[0]), self.place_of(pair[1]));
+            self.put(Shape::Line { from, to, width: 5.0, dash: None }, Ink::Accent, 0.42);
+        }
+    }
+}
+
+/// Second copies are dashed, what the link layer adds is dotted.
+fn dashes(link: bool, copy: u16) -> Option<(f32, f32)> {
+    if link { Some((1.5, 3.0)) } else { (copy > 1).then_some((6.0, 4.0)) }
+}

@@ -1,0 +1,127 @@
+//! Votes: a tag with the voter's name and a tick or a cross, attached to the candidate's lane and in its colour.
+
+use super::super::font::text_width;
+use super::super::scene::{Anchor, Point, Rect, Shape, turned};
+use super::super::theme::Ink;
+use super::{Face, PLAIN, Sheet};
+use lightcone_trace::frame::Ballot;
+use lightcone_trace::{Kind, NodeId, Record, RecordId};
+
+/// The names in ballots.
+const NAME: Face = Face { size: 10.0, bold: true, anchor: Anchor::Start, ..PLAIN };
+/// Room for a hook or a cross before the name, and around both, in pixels.
+const SIGN: f32 = 9.0;
+const AROUND: f32 = 3.0;
+/// How far the middle of a tag may be above and below its lane, as a share of the distance between lanes.
+/// Less below, because readers take what is written above a lane to belong to it.
+const REACH: (f32, f32) = (0.4, 0.25);
+
+impl Sheet<'_> {
+    /// The ballots in sight, each as near to where it arrived as there is room.
+    pub(super) fn draw_ballots(&mut self) {
+        let all = self.drawn();
+        // What others say is news, and gets its room first; that who stands is for itself goes without saying.
+        for kind in [Kind::Receive, Kind::Send] {
+            for &(id, record) in all.iter().filter(|(_, record)| record.kind == kind) {
+                if let Some((voter, yes)) = self.ballot(&record).filter(|_| !self.is_ahead(id)) {
+                    let alpha = self.alpha(self.cone(id), false);
+                    self.draw_ballot(id, voter, yes, alpha);
+                }
+            }
+        }
+    }
+
+    /// Whose vote a record brings, and whether it says yes. Who stands is for itself when it begins to ask.
+    fn ballot(&self, record: &Record) -> Option<(NodeId, bool)> {
+        match (record.kind, self.run.ballot(record.message)?) {
+            (Kind::Send, Ballot::Stands) => Some((record.node, true)),
+            (Kind::Receive, Ballot::Yes) => Some((self.trace.message(record.message).from, true)),
+            (Kind::Receive, Ballot::No) => Some((self.trace.message(record.message).from, false)),
+            _ => None,
+        }
+    }
+
+    fn draw_ballot(&mut self, id: RecordId, voter: NodeId, yes: bool, alpha: f32) {
+        let name = self.run.names()[usize::from(voter)].clone();
+        let long = text_width(&name, NAME.size, true) + SIGN + 2.0 * AROUND;
+        let high = NAME.size + AROUND;
+        let (w, h) = if self.down { (high, long) } else { (long, high) };
+        let (x, y) = self.place_of(id);
+        let candidate = self.trace.record(id).node;
+        let (lane, off) = (self.lane(candidate), self.r * 1.2 + 0.1);
+        let rows = [(lane - off - h, REACH.0), (lane + off, REACH.1)];
+        let rows = rows.map(|(y, reach)| (off + h / 2.0 <= self.gap * reach).then_some(y));
+        // Centred on the mark if possible, else further and further along the lane, alternating sides.
+        let shifts = (0..16).map(|step| step as f32 * w / 5.0).flat_map(|shift| [shift, -shift]);
+        let places =
+            shifts.flat_map(|shift| rows.into_iter().flatten().map(move |y| Rect { x: x + shift - w / 2.0, y, w, h }));
+        let Some(place) = self.room.place_over_lines(places) else { return };
+        self.scene.ballots.push((place, id));
+        let ink = Self::word_ink(candidate);
+        let nearest = (x.clamp(place.x, place.x + w), y.clamp(place.y, place.y + h));
+        self.put(Shape::Line { from: (x, y), to: nearest, width: 1.2, dash: None }, ink, alpha);
+        // What has stepped back is outlined: pale letters on a pale ground could not be read.
+        let filled = yes && alpha >= 1.0;
+        let (ground, on) = if filled { (ink, Ink::Paper) } else { (Ink::Paper, ink) };
+        self.put(Shape::Fill(place), ground, alpha);
+        if !filled {
+            let Rect { x, y, w, h } = place;
+            let points = vec![(x, y), (x + w, y), (x + w, y + h), (x, y + h)];
+            self.put(Shape::Outline { points, width: 1.0 }, ink, alpha);
+        }
+        // What follows is read from left to right, whichever way the time runs.
+        let upright = if self.down { place.turned() } else { place };
+        self.draw_hook_or_cross((upright.x + AROUND + 3.0, upright.y + upright.h / 2.0), yes, on, alpha);
+        let words = Rect { x: upright.x + SIGN + AROUND, w: upright.w - SIGN - 2.0 * AROUND, ..upright };
+        let words = self.words(if self.down { words.turned() } else { words }, name, NAME);
+        self.put(words, on, alpha);
+    }
+
+    fn draw_hook_or_cross(&mut self, (x, y): Point, yes: bool, on: Ink, alpha: f32) {
+        let way = |points: &[Point]| {
+            let placed = points.iter().map(|(dx, dy)| (x + dx, y + dy));
+            placed.map(|p| if self.down { turned(p) } else { p }).collect()
+        };
+        let path = |points| Shape::Path { points, width: 1.5 };
+        if yes {
+            let hook = path(way(&[(-3.0, 0.0), (-0.8, 2.4), (3.0, -2.6)]));
+            self.put(hook, on, alpha);
+        } else {
+            let cross = [path(way(&[(-2.6, -2.6), (2.6, 2.6)])), path(way(&[(-2.6, 2.6), (2.6, -2.6)]))];
+            for line in cross {
+                self.put(line, Ink::Bad, alpha);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::diagram::scene::Shape;
+    use crate::diagram::{Axis, Index, Orientation, View, lay_out};
+    use lightcone_engine::run;
+    use lightcone_labs as labs;
+
+    #[test]
+    fn an_election_says_who_was_for_whom() {
+        let builtin =
+            labs::find("raft-lock").and_then(|lab| lab.spec().scenario("first-election")).expect("it is there");
+        let run = run(labs::parse(&builtin.json()).expect("a scenario"));
+        let index = Index::of(&run);
+        for orientation in [Orientation::Right, Orientation::Down] {
+            // The election alone, as wide as a window.
+            let (from, to) = (170_000.0, 230_000.0);
+            let (width, height) = (1_400.0, 900.0);
+            let view =
+                View { orientation, height, axis: Axis::Time, ..View::whole(width, run.names().len(), from, to) };
+            let scene = lay_out(&run, &index, &view, &run.frame());
+            let names = scene.items.iter().filter_map(|item| match &item.shape {
+                Shape::Text { text, size, bold: true, .. } if *size == super::NAME.size => Some(text.as_str()),
+                _ => None,
+            });
+            let names: Vec<&str> = names.collect();
+            // Where time is even all of it is one instant: then a majority is to be read, and whoever comes later may find no room.
+            assert!(["S1", "S2", "S3"].iter().all(|name| names.contains(name)), "{names:?}");
+        }
+    }
+}

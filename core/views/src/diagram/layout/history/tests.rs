@@ -1,0 +1,84 @@
+use super::*;
+use crate::diagram::svg;
+use crate::diagram::theme::Theme;
+use lightcone_base::draw::Dice;
+use lightcone_histories::{Limits, Model, judge, read};
+
+/// Clients that write and read one register at the same time, mostly as they should; some never hear an answer.
+fn random(seed: u64) -> String {
+    let mut dice = Dice::new(seed);
+    let mut open: [Option<(u64, &str, u64)>; 4] = [None; 4];
+    let (mut text, mut value) = (String::new(), 0);
+    for _ in 0..dice.range(6, 60) {
+        let client = dice.range(0, 3);
+        match open[client as usize].take() {
+            None => {
+                let call = if dice.percent(50) { "write" } else { "read" };
+                let asked = value + 1;
+                value += u64::from(call == "write");
+                text += &format!("{{:process {client}, :type :invoke, :f :{call}, :value {asked}}}\n");
+                open[client as usize] = Some((client, call, asked));
+            }
+            Some((client, call, asked)) => {
+                let end = if dice.percent(12) { "info" } else { "ok" };
+                let old = if dice.percent(5) { 1 } else { 0 };
+                let answer = if call == "read" { value.saturating_sub(old).max(1) } else { asked };
+                text += &format!("{{:process {client}, :type :{end}, :f :{call}, :value {answer}}}\n");
+            }
+        }
+    }
+    text
+}
+
+#[test]
+fn instants_rise_within_their_operations_and_no_words_lie_on_others() {
+    let mut verdicts = [0, 0];
+    for seed in 0..200 {
+        let history = read(&random(seed), Model::Register).expect("a history");
+        let judgement =
+            judge(&history, Model::Register, Consistency::Linearizable, Limits::default()).expect("reads and writes");
+        verdicts[usize::from(judgement.verdict == Verdict::Yes)] += 1;
+        let map = HistoryMap::new(&history, std::slice::from_ref(&judgement));
+        assert_eq!(map.orders[0].len(), judgement.order.len(), "seed {seed}");
+        let mut last = f32::MIN;
+        for ((x, y), number) in &map.orders[0] {
+            let bar = map.bars.iter().find(|bar| bar.operation == judgement.order[number - 1]).expect("it is there");
+            assert!(*x > last && (bar.from..=bar.to).contains(x) && (bar.y..bar.y + ROW_PX).contains(y), "seed {seed}");
+            last = *x;
+        }
+        for (n, a) in map.bars.iter().enumerate() {
+            assert!(a.to - a.from >= text_width(&a.words, SIZE_PX, true), "seed {seed}: {}", a.words);
+            for b in map.bars[n + 1..].iter().filter(|b| b.y == a.y) {
+                assert!(a.to <= b.from || b.to <= a.from, "seed {seed}: {} and {}", a.words, b.words);
+            }
+        }
+    }
+    assert!(verdicts.iter().all(|count| *count > 5), "{verdicts:?}");
+}
+
+#[test]
+fn the_picture_says_what_breaks_and_a_point_finds_its_operation() {
+    let text = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
+                {:process :nemesis, :type :info, :f :start-partition}\n\
+                {:process 0, :type :invoke, :f :write, :value 2}\n{:process 0, :type :ok, :f :write, :value 2}\n\
+                {:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 1}\n\
+                {:process 2, :type :invoke, :f :write, :value 9}\n";
+    let history = read(text, Model::Register).expect("a history");
+    let judgement =
+        judge(&history, Model::Register, Consistency::Linearizable, Limits::default()).expect("reads and writes");
+    let scene = lay_out_history(&history, std::slice::from_ref(&judgement));
+    let svg = svg::write_history(&scene, &history, Theme::Light, "Stale");
+    for words in ["read → 1", "write 9", "linearizable up to here", "partition", "data-operation=\"3\" data-line=\"8\""]
+    {
+        assert!(svg.contains(words), "{words}: {svg}");
+    }
+    assert_eq!(svg.matches("data-operation=").count(), 4);
+    assert_eq!(svg.matches("<g ").count(), svg.matches("</g>").count());
+    let map = HistoryMap::new(&history, &[judgement]);
+    let look = HistoryLook { scroll: (30.0, 5.0), size: (600.0, 300.0), chosen: None };
+    for n in 0..4 {
+        let place = map.place(&look, n).expect("it is there");
+        assert_eq!(map.operation_at(&look, (place.x + place.w / 2.0, place.y + place.h - 3.0)), Some(n));
+    }
+    assert_eq!(map.operation_at(&look, (595.0, 295.0)), None);
+}

@@ -1,0 +1,158 @@
+//! What happened, in words: for whoever points at something, and for pictures that say it too.
+
+use super::Index;
+use super::scene::ArrowPlace;
+use lightcone_base::clock::{self, Relation};
+use lightcone_base::json::millis_text;
+use lightcone_engine::Run;
+use lightcone_trace::causality::relation;
+use lightcone_trace::{Kind, MessageId, NO_NODE, NONE, RecordId};
+
+/// An event in a few words.
+#[must_use]
+pub fn event(run: &Run, id: RecordId) -> String {
+    let record = run.trace().record(id);
+    let label = run.quoted_label(id);
+    if record.node == NO_NODE {
+        return label;
+    }
+    let name = &run.names()[usize::from(record.node)];
+    match record.kind {
+        Kind::Send => format!("{name} sends {label}"),
+        Kind::Receive => {
+            let from = &run.names()[usize::from(run.trace().message(record.message).from)];
+            format!("{name} receives {label} from {from}")
+        }
+        Kind::Local => format!("{name}: {label}"),
+        Kind::Request => format!("{name} is asked: {label}"),
+        Kind::Boot => format!("{name} starts"),
+        Kind::Crash => format!("{name} crashes"),
+        Kind::Restart => format!("{name} restarts from its disk"),
+        Kind::Pause => format!("{name} is paused"),
+        Kind::Resume => format!("{name} goes on"),
+        _ => format!("{name}: {label}"),
+    }
+}
+
+/// When it was, and which one.
+#[must_use]
+pub fn when(run: &Run, id: RecordId) -> String {
+    format!("{} ms · event {id}", millis_text(run.trace().record(id).at_us))
+}
+
+/// The protocol's own clock, before → after, where it keeps one.
+#[must_use]
+pub fn own_clock(run: &Run, id: RecordId) -> Option<String> {
+    let (before, after) = run.own_clock(id)?;
+    let name = run.scenario().lab.spec().own_clock.map_or_else(String::new, |name| format!("{name} "));
+    Some(format!("{name}{} → {}", clock::short(&before), clock::short(&after)))
+}
+
+/// Why two records, called a and b, are ordered or concurrent. `None` if one of them has no clock.
+#[must_use]
+pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
+    let trace = run.trace();
+    let (ra, rb) = (trace.record(a), trace.record(b));
+    let by_clocks = clock::compare(&trace.vector(ra)?, &trace.vector(rb)?);
+    let (first, second) = if a < b { ("a", "b") } else { ("b", "a") };
+    let misleading = |which: &str| {
+        format!(
+            "No chain of messages leads from one to the other. The clocks cannot show this, because {which} the clock."
+        )
+    };
+    Some(match (relation(trace, a, b)?, by_clocks) {
+        (Relation::Equal, _) => "a and b are the same event.".into(),
+        (Relation::Concurrent, Relation::Concurrent) => {
+            "Neither knew of the other: each has a component in which it is ahead.".into()
+        }
+        (Relation::Concurrent, Relation::Equal) => misleading("neither event increments"),
+        (Relation::Concurrent, Relation::Before) => misleading("a does not increment"),
+        (Relation::Concurrent, Relation::After) => misleading("b does not increment"),
+        (_, Relation::Equal) => format!(
+            "The clocks are equal, because {second} does not increment the clock. Both happen at {}, where {first} comes first.",
+            run.names()[usize::from(ra.node)]
+        ),
+        _ => format!(
+            "{first} happened before {second}: no component of {first} is larger than {second}'s, and at least one is smaller."
+        ),
+    })
+}
+
+/// A message, and between whom it travels.
+#[must_use]
+pub fn message(run: &Run, id: MessageId) -> String {
+    let (names, m) = (run.names(), run.trace().message(id));
+    format!("{} ({} → {})", run.message_label(id), names[usize::from(m.from)], names[usize::from(m.to)])
+}
+
+/// All that is said of an event that somebody points at, a line for each thing.
+#[must_use]
+pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
+    let mut lines = vec![event(run, id), when(run, id)];
+    lines.extend(index.band(run.trace().record(id).node, id).map(|band| band.text()));
+    lines.extend(own_clock(run, id));
+    lines
+}
+
+/// All that is said of a message's line.
+#[must_use]
+pub fn arrow_lines(run: &Run, arrow: &ArrowPlace) -> Vec<String> {
+    let at = |id: RecordId| millis_text(run.trace().record(id).at_us);
+    let what = match arrow.message {
+        NONE => "acknowledgement of the link layer".into(),
+        id if arrow.link => format!("frame of the link layer: {}", message(run, id)),
+        id => message(run, id),
+    };
+    let copy = if arrow.copy > 1 { format!(", copy {}", arrow.copy) } else { String::new() };
+    let sent = format!("sent at {} ms", at(arrow.origin));
+    let end = match arrow.end {
+        None => "under way".into(),
+        Some(id) if run.trace().record(id).kind == Kind::Drop => format!("lost at {} ms", at(id)),
+        Some(id) => format!("received at {} ms", at(id)),
+    };
+    vec![format!("{what}{copy}"), format!("{sent}, {end}")]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lightcone_labs::{self as labs, LABS};
+    use std::collections::BTreeSet;
+
+    /// For each record, everything from which program order and messages lead to it. Uses no clocks.
+    fn pasts(run: &Run) -> Vec<BTreeSet<RecordId>> {
+        let (trace, mut pasts) = (run.trace(), Vec::<BTreeSet<RecordId>>::new());
+        for id in 0..trace.len() {
+            let record = trace.record(id);
+            let previous = (0..id).rfind(|&other| trace.record(other).node == record.node);
+            let causes = previous.into_iter().chain((record.kind == Kind::Receive).then_some(record.cause));
+            pasts.push(causes.flat_map(|cause| pasts[cause as usize].iter().copied().chain([cause])).collect());
+        }
+        pasts
+    }
+
+    #[test]
+    fn records_that_do_not_tick_are_compared_correctly() {
+        let mut equal_clocks = 0;
+        for lab in LABS {
+            let mut run = Run::new(labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+            run.seek(90);
+            let (trace, pasts) = (run.trace(), pasts(&run));
+            for (a, b) in (0..trace.len()).flat_map(|b| (0..b).map(move |a| (a, b))) {
+                let Some(sentence) = comparison(&run, a, b) else { continue };
+                let before = pasts[b as usize].contains(&a);
+                let equal = trace.vector(trace.record(a)) == trace.vector(trace.record(b));
+                let what = format!("{} {a} {b}: {sentence}", lab.spec().id);
+                assert_eq!(
+                    relation(trace, a, b),
+                    Some(if before { Relation::Before } else { Relation::Concurrent }),
+                    "{what}"
+                );
+                assert_eq!(sentence.contains("one is smaller"), before && !equal, "{what}");
+                assert_eq!(sentence.contains("clocks are equal"), before && equal, "{what}");
+                equal_clocks += usize::from(equal);
+            }
+        }
+        assert!(equal_clocks > 100);
+    }
+}

@@ -1,0 +1,265 @@
+//! What is asked about events: clocks, relations, orders and cuts.
+
+use super::given::{Given, called, multicasts};
+use super::{ORDERED, Question};
+use lightcone_base::clock::Relation;
+use lightcone_base::draw::Dice;
+use lightcone_engine::Run;
+use lightcone_trace::frame::Band;
+use lightcone_trace::{Kind, NodeId, RecordId, Trace, causality};
+use std::collections::BTreeSet;
+
+/// Most orders that are accepted as one answer: a question with more has nothing to get wrong.
+const ORDERS_MAX: usize = 8;
+/// Cuts and sets of events that are drawn, among which the questions are chosen.
+const DRAWN: usize = 40;
+
+fn question(about: Vec<String>, text: String, accept: Vec<String>) -> Question {
+    Question { id: String::new(), about, text, accept }
+}
+
+/// A number below a count that is not 0.
+pub(super) fn below(dice: &mut Dice, count: usize) -> usize {
+    usize::try_from(dice.range(0, count as u64 - 1)).unwrap_or(0)
+}
+
+/// The vector clocks of events: of those that know of other processes, where there are enough.
+pub(super) fn clocks(trace: &Trace, given: &Given) -> Vec<Question> {
+    let ask = |id: &RecordId| {
+        let (name, clock) = (given.ids.get(id)?, trace.vector(trace.record(*id))?);
+        let parts: Vec<String> = clock.iter().map(u32::to_string).collect();
+        let text = format!("Which vector clock has {name}?");
+        Some(question(vec![name.clone()], text, vec![format!("({})", parts.join(", "))]))
+    };
+    let knows_others = |id: &&RecordId| {
+        let record = trace.record(**id);
+        (0..trace.width()).any(|other| other != usize::from(record.node) && trace.component(record, other) > 0)
+    };
+    let worth: Vec<RecordId> = given.chosen.iter().filter(knows_others).copied().collect();
+    let chosen = if worth.len() < super::QUESTIONS { &given.chosen } else { &worth };
+    chosen.iter().filter_map(ask).collect()
+}
+
+/// How each pair of events of different processes stands to each other.
+pub(super) fn relations(trace: &Trace, given: &Given) -> Vec<Question> {
+    let mut asked = Vec::new();
+    for (i, &a) in given.chosen.iter().enumerate() {
+        for &b in &given.chosen[i + 1..] {
+            // Which of two events of one process came first can be read off.
+            if trace.record(a).node == trace.record(b).node {
+                continue;
+            }
+            // In the run's order a question would never have the answer ←.
+            let (a, b) = if (a ^ b) & 1 == 0 { (a, b) } else { (b, a) };
+            let answer = match causality::relation(trace, a, b) {
+                Some(Relation::Before) => "→",
+                Some(Relation::After) => "←",
+                Some(Relation::Concurrent) => "∥",
+                Some(Relation::Equal) | None => continue,
+            };
+            if let (Some(a), Some(b)) = (given.ids.get(&a), given.ids.get(&b)) {
+                let text = format!("How do {a} and {b} stand to each other: →, ← or ∥?");
+                asked.push(question(vec![a.clone(), b.clone()], text, vec![answer.to_string()]));
+            }
+        }
+    }
+    asked
+}
+
+/// Some sets of events of which only a few orders respect happened-before, each with all of these orders.
+pub(super) fn orders(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Question> {
+    let mut asked: Vec<Question> = Vec::new();
+    if given.chosen.len() < ORDERED {
+        return asked;
+    }
+    for _ in 0..DRAWN {
+        let mut left = given.chosen.clone();
+        let set: Vec<RecordId> = (0..ORDERED).map(|_| left.swap_remove(below(dice, left.len()))).collect();
+        let mut lanes: Vec<_> = set.iter().map(|id| trace.record(*id).node).collect();
+        lanes.sort_unstable();
+        lanes.dedup();
+        // The events of one lane, or nearly, stand there in their order.
+        if lanes.len() < 3.min(given.lanes.iter().filter(|lane| !lane.events.is_empty()).count()) {
+            continue;
+        }
+        let before = |a: RecordId, b: RecordId| causality::relation(trace, a, b) == Some(Relation::Before);
+        let mut accepted = Vec::new();
+        extend(&mut Vec::new(), &set, &before, &mut accepted);
+        if accepted.len() > ORDERS_MAX {
+            continue;
+        }
+        let name = |id: &RecordId| given.ids[id].clone();
+        let about: Vec<String> = set.iter().map(name).collect();
+        let mut sorted = about.clone();
+        sorted.sort();
+        if asked.iter().any(|known| sorted.iter().all(|name| known.about.contains(name))) {
+            continue;
+        }
+        let text = format!("Put {} into an order that respects happened-before.", listed(&about));
+        let in_words = |order: &Vec<RecordId>| order.iter().map(name).collect::<Vec<_>>().join(", ");
+        let mut accept: Vec<String> = accepted.iter().map(in_words).collect();
+        accept.sort();
+        asked.push(question(about, text, accept));
+    }
+    asked
+}
+
+/// All orders of some events in which none stands before one that happened before it; one more than are accepted at most.
+fn extend(
+    order: &mut Vec<RecordId>,
+    left: &[RecordId],
+    before: &dyn Fn(RecordId, RecordId) -> bool,
+    found: &mut Vec<Vec<RecordId>>,
+) {
+    if left.is_empty() {
+        found.push(order.clone());
+    }
+    for &next in left {
+        if found.len() > ORDERS_MAX || left.iter().any(|&other| before(other, next)) {
+            continue;
+        }
+        let rest: Vec<RecordId> = left.iter().copied().filter(|id| *id != next).collect();
+        order.push(next);
+        extend(order, &rest, before, found);
+        order.pop();
+    }
+}
+
+/// Some cuts, each with all messages that break it.
+pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Question> {
+    let lanes = given.lanes.len();
+    let of_lane =
+        |lane: usize| given.chosen.iter().copied().filter(move |id| usize::from(trace.record(*id).node) == lane);
+    let mut asked: Vec<Question> = Vec::new();
+    for _ in 0..DRAWN {
+        let counts: Vec<usize> = (0..lanes).map(|lane| below(dice, given.count(lane) + 1)).collect();
+        // The empty cut and the whole are consistent whatever the run.
+        let inside: usize = counts.iter().sum();
+        if inside == 0 || inside == given.chosen.len() {
+            continue;
+        }
+        let bound = |lane: usize| of_lane(lane).nth(counts[lane]).unwrap_or(trace.len());
+        let bounds: Vec<RecordId> = (0..lanes).map(bound).collect();
+        let last = |lane: usize| format!("{}.{}", given.lanes[lane].process, counts[lane]);
+        let about: Vec<String> = (0..lanes).map(last).collect();
+        if asked.iter().any(|known| known.about == about) {
+            continue;
+        }
+        // Receives behind what is given lie outside, too.
+        let given_only = |id: &RecordId| given.ids.contains_key(id);
+        let cut = causality::cut(trace, &bounds);
+        let mut breaking: Vec<_> =
+            cut.backwards.iter().filter(|(_, receive)| given_only(receive)).map(|(message, _)| *message).collect();
+        breaking.sort_unstable();
+        breaking.dedup();
+        let accept =
+            if breaking.is_empty() { vec!["consistent".into()] } else { breaking.into_iter().map(called).collect() };
+        // Event 0 is no event: nothing of that process is in the cut.
+        let (none, some): (Vec<String>, Vec<String>) = about.iter().cloned().partition(|event| event.ends_with(".0"));
+        let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
+        let none = if none.is_empty() { String::new() } else { format!(", and none of {},", listed(&none)) };
+        let text = format!(
+            "Is the cut with all events up to {}{none} consistent? If not, name a message that breaks it.",
+            listed(&some)
+        );
+        asked.push(question(about, text, accept));
+    }
+    asked
+}
+
+/// The record before which a process has done all that an event led to at once: its next event, or the end of the run. None, where
+/// that next event belongs to the same step, so that "right after" would not say which of the two.
+fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
+    let own = trace.record(event);
+    let next = (event + 1..trace.len()).find(|&id| {
+        let record = trace.record(id);
+        record.node == own.node && causality::is_event(record)
+    });
+    match next {
+        Some(next) if trace.record(next).at_us == own.at_us => None,
+        next => Some(next.unwrap_or(trace.len())),
+    }
+}
+
+/// Which multicasts wait at a process right after each event.
+pub(super) fn waiting(run: &Run, given: &Given) -> Vec<Question> {
+    let (trace, names) = (run.trace(), multicasts(run));
+    let ask = |&event: &RecordId| {
+        let node = trace.record(event).node;
+        let mut waits: BTreeSet<&String> = BTreeSet::new();
+        for id in (0..end_of_step(trace, event)?).filter(|id| trace.record(*id).node == node) {
+            let Some(name) = run.item(id).and_then(|item| names.get(&item)) else { continue };
+            match trace.record(id).kind {
+                Kind::Deliver => drop(waits.remove(name)),
+                _ => drop(waits.insert(name)),
+            }
+        }
+        let list: Vec<&str> = waits.into_iter().map(String::as_str).collect();
+        let accept = if list.is_empty() { "none".into() } else { list.join(", ") };
+        let (name, process) = (given.ids.get(&event)?, &run.names()[usize::from(node)]);
+        let text = format!("Which multicasts wait at {process} right after {name}?");
+        Some(question(vec![name.clone()], text, vec![accept]))
+    };
+    given.chosen.iter().filter_map(ask).collect()
+}
+
+/// The state of a process before a record.
+fn state_before(trace: &Trace, node: NodeId, end: RecordId) -> Option<Band> {
+    let known = trace.bands.iter_from(0).take_while(|change| change.record < end);
+    known.filter(|change| change.node == node).last()?.band
+}
+
+/// The processes that have a role in the phases of a run, and the others to which something happens.
+pub(super) fn with_roles(run: &Run, given: &Given) -> Vec<NodeId> {
+    let has_role =
+        |node: &NodeId| state_before(run.trace(), *node, run.trace().len()).is_some_and(|b| is_role(run, &b));
+    (0..run.names().len() as NodeId).filter(|node| has_role(node) || given.count(usize::from(*node)) > 0).collect()
+}
+
+/// Whether a state is a role in a phase.
+fn is_role(run: &Run, band: &Band) -> bool {
+    run.scenario().lab.spec().phases.is_none_or(|phases| phases.counts(band.word))
+}
+
+/// In which state the process of each event is right after it.
+pub(super) fn states(run: &Run, given: &Given) -> Vec<Question> {
+    let trace = run.trace();
+    let ask = |&event: &RecordId| {
+        let node = trace.record(event).node;
+        let state = state_before(trace, node, end_of_step(trace, event)?).filter(|band| is_role(run, band))?.text();
+        let (name, process) = (given.ids.get(&event)?, &run.names()[usize::from(node)]);
+        let text = format!("What is {process} right after {name}, and in which {}?", phase(run));
+        Some(question(vec![name.clone()], text, vec![state]))
+    };
+    given.chosen.iter().filter_map(ask).collect()
+}
+
+/// What the number behind a state counts.
+fn phase(run: &Run) -> &'static str {
+    run.scenario().lab.spec().phases.map_or("phase", |phases| phases.word)
+}
+
+/// In which state all of some processes are when each request has been answered.
+pub(super) fn states_by_turns(run: &Run, given: &Given, nodes: &[NodeId]) -> Vec<Question> {
+    let trace = run.trace();
+    let names: Vec<String> = nodes.iter().map(|node| run.names()[usize::from(*node)].clone()).collect();
+    let ask = |(i, event): (usize, &RecordId)| {
+        let next = (event + 1..trace.len()).find(|id| trace.record(*id).kind == Kind::Request);
+        let end = given.chosen.get(i + 1).copied().or(next).unwrap_or(trace.len());
+        // Which line it is about need not be said: there is one.
+        let states: Option<Vec<&str>> = nodes.iter().map(|node| Some(state_before(trace, *node, end)?.word)).collect();
+        let name = given.ids.get(event)?;
+        let text = format!("In which state is the line in {} after {name}?", listed(&names));
+        Some(question(vec![name.clone()], text, vec![states?.join(", ")]))
+    };
+    given.chosen.iter().enumerate().filter_map(ask).collect()
+}
+
+/// `a, b and c`.
+fn listed(names: &[String]) -> String {
+    match names {
+        [] => String::new(),
+        [one] => one.clone(),
+        [rest @ .., last] => format!("{} and {last}", rest.join(", ")),
+    }
+}

@@ -1,0 +1,208 @@
+//! An exercise on a sheet of paper: the picture without what is asked for, the questions with room to write, and on a second sheet
+//! the same with the answers. A sheet is a scene as the diagram is, so it goes into every form that pictures have.
+
+mod figure;
+mod place;
+mod rows;
+
+use super::Exercise;
+use crate::diagram::font::text_width;
+use crate::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
+use crate::diagram::theme::Ink;
+use crate::export::picture::broken;
+use lightcone_tables::ExerciseKind;
+
+/// A4 in pixels of 96 an inch, and its width in millimetres.
+const PAGE: (f32, f32) = (793.7, 1122.5);
+const PAGE_MM: f32 = 210.0;
+const MARGIN: f32 = 62.0;
+/// Size of letters: the heading, text, and small print.
+const TITLE: f32 = 21.0;
+const TEXT: f32 = 12.5;
+const SMALL: f32 = 10.5;
+/// Distance of two lines of text, as a part of their size.
+const LEADING: f32 = 1.42;
+/// Length of the line for a name.
+const NAME_LINE: f32 = 210.0;
+/// Least and most room of a lane.
+const LANE: (f32, f32) = (48.0, 86.0);
+/// Room between the picture and the questions, and at the sides of a picture that stands alone.
+const ROWS_APART: f32 = 14.0;
+const EDGE: f32 = 6.0;
+
+/// What is drawn, piece by piece from the top.
+#[derive(Default)]
+struct Pen {
+    items: Vec<Item>,
+}
+
+impl Pen {
+    fn put(&mut self, shape: Shape, ink: Ink) {
+        self.items.push(Item { shape, ink, alpha: 1.0, clipped: false, part: None });
+    }
+
+    fn line(&mut self, from: Point, to: Point, width: f32, ink: Ink) {
+        self.put(Shape::Line { from, to, width, dash: None }, ink);
+    }
+
+    fn text(&mut self, at: Point, size: f32, bold: bool, anchor: Anchor, text: impl Into<String>) {
+        self.put(Shape::Text { at, size, bold, anchor, text: text.into(), halo: false, along: None }, Ink::Text);
+    }
+
+    /// A number in a ring, as it stands in the picture and before its question.
+    fn number(&mut self, (x, y): Point, number: usize) {
+        self.put(Shape::Ring { at: (x, y), r: 8.5, width: 1.1, filled: true }, Ink::Text);
+        self.text((x, y + 3.8), 10.5, true, Anchor::Middle, number.to_string());
+    }
+
+    /// Text in as many lines as it needs; where the next one stands.
+    fn paragraph(&mut self, top: f32, size: f32, text: &str) -> f32 {
+        let lines = broken(text, size, PAGE.0 - 2.0 * MARGIN);
+        let count = lines.len();
+        for (i, line) in lines.into_iter().enumerate() {
+            self.text((MARGIN, top + size + i as f32 * size * LEADING), size, false, Anchor::Start, line);
+        }
+        top + count as f32 * size * LEADING
+    }
+}
+
+impl Exercise {
+    /// What stands over it.
+    #[must_use]
+    pub fn title(&self) -> &'static str {
+        match self.kind {
+            ExerciseKind::Clocks => "Vector clocks",
+            ExerciseKind::Order => "Orders that respect happened-before",
+            ExerciseKind::Relation => "Happened before, or concurrent?",
+            ExerciseKind::Cut => "Consistent cuts",
+            ExerciseKind::HoldBack => "The hold-back queue",
+            ExerciseKind::States if self.is_by_turns() => "States of a cache line",
+            ExerciseKind::States => "Roles and terms",
+        }
+    }
+
+    /// What has to be done, in a few sentences.
+    #[must_use]
+    pub fn task(&self) -> String {
+        let names: Vec<&str> = self.lanes.iter().map(|lane| lane.process.as_str()).collect();
+        let rules = self.scenario.lab.spec().exercises.own(self.kind).map_or("", |own| own.rules);
+        match self.kind {
+            ExerciseKind::Clocks => format!(
+                "Each process has a vector clock that begins with zeros and counts every event. Its components stand in the order \
+                 {}. Write down the clock right after each numbered event.",
+                names.join(", ")
+            ),
+            ExerciseKind::Order => "Put the events of each question into an order in which none stands before an event that \
+                                    happened before it. Where several orders are right, one is enough."
+                .into(),
+            ExerciseKind::Relation => "An arrow says that the event on its left happened before the one on its right. If neither \
+                                       happened before the other, they are concurrent."
+                .into(),
+            ExerciseKind::Cut => "Each cut holds the events of a process up to the one that is named, and none of a process that is \
+                                  not named. Is it consistent? If not, name a message that it has the receipt of, but not the \
+                                  sending."
+                .into(),
+            ExerciseKind::HoldBack => {
+                format!("{rules} Which multicasts wait at the process right after each numbered event?")
+            }
+            ExerciseKind::States if self.is_by_turns() => {
+                format!("{rules} In which state is the line in each cache after each access?")
+            }
+            ExerciseKind::States => format!("{rules} Write down role and term right after each numbered event."),
+        }
+    }
+
+    /// How an answer is written.
+    #[must_use]
+    pub fn hint(&self) -> &'static str {
+        match self.kind {
+            ExerciseKind::Clocks => "such as (1, 0, 2)",
+            ExerciseKind::Order => "with commas between them",
+            ExerciseKind::Relation => "",
+            ExerciseKind::Cut => "consistent, or m3",
+            ExerciseKind::HoldBack => "such as a, c; or none",
+            ExerciseKind::States if self.is_by_turns() => "such as M, I, I",
+            ExerciseKind::States => "such as follower 1",
+        }
+    }
+
+    /// The exercise on a page of A4, with the answers or with room for them.
+    #[must_use]
+    pub fn sheet(&self, with_answers: bool) -> Scene {
+        let mut pen = Pen::default();
+        let rows = rows::rows(self);
+        let top = self.head(&mut pen, with_answers);
+        // What is left of the page belongs to the picture.
+        let room = PAGE.1 - MARGIN - top - rows::height(&rows, with_answers) - ROWS_APART;
+        let top = self.draw(&mut pen, top, room) + ROWS_APART;
+        let end = rows::draw(&rows, &mut pen, top, with_answers);
+        let height = PAGE.1.max(end + MARGIN / 2.0);
+        Scene { width: PAGE.0, height, items: pen.items, millimetres: Some(PAGE_MM), ..Scene::default() }
+    }
+
+    /// The picture alone, for whoever asks the questions in another way.
+    #[must_use]
+    pub fn picture(&self) -> Scene {
+        let mut pen = Pen::default();
+        let height = self.draw(&mut pen, 0.0, 0.0);
+        pen.items.iter_mut().for_each(|item| item.shape.shift(EDGE - MARGIN, 0.0));
+        Scene { width: PAGE.0 - 2.0 * (MARGIN - EDGE), height, items: pen.items, ..Scene::default() }
+    }
+
+    /// Draws the picture with what its marks mean into so much room, if it can do with that; where it ends.
+    fn draw(&self, pen: &mut Pen, top: f32, room: f32) -> f32 {
+        let legend = figure::legend(self);
+        let says: Vec<String> = legend.iter().map(|(letter, says)| format!("{letter}: {says}")).collect();
+        let notes = [says.join(" · "), self.notes()];
+        let count = self.lanes.len().max(1) as f32;
+        let lane = ((room - 24.0 * notes.len() as f32) / count).clamp(LANE.0, LANE.1);
+        let ground = Rect { x: MARGIN, y: top, w: PAGE.0 - 2.0 * MARGIN, h: lane * count };
+        figure::draw(self, pen, &ground, &legend);
+        let mut end = top + ground.h + 8.0;
+        for note in notes.iter().filter(|note| !note.is_empty()) {
+            end = pen.paragraph(end, SMALL, note) + 3.0;
+        }
+        end
+    }
+
+    /// Heading, a line for the name, which sheet it is, and what has to be done; where it ends.
+    fn head(&self, pen: &mut Pen, with_answers: bool) -> f32 {
+        let right = PAGE.0 - MARGIN;
+        let base = MARGIN + 8.0;
+        pen.text((MARGIN, base), TITLE, true, Anchor::Start, self.title());
+        if with_answers {
+            pen.text((right, base), TITLE, true, Anchor::End, "Answers");
+        } else {
+            let left = right - NAME_LINE;
+            pen.text((left - 8.0, base), TEXT, false, Anchor::End, "Name");
+            pen.line((left, base + 2.0), (right, base + 2.0), 0.8, Ink::Text);
+        }
+        let lab = self.scenario.lab.spec().title;
+        let which = format!("{lab} · level {} · sheet {}", u8::from(self.level), self.seed);
+        pen.text((MARGIN, base + 19.0), SMALL, false, Anchor::Start, which);
+        pen.paragraph(base + 31.0, TEXT, &self.task()) + 16.0
+    }
+
+    /// What the marks of the picture mean, as far as it has them.
+    fn notes(&self) -> String {
+        let mut notes = Vec::new();
+        let open = |lost: bool| self.messages.iter().any(|m| m.received.is_empty() && m.lost == lost);
+        if open(true) {
+            notes.push("An arrow that ends in a cross is a message that is lost.");
+        }
+        if open(false) {
+            notes.push("An arrow that breaks off is a message that arrives after the end of the picture.");
+        }
+        notes.join(" ")
+    }
+
+    /// Whether the states of all processes are asked for after each request.
+    fn is_by_turns(&self) -> bool {
+        self.scenario.lab.spec().exercises.own(self.kind).is_some_and(|own| !own.turns.is_empty())
+    }
+}
+
+/// How wide a text is.
+fn wide(text: &str, bold: bool) -> f32 {
+    text_width(text, TEXT, bold)
+}

@@ -1,0 +1,114 @@
+//! A random run for an exercise, from a seed and a level alone.
+
+use super::Level;
+use super::ask::below;
+use lightcone_base::draw::Dice;
+use lightcone_base::json::quote;
+use lightcone_protocol::{Lab, ProcessInfo};
+use lightcone_scenario::Scenario;
+use lightcone_tables::{Delay, ExerciseKind, Fields, LinkRule, Operation, OwnExercise, Value};
+use lightcone_trace::{Act, NodeId, PlannedAct, When, Workload};
+
+/// Latest instant of a request: longer than a message takes at the highest level, so that chains of messages come about.
+const LAST_REQUEST_US: u64 = 160_000;
+/// Time for a request and all that it leads to, where one begins when the one before it is over.
+const TURN_US: u64 = 40_000;
+/// Length of the run: the last message arrives before its end.
+const UNTIL_US: u64 = 400_000;
+
+/// What links do at a level: in order, with overtaking, and with losses on top of it.
+fn links(level: Level) -> LinkRule {
+    let uniform = |min_us, max_us| Delay::Uniform { min_us, max_us };
+    let plain = LinkRule { fifo: false, loss_ppm: 0, duplicate_ppm: 0, ..LinkRule::default() };
+    match level {
+        Level::One => LinkRule { delay: uniform(10_000, 30_000), fifo: true, ..plain },
+        Level::Two => LinkRule { delay: uniform(5_000, 60_000), ..plain },
+        Level::Three => LinkRule { delay: uniform(2_000, 90_000), loss_ppm: 120_000, ..plain },
+    }
+}
+
+/// Requests of a level: enough for as many events as are given.
+fn requests(level: Level) -> u64 {
+    match level {
+        Level::One => 6,
+        Level::Two => 9,
+        Level::Three => 14,
+    }
+}
+
+/// A random scenario of a lab. The run is drawn from the seed, and what is asked for from its dice.
+pub(super) fn scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, seed: u64) -> Scenario {
+    let spec = lab.spec();
+    let mut scenario = Scenario::empty(lab);
+    scenario.title = format!("Exercise {seed}");
+    (scenario.seed, scenario.until_us, scenario.network) = (seed, UNTIL_US, links(level));
+    for (field, sizes) in spec.exercises.size {
+        scenario.setup.fields.set_or_leave(spec.setup, field, Value::Int(sizes[level as usize]));
+    }
+    let own = spec.exercises.own(kind);
+    let needs = own.map_or(&[][..], |own| own.needs).iter().copied();
+    let more = own.map_or(&[][..], |own| own.setup).iter().map(|(field, values)| (*field, values[level as usize]));
+    for (field, value) in needs.chain(more) {
+        // A test holds all of these against the lab.
+        scenario = scenario.with_setup_field(field, value).unwrap_or(scenario);
+    }
+    if kind == ExerciseKind::HoldBack {
+        // Some messages take long, so that what they lead to overtakes them.
+        scenario.network.delay = Delay::Uniform { min_us: 2_000, max_us: 90_000 };
+    }
+    match own.filter(|own| own.kind == ExerciseKind::States) {
+        // Nobody asks for anything: states change by themselves.
+        Some(OwnExercise { turns: [], .. }) => return scenario,
+        Some(own) => return by_turns(scenario, own, level, seed),
+        None => {}
+    }
+    let processes = scenario.processes();
+    let asked = spec.exercises.operations;
+    let choice: Vec<(&'static Operation, Vec<NodeId>)> = spec
+        .operations
+        .iter()
+        .filter(|o| asked.is_empty() || asked.contains(&o.name))
+        .map(|o| (o, takers(o, &processes)))
+        .filter(|(_, nodes)| !nodes.is_empty())
+        .collect();
+    let mut dice = Dice::new(seed);
+    let mut of = |count: usize| below(&mut dice, count);
+    let mut acts: Vec<PlannedAct> = Vec::new();
+    for _ in 0..requests(level) {
+        if choice.is_empty() {
+            break;
+        }
+        let (operation, nodes) = &choice[of(choice.len())];
+        let nodes = vec![nodes[of(nodes.len())]];
+        let at_us = 1_000 * (1 + of(LAST_REQUEST_US as usize / 1_000) as u64);
+        // A workload of one request: its arguments are made up as those of a random run.
+        let workload = Workload { operation, nodes, count: 1, every_us: 1_000, args: Fields::default() };
+        acts.push(PlannedAct { when: When::At(at_us), act: Act::Workload(workload) });
+    }
+    scenario.acts = acts;
+    scenario
+}
+
+/// The same with requests that are answered one after the other.
+fn by_turns(mut scenario: Scenario, own: &OwnExercise, level: Level, seed: u64) -> Scenario {
+    let delay = Delay::Uniform { min_us: 500, max_us: 1_500 };
+    scenario.network = LinkRule { delay, ..links(Level::One) };
+    let (processes, mut dice) = (scenario.processes(), Dice::new(seed));
+    for turn in 0..level.turns() as u64 {
+        let (name, args) = own.turns[below(&mut dice, own.turns.len())];
+        let Some(operation) = scenario.lab.spec().operation(name) else { continue };
+        let nodes = takers(operation, &processes);
+        let node = quote(&processes[usize::from(nodes[below(&mut dice, nodes.len())])].name);
+        let act = format!("{{\"request\":{{\"node\":{node},\"op\":{},\"args\":{args}}}}}", quote(name));
+        if let Ok(act) = scenario.read_act(&act) {
+            scenario.acts.push(PlannedAct { when: When::At(1_000 + turn * TURN_US), act });
+        }
+    }
+    scenario
+}
+
+/// The processes that take an operation.
+fn takers(operation: &Operation, processes: &[ProcessInfo]) -> Vec<NodeId> {
+    let takes = |p: &ProcessInfo| operation.is_taken_by(p.role);
+    processes.iter().enumerate().filter(|(_, p)| takes(p)).map(|(i, _)| i as NodeId).collect()
+}

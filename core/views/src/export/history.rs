@@ -1,0 +1,273 @@
+//! The clients' operations as calls and returns, a JSON object a line, in order of happening.
+//!
+//! Every request is an `invoke`, every reply a `return`; an operation without a return may or may not have taken effect. Before them
+//! stands a `start` for each key that has a value from the beginning. What a lock service ends by itself is an `expire` at the
+//! instant at which its commit first took effect: a lease that is over, a transaction that is aborted, a session that ends; and so is
+//! what a client gives back within a longer piece of work. That is read from the trace's own data, so no lab is known here. After a
+//! crash a client is in another `session`, counted from 1: it has forgotten what it had seen.
+
+use lightcone_base::json::JsonObject;
+use lightcone_engine::Run;
+use lightcone_histories::Fault;
+use lightcone_tables::Fields;
+use lightcone_trace::{Act, Kind, NONE, NodeId, RecordId, RequestAct};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The operation in which a client takes and gives back several locks.
+const WORK: &str = "work";
+
+/// All of a run's operations.
+#[must_use]
+pub fn write(run: &Run) -> String {
+    Operations::of(run, run.trace().len()).text
+}
+
+/// The operations of the beginning of a run, and where they are in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Operations {
+    /// A line for each call, return and expiry.
+    pub text: String,
+    /// The record of each line.
+    pub records: Vec<RecordId>,
+    /// What was done to processes and links meanwhile. Places are twice the number of lines before them, less one: the calls and
+    /// returns of these lines have even ones.
+    pub faults: Vec<Fault>,
+}
+
+impl Operations {
+    /// Those of the first records.
+    #[must_use]
+    pub fn of(run: &Run, end: RecordId) -> Operations {
+        let trace = run.trace();
+        let mut service = Service { nodes: lock_nodes(run, end), ..Service::default() };
+        let mut all = Operations::default();
+        let mut open: Vec<(Kind, NodeId, usize)> = Vec::new();
+        let mut crashes: BTreeMap<NodeId, u32> = BTreeMap::new();
+        if end > 0 {
+            run.contents().iter().for_each(|(key, value)| all.push(0, &start(key, value)));
+        }
+        for id in 0..end {
+            let record = trace.record(id);
+            let (kind, operation) = match record.kind {
+                Kind::Request => ("invoke", id),
+                Kind::Reply if record.cause != NONE => ("return", record.cause),
+                Kind::Deliver | Kind::State => {
+                    for end in service.follow(run, id) {
+                        all.push(id, &end.line(record.at_us));
+                    }
+                    continue;
+                }
+                kind => {
+                    if kind == Kind::Crash {
+                        *crashes.entry(record.node).or_default() += 1;
+                    }
+                    all.fault(run, id, kind, &mut open);
+                    continue;
+                }
+            };
+            let name = &run.names()[usize::from(record.node)];
+            if matches!(run.act_of(operation), Some(Act::Request(request)) if request.operation.name == WORK) {
+                service.worked.insert(name.clone());
+            }
+            let mut o = JsonObject::new();
+            o.text("type", kind).int("operation", operation);
+            o.text("process", name);
+            if let Some(crashes) = crashes.get(&record.node) {
+                o.int("session", crashes + 1);
+            }
+            o.int("at_us", record.at_us);
+            all.push(id, &(o.raw("data", &with_defaults(run, id)).end() + "\n"));
+        }
+        all
+    }
+
+    fn push(&mut self, id: RecordId, line: &str) {
+        self.text.push_str(line);
+        self.records.push(id);
+    }
+
+    /// Notes what begins or ends with a record that is no operation's; `open` has what goes on: its kind, whose, and which it is.
+    fn fault(&mut self, run: &Run, id: RecordId, kind: Kind, open: &mut Vec<(Kind, NodeId, usize)>) {
+        let node = run.trace().record(id).node;
+        let place = (2 * self.records.len()).saturating_sub(1);
+        let ended = match kind {
+            Kind::Restart => Kind::Crash,
+            Kind::Resume => Kind::Pause,
+            // A cut takes the place of the one before.
+            Kind::Heal | Kind::Partition => Kind::Partition,
+            _ => kind,
+        };
+        let over = |(other, whose, _): &(Kind, NodeId, usize)| {
+            // Who is down is not paused any more.
+            (*other == ended || kind == Kind::Crash && *other == Kind::Pause)
+                && (*whose == node || ended == Kind::Partition)
+        };
+        if matches!(kind, Kind::Restart | Kind::Resume | Kind::Heal | Kind::Partition | Kind::Crash) {
+            open.iter().filter(|o| over(o)).for_each(|(.., n)| self.faults[*n].to = Some(place));
+            open.retain(|o| !over(o));
+        }
+        if matches!(kind, Kind::Crash | Kind::Pause | Kind::Partition) {
+            open.push((kind, node, self.faults.len()));
+            let name = run.names().get(usize::from(node)).map_or("", String::as_str);
+            let words = match kind {
+                Kind::Crash => format!("{name} down"),
+                Kind::Pause => format!("{name} paused"),
+                _ => "network cut".into(),
+            };
+            self.faults.push(Fault { words, from: place, to: None });
+        }
+    }
+}
+
+/// What stands under a key before anybody has written: who reads it has it from no operation.
+fn start(key: &str, value: &str) -> String {
+    let mut data = JsonObject::new();
+    data.text("key", key).raw("value", value);
+    let mut o = JsonObject::new();
+    o.text("type", "start").int("at_us", 0).raw("data", &data.end());
+    o.end() + "\n"
+}
+
+/// What a record says. A request names all its arguments: what was not given has its default, and that counts as well.
+fn with_defaults(run: &Run, id: RecordId) -> String {
+    let data = run.data(id);
+    let Some(Act::Request(given)) = run.act_of(id) else { return data };
+    let written = |args: Fields| {
+        let mut o = JsonObject::new();
+        RequestAct { args, ..given.clone() }.write_data(run.names(), &mut o);
+        o.end()
+    };
+    let (before, after) = (written(given.args.clone()), written(given.args.whole(given.operation.args)));
+    let open = |object: &str| object[..object.len() - 1].to_string();
+    data.replacen(&open(&before), &open(&after), 1)
+}
+
+/// A lock that has ended without its holder's doing.
+struct End {
+    process: String,
+    resource: String,
+    /// Under which token; none where it is whatever the process has there.
+    token: Option<u64>,
+}
+
+impl End {
+    fn line(&self, at_us: u64) -> String {
+        let mut data = JsonObject::new();
+        data.text("resource", &self.resource);
+        if let Some(token) = self.token {
+            data.int("token", token);
+        }
+        let mut o = JsonObject::new();
+        o.text("type", "expire").text("process", &self.process).int("at_us", at_us).raw("data", &data.end());
+        o.end() + "\n"
+    }
+}
+
+/// What is known of a replicated service from what its servers apply: whoever applies an entry first shows it.
+#[derive(Default)]
+struct Service {
+    /// The last entry that was applied anywhere.
+    applied: u64,
+    /// Nodes of a tree that stand for a wish to have a lock.
+    nodes: BTreeSet<String>,
+    /// Of each of them, who made it and under which token.
+    owners: BTreeMap<String, (String, u64)>,
+    /// Whose session it is.
+    sessions: BTreeMap<u64, String>,
+    /// Nodes that their owners give back.
+    given_back: BTreeSet<String>,
+    /// Who has ever done a longer piece of work, in which locks come and go: its operations do not tell of all it has.
+    worked: BTreeSet<String>,
+}
+
+/// The nodes that clients say stand for their locks.
+fn lock_nodes(run: &Run, end: RecordId) -> BTreeSet<String> {
+    let states = (0..end).filter(|&id| run.trace().record(id).kind == Kind::State);
+    states.filter_map(|id| text(&data(run, id)?, "node").filter(|node| node.starts_with('/'))).collect()
+}
+
+fn data(run: &Run, id: RecordId) -> Option<Value> {
+    serde_json::from_str(&run.data(id)).ok()
+}
+
+fn text(value: &Value, key: &str) -> Option<String> {
+    value.get(key)?.as_str().map(String::from)
+}
+
+impl Service {
+    /// The locks that end with a record.
+    fn follow(&mut self, run: &Run, id: RecordId) -> Vec<End> {
+        let Some(data) = data(run, id) else { return Vec::new() };
+        if run.trace().record(id).kind == Kind::State {
+            if text(&data, "lock").as_deref() == Some("released") {
+                self.given_back.extend(text(&data, "node"));
+            }
+            return Vec::new();
+        }
+        let number = ["index", "zxid"].iter().find_map(|key| data.get(key)).and_then(Value::as_u64);
+        let number = data.get("zxid").and_then(Value::as_u64).or(number);
+        let Some(number) = number.filter(|number| *number > self.applied) else { return Vec::new() };
+        self.applied = number;
+        match data.get("txn") {
+            Some(txn) => self.transaction(number, txn),
+            None => data
+                .get("effects")
+                .and_then(Value::as_array)
+                .into_iter()
+                .flatten()
+                .filter_map(|e| self.effect(e))
+                .flatten()
+                .collect(),
+        }
+    }
+
+    /// A transaction on a tree of nodes.
+    fn transaction(&mut self, zxid: u64, txn: &Value) -> Vec<End> {
+        let path = text(txn, "path");
+        let session = |key: &str| txn.get(key).and_then(Value::as_u64);
+        match (text(txn, "type").as_deref(), path) {
+            (Some("createSession"), _) => {
+                self.sessions.extend(session("session").zip(text(txn, "client")));
+                Vec::new()
+            }
+            (Some("create"), Some(path)) if self.nodes.contains(&path) => {
+                let owner = session("ephemeral_owner").and_then(|session| self.sessions.get(&session));
+                let by = || text(txn.get("by")?, "client");
+                if let Some(owner) = owner.cloned().or_else(by) {
+                    self.owners.insert(path, (owner, zxid));
+                }
+                Vec::new()
+            }
+            (Some("delete"), Some(path)) if !self.given_back.contains(&path) => self.gone(&path).into_iter().collect(),
+            (Some("closeSession"), _) => {
+                let deleted = txn.get("deleted").and_then(Value::as_array).into_iter().flatten();
+                deleted.filter_map(Value::as_str).filter_map(|path| self.gone(path)).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn gone(&mut self, path: &str) -> Option<End> {
+        let (process, token) = self.owners.remove(path)?;
+        let (resource, _) = path.rsplit_once('/')?;
+        let resource = if resource.is_empty() { "/" } else { resource };
+        Some(End { process, resource: resource.into(), token: Some(token) })
+    }
+
+    /// What an entry takes away. Who only waits has no token.
+    fn effect(&self, effect: &Value) -> Option<Vec<End>> {
+        let (process, resource) = (text(effect, "client_id")?, text(effect, "resource_id")?);
+        let token = effect.get("token")?.as_u64().filter(|token| *token > 0)?;
+        let worked = self.worked.contains(&process);
+        let ends = match effect.get("result")?.as_str()? {
+            "expired" | "aborted" => true,
+            "released" => worked && effect.get("left").is_none(),
+            _ => false,
+        };
+        let end = |token| End { process: process.clone(), resource: resource.clone(), token };
+        // Within the work a lock may have got another token than an operation has told: whatever is there is over, and this token is.
+        let tokens = [worked.then_some(None), Some(Some(token))];
+        ends.then(|| tokens.into_iter().flatten().map(end).collect())
+    }
+}

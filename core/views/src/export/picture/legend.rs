@@ -1,0 +1,162 @@
+//! What the marks in a figure mean, in a row under it: only those that are in it.
+
+use crate::diagram::font::text_width;
+use crate::diagram::marks::mark;
+use crate::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
+use crate::diagram::theme::Ink;
+use lightcone_engine::Run;
+use lightcone_trace::frame::Ballot;
+use lightcone_trace::{Kind, RecordId};
+
+/// Size of the words, radius of the marks, and distance of two rows, in pixels.
+const SIZE: f32 = 11.0;
+const R: f32 = 4.6;
+const ROW: f32 = 17.0;
+/// Room on both sides, between a mark and its word, and behind the word.
+const MARGIN: f32 = 10.0;
+const APART: f32 = 11.0;
+const BEHIND: f32 = 16.0;
+
+/// What is explained behind the marks of events.
+const ROUTINE: &str = "routine, such as heartbeats";
+const VOTE: &str = "a vote given";
+const REFUSED: &str = "a vote refused";
+/// What breaks a rule has a ring.
+const BROKEN: &str = "breaks the rule";
+
+/// The kinds of events with marks, in the order in which they are explained.
+const KINDS: [(Kind, &str); 12] = [
+    (Kind::Request, "asked from outside"),
+    (Kind::Reply, "answer"),
+    (Kind::Local, "local event"),
+    (Kind::Send, "send"),
+    (Kind::Receive, "receive"),
+    (Kind::Deliver, "delivery"),
+    (Kind::Timeout, "a timer runs out"),
+    (Kind::State, "the state changes"),
+    (Kind::Persist, "written to disk"),
+    (Kind::Crash, "crash"),
+    (Kind::Restart, "restart"),
+    (Kind::Drop, "lost"),
+];
+
+/// A sign around a point a little to the right of 0.
+type Sign = Vec<(Shape, Option<Ink>)>;
+
+/// Puts the legend under a picture of a run, which becomes as much higher as it needs.
+pub fn add(scene: &mut Scene, run: &Run) {
+    let is = |id: RecordId, kind: Kind| run.trace().record(id).kind == kind;
+    let seen = |kind: Kind| match kind {
+        // A message that is lost has no mark on a lane, but a cross at its end.
+        Kind::Drop => scene.arrows.iter().filter_map(|arrow| arrow.end).any(|end| is(end, kind)),
+        _ => scene.events.iter().any(|event| !event.folded && is(event.id, kind)),
+    };
+    // Some marks hover over their lane.
+    let drop = |kind| if matches!(kind, Kind::Request | Kind::Reply) { R * 2.0 } else { 0.0 };
+    let sign = |kind| if kind == Kind::Drop { lost((R, 0.0)) } else { mark(kind, (R, drop(kind)), R) };
+    let kinds = KINDS.into_iter().filter(|(kind, _)| seen(*kind)).map(|(kind, words)| (sign(kind), words));
+    let votes = |yes: bool| {
+        scene.ballots.iter().any(|(_, id)| (run.ballot(run.trace().record(*id).message) != Some(Ballot::No)) == yes)
+    };
+    let others = [
+        (scene.events.iter().any(|event| event.folded), stroke(), ROUTINE),
+        (votes(true), vote(true), VOTE),
+        (votes(false), vote(false), REFUSED),
+        (
+            has_rings(scene),
+            vec![(Shape::Ring { at: (R, 0.0), r: R, width: 2.0, filled: false }, Some(Ink::Bad))],
+            BROKEN,
+        ),
+    ];
+    let others = others.into_iter().filter(|(is_there, ..)| *is_there).map(|(_, sign, words)| (sign, words));
+    let shown: Vec<(Sign, &str)> = kinds.chain(others).collect();
+    let (mut x, mut y) = (MARGIN, scene.height + ROW * 0.5);
+    let mut items = Vec::new();
+    for (sign, words) in shown {
+        let wide = APART + text_width(words, SIZE, false);
+        if x > MARGIN && x + wide > scene.width - MARGIN {
+            (x, y) = (MARGIN, y + ROW);
+        }
+        for (mut shape, ink) in sign {
+            shape.shift(x, y);
+            items.push((shape, ink.unwrap_or(Ink::Text)));
+        }
+        let at = (x + R + APART, y + SIZE * 0.35);
+        let text = words.to_string();
+        let words = Shape::Text { at, size: SIZE, bold: false, anchor: Anchor::Start, text, halo: false, along: None };
+        items.push((words, Ink::Text));
+        x += R + wide + BEHIND;
+    }
+    if items.is_empty() {
+        return;
+    }
+    let item = |(shape, ink)| Item { shape, ink, alpha: 1.0, clipped: false, part: None };
+    scene.items.extend(items.into_iter().map(item));
+    scene.height = y + ROW * 0.7;
+}
+
+/// The end of a message that is lost.
+fn lost((x, y): Point) -> Sign {
+    let d = R * 0.7;
+    let line = |from, to, width, dash| Shape::Line { from, to, width, dash };
+    vec![
+        (line((x - 2.2 * R, y), (x, y), 1.4, Some((4.0, 3.0))), None),
+        (line((x - d, y - d), (x + d, y + d), 2.0, None), Some(Ink::Bad)),
+        (line((x - d, y + d), (x + d, y - d), 2.0, None), Some(Ink::Bad)),
+    ]
+}
+
+/// What is folded into the rhythm of a lane.
+fn stroke() -> Sign {
+    vec![(Shape::Line { from: (R, -R), to: (R, R), width: 1.4, dash: None }, Some(Ink::Muted))]
+}
+
+/// A ballot without a name.
+fn vote(yes: bool) -> Sign {
+    let path = |points: &[Point]| Shape::Path { points: points.iter().map(|(x, y)| (x + R, *y)).collect(), width: 1.5 };
+    if yes {
+        let ground = Shape::Fill(Rect { x: 0.0, y: -R, w: 2.0 * R, h: 2.0 * R });
+        return vec![(ground, None), (path(&[(-3.0, 0.0), (-0.8, 2.4), (3.0, -2.6)]), Some(Ink::Paper))];
+    }
+    let ground = Shape::Outline { points: vec![(0.0, -R), (2.0 * R, -R), (2.0 * R, R), (0.0, R)], width: 1.0 };
+    let cross = [[(-2.6, -2.6), (2.6, 2.6)], [(-2.6, 2.6), (2.6, -2.6)]];
+    std::iter::once((ground, None)).chain(cross.map(|line| (path(&line), Some(Ink::Bad)))).collect()
+}
+
+/// Whether events are ringed because they break a rule.
+fn has_rings(scene: &Scene) -> bool {
+    let is_ring = |item: &Item| item.ink == Ink::Bad && matches!(item.shape, Shape::Ring { filled: false, .. });
+    scene.items.iter().any(is_ring)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::diagram::{Axis, Index, Preset, figure, lay_out};
+    use lightcone_engine::run;
+    use lightcone_labs as labs;
+
+    #[test]
+    fn it_has_each_mark_of_the_picture_once_and_stays_inside() {
+        for lab in labs::LABS {
+            let run = run(labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+            let index = Index::of(&run);
+            for preset in Preset::ALL {
+                let view = figure(&run, &index, Axis::Story, preset, None);
+                let mut scene = lay_out(&run, &index, &view, &run.frame());
+                let (height, before) = (scene.height, scene.items.len());
+                add(&mut scene, &run);
+                let texts = scene.items[before..].iter().filter_map(|item| match &item.shape {
+                    Shape::Text { text, at, size, .. } => Some((text, at.0 + text_width(text, *size, false), at.1)),
+                    _ => None,
+                });
+                let texts: Vec<_> = texts.collect();
+                assert!(texts.len() > 1 && texts.iter().any(|(text, ..)| *text == "send"), "{}", lab.spec().id);
+                for (text, right, y) in &texts {
+                    assert!(*right <= scene.width && *y > height && *y < scene.height, "{text}");
+                    assert_eq!(texts.iter().filter(|(other, ..)| other == text).count(), 1);
+                }
+            }
+        }
+    }
+}
