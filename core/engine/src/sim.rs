@@ -523,7 +523,7 @@ impl World {
             }
             armed.live = false;
         }
-        if self.settling.is_on() && stage.history.machine.brings_news(timer) {
+        if self.settling.is_on() && stage.history.machine.is_progress(timer) {
             self.settling.ran_out(self.now_us);
         }
         let Outcome { note, left } = self.step(stage, node, Input::Timeout(timer));

@@ -97,8 +97,12 @@ impl<P: Protocol> Out<P> {
         self.effects.push_back(Effect { what, note, write });
     }
 
-    /// Says something about the input itself, and writes to disk in the same instant in which it is taken in.
+    /// Attaches a note and a write to the input's record. Call it once per step: a second call would replace the first.
     pub fn with_input(&mut self, note: Option<P::Note>, write: Option<P::Write>) {
+        debug_assert!(
+            self.input_note.is_none() && self.input_write.is_none(),
+            "with_input was called twice in one step"
+        );
         self.input_note = note;
         self.input_write = write;
     }

@@ -18,6 +18,7 @@
 
 mod check;
 mod effects;
+mod extensions;
 mod lab;
 pub mod machine;
 mod situation;
@@ -28,6 +29,7 @@ pub use check::{Broken, Check, Guard, Past, Watch};
 pub use effects::{Crash, Effect, Input, Out, What};
 pub use lab::{Capabilities, FromLog, FromMemoryTrace, Lab, LabFor, Misfit, context};
 // Labs outside this repository use this name.
+pub use extensions::{CrashDetector, Extensions};
 #[doc(hidden)]
 pub use lab::LabFor as Of;
 pub use situation::{How, Outlook, Situation};
@@ -37,7 +39,6 @@ use borsh::BorshSerialize;
 use lightcone_tables::{LabSpec, Values};
 use lightcone_trace::NodeId;
 use std::fmt::Debug;
-use std::rc::Rc;
 
 /// A process of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -148,11 +149,6 @@ pub trait Protocol: Copy + Debug + 'static {
         false
     }
 
-    /// Whether it is news when a timer runs out: also of one that is armed all the time, such as that of a lease, whose end changes much.
-    fn brings_news(timer: Self::Timer) -> bool {
-        !Self::is_periodic(timer)
-    }
-
     /// Whether messages travel over the reliable FIFO link layer instead of the plain links.
     ///
     /// The layer numbers frames, acknowledges them, sends them again, drops duplicates and hands messages up
@@ -160,33 +156,5 @@ pub trait Protocol: Copy + Debug + 'static {
     /// A hand-up is the protocol's `receive`; the layer's own frames are records of kind `link`.
     fn reliable_links(_setup: &Self::Setup) -> bool {
         false
-    }
-
-    /// What clients find before anybody has written: keys, and their values as JSON.
-    fn contents(_setup: &Self::Setup) -> Vec<(Rc<str>, String)> {
-        Vec::new()
-    }
-
-    /// The process that is told at once when another one crashes, as a bus is whose wire from a board goes dead. None in
-    /// systems where a crash and a slow link look the same.
-    fn watcher(_setup: &Self::Setup) -> Option<NodeId> {
-        None
-    }
-
-    /// The watcher is told of a crash: one that has just happened, or, at its own start, of a process that is down.
-    fn told_of_crash(
-        _ctx: &Context<Self>,
-        _me: NodeId,
-        _state: &mut Self::State,
-        _durable: &Self::Durable,
-        _crash: Crash,
-        _out: &mut Out<Self>,
-    ) {
-    }
-
-    /// What dies with a process's memory: each note is a `state` record right behind that of the crash. `unseen` are the
-    /// notes of effects that its last step had still to bring, in order: nobody has seen those.
-    fn last_words(_ctx: &Context<Self>, _me: NodeId, _state: &Self::State, _unseen: &[&Self::Note]) -> Vec<Self::Note> {
-        Vec::new()
     }
 }

@@ -108,7 +108,7 @@ pub trait Machine: DynClone {
     /// The process that is told of crashes, if one is.
     fn watcher(&self) -> Option<NodeId>;
     /// What dies with a process's memory, as notes.
-    fn last_words(&mut self, interior: &mut dyn Interior, node: NodeId) -> Vec<NoteId>;
+    fn lost_state(&mut self, interior: &mut dyn Interior, node: NodeId) -> Vec<NoteId>;
     /// Lets the next effect of a process's step take place, as far as it concerns the protocol: what it writes is
     /// on disk, what it says and sends is in the logs.
     fn effect(&mut self, interior: &mut dyn Interior, node: NodeId) -> (What<(), TimerId>, Outcome);
@@ -129,7 +129,7 @@ pub trait Machine: DynClone {
     /// Whether a timer only keeps periodic traffic going.
     fn is_periodic(&self, timer: TimerId) -> bool;
     /// Whether it is news when a timer runs out.
-    fn brings_news(&self, timer: TimerId) -> bool;
+    fn is_progress(&self, timer: TimerId) -> bool;
 
     /// Puts the canonical form of a message behind what is there.
     fn encode_message(&self, message: MessageId, out: &mut Vec<u8>);

@@ -1,11 +1,10 @@
 //! What is said about a protocol: words for its messages and events, views of its processes, checks.
 
-use super::{Context, Guard, Outlook, Past, Protocol, Seen, Situation};
+use super::{Context, Extensions, Guard, Outlook, Protocol, Seen, Situation};
 use lightcone_base::json::JsonObject;
-use lightcone_base::sheet::Sheet;
 use lightcone_tables::{LinkRule, Sample, Value};
-use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
-use lightcone_trace::{Kind, NodeId, RecordId};
+use lightcone_trace::frame::{Badge, Band, Field, Panel};
+use lightcone_trace::{Kind, NodeId};
 
 /// The band of a process's lane; none while there is nothing to say. Asked after every record of a process that runs: it only looks.
 pub type BandOf<P> = fn(&Context<P>, NodeId, &Seen<'_, P>) -> Option<Band>;
@@ -13,6 +12,9 @@ pub type BandOf<P> = fn(&Context<P>, NodeId, &Seen<'_, P>) -> Option<Band>;
 /// The story of a protocol, which makes a lab of it. Everything has a default: a protocol without a story runs as well, and
 /// its messages look as `Debug` has them.
 pub trait Story: Protocol {
+    /// Capabilities that only a few labs need.
+    const EXTENSIONS: Extensions<Self> = Extensions::NONE;
+
     /// Label of a message; its fields go into `data`.
     fn describe_message(_ctx: &Context<Self>, message: &Self::Message, _data: &mut JsonObject) -> String {
         format!("{message:?}")
@@ -29,11 +31,6 @@ pub trait Story: Protocol {
         "message"
     }
 
-    /// What a message says in an election, if it says anything: who was for whom is drawn where votes arrive.
-    fn ballot(_message: &Self::Message) -> Option<Ballot> {
-        None
-    }
-
     /// Like [`Story::quoted_label`], for the label that [`Story::describe_note`] gives.
     fn quoted_note_label(_ctx: &Context<Self>, _kind: Kind, _note: &Self::Note) -> Option<String> {
         None
@@ -48,11 +45,6 @@ pub trait Story: Protocol {
     /// [`LabSpec::own_clock`](lightcone_tables::LabSpec::own_clock) names it, it is a vector clock that must equal the observer's.
     fn own_clock(_note: &Self::Note) -> Option<(&[u32], &[u32])> {
         None
-    }
-
-    /// The observer's stamp of an event as the lab's own clocks count, where they start elsewhere than at zero.
-    fn observed(_ctx: &Context<Self>, _node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
-        stamp
     }
 
     /// Why an event turned out as it did: the rule in the protocol's own words, and where the literature says so.
@@ -98,12 +90,6 @@ pub trait Story: Protocol {
     /// The lab's own views.
     fn panels(_ctx: &Context<Self>, _seen: &[Seen<'_, Self>]) -> Vec<Panel> {
         Vec::new()
-    }
-
-    /// What all that has happened before a record comes to, as a table: a row for each access, say. Worked out from the records
-    /// when somebody asks.
-    fn sheet(_ctx: &Context<Self>, _past: &Past<'_, Self>, _until: RecordId) -> Option<Sheet> {
-        None
     }
 
     /// Numbers for `metrics` of a run at a time, in microseconds: name and value.

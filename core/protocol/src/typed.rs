@@ -170,7 +170,7 @@ impl<P: Story> Machine for Typed<P> {
     }
 
     fn contents(&self) -> Vec<(Rc<str>, String)> {
-        P::contents(&self.ctx.setup)
+        (P::EXTENSIONS.initial_values)(&self.ctx.setup)
     }
 
     fn interior(&self) -> Box<dyn Interior> {
@@ -201,7 +201,8 @@ impl<P: Story> Machine for Typed<P> {
                 protocol::Input::Message { from, message: self.messages.at(message as usize) }
             }
             Input::Crash(crash) => {
-                P::told_of_crash(&self.ctx, node, state, &process.durable, crash, &mut self.out);
+                let detector = P::EXTENSIONS.crash_detector.expect("only a detector is notified of crashes");
+                (detector.on_crash)(&self.ctx, &process.durable, crash, &mut self.out);
                 return self.taken_in(inner, node);
             }
             Input::Timeout(timer) => protocol::Input::Timeout(self.timer(timer)),
@@ -215,15 +216,15 @@ impl<P: Story> Machine for Typed<P> {
     }
 
     fn watcher(&self) -> Option<NodeId> {
-        P::watcher(&self.ctx.setup)
+        P::EXTENSIONS.crash_detector.map(|detector| (detector.node)(&self.ctx.setup))
     }
 
-    fn last_words(&mut self, interior: &mut dyn Interior, node: NodeId) -> Vec<NoteId> {
+    fn lost_state(&mut self, interior: &mut dyn Interior, node: NodeId) -> Vec<NoteId> {
         let inner = Inner::<P>::of_mut(interior);
         let Process { state, undone, .. } = &inner.processes[usize::from(node)];
-        let Some(state) = state else { return Vec::new() };
+        let (Some(state), Some(detector)) = (state, P::EXTENSIONS.crash_detector) else { return Vec::new() };
         let unseen: Vec<&P::Note> = undone.iter().filter_map(|effect| effect.note.as_ref()).collect();
-        let words = P::last_words(&self.ctx, node, state, &unseen);
+        let words = (detector.lost_state)(state, &unseen);
         words.into_iter().map(|note| note_down(&mut self.notes, &mut inner.notes, note)).collect()
     }
 
@@ -278,8 +279,8 @@ impl<P: Story> Machine for Typed<P> {
         P::is_periodic(self.timer(timer))
     }
 
-    fn brings_news(&self, timer: TimerId) -> bool {
-        P::brings_news(self.timer(timer))
+    fn is_progress(&self, timer: TimerId) -> bool {
+        (P::EXTENSIONS.is_progress)(self.timer(timer))
     }
 
     fn encode_message(&self, message: MessageId, out: &mut Vec<u8>) {
@@ -303,7 +304,7 @@ impl<P: Story> Machine for Typed<P> {
     }
 
     fn ballot(&self, message: MessageId) -> Option<Ballot> {
-        P::ballot(self.message(message))
+        (P::EXTENSIONS.ballot)(self.message(message))
     }
 
     fn quoted_note_label(&self, kind: Kind, note: NoteId) -> Option<String> {
@@ -319,7 +320,7 @@ impl<P: Story> Machine for Typed<P> {
     }
 
     fn observed(&self, node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
-        P::observed(&self.ctx, node, stamp)
+        (P::EXTENSIONS.offset_stamp)(&self.ctx, node, stamp)
     }
 
     fn why(&self, kind: Kind, node: NodeId, note: NoteId) -> Option<(String, &'static str)> {
@@ -364,7 +365,7 @@ impl<P: Story> Machine for Typed<P> {
     }
 
     fn sheet(&self, records: Records<'_>, until: RecordId) -> Option<Sheet> {
-        P::sheet(&self.ctx, &self.watch(records).history, until)
+        P::EXTENSIONS.table.map(|table| table(&self.ctx, &self.watch(records).history, until))
     }
 
     fn situations(&self, interior: &dyn Interior) -> Vec<Situation> {

@@ -8,6 +8,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod builtin;
+mod diagram;
 mod exercises;
 mod http;
 mod labels;
@@ -20,6 +21,7 @@ mod setup;
 mod spec;
 
 pub use builtin::Builtin;
+pub use diagram::DiagramStyle;
 pub use exercises::{ExerciseKind, Exercises, OwnExercise};
 pub use http::{HttpForm, HttpKey, Performer};
 pub use labels::Labels;

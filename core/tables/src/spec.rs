@@ -10,6 +10,7 @@ use super::labels::Labels;
 use super::load::Loads;
 use super::params::Param;
 use super::phases::Phases;
+use crate::DiagramStyle;
 use lightcone_base::json::{Doc, JsonObject, list, millis_text, quote};
 
 /// An operation that a person or a workload asks a process for.
@@ -226,26 +227,14 @@ pub struct LabSpec {
     pub buffers_on_disk: bool,
     /// Moments of scenarios that are told step by step, in their order.
     pub steps: &'static [Step],
-    /// Whether what a process is asked for stands beside the mark of the request: no message says it.
-    pub names_requests: bool,
     /// Sorts of messages, in the order of their shapes and colours: a mark means the same in every run of the lab.
     pub sorts: &'static [&'static str],
     /// Sorts of messages whose first arrival is a moment of a run.
     pub moments: &'static [&'static str],
     /// What divides a run into phases, if anything does.
     pub phases: Option<Phases>,
-    /// Sorts of messages that come and go all the time: they are drawn without words and faintly.
-    pub quiet: &'static [&'static str],
-    /// Sorts of answers that are so where what they answer is.
-    pub quiet_answers: &'static [&'static str],
-    /// Timers that only keep a system going, by their names.
-    pub quiet_timers: &'static [&'static str],
-    /// Whether its runs are uneven: busy instants between idle stretches. Then time is bent at first.
-    pub uneven: bool,
     /// What the lab's table over all that has happened is a table of, in a word or two; empty where it has none.
     pub sheet: &'static str,
-    /// How much of a run is in sight at first, in microseconds.
-    pub span_us: u64,
     /// What it measures.
     pub series: &'static [Series],
     /// The set-up field that says what is looked at, and changes nothing that happens.
@@ -254,6 +243,7 @@ pub struct LabSpec {
     pub loads: Loads,
     /// What it says about exercises.
     pub exercises: Exercises,
+    pub diagram: DiagramStyle,
 }
 
 impl LabSpec {
@@ -273,16 +263,11 @@ impl LabSpec {
         http: &[],
         buffers_on_disk: true,
         steps: &[],
-        names_requests: false,
+        diagram: DiagramStyle::PLAIN,
         sorts: &[],
         moments: &[],
         phases: None,
-        quiet: &[],
-        quiet_answers: &[],
-        quiet_timers: &[],
-        uneven: false,
         sheet: "",
-        span_us: 2_000_000,
         series: &[],
         shows: None,
         loads: Loads::NONE,

@@ -35,7 +35,7 @@ fn shown(lab: &dyn Lab, builtin: &Builtin) -> Shown {
     let span = match usual.axis {
         Axis::Story if end > WHOLE * UNITS * usual.unit => UNITS * usual.unit,
         Axis::Story => end,
-        _ => (until_us as f64).min(lab.spec().span_us as f64),
+        _ => (until_us as f64).min(lab.spec().diagram.span_us as f64),
     };
     let view = |from: f64| View {
         height: SIZE.1,

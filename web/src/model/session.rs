@@ -283,7 +283,7 @@ impl Session {
 
     /// Lets the run end as much later as something usually takes in its lab.
     fn give_time(&mut self) {
-        self.run.extend(self.view_us as u64 + self.lab().spec().span_us);
+        self.run.extend(self.view_us as u64 + self.lab().spec().diagram.span_us);
     }
 
     /// Play or pause; at the end, play begins again.

@@ -98,7 +98,7 @@ impl World {
             return Err(format!("{} is down already", stage.history.name(node)));
         }
         process.status = Status::Crashed;
-        let last_words = stage.history.machine.last_words(&mut *self.interior, node);
+        let lost_state = stage.history.machine.lost_state(&mut *self.interior, node);
         self.interior.crash(node);
         let process = &mut self.processes[usize::from(node)];
         let undone = std::mem::take(&mut process.undone);
@@ -109,7 +109,7 @@ impl World {
         let mine = self.agenda.take_all_of(node);
         self.links_crash(node);
         let cause = self.mark(stage, Kind::Crash, node);
-        for note in last_words {
+        for note in lost_state {
             let detail = self.note_detail(stage, note);
             let record = Record { node, cause, detail, ..self.blank(Kind::State) };
             self.write(stage, record);

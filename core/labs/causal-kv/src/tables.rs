@@ -1,7 +1,9 @@
 //! The lab's tables: settings, operations, rules and switches.
 
 use super::scenarios::SCENARIOS;
-use lightcone_tables::{HttpForm, HttpKey, LabSpec, Operation, Param, Performer, Rule, Switch, Takes, TimerSpec};
+use lightcone_tables::{
+    DiagramStyle, HttpForm, HttpKey, LabSpec, Operation, Param, Performer, Rule, Switch, Takes, TimerSpec,
+};
 
 /// Most nodes: a clock of seven numbers can still be read in a label.
 const NODES_MAX: u64 = 7;
@@ -224,7 +226,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     timers: &TIMERS,
     http: &HTTP,
     buffers_on_disk: false,
-    uneven: true,
     moments: &["replication"],
     exercises: lightcone_tables::Exercises {
         size: &[("nodes", [2, 3, 3]), ("clients", [1, 1, 2])],
@@ -232,5 +233,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..lightcone_tables::Exercises::USUAL
     },
     sorts: &["request", "answer", "replication", "anti-entropy"],
+    diagram: DiagramStyle { compress_time: true, ..DiagramStyle::PLAIN },
     ..LabSpec::EMPTY
 };

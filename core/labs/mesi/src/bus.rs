@@ -162,7 +162,7 @@ pub(super) fn step(ctx: &Ctx, disk: &Disk, input: Input<'_, Mesi>, out: &mut Eff
 }
 
 /// A cache has crashed.
-pub(super) fn told_of_crash(ctx: &Ctx, disk: &Disk, crash: Crash, out: &mut Effects) {
+pub(super) fn on_crash(ctx: &Ctx, disk: &Disk, crash: Crash, out: &mut Effects) {
     let mut turn = Turn::new(ctx, disk, out);
     turn.note.down = Some(crash.node);
     let peer = &mut turn.bus.peers[usize::from(crash.node)];

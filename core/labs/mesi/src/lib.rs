@@ -50,15 +50,15 @@ use borsh::BorshSerialize;
 use bus::Bus;
 use cache::Cached;
 use lightcone_base::json::{JsonObject, Payload};
-use lightcone_base::sheet::Sheet;
 use lightcone_coherence::{Counters, State as LineState, Transaction};
 use lightcone_kit::words::Quoting;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, Crash, Guard, Input, LabFor, Misfit, Out, Past, ProcessInfo, Protocol, Seen, Story,
+    BandOf, Capabilities, Context, CrashDetector, Extensions, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol,
+    Seen, Story,
 };
 use lightcone_tables::{LabSpec, Sample, Value, Values};
 use lightcone_trace::frame::{Field, Panel};
-use lightcone_trace::{Kind, NodeId, RecordId};
+use lightcone_trace::{Kind, NodeId};
 use line::{Content, Line};
 pub use note::Note;
 pub use setup::Setup;
@@ -346,22 +346,6 @@ impl Protocol for Mesi {
         }
     }
 
-    fn contents(setup: &Setup) -> Vec<(Rc<str>, String)> {
-        setup.known_at_start().into_iter().collect()
-    }
-
-    fn watcher(setup: &Setup) -> Option<NodeId> {
-        Some(setup.bus())
-    }
-
-    fn told_of_crash(ctx: &Ctx, _me: NodeId, _state: &mut State, disk: &Disk, crash: Crash, out: &mut Effects) {
-        bus::told_of_crash(ctx, disk, crash, out);
-    }
-
-    fn last_words(_ctx: &Ctx, _me: NodeId, state: &State, unseen: &[&Note]) -> Vec<Note> {
-        state.0.as_ref().map(|cached| cached.last_words(unseen)).unwrap_or_default()
-    }
-
     fn timer_name(timer: Timer) -> &'static str {
         match timer {
             Timer::Retry => "retry",
@@ -370,7 +354,18 @@ impl Protocol for Mesi {
     }
 }
 
+fn lost_state(state: &State, unseen: &[&Note]) -> Vec<Note> {
+    state.0.as_ref().map(|cached| cached.lost_state(unseen)).unwrap_or_default()
+}
+
 impl Story for Mesi {
+    const EXTENSIONS: Extensions<Self> = Extensions {
+        crash_detector: Some(CrashDetector { node: Setup::bus, on_crash: bus::on_crash, lost_state }),
+        initial_values: |setup| setup.known_at_start().into_iter().collect(),
+        table: Some(views::walk::walk),
+        ..Extensions::NONE
+    };
+
     fn make_up(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
         setup::make_up(ctx, operation, param, bits)
     }
@@ -417,10 +412,6 @@ impl Story for Mesi {
 
     fn samples(note: &Note) -> Vec<Sample> {
         views::charts::samples(note)
-    }
-
-    fn sheet(ctx: &Ctx, past: &Past<'_, Self>, until: RecordId) -> Option<Sheet> {
-        Some(views::walk::walk(ctx, past, until))
     }
 
     fn metrics(ctx: &Ctx, seen: &[Seen<'_, Self>], now_us: u64) -> Vec<(&'static str, u64)> {

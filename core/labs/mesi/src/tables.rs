@@ -6,8 +6,8 @@ use super::setup::{CACHES_MAX, CACHES_MIN};
 use super::views::charts::SERIES;
 use lightcone_coherence::{SIZE_BYTES_MAX, SUPPLIERS, WRITES};
 use lightcone_tables::{
-    ExerciseKind, Exercises, HttpForm, HttpKey, LabSpec, Operation, OwnExercise, Param, Performer, Rule, Switch, Takes,
-    TimerSpec,
+    DiagramStyle, ExerciseKind, Exercises, HttpForm, HttpKey, LabSpec, Operation, OwnExercise, Param, Performer, Rule,
+    Switch, Takes, TimerSpec,
 };
 
 /// Longest latency of the bus or of memory, in microseconds: shorter than the 3 s without news after which a settled
@@ -201,12 +201,8 @@ pub(super) static SPEC: LabSpec = LabSpec {
     http: &HTTP,
     buffers_on_disk: false,
     moments: &["snoop"],
-    names_requests: true,
-    uneven: true,
-    quiet: &["done"],
     sheet: "accesses",
     // Five to ten transactions of the usual scenario, with room for words.
-    span_us: 110_000,
     shows: Some("show"),
     loads: LOADS,
     series: &SERIES,
@@ -229,5 +225,12 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..Exercises::USUAL
     },
     sorts: &["request", "snoop", "answer", "grant", "done"],
+    diagram: DiagramStyle {
+        label_requests: true,
+        compress_time: true,
+        routine: &["done"],
+        span_us: 110_000,
+        ..DiagramStyle::PLAIN
+    },
     ..LabSpec::EMPTY
 };

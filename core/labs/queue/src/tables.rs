@@ -1,7 +1,9 @@
 //! The lab's tables: settings, operations, rules and switches.
 
 use super::scenarios::SCENARIOS;
-use lightcone_tables::{HttpForm, HttpKey, LabSpec, Operation, Param, Performer, Rule, Switch, Takes, TimerSpec};
+use lightcone_tables::{
+    DiagramStyle, HttpForm, HttpKey, LabSpec, Operation, Param, Performer, Rule, Switch, Takes, TimerSpec,
+};
 
 /// Most brokers: as many as one can tell apart on a ring.
 const BROKERS_MAX: u64 = 8;
@@ -284,10 +286,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     http: &HTTP,
     buffers_on_disk: false,
     moments: &["copy", "mark"],
-    uneven: true,
-    quiet: &["heartbeat"],
-    quiet_timers: &["heartbeat"],
-    span_us: 400_000,
     series: &super::views::charts::SERIES,
     exercises: lightcone_tables::Exercises {
         size: &[("brokers", [2, 3, 3]), ("consumers", [1, 1, 2])],
@@ -295,5 +293,12 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..lightcone_tables::Exercises::USUAL
     },
     sorts: &["request", "routed", "answer", "copy", "stored", "mark", "fetch", "offer", "heartbeat"],
+    diagram: DiagramStyle {
+        compress_time: true,
+        routine: &["heartbeat"],
+        routine_timers: &["heartbeat"],
+        span_us: 400_000,
+        ..DiagramStyle::PLAIN
+    },
     ..LabSpec::EMPTY
 };

@@ -47,8 +47,8 @@ use borsh::BorshSerialize;
 use client::{Client, Job};
 use lightcone_base::json::JsonObject;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, Guard, Input, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen, Situation,
-    Story,
+    BandOf, Capabilities, Context, Extensions, Guard, Input, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen,
+    Situation, Story,
 };
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Ballot, Field, Panel};
@@ -435,10 +435,6 @@ impl Protocol for RaftLock {
         !matches!(timer, Timer::Transfer | Timer::Hold)
     }
 
-    fn brings_news(timer: Timer) -> bool {
-        matches!(timer, Timer::Transfer | Timer::Hold | Timer::Lease)
-    }
-
     fn timer_name(timer: Timer) -> &'static str {
         match timer {
             Timer::Election => "election",
@@ -453,7 +449,22 @@ impl Protocol for RaftLock {
     }
 }
 
+fn is_progress(timer: Timer) -> bool {
+    matches!(timer, Timer::Transfer | Timer::Hold | Timer::Lease)
+}
+
+fn ballot(message: &Message) -> Option<Ballot> {
+    match message {
+        // Who would be for whom is no vote yet.
+        Message::RequestVote { pre: false, .. } => Some(Ballot::Stands),
+        Message::Vote { granted, pre: false, .. } => Some(if *granted { Ballot::Yes } else { Ballot::No }),
+        _ => None,
+    }
+}
+
 impl Story for RaftLock {
+    const EXTENSIONS: Extensions<Self> = Extensions { ballot, is_progress, ..Extensions::NONE };
+
     fn make_up(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
         setup::make_up(param, bits)
     }
@@ -464,15 +475,6 @@ impl Story for RaftLock {
 
     fn message_kind(message: &Message) -> &'static str {
         words::sort(message)
-    }
-
-    fn ballot(message: &Message) -> Option<Ballot> {
-        match message {
-            // Who would be for whom is no vote yet.
-            Message::RequestVote { pre: false, .. } => Some(Ballot::Stands),
-            Message::Vote { granted, pre: false, .. } => Some(if *granted { Ballot::Yes } else { Ballot::No }),
-            _ => None,
-        }
     }
 
     fn describe_note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {

@@ -3,8 +3,8 @@
 use super::SERVERS_MAX;
 use super::scenarios::SCENARIOS;
 use lightcone_tables::{
-    ExerciseKind, Exercises, HttpForm, HttpKey, LabSpec, Operation, OwnExercise, Param, Performer, Phases, Rule, Step,
-    Switch, Takes, TimerSpec,
+    DiagramStyle, ExerciseKind, Exercises, HttpForm, HttpKey, LabSpec, Operation, OwnExercise, Param, Performer,
+    Phases, Rule, Step, Switch, Takes, TimerSpec,
 };
 
 /// Most clients: one for each letter.
@@ -394,11 +394,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         follows: &["follower"],
     }),
     series: &super::views::charts::SERIES,
-    span_us: 450_000,
-    uneven: true,
-    quiet: &["heartbeat", "keep alive"],
-    quiet_answers: &["append reply"],
-    quiet_timers: &["heartbeat", "quorum", "keepalive"],
     exercises: Exercises {
         own: &[OwnExercise {
             kind: ExerciseKind::States,
@@ -415,5 +410,13 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..Exercises::USUAL
     },
     sorts: &["vote request", "vote", "heartbeat", "append", "append reply", "client", "keep alive"],
+    diagram: DiagramStyle {
+        span_us: 450_000,
+        compress_time: true,
+        routine: &["heartbeat", "keep alive"],
+        routine_replies: &["append reply"],
+        routine_timers: &["heartbeat", "quorum", "keepalive"],
+        ..DiagramStyle::PLAIN
+    },
     ..LabSpec::EMPTY
 };

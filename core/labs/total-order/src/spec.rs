@@ -2,7 +2,9 @@
 
 use super::scenarios;
 use lightcone_kit::group;
-use lightcone_tables::{ExerciseKind, Exercises, LabSpec, Operation, OwnExercise, Param, Rule, Switch, Takes};
+use lightcone_tables::{
+    DiagramStyle, ExerciseKind, Exercises, LabSpec, Operation, OwnExercise, Param, Rule, Switch, Takes,
+};
 
 pub(super) static MULTICAST: [Param; 1] = [Param::new(
     "payload",
@@ -100,7 +102,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     scenarios: &scenarios::SCENARIOS,
     timers: &[],
     clocks: lightcone_tables::Labels::Own,
-    uneven: true,
     moments: &["acknowledgement"],
     own_clock: Some("clock"),
     exercises: Exercises {
@@ -119,5 +120,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..Exercises::USUAL
     },
     sorts: &["multicast", "acknowledgement", "plain message"],
+    diagram: DiagramStyle { compress_time: true, ..DiagramStyle::PLAIN },
     ..LabSpec::EMPTY
 };

@@ -2,7 +2,7 @@
 
 use super::VectorClocks;
 use lightcone_base::clock::text;
-use lightcone_protocol::{Broken, Check, Story, Watch};
+use lightcone_protocol::{Broken, Check, Watch};
 use lightcone_trace::{Kind, Record, RecordId};
 
 /// The protocol's clock equals the simulator's stamp, counted from where the clocks start, at every send, receive and local event.
@@ -14,7 +14,7 @@ impl Check<VectorClocks> for ClockMatchesCausality {
         if !matches!(record.kind, Kind::Send | Kind::Receive | Kind::Local) {
             return None;
         }
-        let stamp = VectorClocks::observed(watch.ctx, record.node, watch.history.trace.vector(record)?);
+        let stamp = crate::offset_stamp(watch.ctx, record.node, watch.history.trace.vector(record)?);
         let step = watch.history.note(record)?;
         if *step.after == *stamp {
             return None;

@@ -26,7 +26,7 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_kit::group::Vector;
 use lightcone_kit::{group, words};
 use lightcone_protocol::{
-    Capabilities, Context, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
+    Capabilities, Context, Extensions, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
 };
 use lightcone_tables::{LabSpec, Operation, Param, Rule, Switch, Takes, Value, Values};
 use lightcone_trace::frame::{Cell, Field, Mark, Panel};
@@ -234,7 +234,17 @@ impl Protocol for VectorClocks {
     }
 }
 
+/// Whoever has an event in its past knows what that process knew at the start.
+fn offset_stamp(ctx: &Context<VectorClocks>, node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
+    let known = stamp.iter().enumerate().filter(|(j, count)| **count > 0 || *j == usize::from(node));
+    let known: Vec<&Vector> = known.map(|(j, _)| &ctx.setup.clocks[j]).collect();
+    let at_start = |k: usize| known.iter().map(|clock| clock[k]).max().unwrap_or(0);
+    stamp.iter().enumerate().map(|(k, count)| at_start(k) + count).collect()
+}
+
 impl Story for VectorClocks {
+    const EXTENSIONS: Extensions<Self> = Extensions { offset_stamp, ..Extensions::NONE };
+
     fn make_up(_ctx: &Context<Self>, operation: &'static str, param: &'static str, _bits: u64) -> Option<Value> {
         let to_all = (operation, param) == ("multicast", "to");
         to_all.then(|| Payload::from_json("[]").ok().map(Value::Json)).flatten()
@@ -256,14 +266,6 @@ impl Story for VectorClocks {
 
     fn own_clock(note: &Step) -> Option<(&[u32], &[u32])> {
         Some((&note.before, &note.after))
-    }
-
-    /// Whoever has an event in its past knows what that process knew at the start.
-    fn observed(ctx: &Context<Self>, node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
-        let known = stamp.iter().enumerate().filter(|(j, count)| **count > 0 || *j == usize::from(node));
-        let known: Vec<&Vector> = known.map(|(j, _)| &ctx.setup.clocks[j]).collect();
-        let at_start = |k: usize| known.iter().map(|clock| clock[k]).max().unwrap_or(0);
-        stamp.iter().enumerate().map(|(k, count)| at_start(k) + count).collect()
     }
 
     fn why(ctx: &Context<Self>, kind: Kind, node: NodeId, _note: &Step) -> Option<(String, &'static str)> {

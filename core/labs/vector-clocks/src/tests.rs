@@ -283,3 +283,14 @@ fn random_runs_catch_every_switch_and_accuse_nobody_without_one() {
         assert!(caught > 90, "{}: {caught} of {RUNS}", switch.name);
     }
 }
+
+#[test]
+#[cfg(debug_assertions)]
+#[should_panic(expected = "with_input was called twice")]
+fn a_second_note_for_one_input_is_refused() {
+    use lightcone_protocol::{Out, Protocol, context};
+    let ctx = context::<crate::VectorClocks>(&lightcone_tables::Setup::default()).expect("the defaults fit");
+    let mut out = Out::<crate::VectorClocks>::default();
+    out.with_input(None, Some(crate::VectorClocks::format(&ctx, 0)));
+    out.with_input(None, None);
+}

@@ -3,7 +3,9 @@
 use super::Timer;
 use super::scenarios::SCENARIOS;
 use super::setup::{PERIOD_US_MAX, TEXT_BYTES_MAX};
-use lightcone_tables::{Group, LabSpec, Load, Loads, Operation, Param, Phases, Rule, Share, Switch, Takes, TimerSpec};
+use lightcone_tables::{
+    DiagramStyle, Group, LabSpec, Load, Loads, Operation, Param, Phases, Rule, Share, Switch, Takes, TimerSpec,
+};
 
 /// Most servers: five survive two crashes.
 const SERVERS_MAX: u64 = 5;
@@ -367,10 +369,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     moments: &["vote", "broadcast"],
     phases: Some(Phases { word: "epoch", leads: "leading", stands: &["looking"], follows: &["following"] }),
     series: &super::views::charts::SERIES,
-    span_us: 700_000,
-    uneven: true,
-    quiet: &["server ping", "client ping"],
-    quiet_timers: &["tick", "ping"],
     loads: Loads {
         named: &LOADS,
         drawn: &["mode"],
@@ -383,5 +381,12 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..lightcone_tables::Exercises::USUAL
     },
     sorts: &["vote", "synchronisation", "broadcast", "to the leader", "client", "file", "server ping", "client ping"],
+    diagram: DiagramStyle {
+        span_us: 700_000,
+        compress_time: true,
+        routine: &["server ping", "client ping"],
+        routine_timers: &["tick", "ping"],
+        ..DiagramStyle::PLAIN
+    },
     ..LabSpec::EMPTY
 };

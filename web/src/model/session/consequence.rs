@@ -112,7 +112,7 @@ impl Session {
     pub(super) fn await_consequence(&mut self, without: Option<Run>, acts: &[Act], act: (RecordId, RecordId)) {
         self.awaited = without.and_then(|mut without| {
             // Behind the end of a run, too, something comes of what is done.
-            let until_us = self.run.scenario().until_us.max(self.view_us as u64 + self.lab().spec().span_us);
+            let until_us = self.run.scenario().until_us.max(self.view_us as u64 + self.lab().spec().diagram.span_us);
             let mut with = self.run.fork();
             with.seek_time(until_us, AHEAD_MAX);
             without.seek_time(until_us, AHEAD_MAX);

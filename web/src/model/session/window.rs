@@ -32,7 +32,7 @@ impl Session {
                 let units = ((wide - NAMES_PX) / UNIT_PX).clamp(UNITS_LEAST, UNITS_MOST) * usual.unit;
                 usual.length.filter(|&length| length <= units * WHOLE).unwrap_or(units)
             }
-            _ => until_us.clamp(SPAN_MIN, self.lab().spec().span_us as f64),
+            _ => until_us.clamp(SPAN_MIN, self.lab().spec().diagram.span_us as f64),
         };
         around(span)
     }

@@ -49,7 +49,7 @@ fn clocks(s: &Session, on: &Callback<Command>) -> Html {
 
 /// What brings the routine messages out of the folds of a story, where there are any.
 fn routine(s: &Session, on: &Callback<Command>) -> Html {
-    if s.axis() != Axis::Story || s.lab().spec().quiet.is_empty() {
+    if s.axis() != Axis::Story || s.lab().spec().diagram.routine.is_empty() {
         return html! {};
     }
     html! {

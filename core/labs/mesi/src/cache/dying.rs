@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 impl Cached {
     /// What dies with the cache: all its lines, as far as anybody has seen them.
-    pub(in super::super) fn last_words(&self, unseen: &[&Note]) -> Vec<Note> {
+    pub(in super::super) fn lost_state(&self, unseen: &[&Note]) -> Vec<Note> {
         let sets = self.lines.sets().enumerate();
         let all = sets.flat_map(|(set, ways)| ways.iter().map(move |way| (set, way)));
         let mut lines: BTreeMap<Line, (State, Content)> = all

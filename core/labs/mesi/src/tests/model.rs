@@ -285,7 +285,7 @@ impl Explorer {
         next.faults -= 1;
         let life = next.caches[i].life;
         let dying = State(Some(Box::new(next.caches[i].clone())));
-        for note in Mesi::last_words(&self.ctx, node, &dying, &[]) {
+        for note in crate::lost_state(&dying, &[]) {
             self.hear(&mut next, node, &note);
         }
         if let Some((_, down)) = next.flushes.as_mut().filter(|(who, _)| *who == node) {
@@ -295,7 +295,7 @@ impl Explorer {
         next.caches[i] = cache::boot(&self.ctx, node, &Disk { life, ..Disk::default() }, &mut out);
         next.retry[i] = false;
         let mut out = Out::default();
-        bus::told_of_crash(&self.ctx, &disk(&next), Crash { node, just_now: true }, &mut out);
+        bus::on_crash(&self.ctx, &disk(&next), Crash { node, just_now: true }, &mut out);
         self.settle(&mut next, BUS, &mut out);
         next
     }

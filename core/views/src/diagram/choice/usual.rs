@@ -35,9 +35,10 @@ pub fn usual(scenario: &Scenario) -> Usual {
     let index = Index::of(&run);
     let folded_us: u64 = index.folds(0.0, f64::MAX).iter().map(|fold| fold.to_us - fold.from_us).sum();
     let known_us = if is_whole { until_us } else { run.now_us() };
-    let in_sight_us = scenario.lab.spec().span_us.min(known_us).max(1);
+    let in_sight_us = scenario.lab.spec().diagram.span_us.min(known_us).max(1);
     let in_sight = u64::from(run.trace().message_count()) * in_sight_us / known_us.max(1);
-    let uneven = scenario.lab.spec().uneven || folded_us * FOLDED >= known_us.max(1) || in_sight > CROWDED;
+    let uneven =
+        scenario.lab.spec().diagram.compress_time || folded_us * FOLDED >= known_us.max(1) || in_sight > CROWDED;
     let axis = if uneven { Axis::Story } else { Axis::Time };
     Usual { axis, unit: index.story_unit(), length: is_whole.then(|| index.end(axis, until_us as f64)) }
 }

@@ -41,10 +41,11 @@ impl Routine {
         let spec = run.scenario().lab.spec();
         match record.kind {
             Kind::Link | Kind::Violation => true,
-            Kind::Timeout => run.timer_of(record).is_some_and(|timer| spec.quiet_timers.contains(&timer)),
+            Kind::Timeout => run.timer_of(record).is_some_and(|timer| spec.diagram.routine_timers.contains(&timer)),
             Kind::Receive | Kind::Drop if record.message != NONE => self.has_message(record.message),
             Kind::Send => self.judge_send(run, record),
-            _ => sort_of_record(run, record).is_some_and(|sort| sort == LINK_LAYER || spec.quiet.contains(&sort)),
+            _ => sort_of_record(run, record)
+                .is_some_and(|sort| sort == LINK_LAYER || spec.diagram.routine.contains(&sort)),
         }
     }
 
@@ -54,7 +55,7 @@ impl Routine {
         let answers = self.last_in.get(usize::from(send.node)).copied().unwrap_or_default();
         self.messages.extend(sent(send).map(|message| {
             let sort = run.message_kind(message);
-            spec.quiet.contains(&sort) || (answers && spec.quiet_answers.contains(&sort))
+            spec.diagram.routine.contains(&sort) || (answers && spec.diagram.routine_replies.contains(&sort))
         }));
         sent(send).all(|message| self.has_message(message))
     }

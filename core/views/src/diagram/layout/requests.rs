@@ -8,7 +8,7 @@ use lightcone_trace::{Act, Kind, RecordId};
 impl Sheet<'_> {
     /// The requests in sight, each with its first argument, over its mark.
     pub(super) fn draw_request_words(&mut self) {
-        if !self.run.scenario().lab.spec().names_requests {
+        if !self.run.scenario().lab.spec().diagram.label_requests {
             return;
         }
         let all = self.drawn();

@@ -1,0 +1,47 @@
+//! Capabilities that only a few labs need. A lab sets them in [`Story::EXTENSIONS`](crate::Story::EXTENSIONS).
+
+use crate::{Context, Crash, Out, Past, Protocol};
+use lightcone_base::sheet::Sheet;
+use lightcone_trace::frame::Ballot;
+use lightcone_trace::{NodeId, RecordId};
+use std::rc::Rc;
+
+/// Optional behaviour of a lab. Start from [`Extensions::NONE`].
+#[expect(clippy::type_complexity, reason = "an alias would only hide each signature")]
+pub struct Extensions<P: Protocol> {
+    /// Without one, a crash looks the same as a slow link.
+    pub crash_detector: Option<CrashDetector<P>>,
+    /// The keys that exist before the first write, with their values as JSON. Histories start from them.
+    pub initial_values: fn(&P::Setup) -> Vec<(Rc<str>, String)>,
+    /// Adjusts the observer's stamp of an event if the lab's clocks do not start at zero.
+    pub offset_stamp: fn(&Context<P>, NodeId, Vec<u32>) -> Vec<u32>,
+    /// Whether a timeout counts as progress while a run settles. By default, all timers do that are not periodic.
+    pub is_progress: fn(P::Timer) -> bool,
+    /// A message's part in an election, so that the diagram can draw the votes.
+    pub ballot: fn(&P::Message) -> Option<Ballot>,
+    /// Computes a table from all records before the given one, such as a row for each memory access.
+    pub table: Option<fn(&Context<P>, &Past<'_, P>, RecordId) -> Sheet>,
+}
+
+impl<P: Protocol> Extensions<P> {
+    /// The behaviour of a lab without extensions.
+    pub const NONE: Extensions<P> = Extensions {
+        crash_detector: None,
+        initial_values: |_| Vec::new(),
+        offset_stamp: |_, _, stamp| stamp,
+        is_progress: |timer| !P::is_periodic(timer),
+        ballot: |_| None,
+        table: None,
+    };
+}
+
+/// A perfect failure detector, such as a bus that notices at once when a board is gone.
+#[expect(clippy::type_complexity, reason = "an alias would only hide each signature")]
+pub struct CrashDetector<P: Protocol> {
+    /// The process that is notified.
+    pub node: fn(&P::Setup) -> NodeId,
+    /// Called at each crash, and when the detector starts, for each process that is down.
+    pub on_crash: fn(&Context<P>, &P::Durable, Crash, &mut Out<P>),
+    /// What a crash destroys, recorded as `state` records after it. Also gets the notes of the effects that it cancelled.
+    pub lost_state: fn(&P::State, &[&P::Note]) -> Vec<P::Note>,
+}

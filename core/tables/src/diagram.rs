@@ -1,0 +1,30 @@
+//! How much of a lab's run the diagram shows.
+
+/// Settings that keep a lab's diagram readable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DiagramStyle {
+    /// Write the operation beside each request.
+    pub label_requests: bool,
+    /// Kinds of messages that are sent all the time, such as heartbeats. They are folded or drawn faintly.
+    pub routine: &'static [&'static str],
+    /// Kinds of replies that are routine if the message they answer is.
+    pub routine_replies: &'static [&'static str],
+    /// Names of the timers that only drive routine traffic.
+    pub routine_timers: &'static [&'static str],
+    /// Start with the compressed time axis, because runs have busy instants between idle periods.
+    pub compress_time: bool,
+    /// The length of time that is visible at first, on the axis drawn to scale.
+    pub span_us: u64,
+}
+
+impl DiagramStyle {
+    /// Every message is drawn, and time is to scale.
+    pub const PLAIN: DiagramStyle = DiagramStyle {
+        label_requests: false,
+        routine: &[],
+        routine_replies: &[],
+        routine_timers: &[],
+        compress_time: false,
+        span_us: 2_000_000,
+    };
+}
