@@ -18,7 +18,6 @@ use std::path::{Path, PathBuf};
 use text::{block, inline};
 
 /// The folder of the guides, one file for each lab, and of the glossary.
-#[must_use]
 pub fn folder() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }
@@ -168,7 +167,6 @@ impl Draft {
     }
 
     /// As the page fetches it.
-    #[must_use]
     pub fn json(&self) -> String {
         let mut o = JsonObject::new();
         for (key, value) in &self.head {

@@ -18,7 +18,6 @@ pub enum Relation {
 
 impl Relation {
     /// The sign used in text: `=`, `<`, `>` or `∥`.
-    #[must_use]
     pub const fn sign(self) -> &'static str {
         match self {
             Relation::Equal => "=",
@@ -30,7 +29,6 @@ impl Relation {
 }
 
 /// Compares two clocks of the same processes, component by component. Missing components count as zero.
-#[must_use]
 pub fn compare(a: &[u32], b: &[u32]) -> Relation {
     let (mut less, mut greater) = (false, false);
     for i in 0..a.len().max(b.len()) {
@@ -55,14 +53,12 @@ pub fn merge(into: &mut [u32], other: &[u32]) {
 }
 
 /// A clock as text: `(2,1,0)`.
-#[must_use]
 pub fn text(clock: &[u32]) -> String {
     let parts: Vec<String> = clock.iter().map(u32::to_string).collect();
     format!("({})", parts.join(","))
 }
 
 /// A clock as text; a scalar clock, which has one component, as its number.
-#[must_use]
 pub fn short(clock: &[u32]) -> String {
     if let [number] = clock { number.to_string() } else { text(clock) }
 }

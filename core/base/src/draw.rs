@@ -37,14 +37,12 @@ const fn mix(mut z: u64) -> u64 {
 }
 
 /// Stirs one more word into a hash.
-#[must_use]
 #[inline]
 pub const fn stir(hash: u64, word: u64) -> u64 {
     mix(hash.rotate_left(23) ^ word)
 }
 
 /// 64 uniform bits for the `count`-th question of this purpose and key.
-#[must_use]
 #[inline]
 pub const fn draw(seed: u64, purpose: Purpose, key_a: u32, key_b: u32, count: u64) -> u64 {
     let key = ((key_a as u64) << 32) | key_b as u64;
@@ -55,7 +53,6 @@ pub const fn draw(seed: u64, purpose: Purpose, key_a: u32, key_b: u32, count: u6
 ///
 /// # Panics
 /// When `min > max`.
-#[must_use]
 #[inline]
 pub fn in_range(bits: u64, min: u64, max: u64) -> u64 {
     assert!(min <= max, "an empty range {min}..={max} has no number to draw");
@@ -64,7 +61,6 @@ pub fn in_range(bits: u64, min: u64, max: u64) -> u64 {
 }
 
 /// True for `parts_per_million` of all `bits`.
-#[must_use]
 pub fn chance(bits: u64, parts_per_million: u32) -> bool {
     parts_per_million > 0 && in_range(bits, 0, 999_999) < u64::from(parts_per_million)
 }
@@ -73,7 +69,6 @@ pub fn chance(bits: u64, parts_per_million: u32) -> bool {
 ///
 /// −ln(u) is worked out with whole numbers only (the binary logarithm digit by digit, by repeated
 /// squaring), so that the answer is the same on every machine. At most 44 times the mean.
-#[must_use]
 pub fn exponential(bits: u64, mean: u64) -> u64 {
     // u = (bits | 1) / 2^64 in (0, 1]; log2(u) = e − 64 + log2(m), with m in [1, 2).
     let u = bits | 1;
@@ -102,7 +97,6 @@ pub struct Dice {
 
 impl Dice {
     /// Dice of a seed.
-    #[must_use]
     pub fn new(seed: u64) -> Dice {
         Dice { seed, thrown: 0 }
     }

@@ -54,7 +54,6 @@ pub struct Payload(Arc<str>);
 
 impl Payload {
     /// A payload that is a JSON string.
-    #[must_use]
     pub fn from_text(text: &str) -> Payload {
         Payload(quote(text).into())
     }
@@ -68,13 +67,11 @@ impl Payload {
     }
 
     /// The JSON source.
-    #[must_use]
     pub fn json(&self) -> &str {
         &self.0
     }
 
     /// How it is shown: a string without its quotes, anything else as its source.
-    #[must_use]
     pub fn shown(&self) -> String {
         serde_json::from_str::<String>(&self.0).unwrap_or_else(|_| self.0.to_string())
     }
@@ -148,13 +145,11 @@ impl<'a> Doc<'a> {
     }
 
     /// Where this value stands.
-    #[must_use]
     pub fn path(&self) -> &str {
         &self.path
     }
 
     /// The same value under another path.
-    #[must_use]
     pub fn at(self, path: String) -> Doc<'a> {
         Doc { path, raw: self.raw }
     }
@@ -173,19 +168,16 @@ impl<'a> Doc<'a> {
     }
 
     /// True for `null`.
-    #[must_use]
     pub fn is_null(&self) -> bool {
         self.raw == "null"
     }
 
     /// True for a JSON string.
-    #[must_use]
     pub fn is_string(&self) -> bool {
         self.raw.starts_with('"')
     }
 
     /// True for an object.
-    #[must_use]
     pub fn is_object(&self) -> bool {
         self.raw.starts_with('{')
     }
@@ -426,13 +418,11 @@ pub struct Object<'a> {
 
 impl<'a> Object<'a> {
     /// Where the object stands.
-    #[must_use]
     pub fn path(&self) -> &str {
         &self.path
     }
 
     /// The keys that have not been taken, in order.
-    #[must_use]
     pub fn keys(&self) -> Vec<String> {
         self.fields.iter().flatten().map(|(k, _)| k.clone()).collect()
     }

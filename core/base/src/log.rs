@@ -41,13 +41,11 @@ impl<T: Clone, const BLOCK: usize> Clone for Log<T, BLOCK> {
 impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
     /// Number of items.
     #[inline]
-    #[must_use]
     pub fn len(&self) -> usize {
         self.full.len() * BLOCK + self.tail.len()
     }
 
     /// True when nothing was appended yet.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -93,7 +91,6 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
 
     /// Items from a position on that stand side by side in memory: at most `len` of them, at least one if
     /// there is one.
-    #[must_use]
     pub fn run(&self, start: usize, len: usize) -> &[T] {
         let (block, offset) = (start / BLOCK, start % BLOCK);
         let items = self.full.get(block).map_or(self.tail.as_slice(), |b| b.as_slice());
@@ -105,7 +102,6 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
     /// # Panics
     /// When there is none.
     #[inline]
-    #[must_use]
     pub fn at(&self, position: usize) -> &T {
         let block = position / BLOCK;
         if block < self.full.len() {
@@ -122,13 +118,11 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
     }
 
     /// The item at a position, if there is one.
-    #[must_use]
     pub fn get(&self, position: usize) -> Option<&T> {
         (position < self.len()).then(|| self.at(position))
     }
 
     /// The position from which on everything is there.
-    #[must_use]
     pub fn first(&self) -> usize {
         self.gone * BLOCK
     }

@@ -15,7 +15,6 @@ pub struct Sheet {
 
 impl Sheet {
     /// The table as CSV, heads first.
-    #[must_use]
     pub fn csv(&self) -> String {
         csv([&self.columns].into_iter().chain(&self.rows))
     }
@@ -28,7 +27,6 @@ pub fn csv(rows: impl Iterator<Item = impl AsRef<[String]>>) -> String {
 }
 
 /// A line of CSV (RFC 4180, with a plain line end). An apostrophe keeps a spreadsheet from running a cell as a formula.
-#[must_use]
 pub fn csv_line(cells: &[String]) -> String {
     let cell = |text: &String| {
         let text = if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{text}") } else { text.clone() };

@@ -17,13 +17,11 @@ pub struct Tag {
 
 impl Tag {
     /// A name.
-    #[must_use]
     pub fn new(name: &str) -> Tag {
         Tag::list([name])
     }
 
     /// Names with commas between them.
-    #[must_use]
     pub fn list<'a>(names: impl IntoIterator<Item = &'a str>) -> Tag {
         let mut tag = Tag::default();
         for (i, name) in names.into_iter().enumerate() {
@@ -41,13 +39,11 @@ impl Tag {
     }
 
     /// Its letters.
-    #[must_use]
     pub fn as_str(&self) -> &str {
         str::from_utf8(&self.bytes[..usize::from(self.len)]).expect("it was made of whole letters")
     }
 
     /// Whether it names nothing.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }

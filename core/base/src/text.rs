@@ -46,7 +46,6 @@ pub fn check_size(bytes: u64) -> Result<(), String> {
 }
 
 /// The first characters of a text, at most `bytes` long.
-#[must_use]
 pub fn head(text: &str, bytes: usize) -> &str {
     &text[..text.floor_char_boundary(bytes)]
 }
@@ -95,7 +94,6 @@ impl Decoder {
     }
 
     /// Warnings about what has been decoded so far.
-    #[must_use]
     pub fn notes(&self) -> Vec<String> {
         self.transcoder.warning.iter().cloned().collect()
     }

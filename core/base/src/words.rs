@@ -2,7 +2,6 @@
 
 /// The first characters of a text, with … where it went on; control characters, line ends among them, as spaces. What
 /// is shown is for the eye: the whole stands in `data`.
-#[must_use]
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let end = text.char_indices().nth(chars_max).map(|(end, _)| end);
     let mut short: String =
@@ -14,7 +13,6 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
 }
 
 /// A number with a comma between each three digits.
-#[must_use]
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();

@@ -31,25 +31,21 @@ impl Accesses {
     }
 
     /// How many there are.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.addresses.len()
     }
 
     /// Whether there is none.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.addresses.is_empty()
     }
 
     /// How many processors they name: one more than the highest.
-    #[must_use]
     pub fn processors(&self) -> usize {
         self.processors
     }
 
     /// One of them, counted from 0.
-    #[must_use]
     pub fn get(&self, index: usize) -> Access {
         let who = self.who[index];
         Access {
@@ -66,7 +62,6 @@ impl Accesses {
     }
 
     /// The whole as a trace file.
-    #[must_use]
     pub fn text(&self) -> String {
         let line = |a: Access| format!("{} {} {:x}\n", a.processor, a.label(), a.address);
         self.iter().map(line).collect()

@@ -28,7 +28,6 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     ///
     /// # Panics
     /// When it has no place at all.
-    #[must_use]
     pub fn new(sets: usize, ways: usize) -> Cache<K, V> {
         assert!(sets > 0 && ways > 0, "a cache has a place for one line at least");
         let empty = Way { key: K::default(), state: State::I, value: V::default(), used: 0 };
@@ -42,7 +41,6 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
 
     /// Where a line is, if the cache has it.
     #[inline]
-    #[must_use]
     pub fn find(&self, set: usize, key: &K) -> Option<usize> {
         let first = set * self.ways;
         let here = self.slots[first..first + self.ways].iter().position(|w| w.key == *key && w.state.is_valid());
@@ -50,7 +48,6 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     }
 
     /// The place for a new line: one that is invalid (that of the same line before others), else the least recently used.
-    #[must_use]
     pub fn victim(&self, set: usize, key: &K) -> usize {
         let first = set * self.ways;
         let ways = &self.slots[first..first + self.ways];
@@ -62,7 +59,6 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
 
     /// What is at a place.
     #[inline]
-    #[must_use]
     pub fn at(&self, slot: usize) -> &Way<K, V> {
         &self.slots[slot]
     }
@@ -93,13 +89,11 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     }
 
     /// Whether there was ever a line at a place.
-    #[must_use]
     pub fn was_used(&self, slot: usize) -> bool {
         self.slots[slot].used > 0
     }
 
     /// How many lines of the same set were used after the one at a place: 0 is the latest.
-    #[must_use]
     pub fn rank(&self, slot: usize) -> usize {
         let set = slot / self.ways * self.ways;
         let used = self.slots[slot].used;
@@ -112,7 +106,6 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     }
 
     /// Places for lines.
-    #[must_use]
     pub fn places(&self) -> usize {
         self.slots.len()
     }
@@ -148,7 +141,6 @@ impl Shape {
     }
 
     /// How the caches keep coherent.
-    #[must_use]
     pub const fn rules(&self) -> Rules {
         Rules { family: self.family, supplier: self.supplier }
     }
@@ -187,33 +179,28 @@ impl Geometry {
     }
 
     /// Number of sets.
-    #[must_use]
     pub const fn sets(&self) -> usize {
         self.sets as usize
     }
 
     /// Lines of a set.
-    #[must_use]
     pub const fn ways(&self) -> usize {
         self.ways as usize
     }
 
     /// The number of the line that an address is in.
     #[inline]
-    #[must_use]
     pub const fn line(&self, address: u64) -> u64 {
         address >> self.line_bits
     }
 
     /// The first address of a line.
-    #[must_use]
     pub const fn base(&self, line: u64) -> u64 {
         line << self.line_bits
     }
 
     /// The set of a line.
     #[inline]
-    #[must_use]
     pub const fn set(&self, line: u64) -> usize {
         (line & (self.sets - 1)) as usize
     }

@@ -93,7 +93,6 @@ impl Counters {
     }
 
     /// Short names and values, in the order in which they are printed.
-    #[must_use]
     pub fn named(&self) -> [(&'static str, u64); 12] {
         [
             ("reads", self.reads),
@@ -112,7 +111,6 @@ impl Counters {
     }
 
     /// The same with what else a family counts: `wt`, words that were written through.
-    #[must_use]
     pub fn named_in(&self, family: Family) -> Vec<(&'static str, u64)> {
         let mut named = self.named().to_vec();
         if family.writes_through() {
@@ -122,7 +120,6 @@ impl Counters {
     }
 
     /// The same as a JSON object.
-    #[must_use]
     pub fn json(&self, family: Family) -> String {
         let mut o = JsonObject::new();
         for (name, value) in self.named_in(family) {

@@ -30,7 +30,8 @@ pub enum Family {
 }
 
 /// Who gives a line that is as in memory.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Supplier {
     /// A cache that has it, as in the Illinois protocol. In MESIF that is the one in E or F alone.
     #[default]
@@ -90,7 +91,6 @@ impl Family {
         [Family::Msi, Family::Mesi, Family::Moesi, Family::Mesif, Family::Through, Family::ThroughAllocate];
 
     /// Its name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Family::Msi => "MSI",
@@ -103,7 +103,6 @@ impl Family {
     }
 
     /// The names of protocol and of what a write does, as settings have them.
-    #[must_use]
     pub fn settings(self) -> (String, &'static str) {
         let family = if self.writes_through() { Family::default() } else { self };
         let write = match self {
@@ -115,7 +114,6 @@ impl Family {
     }
 
     /// Its states, in the order of the table.
-    #[must_use]
     pub const fn states(self) -> &'static [State] {
         use State::{E, F, I, M, O, S, V};
         match self {
@@ -128,7 +126,6 @@ impl Family {
     }
 
     /// The state after a read miss.
-    #[must_use]
     pub const fn after_read(self, others_have_it: bool) -> State {
         match (self, others_have_it) {
             (Family::Mesi | Family::Moesi | Family::Mesif, false) => State::E,
@@ -139,13 +136,11 @@ impl Family {
     }
 
     /// The state of a line that others have, too, and that this cache has not to answer for.
-    #[must_use]
     pub const fn shared(self) -> State {
         if self.writes_through() { State::V } else { State::S }
     }
 
     /// Whether each write goes to memory at once.
-    #[must_use]
     pub const fn writes_through(self) -> bool {
         matches!(self, Family::Through | Family::ThroughAllocate)
     }
@@ -153,12 +148,8 @@ impl Family {
 
 impl Supplier {
     /// Its name, as settings have it.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Supplier::Cache => "cache",
-            Supplier::Memory => "memory",
-        }
+        self.into_str()
     }
 }
 
@@ -201,7 +192,6 @@ const fn cell(to: State, does: Does) -> Option<Cell> {
 /// | S | hit | BusUpgr → M | stays S | → I | → I | – | silent |
 /// | V | hit | BusWr, stays V | stays V | – | – | → I | silent |
 /// | I | BusRd → E if nobody else has it, else S; MESIF: else F; write-through: → V | BusRdX → M; write-through: BusWr, or BusRd → V and then BusWr | – | – | – | – | – |
-#[must_use]
 #[inline]
 pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
     use Does::{Ask, Flush, Hit, Nothing, Supply};
@@ -271,7 +261,6 @@ pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
 }
 
 /// Whether a cache that has a line in a state gives it to one that asks for it.
-#[must_use]
 #[inline]
 pub const fn supplies(rules: Rules, state: State, event: Event) -> bool {
     if !matches!(event, Event::BusRd | Event::BusRdX) || !state.is_valid() {

@@ -32,6 +32,7 @@ pub use trace_file::{TraceError, TraceFile};
 pub use walk::{Row, gone, sheet};
 
 use borsh::BorshSerialize;
+use strum::VariantArray;
 
 /// State of a line in a cache.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
@@ -61,7 +62,6 @@ impl State {
     pub const ALL: [State; State::COUNT] = [State::M, State::O, State::E, State::F, State::S, State::V, State::I];
 
     /// Its letter.
-    #[must_use]
     pub const fn letter(self) -> &'static str {
         match self {
             State::M => "M",
@@ -75,7 +75,6 @@ impl State {
     }
 
     /// Its name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             State::M => "modified",
@@ -89,32 +88,31 @@ impl State {
     }
 
     /// Whether the cache has the line.
-    #[must_use]
     pub const fn is_valid(self) -> bool {
         !matches!(self, State::I)
     }
 
     /// The state of a letter.
-    #[must_use]
     pub fn of_letter(letter: &str) -> Option<State> {
         State::ALL.into_iter().find(|state| state.letter() == letter)
     }
 
     /// Whether it is newer than memory.
-    #[must_use]
     pub const fn is_dirty(self) -> bool {
         matches!(self, State::M | State::O)
     }
 
     /// Whether nobody else may have it.
-    #[must_use]
     pub const fn is_only(self) -> bool {
         matches!(self, State::M | State::E)
     }
 }
 
 /// What happens to a line: two come from the processor, four from the bus, one from the cache itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, VariantArray, strum::IntoStaticStr,
+)]
+#[strum(const_into_str)]
 pub enum Event {
     /// The processor reads.
     PrRd,
@@ -129,31 +127,25 @@ pub enum Event {
     /// Somebody else writes a word through to memory.
     BusWr,
     /// Another line needs the place.
+    #[strum(serialize = "evict")]
     Evict,
 }
 
 impl Event {
     /// All events, in the order of the table.
-    pub const ALL: [Event; 7] =
-        [Event::PrRd, Event::PrWr, Event::BusRd, Event::BusRdX, Event::BusUpgr, Event::BusWr, Event::Evict];
+    pub const ALL: [Event; Event::VARIANTS.len()] = *Event::VARIANTS.first_chunk().unwrap();
 
     /// Its name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Event::PrRd => "PrRd",
-            Event::PrWr => "PrWr",
-            Event::BusRd => "BusRd",
-            Event::BusRdX => "BusRdX",
-            Event::BusUpgr => "BusUpgr",
-            Event::BusWr => "BusWr",
-            Event::Evict => "evict",
-        }
+        self.into_str()
     }
 }
 
 /// What a cache asks the bus for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, VariantArray, strum::IntoStaticStr,
+)]
+#[strum(const_into_str)]
 pub enum Transaction {
     /// The line, to read.
     BusRd,
@@ -171,30 +163,14 @@ pub enum Transaction {
 
 impl Transaction {
     /// All kinds.
-    pub const ALL: [Transaction; 6] = [
-        Transaction::BusRd,
-        Transaction::BusRdX,
-        Transaction::BusUpgr,
-        Transaction::WriteBack,
-        Transaction::BusWr,
-        Transaction::Rescue,
-    ];
+    pub const ALL: [Transaction; Transaction::VARIANTS.len()] = *Transaction::VARIANTS.first_chunk().unwrap();
 
     /// Its name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Transaction::BusRd => "BusRd",
-            Transaction::BusRdX => "BusRdX",
-            Transaction::BusUpgr => "BusUpgr",
-            Transaction::WriteBack => "WriteBack",
-            Transaction::BusWr => "BusWr",
-            Transaction::Rescue => "Rescue",
-        }
+        self.into_str()
     }
 
     /// What the other caches see of it; nothing of a write-back.
-    #[must_use]
     pub const fn snooped(self) -> Option<Event> {
         match self {
             // Who still has the line stays as it is, as for a reader: an owner, who would not, is what there is none of.
@@ -207,7 +183,6 @@ impl Transaction {
     }
 
     /// Whether the line itself has to come.
-    #[must_use]
     pub const fn needs_data(self) -> bool {
         matches!(self, Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue)
     }

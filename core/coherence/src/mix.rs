@@ -79,7 +79,6 @@ pub struct Mix {
 
 impl Mix {
     /// Makes the trace up.
-    #[must_use]
     pub fn accesses(&self) -> Accesses {
         let mut dice = Dice::new(self.seed);
         let mut all = Accesses::default();

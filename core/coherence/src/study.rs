@@ -13,6 +13,7 @@ use super::{
 };
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use strum::VariantArray;
 
 /// Most places of all caches together: what a page has room for.
 const PLACES_MAX: usize = 1 << 20;
@@ -22,7 +23,7 @@ const SNAPSHOT_PLACES: usize = 1 << 20;
 const SPACING_MIN: usize = 4_096;
 
 /// Why a line was not there.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 pub enum Cause {
     /// It was never in this cache.
     Cold,
@@ -36,10 +37,9 @@ pub enum Cause {
 
 impl Cause {
     /// All causes.
-    pub const ALL: [Cause; 4] = [Cause::Cold, Cause::Replaced, Cause::TrueSharing, Cause::FalseSharing];
+    pub const ALL: [Cause; Cause::VARIANTS.len()] = *Cause::VARIANTS.first_chunk().unwrap();
 
     /// Its name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Cause::Cold => "cold",
@@ -50,7 +50,6 @@ impl Cause {
     }
 
     /// What it says of a miss, as a sentence about "the line".
-    #[must_use]
     pub const fn says(self) -> &'static str {
         match self {
             Cause::Cold => "This cache never had the line.",
@@ -84,13 +83,11 @@ impl Course {
     }
 
     /// Why it missed; `None`: a hit.
-    #[must_use]
     pub fn cause(self) -> Option<Cause> {
         usize::from(self.0 & Course::CAUSE).checked_sub(1).map(|i| Cause::ALL[i])
     }
 
     /// Whether it is of a sort that somebody looks for.
-    #[must_use]
     pub fn is(self, sort: Sort) -> bool {
         match sort {
             Sort::Any => true,
@@ -156,13 +153,11 @@ pub struct LineTally {
 
 impl LineTally {
     /// Misses of a cause.
-    #[must_use]
     pub fn of(&self, cause: Cause) -> u32 {
         self.misses[cause as usize]
     }
 
     /// All misses on it.
-    #[must_use]
     pub fn all(&self) -> u32 {
         self.misses.iter().sum()
     }
@@ -379,37 +374,31 @@ impl Study {
     }
 
     /// How many accesses were run.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.courses.len()
     }
 
     /// Whether nothing was run yet.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.courses.is_empty()
     }
 
     /// How addresses fall into lines and sets.
-    #[must_use]
     pub fn geometry(&self) -> Geometry {
         self.geometry
     }
 
     /// What each cache has counted over all that was run.
-    #[must_use]
     pub fn counters(&self) -> &[Counters] {
         self.system.counters()
     }
 
     /// What came of an access, counted from 0.
-    #[must_use]
     pub fn course(&self, index: usize) -> Course {
         self.courses[index]
     }
 
     /// How often each cause, in so many stretches of the trace of the same length; the last may be shorter.
-    #[must_use]
     pub fn stretches(&self, count: usize) -> Vec<[u32; 4]> {
         let mut sums = vec![[0; 4]; count];
         let all = self.len().max(1);
@@ -422,7 +411,6 @@ impl Study {
     }
 
     /// The lines that cost most, by their first addresses: those with sharing misses first, then by all misses.
-    #[must_use]
     pub fn costly(&self, most: usize) -> Vec<(u64, LineTally)> {
         let mut lines: Vec<(u64, LineTally)> = self.lines.iter().map(|(line, tally)| (*line, *tally)).collect();
         let shared = |t: &LineTally| t.of(Cause::TrueSharing) + t.of(Cause::FalseSharing);
@@ -432,7 +420,6 @@ impl Study {
     }
 
     /// Who uses which words of a line, in the order of the words; a look through all accesses that were run.
-    #[must_use]
     pub fn words(&self, accesses: &Accesses, base: u64) -> Vec<WordUse> {
         let line = self.geometry.line(base);
         let mut words: BTreeMap<(u64, usize), (u32, u32)> = BTreeMap::new();
@@ -448,7 +435,6 @@ impl Study {
 
     /// The number of the next or last access that is looked for, seen from behind so many accesses; accesses are counted
     /// from 1.
-    #[must_use]
     pub fn find(&self, accesses: &Accesses, from: usize, forward: bool, wanted: Wanted) -> Option<usize> {
         let on_it =
             |base: u64, index: usize| self.geometry.line(accesses.get(index).address) == self.geometry.line(base);
@@ -463,7 +449,6 @@ impl Study {
     }
 
     /// How many accesses lie before where one looks.
-    #[must_use]
     pub fn position(&self) -> usize {
         self.position
     }
@@ -513,13 +498,11 @@ impl Study {
     }
 
     /// What each cache has counted until where one looks.
-    #[must_use]
     pub fn counters_here(&self) -> &[Counters] {
         self.there.counters()
     }
 
     /// The places of a set of a cache where one looks; `None` where there was never a line.
-    #[must_use]
     pub fn set(&self, processor: usize, set: usize) -> Vec<Option<Held>> {
         self.there.set(processor, set)
     }

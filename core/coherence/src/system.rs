@@ -49,7 +49,6 @@ struct Others {
 
 impl System {
     /// Empty caches, one for each processor; of a family alone: its clean lines come from caches.
-    #[must_use]
     pub fn new(processors: usize, geometry: Geometry, rules: impl Into<Rules>) -> System {
         let empty = Cache::new(geometry.sets(), geometry.ways());
         let (caches, counters) = (vec![empty; processors], vec![Counters::default(); processors]);
@@ -57,31 +56,26 @@ impl System {
     }
 
     /// How they keep coherent.
-    #[must_use]
     pub fn rules(&self) -> Rules {
         self.rules
     }
 
     /// The first address of a line.
-    #[must_use]
     pub fn base(&self, line: u64) -> u64 {
         self.geometry.base(line)
     }
 
     /// What each cache has counted.
-    #[must_use]
     pub fn counters(&self) -> &[Counters] {
         &self.counters
     }
 
     /// Number of processors.
-    #[must_use]
     pub fn processors(&self) -> usize {
         self.caches.len()
     }
 
     /// The state of the line that an address is in.
-    #[must_use]
     pub fn state(&self, processor: usize, address: u64) -> State {
         let line = self.geometry.line(address);
         let cache = &self.caches[processor];
@@ -89,7 +83,6 @@ impl System {
     }
 
     /// The places of a set of a cache; `None` where there was never a line.
-    #[must_use]
     pub fn set(&self, processor: usize, set: usize) -> Vec<Option<Held>> {
         let cache = &self.caches[processor];
         let ways = self.geometry.ways();

@@ -49,7 +49,6 @@ pub enum Escape {
 
 impl Access {
     /// What the processor does, such as "reads 0x40".
-    #[must_use]
     pub fn action(self) -> String {
         let verb = match self.escape {
             Some(Escape::Flush) => return "flushes its cache".into(),
@@ -104,7 +103,6 @@ pub struct TraceReader {
 
 impl TraceReader {
     /// A reader for so many processors.
-    #[must_use]
     pub fn new(processors: usize) -> TraceReader {
         TraceReader { processors, columns: None, undecided: Vec::new(), decimal: false, lines: 0 }
     }
@@ -113,20 +111,17 @@ impl TraceReader {
     ///
     /// # Panics
     /// When there is no such processor.
-    #[must_use]
     pub fn of(self, processor: usize) -> TraceReader {
         assert!(processor < self.processors, "it is one of the processors");
         TraceReader { columns: Some(Columns::Of(processor)), ..self }
     }
 
     /// The same with decimal addresses.
-    #[must_use]
     pub fn decimal(self, decimal: bool) -> TraceReader {
         TraceReader { decimal, ..self }
     }
 
     /// Whether a text starts with an access by one of this reader's processors.
-    #[must_use]
     pub fn recognises(self, head: &str) -> bool {
         // Text after the address is ignored, so a log such as `1 A {"A":1} starts` would pass.
         let has_clock = |line: &str| words(line).iter().any(|word| word.starts_with(['{', '[', '(']));

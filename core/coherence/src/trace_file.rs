@@ -26,7 +26,6 @@ pub struct TraceFile {
 
 impl TraceFile {
     /// A file whose lines go to `reader`.
-    #[must_use]
     pub fn new(reader: TraceReader) -> TraceFile {
         TraceFile { decoder: Decoder::default(), reader, text: String::new() }
     }
@@ -49,13 +48,11 @@ impl TraceFile {
     }
 
     /// Warnings about the encoding.
-    #[must_use]
     pub fn notes(&self) -> Vec<String> {
         self.decoder.notes()
     }
 
     /// Whether the lines do not name their processor.
-    #[must_use]
     pub fn is_of_one(&self) -> bool {
         self.reader.is_of_one()
     }

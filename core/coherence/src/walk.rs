@@ -29,7 +29,6 @@ pub struct Row {
 const NOTHING: &str = "none";
 
 /// A table of such rows: with values, or without.
-#[must_use]
 pub fn sheet(when: &str, caches: &[String], values: bool, rows: &[Row]) -> Sheet {
     let mut columns = vec![when.to_string(), "access".into()];
     columns.extend(caches.iter().cloned());
@@ -49,7 +48,6 @@ pub fn sheet(when: &str, caches: &[String], values: bool, rows: &[Row]) -> Sheet
 
 impl Row {
     /// The row of an access that was just made, counted from 1.
-    #[must_use]
     pub fn of_access(system: &System, number: u64, access: super::Access, outcome: Outcome) -> Row {
         let super::Access { processor, address, .. } = access;
         let states = (0..system.processors()).map(|p| Some(system.state(p, address))).collect();
@@ -73,7 +71,6 @@ impl Row {
     }
 
     /// Its cells.
-    #[must_use]
     pub fn cells(&self) -> Vec<String> {
         let state = |state: &Option<State>| state.map_or("down", State::letter).to_string();
         let or_nothing = |text: String| if text.is_empty() { NOTHING.into() } else { text };
@@ -88,7 +85,6 @@ impl Row {
 }
 
 /// That a line had to go.
-#[must_use]
 pub fn gone(line: &str, state: State) -> String {
     format!("{line} goes from {}", state.letter())
 }

@@ -34,7 +34,6 @@ const FAULTS_MAX: u64 = 7;
 const QUICK_US: u64 = 1_000;
 
 /// A random scenario of a lab under some settings.
-#[must_use]
 pub fn random_scenario(lab: &'static dyn Lab, setup: &Setup, seed: u64) -> Scenario {
     random_within(lab, setup, seed, SPAN_US)
 }
@@ -149,7 +148,6 @@ fn random_fault(dice: &mut Dice, n: u64, span_us: u64, acts: &mut Vec<PlannedAct
 }
 
 /// Runs a scenario to its end and lets it settle.
-#[must_use]
 pub fn run_and_settle(scenario: Scenario) -> Run {
     let mut run = run(scenario);
     run.settle();
@@ -158,7 +156,6 @@ pub fn run_and_settle(scenario: Scenario) -> Run {
 
 /// The `i`-th run to try for a scenario: one without acts gets a random workload and faults, one with acts another
 /// seed.
-#[must_use]
 pub fn variant(scenario: &Scenario, i: u64) -> Scenario {
     let seed = scenario.seed.wrapping_add(i);
     if scenario.acts.is_empty() {
@@ -182,7 +179,6 @@ pub struct Found {
 
 /// A scenario that breaks a safety rule only while it settles, as one that breaks it by itself: settling is an act of it, and its end is the
 /// violation. Any other is as it was. With it, whether it still needs to settle.
-#[must_use]
 pub fn by_itself(scenario: &Scenario, rule: &str, settles: bool) -> (Scenario, bool) {
     let is_liveness = scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == Sort::Liveness);
     if !settles || is_liveness {
@@ -199,7 +195,6 @@ pub fn by_itself(scenario: &Scenario, rule: &str, settles: bool) -> (Scenario, b
 }
 
 /// Tries the `number`-th run of a scenario.
-#[must_use]
 pub fn attempt(base: &Scenario, number: u64) -> Option<Found> {
     let scenario = variant(base, number);
     let run = run_and_settle(scenario.clone());

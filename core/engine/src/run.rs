@@ -54,7 +54,6 @@ pub struct ViolationReport {
 
 impl Run {
     /// A run that has not begun.
-    #[must_use]
     pub fn new(scenario: Scenario) -> Run {
         let machine = scenario.machine();
         let head = World::new(&*machine, scenario.seed, scenario.network);
@@ -72,13 +71,11 @@ impl Run {
     }
 
     /// What the run follows from, acts made so far included.
-    #[must_use]
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
 
     /// Names of the processes.
-    #[must_use]
     pub fn names(&self) -> &[String] {
         self.history.machine.names()
     }
@@ -89,25 +86,21 @@ impl Run {
     }
 
     /// All records that were made so far, also behind the cursor.
-    #[must_use]
     pub fn trace(&self) -> &Trace {
         &self.history.trace
     }
 
     /// Number of records before the cursor.
-    #[must_use]
     pub fn position(&self) -> u32 {
         self.cursor().records
     }
 
     /// Time at the cursor, in microseconds.
-    #[must_use]
     pub fn now_us(&self) -> u64 {
         self.cursor().now_us
     }
 
     /// The first position that the cursor can go to: 0, unless something was [let go](Run::let_go).
-    #[must_use]
     pub fn first(&self) -> u32 {
         // Behind a snapshot, so that an act there finds one before it.
         match self.snapshots[0].records {
@@ -252,7 +245,6 @@ impl Run {
     }
 
     /// Acts with a time that the cursor has not come to: their places in the scenario, in the order in which they will be made.
-    #[must_use]
     pub fn planned(&self) -> Vec<usize> {
         let timed =
             |(place, act): (usize, &PlannedAct)| if let When::At(us) = act.when { Some((us, place)) } else { None };
@@ -310,25 +302,21 @@ impl Run {
     }
 
     /// How often somebody has acted on this run since it was made.
-    #[must_use]
     pub fn acts_made(&self) -> u32 {
         self.acts_made
     }
 
     /// The records that rules broken before the cursor name.
-    #[must_use]
     pub fn blamed(&self) -> Vec<RecordId> {
         self.violations().into_iter().flat_map(|violation| violation.events).collect()
     }
 
     /// Whether a rule was broken before the cursor.
-    #[must_use]
     pub fn is_violated(&self) -> bool {
         !self.cursor().violated.is_empty()
     }
 
     /// Rules broken before the cursor.
-    #[must_use]
     pub fn violations(&self) -> Vec<ViolationReport> {
         let report = |&(_, id): &(&'static str, RecordId)| {
             let record = self.history.trace.record(id);
@@ -341,13 +329,11 @@ impl Run {
     }
 
     /// A copy that shares the past: for branches.
-    #[must_use]
     pub fn fork(&self) -> Run {
         self.clone()
     }
 
     /// Bytes that the snapshots and the trace of this run take, roughly.
-    #[must_use]
     pub fn snapshots(&self) -> usize {
         self.snapshots.len()
     }
@@ -428,7 +414,6 @@ impl Run {
 }
 
 /// Runs a scenario to its end.
-#[must_use]
 pub fn run(scenario: Scenario) -> Run {
     let until_us = scenario.until_us;
     let mut run = Run::new(scenario);

@@ -53,7 +53,6 @@ pub enum Pass {
 
 impl Pass {
     /// What it does, in a few words.
-    #[must_use]
     pub const fn says(self) -> &'static str {
         match self {
             Pass::Start => "as found",
@@ -165,14 +164,12 @@ pub struct Shrinker {
 
 impl Shrinker {
     /// Begins with a scenario that breaks a rule; `None` where it breaks none, at once or after settling.
-    #[must_use]
     pub fn new(scenario: &Scenario, budget: u32) -> Option<Shrinker> {
         Shrinker::keeping(scenario, Limits::default(), budget)
     }
 
     /// Begins with a scenario that is bad for a search within these limits: a condition holds in it, where there is one, and else it
     /// breaks a rule that counts.
-    #[must_use]
     pub fn keeping(scenario: &Scenario, mut limits: Limits, budget: u32) -> Option<Shrinker> {
         let whole = run(scenario.clone());
         let draft = Draft::of(scenario, &whole);
@@ -217,26 +214,22 @@ impl Shrinker {
     }
 
     /// The rule that breaks.
-    #[must_use]
     pub fn rule(&self) -> &'static str {
         self.rule
     }
 
     /// Runs made so far.
-    #[must_use]
     pub fn runs(&self) -> u32 {
         self.tried
     }
 
     /// How large the smallest bad run so far is.
-    #[must_use]
     pub fn size(&self) -> Size {
         let processes = self.draft.base.processes().len();
         Size { acts: self.draft.steps.len(), processes, events: self.played.records }
     }
 
     /// What the passes so far came to.
-    #[must_use]
     pub fn stages(&self) -> &[Stage] {
         &self.stages
     }
@@ -260,14 +253,12 @@ impl Shrinker {
     }
 
     /// Steps until nothing more can go.
-    #[must_use]
     pub fn finish(mut self) -> Small {
         while self.step() {}
         self.small()
     }
 
     /// The smallest bad run so far.
-    #[must_use]
     pub fn small(&self) -> Small {
         let (mut scenario, settle) = by_itself(&self.played.scenario, self.rule, self.played.settle);
         let mut after = self.size();
@@ -478,7 +469,6 @@ impl Shrinker {
 }
 
 /// Makes a bad run small, within a number of runs; `None` where no rule breaks.
-#[must_use]
 pub fn shrink(scenario: &Scenario, budget: u32) -> Option<Small> {
     Shrinker::new(scenario, budget).map(Shrinker::finish)
 }

@@ -154,7 +154,6 @@ impl Judging {
     }
 
     /// How far it is, in thousandths of the way to a verdict or to the limit.
-    #[must_use]
     pub fn progress(&self) -> u64 {
         let kept = self.search.as_ref().map_or(0, |(_, search)| search.kept());
         let part = kept as u64 * 1_000 / self.limits.states.max(1) as u64;
@@ -162,7 +161,6 @@ impl Judging {
     }
 
     /// A judgement for each part, at least one, and the one that says most against the history first.
-    #[must_use]
     pub fn judgements(mut self, history: &History) -> Vec<Judgement> {
         self.done.sort_by_key(|judgement| rank(history, judgement));
         self.done

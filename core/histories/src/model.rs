@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::hash::{Hash, Hasher};
 use store::Store;
+use strum::VariantArray;
 use xxhash_rust::xxh64::Xxh64;
 
 /// Where the models deliberately differ from those of Knossos, the checker that Jepsen uses.
@@ -22,7 +23,8 @@ pub const KNOSSOS_DIFFERENCES: &str = "Verdicts can differ from Knossos. Here a 
     mutex has no owner.";
 
 /// The objects that histories are held against.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Model {
     /// Reads and writes; nil at first.
     Register,
@@ -40,11 +42,9 @@ pub enum Model {
 
 impl Model {
     /// All of them.
-    pub const ALL: [Model; 6] =
-        [Model::Register, Model::CasRegister, Model::Kv, Model::Lock, Model::Queue, Model::TotalQueue];
+    pub const ALL: [Model; Model::VARIANTS.len()] = *Model::VARIANTS.first_chunk().unwrap();
 
     /// The questions that can be asked about its histories, the usual one first.
-    #[must_use]
     pub const fn consistencies(self) -> &'static [Consistency] {
         match self {
             Model::TotalQueue => &[Consistency::TotalQueue],
@@ -54,16 +54,8 @@ impl Model {
     }
 
     /// Its name on the command line.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Model::Register => "register",
-            Model::CasRegister => "cas-register",
-            Model::Kv => "kv",
-            Model::Lock => "lock",
-            Model::Queue => "queue",
-            Model::TotalQueue => "total-queue",
-        }
+        self.into_str()
     }
 }
 

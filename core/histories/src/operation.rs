@@ -58,7 +58,6 @@ pub struct Hidden {
 
 impl Hidden {
     /// Whether it is about a lock of a process.
-    #[must_use]
     pub fn is_of(&self, process: &str, resource: Option<&str>) -> bool {
         *self.process == *process
             && (resource.is_none() || self.resource.is_none() || self.resource.as_deref() == resource)
@@ -102,7 +101,6 @@ pub enum Call {
 
 impl Call {
     /// Whether it never changes anything.
-    #[must_use]
     pub fn only_reads(&self) -> bool {
         match self {
             Call::Txn(steps) => steps.iter().all(|(_, step)| step.only_reads()),

@@ -85,7 +85,6 @@ fn notation(text: &str) -> Option<Notation> {
 }
 
 /// Whether a text is a history rather than a log or a scenario.
-#[must_use]
 pub fn is_history(text: &str) -> bool {
     let has = |keys: &[&str]| keys.iter().all(|key| head(text, KEYS_BYTES).contains(key));
     match notation(without_colours(text).as_deref().unwrap_or(text)) {

@@ -4,7 +4,6 @@ use super::operation::{Call, History, Mark, Operation};
 use super::verdict::{Consistency, Judgement, Verdict};
 
 /// The verdict on the first line; then, where there is no order, the longest prefix that has one, and what breaks it.
-#[must_use]
 pub fn report(history: &History, judgement: &Judgement) -> String {
     let is = judgement.consistency.verdict();
     match judgement.verdict {
@@ -18,14 +17,12 @@ pub fn report(history: &History, judgement: &Judgement) -> String {
 }
 
 /// An operation as a chart has it: short, and without who asked.
-#[must_use]
 pub fn named(operation: &Operation) -> String {
     let text = operation.to_string();
     if operation.key.is_some() { text.replacen(" of ", " ", 1) } else { text.trim().to_string() }
 }
 
 /// What a judgement comes to, in one or two sentences for somebody who sees the operations.
-#[must_use]
 pub fn sentence(history: &History, judgement: &Judgement) -> String {
     let by = |operation: &Operation| format!("“{}” by {}", named(operation), operation.process);
     match (judgement.verdict, judgement.consistency) {
@@ -104,7 +101,6 @@ fn broken(history: &History, judgement: &Judgement) -> String {
 }
 
 /// What, by whom, and when.
-#[must_use]
 pub fn in_words(operation: &Operation) -> String {
     let when = match operation.returned {
         Some(returned) if returned.line == operation.invoked.line => at(operation.invoked, ""),

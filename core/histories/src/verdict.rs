@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 /// What kind of order is looked for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Consistency {
     /// One order of all operations that keeps real time (Herlihy and Wing 1990).
     Linearizable,
@@ -21,18 +22,11 @@ impl Consistency {
     pub const ALL: [Consistency; 3] = [Consistency::Linearizable, Consistency::Sequential, Consistency::Causal];
 
     /// Its name on the command line.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Consistency::Linearizable => "linearizable",
-            Consistency::Sequential => "sequential",
-            Consistency::Causal => "causal",
-            Consistency::TotalQueue => "total-queue",
-        }
+        self.into_str()
     }
 
     /// What it asks for, in a sentence for somebody who has never heard of it.
-    #[must_use]
     pub const fn means(self) -> &'static str {
         match self {
             Consistency::Linearizable => {
@@ -53,7 +47,6 @@ impl Consistency {
     }
 
     /// What a history is that keeps to it.
-    #[must_use]
     pub const fn verdict(self) -> &'static str {
         match self {
             Consistency::Linearizable => "linearizable",

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 impl Execution {
     /// The first event that another execution does not have like that, in both, where they have one: the events of each host are
     /// compared one by one, by what happened and by what they knew of. The first is the one that has the fewest before it.
-    #[must_use]
     pub fn first_difference(&self, other: &Execution) -> Option<[Option<u32>; 2]> {
         let both = [self, other];
         let lists = both.map(Execution::by_host);

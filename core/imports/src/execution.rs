@@ -19,13 +19,11 @@ pub struct Event {
 
 impl Event {
     /// An entry of its clock.
-    #[must_use]
     pub fn entry(&self, host: u32) -> u64 {
         self.clock.entry(host)
     }
 
     /// The entry of its own host.
-    #[must_use]
     pub fn own(&self) -> u64 {
         self.entry(self.host)
     }
@@ -82,7 +80,6 @@ pub struct Execution {
 
 impl Execution {
     /// The events of each host, as numbers, in the order of the log.
-    #[must_use]
     pub fn by_host(&self) -> Vec<Vec<u32>> {
         let mut lists = vec![Vec::new(); self.hosts.len()];
         for (n, event) in self.events.iter().enumerate() {

@@ -103,7 +103,6 @@ impl Expression {
 }
 
 /// Whether a line is an expression for logs, as the first line of a file for ShiViz is.
-#[must_use]
 pub fn is_expression(line: &str) -> bool {
     groups_of(line).is_ok()
 }

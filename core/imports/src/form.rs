@@ -55,7 +55,6 @@ pub enum Form {
 }
 
 /// An expression to start from for a log that seems to have vector clocks but is in no known form.
-#[must_use]
 pub fn suggested_expression(text: &str) -> Option<String> {
     let start = head(text, GUESS_BYTES);
     if plain::has_bare_vectors(start) {
@@ -67,7 +66,6 @@ pub fn suggested_expression(text: &str) -> Option<String> {
 
 impl Form {
     /// Detects the form of a log.
-    #[must_use]
     pub fn guess(text: &str) -> Option<Form> {
         let start = head(text, GUESS_BYTES);
         if has_json_events(start) {
@@ -150,7 +148,6 @@ impl Form {
     }
 
     /// The expression that finds the same, where there is one.
-    #[must_use]
     pub const fn expression(self) -> Option<&'static str> {
         match self {
             Form::HostFirst => Some(GOVECTOR),

@@ -14,7 +14,6 @@ pub struct Placed {
 
 impl Execution {
     /// Where each event stands.
-    #[must_use]
     pub fn placed(&self) -> Vec<Placed> {
         let lists = self.by_host();
         let mut placed: Vec<Placed> = vec![Placed::default(); self.events.len()];

@@ -27,7 +27,6 @@ pub(super) fn is_json_document(text: &str) -> bool {
 }
 
 /// Whether the start of a log has a JSON object with a host, a description, and something that orders it.
-#[must_use]
 pub fn has_json_events(text: &str) -> bool {
     let is_event = |text: &str| {
         let record = text.find('{').and_then(|start| records(&text[start..]).next()?.1.ok());

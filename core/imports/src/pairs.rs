@@ -37,7 +37,6 @@ impl Execution {
     /// Where all clocks can be, an event knows exactly the events before it, so it is enough to count those for each host. Where
     /// some cannot, all pairs are compared, unless there are more than [`PAIRS_EVENTS_MAX`] events: then, too, an event counts as
     /// before another when that one's clock has at least its own entry.
-    #[must_use]
     pub fn pairs(&self) -> Pairs {
         let among = |n: u64| n * n.saturating_sub(1) / 2;
         let all = among(self.events.len() as u64);
@@ -67,7 +66,6 @@ impl Execution {
     }
 
     /// How two events stand, as far as the clocks say it.
-    #[must_use]
     pub fn relation(&self, one: u32, other: u32) -> Relation {
         if self.is_before(one, other) {
             return Relation::Before;
@@ -86,7 +84,6 @@ impl Execution {
 
     /// Whether one event happened before another, by the clock of the latter: it knows at least as many events of the host of the
     /// former. Of one host it is the order of the log.
-    #[must_use]
     pub fn is_before(&self, one: u32, other: u32) -> bool {
         let (a, b) = (&self.events[one as usize], &self.events[other as usize]);
         if a.host == b.host { one < other } else { a.own() > 0 && a.own() <= b.entry(a.host) }

@@ -25,7 +25,6 @@ impl Execution {
     /// Where messages go as a pattern says: its arrows lead from lane to lane, in the order in which they happen on each lane; each lane is
     /// another host, whichever. Each finding has its events in the order of the arrows; of those that begin with the same message only the
     /// first counts. An arrow that shares no lane with those before it finds nothing.
-    #[must_use]
     pub fn find_pattern(&self, arrows: &[(usize, usize)]) -> Vec<Vec<u32>> {
         let fits = |(from, to): &(usize, usize)| from != to && *from.max(to) < PATTERN_LANES;
         let Some((first, rest)) = arrows.split_first().filter(|_| arrows.iter().all(fits)) else { return Vec::new() };

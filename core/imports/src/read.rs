@@ -26,13 +26,11 @@ pub struct Log {
 
 impl Log {
     /// Whether any execution has an event.
-    #[must_use]
     pub fn has_events(&self) -> bool {
         self.executions.iter().any(|execution| !execution.events.is_empty())
     }
 
     /// One sentence about the prefixes that were skipped, if there were any.
-    #[must_use]
     pub fn skipped(&self) -> Option<String> {
         self.prefixes.as_ref().map(|(example, count)| match count {
             1 => format!("skipped the prefix “{example}” in 1 line"),
@@ -48,7 +46,6 @@ impl Log {
 }
 
 /// Reads a log, whose lines are counted from `line` on.
-#[must_use]
 pub fn read(text: &str, line: usize, expression: &Expression, delimiter: Option<&Regex>) -> Log {
     let Some(delimiter) = delimiter else {
         return match expression {
@@ -71,7 +68,6 @@ pub fn read(text: &str, line: usize, expression: &Expression, delimiter: Option<
 }
 
 /// Reads a log in a known form. Lines such as `=== second run ===` part its executions.
-#[must_use]
 pub fn read_known(text: &str, line: usize, form: Form) -> Log {
     let mut parts = vec![Part::default()];
     let mut at = 0;
@@ -88,7 +84,6 @@ pub fn read_known(text: &str, line: usize, form: Form) -> Log {
 }
 
 /// Reads parts of a log in a known form.
-#[must_use]
 pub fn read_parts(text: &str, line: usize, form: Form, mut parts: Vec<Part>) -> Log {
     if form == Form::JsonLines {
         let mut lines = Lines { text, at: 0, line };
@@ -118,7 +113,6 @@ pub fn read_parts(text: &str, line: usize, form: Form, mut parts: Vec<Part>) -> 
 }
 
 /// Reads a log in which the events were found already.
-#[must_use]
 pub fn read_found(text: &str, line: usize, found: &Found) -> Log {
     let mut log = Log::default();
     let mut lines = Lines { text, at: 0, line };

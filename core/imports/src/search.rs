@@ -14,7 +14,6 @@ enum Term {
 impl Execution {
     /// The events that have all of what a query says, by their numbers: words, or `field=value`, where `host` is a field, too. Quotes
     /// hold words together, and upper and lower case are the same.
-    #[must_use]
     pub fn find(&self, query: &str) -> Vec<u32> {
         let terms = terms(query);
         if terms.is_empty() {

@@ -28,7 +28,6 @@ impl<'a> Upload<'a> {
     pub const LINE: usize = 3;
 
     /// A file whose first line is an expression for logs.
-    #[must_use]
     pub fn of(text: &'a str) -> Option<Upload<'a>> {
         let (parser, rest) = text.split_once('\n').unwrap_or((text, ""));
         let (delimiter, log) = rest.split_once('\n').unwrap_or((rest, ""));
@@ -44,7 +43,6 @@ fn whole_line(source: &str) -> String {
 }
 
 /// The form that an expression finds as a rule; where lines are left over, only the expression itself can tell.
-#[must_use]
 pub fn usual_form(expression: &str) -> Option<Form> {
     USUAL.iter().find(|(usual, _)| *usual == expression.trim()).map(|(_, form)| *form)
 }

@@ -22,7 +22,6 @@ impl VectorClock {
     }
 
     /// How many entries there are.
-    #[must_use]
     pub fn len(&self) -> usize {
         match &self.0 {
             Entries::Narrow(entries) => entries.len(),
@@ -31,7 +30,6 @@ impl VectorClock {
     }
 
     /// Whether there is no entry.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -49,7 +47,6 @@ impl VectorClock {
     }
 
     /// The entry of a host.
-    #[must_use]
     pub fn entry(&self, host: u32) -> u64 {
         let place = match &self.0 {
             Entries::Narrow(entries) => entries.binary_search_by_key(&host, |(host, _)| *host),

@@ -30,13 +30,11 @@ pub static LABS: &[&dyn Lab] = &[
 ];
 
 /// A lab by its id.
-#[must_use]
 pub fn find(id: &str) -> Option<&'static dyn Lab> {
     LABS.iter().copied().find(|lab| lab.spec().id == id)
 }
 
 /// The ids of all labs.
-#[must_use]
 pub fn ids() -> Vec<&'static str> {
     LABS.iter().map(|lab| lab.spec().id).collect()
 }

@@ -39,7 +39,6 @@ pub struct Past<'a, P: Protocol> {
 
 impl<'a, P: Protocol> Past<'a, P> {
     /// What the protocol said about a record.
-    #[must_use]
     pub fn note(&self, record: &Record) -> Option<&'a P::Note> {
         Some(self.notes.at(Detail::of(self.details, record)?.note()? as usize))
     }
@@ -77,7 +76,6 @@ pub struct Guard<P: Protocol> {
 
 impl<P: Protocol> Guard<P> {
     /// Lets a check watch over a rule of the lab's table.
-    #[must_use]
     pub fn of(rule: &'static str, check: impl Check<P> + 'static) -> Guard<P> {
         Guard { rule, check: Box::new(check) }
     }

@@ -88,7 +88,6 @@ impl<P: Protocol> Default for Out<P> {
 
 impl<P: Protocol> Out<P> {
     /// The virtual time, in microseconds.
-    #[must_use]
     pub fn now_us(&self) -> u64 {
         self.now_us
     }

@@ -35,7 +35,6 @@ impl fmt::Display for Misfit {
 
 impl Misfit {
     /// One that is wrong as a whole.
-    #[must_use]
     pub fn new(name: &'static str, what: impl Into<String>) -> Misfit {
         Misfit { name, way: String::new(), what: what.into() }
     }
@@ -113,7 +112,6 @@ impl<P: Story> LabFor<P> {
     pub const NEW: LabFor<P> = LabFor::with(Capabilities::NONE);
 
     /// The lab, with something that it can do besides.
-    #[must_use]
     pub const fn with(capabilities: Capabilities) -> LabFor<P> {
         LabFor { capabilities, machine: machine::<P>, protocol: PhantomData }
     }

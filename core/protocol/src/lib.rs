@@ -62,13 +62,11 @@ pub struct Context<P: Protocol> {
 
 impl<P: Protocol> Context<P> {
     /// The name of a process.
-    #[must_use]
     pub fn name(&self, node: NodeId) -> &str {
         &self.names[usize::from(node)]
     }
 
     /// Number of processes.
-    #[must_use]
     pub fn processes(&self) -> usize {
         self.names.len()
     }

@@ -28,7 +28,6 @@ pub struct Cast<'a> {
 
 impl<'a> Cast<'a> {
     /// The cast of a protocol's processes.
-    #[must_use]
     pub fn of(machine: &'a dyn Machine) -> Cast<'a> {
         Cast { spec: machine.spec(), names: machine.names(), roles: machine.roles(), machine: Some(machine) }
     }

@@ -252,21 +252,12 @@ impl Query {
 
 /// Undoes percent-encoding: `%20` is a space.
 fn decode(text: &str, plus_is_space: bool, place: &str) -> Result<String, InputError> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        bytes.push(match byte {
-            b'+' if plus_is_space => b' ',
-            b'%' => {
-                let digit = |b: Option<u8>| b.and_then(|b| char::from(b).to_digit(16));
-                match (digit(rest.next()), digit(rest.next())) {
-                    (Some(high), Some(low)) => (high * 16 + low) as u8,
-                    _ => return Err(InputError::new(place, format!("two hex digits follow a %, not so in {text}"))),
-                }
-            }
-            other => other,
-        });
+    // The library would leave a malformed escape as it is.
+    if text.split('%').skip(1).any(|rest| rest.bytes().take_while(u8::is_ascii_hexdigit).count() < 2) {
+        return Err(InputError::new(place, format!("two hex digits follow a %, not so in {text}")));
     }
+    let spaced = if plus_is_space { text.replace('+', " ") } else { text.to_string() };
+    let bytes = percent_encoding::percent_decode_str(&spaced).collect();
     let wrong = |_| InputError::new(place, format!("{text} does not stand for text in UTF-8"));
     String::from_utf8(bytes).map_err(wrong)
 }

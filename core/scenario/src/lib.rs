@@ -56,7 +56,6 @@ impl std::fmt::Debug for Scenario {
 
 impl Scenario {
     /// A lab at its defaults, without acts.
-    #[must_use]
     pub fn empty(lab: &'static dyn Lab) -> Scenario {
         Scenario {
             lab,
@@ -83,13 +82,11 @@ impl Scenario {
     }
 
     /// The built-in scenario that this is, if it is one unchanged.
-    #[must_use]
     pub fn builtin(&self) -> Option<&'static Builtin> {
         self.builtins().find(|(_, found)| found == self).map(|(builtin, _)| builtin)
     }
 
     /// Whether this has the title of a built-in scenario, and differs from it in more than its seed and its end.
-    #[must_use]
     pub fn is_changed(&self) -> bool {
         let mut same = self.builtins().filter(|(_, found)| found.title == self.title).peekable();
         same.peek().is_some() && !same.any(|(_, found)| Scenario { seed: self.seed, ..found } == *self)
@@ -155,13 +152,11 @@ impl Scenario {
     ///
     /// # Panics
     /// When the settings do not fit together: a scenario that was read has others.
-    #[must_use]
     pub fn machine(&self) -> Box<dyn Machine> {
         self.lab.machine(&self.setup).expect("settings are checked when they are read")
     }
 
     /// The processes of the run.
-    #[must_use]
     pub fn processes(&self) -> Vec<ProcessInfo> {
         let machine = self.machine();
         let both = machine.names().iter().zip(machine.roles());
@@ -169,7 +164,6 @@ impl Scenario {
     }
 
     /// Names of the processes.
-    #[must_use]
     pub fn names(&self) -> Vec<String> {
         self.machine().names().to_vec()
     }
@@ -191,14 +185,12 @@ impl Scenario {
     }
 
     /// What may stand at the cursor of a line of the console.
-    #[must_use]
     pub fn complete_line(&self, line: &str, cursor: usize) -> Vec<console::Completion> {
         console::complete(line, cursor, &Cast::of(&*self.machine()))
     }
 
     /// Values for an argument as a person would type them, the first one to begin with and each once: what the scenario's requests
     /// are about, and those that made-up requests use. None, where nothing is needed.
-    #[must_use]
     pub fn suggestions(&self, operation: &Operation, param: &Param) -> Vec<String> {
         let mut found = suggest::suggestions(&*self.machine(), operation, param);
         if let Some(name) = suggest::often_named(&self.acts, param) {
@@ -209,7 +201,6 @@ impl Scenario {
     }
 
     /// The file form, one act a line.
-    #[must_use]
     pub fn to_json(&self) -> String {
         let names = self.names();
         let acts: Vec<String> = self.acts.iter().map(|a| act_json(a, &names)).collect();
@@ -221,7 +212,6 @@ impl Scenario {
     }
 
     /// The same on one line, for links.
-    #[must_use]
     pub fn to_json_line(&self) -> String {
         let names = self.names();
         let mut o = self.head();
@@ -261,7 +251,6 @@ impl Scenario {
     }
 
     /// What it is called, or its lab where it has no name of its own.
-    #[must_use]
     pub fn name(&self) -> &str {
         if self.title.is_empty() { self.lab.spec().title } else { &self.title }
     }

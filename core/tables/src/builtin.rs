@@ -26,31 +26,26 @@ pub struct Builtin {
 
 impl Builtin {
     /// A scenario as its file has it.
-    #[must_use]
     pub const fn new(id: &'static str, stop_us: u64, file: &'static str, watch: &'static str) -> Builtin {
         Builtin { id, watch, stop_us, figure_us: None, file, broken: &[], title: None, lesson: &[] }
     }
 
     /// The same with views that an audience should see.
-    #[must_use]
     pub const fn with_views(self, lesson: &'static [&'static str]) -> Builtin {
         Builtin { lesson, ..self }
     }
 
     /// The same with a place for figures to begin, in microseconds.
-    #[must_use]
     pub const fn figured_from(self, us: u64) -> Builtin {
         Builtin { figure_us: Some(us), ..self }
     }
 
     /// The same with rules of the implementation switched off.
-    #[must_use]
     pub const fn broken(self, switches: &'static [&'static str]) -> Builtin {
         Builtin { broken: switches, ..self }
     }
 
     /// The same under another title.
-    #[must_use]
     pub const fn titled(self, title: &'static str) -> Builtin {
         Builtin { title: Some(title), ..self }
     }
@@ -59,7 +54,6 @@ impl Builtin {
     ///
     /// # Panics
     /// When the file is no JSON object: a test reads all of them.
-    #[must_use]
     pub fn json(&self) -> Cow<'static, str> {
         if self.broken.is_empty() && self.title.is_none() {
             return Cow::Borrowed(self.file);

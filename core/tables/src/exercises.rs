@@ -1,10 +1,12 @@
 //! Exercises that a lab has.
 
 use serde::Serialize;
+use strum::VariantArray;
 
 /// What an exercise asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, VariantArray, strum::IntoStaticStr)]
 #[serde(rename_all = "kebab-case")]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum ExerciseKind {
     /// The vector clock right after an event.
     Clocks,
@@ -22,26 +24,11 @@ pub enum ExerciseKind {
 
 impl ExerciseKind {
     /// All kinds.
-    pub const ALL: [ExerciseKind; 6] = [
-        ExerciseKind::Clocks,
-        ExerciseKind::Order,
-        ExerciseKind::Relation,
-        ExerciseKind::Cut,
-        ExerciseKind::HoldBack,
-        ExerciseKind::States,
-    ];
+    pub const ALL: [ExerciseKind; ExerciseKind::VARIANTS.len()] = *ExerciseKind::VARIANTS.first_chunk().unwrap();
 
     /// The name, as on the command line.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            ExerciseKind::Clocks => "clocks",
-            ExerciseKind::Order => "order",
-            ExerciseKind::Relation => "relation",
-            ExerciseKind::Cut => "cut",
-            ExerciseKind::HoldBack => "hold-back",
-            ExerciseKind::States => "states",
-        }
+        self.into_str()
     }
 }
 
@@ -89,7 +76,6 @@ impl Exercises {
     }
 
     /// What the lab says about a kind of its own.
-    #[must_use]
     pub fn own(&self, kind: ExerciseKind) -> Option<&'static OwnExercise> {
         self.own.iter().find(|own| own.kind == kind)
     }

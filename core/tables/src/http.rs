@@ -13,13 +13,11 @@ pub struct HttpKey {
 
 impl HttpKey {
     /// A key that must be there.
-    #[must_use]
     pub const fn needed(name: &'static str) -> HttpKey {
         HttpKey { name, required: true }
     }
 
     /// A key that may be left out.
-    #[must_use]
     pub const fn optional(name: &'static str) -> HttpKey {
         HttpKey { name, required: false }
     }
@@ -80,7 +78,6 @@ impl HttpForm {
     }
 
     /// The form as people write it: `POST <node> /put {"key":…,"value":…}`; what may be left out ends in `?`.
-    #[must_use]
     pub fn usage(&self) -> String {
         let asked = if self.at.is_empty() { "process".into() } else { self.at.join("|") };
         let mut text = format!("{} <{asked}> {}", self.method, self.path);
@@ -101,7 +98,6 @@ impl HttpForm {
     }
 
     /// The form in the listing of `lightcone labs --json`.
-    #[must_use]
     pub fn json(&self) -> String {
         let key = |key: &HttpKey| JsonObject::new().text("name", key.name).bool("required", key.required).end();
         let mut o = JsonObject::new();

@@ -13,7 +13,6 @@ pub enum Share {
 
 impl Share {
     /// Whether the process at a place among those that take the operation is asked.
-    #[must_use]
     pub const fn takes(self, here: usize) -> bool {
         match self {
             Share::All => true,

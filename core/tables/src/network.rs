@@ -33,7 +33,6 @@ pub enum Delay {
 
 impl Delay {
     /// What a message takes on the average, in microseconds.
-    #[must_use]
     pub fn mean_us(self) -> u64 {
         match self {
             Delay::Constant(us) => us,
@@ -43,7 +42,6 @@ impl Delay {
     }
 
     /// What a message takes at least, in microseconds.
-    #[must_use]
     pub fn least_us(self) -> u64 {
         match self {
             Delay::Constant(us) => us,
@@ -52,7 +50,6 @@ impl Delay {
     }
 
     /// What one message in twenty exceeds at most, in microseconds.
-    #[must_use]
     pub fn slow_us(self) -> u64 {
         match self {
             Delay::Constant(us) => us,
@@ -88,7 +85,6 @@ impl Delay {
     }
 
     /// The JSON form that [`Delay::read`] reads.
-    #[must_use]
     pub fn json(self) -> String {
         match self {
             Delay::Constant(us) => millis_text(us),
@@ -103,7 +99,6 @@ impl Delay {
 
     /// A delay, drawn by uniform bits.
     #[inline]
-    #[must_use]
     pub fn sample(self, bits: u64) -> u64 {
         match self {
             Delay::Constant(us) => us,
@@ -203,7 +198,6 @@ impl LinkChange {
     }
 
     /// The rule with the change made.
-    #[must_use]
     pub fn apply(&self, rule: LinkRule) -> LinkRule {
         LinkRule {
             delay: self.delay.unwrap_or(rule.delay),
@@ -214,7 +208,6 @@ impl LinkChange {
     }
 
     /// This change with a later one on top.
-    #[must_use]
     pub fn then(&self, later: &LinkChange) -> LinkChange {
         let before = if later.reset { LinkChange::default() } else { *self };
         LinkChange {

@@ -88,7 +88,6 @@ pub struct Fields(Vec<(&'static str, Value)>);
 
 impl Fields {
     /// Whether all that was given there was given here, with the same values.
-    #[must_use]
     pub fn has_all_of(&self, other: &Fields) -> bool {
         other.0.iter().all(|given| self.0.contains(given))
     }
@@ -115,7 +114,6 @@ impl Fields {
     }
 
     /// All values, those too that are at their defaults.
-    #[must_use]
     pub fn whole(&self, params: &'static [Param]) -> Fields {
         let known = params.iter().filter(|p| p.default.is_some() || self.given(p.name).is_some());
         Fields(known.map(|p| (p.name, self.value(params, p.name))).collect())
@@ -139,7 +137,6 @@ impl Fields {
     }
 
     /// The value that was given, if one was.
-    #[must_use]
     pub fn given(&self, name: &str) -> Option<&Value> {
         self.0.iter().find(|(n, _)| *n == name).map(|(_, v)| v)
     }
@@ -148,7 +145,6 @@ impl Fields {
     ///
     /// # Panics
     /// When the param has neither, which the reader does not let through.
-    #[must_use]
     pub fn value(&self, params: &'static [Param], name: &str) -> Value {
         if let Some(value) = self.given(name) {
             return value.clone();
@@ -160,7 +156,6 @@ impl Fields {
     }
 
     /// A whole number, or microseconds.
-    #[must_use]
     pub fn int(&self, params: &'static [Param], name: &str) -> u64 {
         match self.value(params, name) {
             Value::Int(n) => n,
@@ -172,7 +167,6 @@ impl Fields {
     ///
     /// # Panics
     /// When the argument is not a process that was given.
-    #[must_use]
     pub fn node(&self, name: &str) -> NodeId {
         match self.given(name) {
             Some(Value::Node(node)) => *node,
@@ -181,7 +175,6 @@ impl Fields {
     }
 
     /// Any JSON.
-    #[must_use]
     pub fn json(&self, params: &'static [Param], name: &str) -> Payload {
         match self.value(params, name) {
             Value::Json(payload) => payload,
@@ -197,7 +190,6 @@ impl Fields {
     }
 
     /// The same with other numbers for the processes; `None` where one of them has no number any more.
-    #[must_use]
     pub fn renumbered(&self, number: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<Fields> {
         let one = |(name, value): &(&'static str, Value)| match value {
             Value::Node(node) => Some((*name, Value::Node(number(*node)?))),
@@ -212,7 +204,6 @@ impl Fields {
     }
 
     /// True when nothing was given.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -256,38 +247,32 @@ pub struct Values<'a> {
 
 impl<'a> Values<'a> {
     /// Values of a table.
-    #[must_use]
     pub fn of(params: &'static [Param], fields: &'a Fields) -> Values<'a> {
         Values { params, fields }
     }
 
     /// Whatever it is.
-    #[must_use]
     pub fn value(&self, name: &str) -> Value {
         self.fields.value(self.params, name)
     }
 
     /// Of values that do not fit together the first that somebody has given: the others are defaults.
-    #[must_use]
     pub fn first_given(&self, names: [&'static str; 2]) -> &'static str {
         let is_given = |name: &&str| self.fields.given(name).is_some();
         names.into_iter().find(is_given).unwrap_or(names[0])
     }
 
     /// A whole number, or microseconds.
-    #[must_use]
     pub fn int(&self, name: &str) -> u64 {
         self.fields.int(self.params, name)
     }
 
     /// A number of things.
-    #[must_use]
     pub fn count(&self, name: &str) -> usize {
         self.int(name) as usize
     }
 
     /// A range of microseconds.
-    #[must_use]
     pub fn range_us(&self, name: &str) -> (u64, u64) {
         match self.value(name) {
             Value::Range(min_us, max_us) => (min_us, max_us),
@@ -296,7 +281,6 @@ impl<'a> Values<'a> {
     }
 
     /// A truth value.
-    #[must_use]
     pub fn flag(&self, name: &str) -> bool {
         match self.value(name) {
             Value::Bool(value) => value,
@@ -305,7 +289,6 @@ impl<'a> Values<'a> {
     }
 
     /// A string.
-    #[must_use]
     pub fn text(&self, name: &str) -> String {
         match self.value(name) {
             Value::Text(text) => text,
@@ -314,7 +297,6 @@ impl<'a> Values<'a> {
     }
 
     /// A process; none where a word stands that means no particular one.
-    #[must_use]
     pub fn node_or_none(&self, name: &str) -> Option<NodeId> {
         match self.fields.given(name) {
             Some(Value::Node(node)) => Some(*node),
@@ -323,13 +305,11 @@ impl<'a> Values<'a> {
     }
 
     /// A process.
-    #[must_use]
     pub fn node(&self, name: &str) -> NodeId {
         self.fields.node(name)
     }
 
     /// Any JSON.
-    #[must_use]
     pub fn json(&self, name: &str) -> Payload {
         self.fields.json(self.params, name)
     }
@@ -428,19 +408,16 @@ pub fn read_node(doc: &Doc<'_>, names: &[String], roles: &[&str], allowed: &[&st
 
 impl Param {
     /// One that takes something, with its default as JSON.
-    #[must_use]
     pub const fn new(name: &'static str, takes: Takes, default: &'static str, says: &'static str) -> Param {
         Param { name, takes, default: Some(default), says }
     }
 
     /// One that must be given.
-    #[must_use]
     pub const fn needed(name: &'static str, takes: Takes, says: &'static str) -> Param {
         Param { name, takes, default: None, says }
     }
 
     /// A whole number.
-    #[must_use]
     pub const fn int(
         name: &'static str,
         range: RangeInclusive<u64>,
@@ -451,7 +428,6 @@ impl Param {
     }
 
     /// Milliseconds, from a range of microseconds.
-    #[must_use]
     pub const fn millis(
         name: &'static str,
         range_us: RangeInclusive<u64>,

@@ -15,7 +15,6 @@ pub struct Phases {
 
 impl Phases {
     /// Whether a band with this word counts phases.
-    #[must_use]
     pub fn counts(&self, word: &str) -> bool {
         self.leads == word || self.stands.contains(&word) || self.follows.contains(&word)
     }

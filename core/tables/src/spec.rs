@@ -28,14 +28,14 @@ pub struct Operation {
 
 impl Operation {
     /// Whether processes of a role take it.
-    #[must_use]
     pub fn is_taken_by(&self, role: &str) -> bool {
         self.at.is_empty() || self.at.contains(&role)
     }
 }
 
 /// Whether a broken rule is seen at once or only when nothing moves any more.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Sort {
     /// Nothing bad ever happens: checked after every event.
     Safety,
@@ -45,12 +45,8 @@ pub enum Sort {
 
 impl Sort {
     /// `safety` or `liveness`.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Sort::Safety => "safety",
-            Sort::Liveness => "liveness",
-        }
+        self.into_str()
     }
 }
 
@@ -69,13 +65,11 @@ pub struct Rule {
 
 impl Rule {
     /// One that is checked after every event.
-    #[must_use]
     pub const fn safety(name: &'static str, says: &'static str, source: &'static str) -> Rule {
         Rule { name, sort: Sort::Safety, says, source }
     }
 
     /// One that is checked after settling.
-    #[must_use]
     pub const fn liveness(name: &'static str, says: &'static str, source: &'static str) -> Rule {
         Rule { name, sort: Sort::Liveness, says, source }
     }
@@ -94,7 +88,6 @@ pub struct TimerSpec {
 
 impl TimerSpec {
     /// For tables.
-    #[must_use]
     pub const fn new(name: &'static str, why: &'static str, source: &'static str) -> TimerSpec {
         TimerSpec { name, why, source }
     }
@@ -117,13 +110,11 @@ pub struct Switch {
 
 impl Switch {
     /// One whose damage is seen at once.
-    #[must_use]
     pub const fn safety(name: &'static str, rule: &'static str, says: &'static str, scenario: &'static str) -> Switch {
         Switch { name, rule, sort: Sort::Safety, says, scenario }
     }
 
     /// One whose damage is seen after settling.
-    #[must_use]
     pub const fn liveness(
         name: &'static str,
         rule: &'static str,
@@ -275,25 +266,21 @@ impl LabSpec {
     };
 
     /// An operation by its name.
-    #[must_use]
     pub fn operation(&self, name: &str) -> Option<&'static Operation> {
         self.operations.iter().find(|o| o.name == name)
     }
 
     /// A built-in scenario by its id.
-    #[must_use]
     pub fn scenario(&self, id: &str) -> Option<&'static Builtin> {
         self.scenarios.iter().find(|b| b.id == id)
     }
 
     /// A rule by its name.
-    #[must_use]
     pub fn rule(&self, name: &str) -> Option<&'static Rule> {
         self.rules.iter().find(|r| r.name == name)
     }
 
     /// The listing of `lightcone labs --json`.
-    #[must_use]
     pub fn json(&self) -> String {
         let mut o = JsonObject::new();
         o.text("id", self.id).text("title", self.title).text("says", self.says);
@@ -338,7 +325,6 @@ impl LabSpec {
 }
 
 /// Several labs as one JSON list.
-#[must_use]
 pub fn listing<'a>(specs: impl IntoIterator<Item = &'a LabSpec>) -> String {
     list(specs.into_iter().map(LabSpec::json))
 }

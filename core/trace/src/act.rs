@@ -140,7 +140,6 @@ pub enum Act {
 
 impl Act {
     /// The JSON form, as a scenario has it.
-    #[must_use]
     pub fn json(&self, names: &[String]) -> String {
         let name = |node: &NodeId| quote(&names[usize::from(*node)]);
         let mut o = JsonObject::new();
@@ -200,7 +199,6 @@ impl Act {
 
     /// The same act where the processes have other numbers; `None` where one that it names has none any more. Whoever is in
     /// a group of a partition, or among those who get a workload, is left out instead.
-    #[must_use]
     pub fn renumbered(&self, number: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<Act> {
         let some = |nodes: &[NodeId]| nodes.iter().filter_map(|node| number(*node)).collect::<Vec<NodeId>>();
         Some(match self {
@@ -237,7 +235,6 @@ impl Act {
     }
 
     /// The key of the JSON form.
-    #[must_use]
     pub const fn kind(&self) -> &'static str {
         match self {
             Act::Crash(_) => "crash",
@@ -258,13 +255,11 @@ impl Act {
     }
 
     /// The act in words, for labels and lists.
-    #[must_use]
     pub fn words(&self, names: &[String]) -> String {
         self.words_with(names, &|id| id.to_string())
     }
 
     /// The same, with messages named as whoever shows them names them.
-    #[must_use]
     pub fn words_with(&self, names: &[String], message: &dyn Fn(MessageId) -> String) -> String {
         let name = |node: &NodeId| names[usize::from(*node)].as_str();
         match self {
@@ -313,7 +308,6 @@ impl RequestAct {
     }
 
     /// The request in words, long values cut short: for labels.
-    #[must_use]
     pub fn words(&self, names: &[String]) -> String {
         let mut args = JsonObject::new();
         self.args.write_short(self.operation.args, names, VALUE_CHARS_MAX, &mut args);

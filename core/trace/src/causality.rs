@@ -7,13 +7,11 @@ use crate::{Kind, LAYER_LINK, MessageId, NO_NODE, NONE, Record, RecordId, Trace}
 use lightcone_base::clock::Relation;
 
 /// Whether a record has a place in the happened-before order.
-#[must_use]
 pub fn is_event(record: &Record) -> bool {
     record.kind.ticks()
 }
 
 /// Whether everything known at `a` was known at `b`; true for `a = b`.
-#[must_use]
 pub fn reaches(trace: &Trace, a: &Record, b: &Record) -> bool {
     if a.node == NO_NODE || b.node == NO_NODE {
         return false;
@@ -26,7 +24,6 @@ pub fn reaches(trace: &Trace, a: &Record, b: &Record) -> bool {
 ///
 /// A record that does not tick has the stamp of the event before it. Other processes can learn of it only through a
 /// later event, so comparing the two stamps is not enough.
-#[must_use]
 pub fn happened_before(trace: &Trace, a: RecordId, b: RecordId) -> bool {
     let (first, second) = (trace.record(a), trace.record(b));
     if a >= b || first.node == NO_NODE || second.node == NO_NODE {
@@ -38,7 +35,6 @@ pub fn happened_before(trace: &Trace, a: RecordId, b: RecordId) -> bool {
 }
 
 /// How two records are related; `None` if one of them has no stamp.
-#[must_use]
 pub fn relation(trace: &Trace, a: RecordId, b: RecordId) -> Option<Relation> {
     if trace.record(a).stamp == NONE || trace.record(b).stamp == NONE {
         None
@@ -54,7 +50,6 @@ pub fn relation(trace: &Trace, a: RecordId, b: RecordId) -> Option<Relation> {
 }
 
 /// The record before this one at the same process that has a place in the order, if there is one.
-#[must_use]
 pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
     let node = trace.record(id).node;
     (0..id).rev().find(|&i| {
@@ -65,7 +60,6 @@ pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
 
 /// One causal path from `a` to `b`, both included, by way of program order and messages; empty where
 /// there is none.
-#[must_use]
 pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     let start = trace.record(a);
     if start.node == NO_NODE || (a != b && !happened_before(trace, a, b)) {
@@ -103,7 +97,6 @@ pub struct Cut {
 impl Cut {
     /// Whether the inside can have been the state of the system: for every receive inside, its send is inside
     /// (Chandy and Lamport 1985).
-    #[must_use]
     pub fn is_consistent(&self) -> bool {
         self.backwards.is_empty()
     }
@@ -115,7 +108,6 @@ impl Cut {
 ///
 /// # Panics
 /// When there are not as many bounds as processes.
-#[must_use]
 pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
     assert_eq!(bounds.len(), trace.width(), "a cut has a bound for each process");
     let mut cut = Cut::default();

@@ -93,7 +93,6 @@ pub struct LinkNote {
 }
 
 /// Why a drop record's message was lost.
-#[must_use]
 pub fn drop_reason(record: &Record) -> DropReason {
     match record.code & !LAYER_LINK {
         0 => DropReason::Loss,

@@ -15,8 +15,9 @@ pub use pictures::{
 use serde::Serialize;
 
 /// Whether a process runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Status {
     /// It handles what arrives.
     Up,
@@ -28,13 +29,8 @@ pub enum Status {
 
 impl Status {
     /// The word for it.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Status::Up => "up",
-            Status::Paused => "paused",
-            Status::Crashed => "crashed",
-        }
+        self.into_str()
     }
 }
 
@@ -69,7 +65,6 @@ pub struct Band {
 
 impl Band {
     /// Word, what it is about, and number.
-    #[must_use]
     pub fn text(&self) -> String {
         let mut text = String::from(self.word);
         if !self.about.is_empty() {
@@ -114,13 +109,11 @@ pub enum Mark {
 
 impl Cell {
     /// A value that does not stand out.
-    #[must_use]
     pub fn plain(text: impl Into<String>) -> Cell {
         Cell { text: text.into(), mark: Mark::Plain }
     }
 
     /// A value that stands out.
-    #[must_use]
     pub fn marked(text: impl Into<String>, mark: Mark) -> Cell {
         Cell { text: text.into(), mark }
     }
@@ -213,7 +206,6 @@ pub enum Panel {
 
 impl Panel {
     /// Its heading.
-    #[must_use]
     pub fn title(&self) -> &str {
         match self {
             Panel::Table { title, .. }
@@ -290,7 +282,6 @@ pub struct FlightFrame {
 
 impl FlightFrame {
     /// Whether it carries a message of the protocol's, and not as a frame that the link layer added.
-    #[must_use]
     pub fn carries(&self, message: u32) -> bool {
         self.message == Some(message) && !self.link
     }

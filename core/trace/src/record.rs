@@ -9,12 +9,27 @@ use lightcone_base::ids::{MessageId, NONE, NodeId, RecordId};
 use lightcone_base::log::Long;
 use serde::Serialize;
 use std::collections::BTreeSet;
+use strum::VariantArray;
 
 /// The kinds of records, as in the trace format.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, BorshSerialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    BorshSerialize,
+    VariantArray,
+    strum::IntoStaticStr,
+)]
 #[serde(rename_all = "lowercase")]
 #[repr(u8)]
 #[allow(missing_docs, reason = "the names are the trace format's own")]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Kind {
     Boot,
     Local,
@@ -42,71 +57,24 @@ pub enum Kind {
 
 impl Kind {
     /// All kinds, in the order of their discriminants.
-    pub const ALL: [Kind; 22] = [
-        Kind::Boot,
-        Kind::Local,
-        Kind::Request,
-        Kind::Send,
-        Kind::Receive,
-        Kind::Timeout,
-        Kind::Deliver,
-        Kind::Reply,
-        Kind::State,
-        Kind::Persist,
-        Kind::Link,
-        Kind::Drop,
-        Kind::Crash,
-        Kind::Restart,
-        Kind::Pause,
-        Kind::Resume,
-        Kind::Partition,
-        Kind::Heal,
-        Kind::Network,
-        Kind::Act,
-        Kind::Refused,
-        Kind::Violation,
-    ];
+    pub const ALL: [Kind; Kind::VARIANTS.len()] = *Kind::VARIANTS.first_chunk().unwrap();
 
     /// The name in the trace format.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Kind::Boot => "boot",
-            Kind::Local => "local",
-            Kind::Request => "request",
-            Kind::Send => "send",
-            Kind::Receive => "receive",
-            Kind::Timeout => "timeout",
-            Kind::Deliver => "deliver",
-            Kind::Reply => "reply",
-            Kind::State => "state",
-            Kind::Persist => "persist",
-            Kind::Link => "link",
-            Kind::Drop => "drop",
-            Kind::Crash => "crash",
-            Kind::Restart => "restart",
-            Kind::Pause => "pause",
-            Kind::Resume => "resume",
-            Kind::Partition => "partition",
-            Kind::Heal => "heal",
-            Kind::Network => "network",
-            Kind::Act => "act",
-            Kind::Refused => "refused",
-            Kind::Violation => "violation",
-        }
+        self.into_str()
     }
 
     /// Whether the process's own component rises by one.
-    #[must_use]
     pub const fn ticks(self) -> bool {
         matches!(self, Kind::Local | Kind::Send | Kind::Receive | Kind::Timeout)
     }
 }
 
 /// Why a message was lost.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
 #[repr(u8)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum DropReason {
     /// The link lost it.
     Loss,
@@ -120,14 +88,8 @@ pub enum DropReason {
 
 impl DropReason {
     /// The name in the trace format.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            DropReason::Loss => "loss",
-            DropReason::Partition => "partition",
-            DropReason::Crashed => "crashed",
-            DropReason::Act => "act",
-        }
+        self.into_str()
     }
 }
 
@@ -207,32 +169,27 @@ pub struct Trace {
 
 impl Trace {
     /// An empty trace of so many processes.
-    #[must_use]
     pub fn new(processes: usize) -> Trace {
         Trace { width: processes, ..Trace::default() }
     }
 
     /// Number of processes.
-    #[must_use]
     pub fn width(&self) -> usize {
         self.width
     }
 
     /// Number of records.
     #[inline]
-    #[must_use]
     pub fn len(&self) -> u32 {
         self.records.len() as u32
     }
 
     /// True when nothing has happened.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
 
     /// When the last record was made, in microseconds; 0 where there is none.
-    #[must_use]
     pub fn last_us(&self) -> u64 {
         self.len().checked_sub(1).map_or(0, |last| self.record(last).at_us)
     }
@@ -242,7 +199,6 @@ impl Trace {
     /// # Panics
     /// When there is none with this id.
     #[inline]
-    #[must_use]
     pub fn record(&self, id: RecordId) -> &Record {
         self.records.at(id as usize)
     }
@@ -252,21 +208,18 @@ impl Trace {
     /// # Panics
     /// When there is none with this id.
     #[inline]
-    #[must_use]
     pub fn message(&self, id: MessageId) -> &Message {
         self.messages.at(id as usize)
     }
 
     /// Number of messages.
     #[inline]
-    #[must_use]
     pub fn message_count(&self) -> u32 {
         self.messages.len() as u32
     }
 
     /// One component of a record's vector stamp; 0 where the record has none.
     #[inline]
-    #[must_use]
     pub fn component(&self, record: &Record, process: usize) -> u32 {
         match record.stamp {
             NONE => 0,
@@ -276,14 +229,12 @@ impl Trace {
     }
 
     /// The vector stamp of a record, if it has one.
-    #[must_use]
     pub fn vector(&self, record: &Record) -> Option<Vec<u32>> {
         (record.stamp != NONE).then(|| (0..self.width).map(|process| self.component(record, process)).collect())
     }
 
     /// Number of stamp rows.
     #[inline]
-    #[must_use]
     pub fn stamp_rows(&self) -> u32 {
         self.rows
     }
@@ -311,7 +262,6 @@ impl Trace {
     }
 
     /// How often the end of this trace was cut off: what was learned from it before holds no more.
-    #[must_use]
     pub fn revision(&self) -> u32 {
         self.revision
     }
@@ -325,7 +275,6 @@ impl Trace {
     }
 
     /// The first record from which on all are there: before it only those that are still needed.
-    #[must_use]
     pub fn first(&self) -> RecordId {
         self.records.first() as RecordId
     }
@@ -345,19 +294,16 @@ impl Trace {
     }
 
     /// First record at or after a time.
-    #[must_use]
     pub fn first_at(&self, at_us: u64) -> RecordId {
         self.records.partition_point(|r| r.at_us < at_us) as RecordId
     }
 
     /// Number of records up to and including a time.
-    #[must_use]
     pub fn count_until(&self, at_us: u64) -> u32 {
         self.records.partition_point(|r| r.at_us <= at_us) as u32
     }
 
     /// Bytes of a record with its stamp, without its message: what the memory of a run grows by.
-    #[must_use]
     pub const fn bytes_a_record(processes: usize) -> usize {
         size_of::<Record>() + 4 * processes
     }

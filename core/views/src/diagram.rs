@@ -105,7 +105,6 @@ pub struct View {
 }
 
 /// All lanes of so many in the order in which they stand, when some are wanted first.
-#[must_use]
 pub fn lane_order(count: usize, first: &[NodeId]) -> Vec<NodeId> {
     let mut all: Vec<NodeId> = Vec::with_capacity(count);
     for node in first.iter().copied().chain(0..count as NodeId) {
@@ -118,7 +117,6 @@ pub fn lane_order(count: usize, first: &[NodeId]) -> Vec<NodeId> {
 
 impl View {
     /// A whole run in a picture of some length along the time, for reports: with room for all lanes.
-    #[must_use]
     pub fn whole(width: f32, lanes: usize, from: f64, to: f64) -> View {
         View {
             width,
@@ -147,7 +145,6 @@ impl View {
     }
 
     /// The same with time downwards, as long as it was wide, and with room for so many lanes.
-    #[must_use]
     pub fn down(self, lanes: usize) -> View {
         let across = layout::DOWN_TOP + layout::BOTTOM + layout::DOWN_GAP * lanes.max(1) as f32;
         View { width: across, height: self.width, orientation: Orientation::Down, ..self }

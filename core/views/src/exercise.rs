@@ -19,6 +19,7 @@ use serde::ser::Error;
 use serde::{Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
+use strum::VariantArray;
 
 /// Questions of one exercise, at most.
 pub const QUESTIONS: usize = 6;
@@ -29,7 +30,7 @@ const ATTEMPTS: u64 = 30;
 const ATTEMPTS_OWN: u64 = 200;
 
 /// How many events are given, and what a random run has: processes, messages that overtake one another, losses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, VariantArray)]
 #[serde(into = "u8")]
 pub enum Level {
     /// The first 8 events of the run; few processes, and messages arrive in the order in which they were sent.
@@ -42,10 +43,9 @@ pub enum Level {
 
 impl Level {
     /// All levels, the easiest first.
-    pub const ALL: [Level; 3] = [Level::One, Level::Two, Level::Three];
+    pub const ALL: [Level; Level::VARIANTS.len()] = *Level::VARIANTS.first_chunk().unwrap();
 
     /// Events given, at most.
-    #[must_use]
     pub const fn events(self) -> usize {
         match self {
             Level::One => 8,
@@ -150,7 +150,6 @@ pub struct Question {
 impl Question {
     /// Whether an answer is right, however it is written: with any brackets, commas or arrows or none, with words such as *and* and *term*, and
     /// what waits in any order.
-    #[must_use]
     pub fn accepts(&self, given: &str, kind: ExerciseKind) -> bool {
         // Between two events the signs are the answer.
         let between = if kind == ExerciseKind::Relation { ",;()" } else { ",;()[]{}<>|/→≺" };

@@ -72,7 +72,6 @@ impl Form {
     ];
 
     /// The ending of a file's name, without the dot.
-    #[must_use]
     pub const fn ending(self) -> &'static str {
         match self {
             Form::Svg => "svg",
@@ -89,13 +88,11 @@ impl Form {
     }
 
     /// The form of a file with this ending, in whatever case.
-    #[must_use]
     pub fn of_ending(ending: &str) -> Option<Form> {
         Form::ALL.into_iter().find(|form| form.ending().eq_ignore_ascii_case(ending))
     }
 
     /// The media type of such a file.
-    #[must_use]
     pub const fn mime(self) -> &'static str {
         match self {
             Form::Svg => "image/svg+xml",
@@ -109,7 +106,6 @@ impl Form {
     }
 
     /// What it is called.
-    #[must_use]
     pub const fn title(self) -> &'static str {
         match self {
             Form::Svg => "SVG",
@@ -126,7 +122,6 @@ impl Form {
     }
 
     /// What it is written from.
-    #[must_use]
     pub const fn source(self) -> Source {
         match self {
             Form::Svg | Form::Png | Form::Tex | Form::Typst | Form::Pdf => Source::Scene,
@@ -135,7 +130,6 @@ impl Form {
     }
 
     /// Some records of a run in this form; none where it is a picture.
-    #[must_use]
     pub fn of_records(self, run: &Run, ids: &[RecordId]) -> Option<String> {
         match self {
             Form::Mermaid => Some(mermaid::write(run, ids)),
@@ -149,7 +143,6 @@ impl Form {
 }
 
 /// The records of a stretch of time, both ends included, that are not left out of the picture.
-#[must_use]
 pub fn chosen(run: &Run, index: &Index, from_us: u64, to_us: u64) -> Vec<RecordId> {
     let ids = run.trace().first_at(from_us)..run.trace().count_until(to_us);
     ids.filter(|&id| !index.leaves_out(id)).collect()

@@ -46,7 +46,6 @@ impl Glossary {
     ///
     /// At each place the longest spelling is taken. A spelling has word boundaries at both ends and may have an `s` more.
     /// [`is_exact`] says which spellings must be written exactly so; of all others the first letter may be large or small.
-    #[must_use]
     pub fn find(&self, text: &str, lab: &str) -> Found {
         let mut spellings: Vec<(&str, usize)> = self.spellings(lab).collect();
         // The longest first. The sort is stable, so of two that are equally long the one that is written first goes before.
@@ -69,7 +68,6 @@ impl Glossary {
     }
 
     /// The entry of a term or of another spelling of it, in a lab.
-    #[must_use]
     pub fn named(&self, word: &str, lab: &str) -> Option<&Entry> {
         let known = self.spellings(lab).find(|(spelling, _)| reach(word, 0, spelling) == Some(word.len()));
         known.map(|(_, entry)| &self.entries[entry])
@@ -84,7 +82,6 @@ impl Glossary {
 
 impl Entry {
     /// Whether it holds in a lab.
-    #[must_use]
     pub fn is_of(&self, lab: &str) -> bool {
         self.labs.is_empty() || self.labs.iter().any(|known| known == lab)
     }
@@ -97,7 +94,6 @@ impl Entry {
 
 /// Whether a spelling counts only as it is written: one character alone, or a capital behind the first character. So `S` is
 /// no `s`, and `DIFF` is not what `diff` means; but a sentence may begin with `Lease`.
-#[must_use]
 pub fn is_exact(spelling: &str) -> bool {
     let mut rest = spelling.chars();
     rest.next();

@@ -71,14 +71,12 @@ pub struct Slip {
 
 impl Slip {
     /// Whether this is what was given. A choice that goes on with a colon is named by what stands before it.
-    #[must_use]
     pub fn fits(&self, given: &[String]) -> bool {
         let given = given.iter().map(|text| text.trim()).collect::<Vec<_>>().join(", ");
         given == self.given || given.strip_prefix(&self.given).is_some_and(|rest| rest.starts_with(':'))
     }
 
     /// What was given, text by text.
-    #[must_use]
     pub fn texts(&self) -> Vec<String> {
         self.given.split(", ").map(String::from).collect()
     }
@@ -86,7 +84,6 @@ impl Slip {
 
 impl Ask {
     /// What is said to a wrong answer: to the misconception behind it, where it is a known one.
-    #[must_use]
     pub fn said_to(&self, given: &[String]) -> &str {
         self.slips.iter().find(|slip| slip.fits(given)).map_or(&self.wrong, |slip| &slip.says)
     }
@@ -107,13 +104,11 @@ pub struct Check {
 
 impl Step {
     /// The lab that it leads to, where it names one.
-    #[must_use]
     pub fn lab(&self) -> Option<&str> {
         self.moves.iter().find_map(Move::elsewhere).map(|(lab, _)| lab)
     }
 
     /// Whether it begins with a scenario of its own.
-    #[must_use]
     pub fn loads(&self) -> bool {
         self.moves.iter().any(|m| matches!(m, Move::Load(_)))
     }
@@ -190,7 +185,6 @@ fn check(doc: &Doc<'_>) -> Result<Check, InputError> {
 }
 
 /// The same run, known to its end: what questions and places are read from. The run itself stays where it is.
-#[must_use]
 pub fn whole(run: &Run) -> Run {
     let mut whole = run.fork();
     let until_us = whole.scenario().until_us;

@@ -147,7 +147,6 @@ fn percentile(values: &[u64], percent: usize) -> Option<u64> {
 }
 
 /// The charts of a run, until the cursor, over a time from 0 to `end_us`.
-#[must_use]
 pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let s = Samples::take(run, run.position(), end_us);
     let lines = vec![Line::new("sent", s.rate(&s.sent)), Line::new("lost", s.rate(&s.lost))];
@@ -285,7 +284,6 @@ impl Samples {
 }
 
 /// Charts as CSV: one row for each bucket, its first microsecond before the values.
-#[must_use]
 pub fn csv(charts: &[Chart], end_us: u64) -> String {
     let lines = || charts.iter().flat_map(|chart| chart.lines.iter().map(move |line| (chart, line)));
     let mut heads = vec!["from_us".to_string()];

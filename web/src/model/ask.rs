@@ -99,7 +99,6 @@ fn names_a(p: &Param, role: &str) -> bool {
 }
 
 /// What a process can be asked for, with the usual arguments.
-#[must_use]
 pub(crate) fn of(s: &Session, node: NodeId) -> Vec<Offer> {
     let scenario = s.run().scenario();
     let role = scenario.processes()[usize::from(node)].role;
@@ -133,7 +132,6 @@ fn offer(
 
 /// What `from` can be asked for that leads to `to`: what names it, and between processes of two roles, such as a client
 /// and a server, all that the one asks of the other.
-#[must_use]
 pub(crate) fn between(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
     let scenario = s.run().scenario();
     let processes = scenario.processes();
@@ -152,7 +150,6 @@ pub(crate) fn between(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
 
 /// What `from` can be asked for now that leads to `to`. Where no argument names the other one, the process decides: a client
 /// follows its leader, its session or the owner of a key. Each request is tried out.
-#[must_use]
 pub(crate) fn leading(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
     let mut offers = between(s, from, to);
     offers.retain(|offer| offer.is_addressed || heard_by(s, from, &offer.act).is_none_or(|first| first == to));
@@ -161,7 +158,6 @@ pub(crate) fn leading(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
 
 /// Which process hears of a request first; where it has to wait, the one that was told something last. None where nobody ever
 /// was.
-#[must_use]
 pub(crate) fn heard_by(s: &Session, from: NodeId, act: &Act) -> Option<NodeId> {
     let (position, trial) = (s.run().position(), tried(s, act));
     let trace = trial.trace();

@@ -108,7 +108,6 @@ pub(crate) struct Tree {
 
 impl Tree {
     /// One branch: the scenario that was opened.
-    #[must_use]
     pub(crate) fn new(scenario: &Scenario, builtin: Option<&'static str>) -> Tree {
         let origin = Rc::new(scenario.clone());
         let main = Branch {
@@ -124,13 +123,11 @@ impl Tree {
     }
 
     /// All branches, in the order in which they were made.
-    #[must_use]
     pub(crate) fn branches(&self) -> &[Branch] {
         &self.branches
     }
 
     /// The branch with a number.
-    #[must_use]
     pub(crate) fn find(&self, id: BranchId) -> Option<&Branch> {
         self.branches.iter().find(|b| b.id == id)
     }
@@ -139,13 +136,11 @@ impl Tree {
     ///
     /// # Panics
     /// Never: there always is one.
-    #[must_use]
     pub(crate) fn current(&self) -> &Branch {
         self.find(self.current).expect("the branch that is shown is in the tree")
     }
 
     /// Branches as they stand in the tree, each below what it left, with its depth.
-    #[must_use]
     pub(crate) fn rows(&self) -> Vec<(usize, &Branch)> {
         let mut rows = Vec::new();
         self.rows_below(None, 0, &mut rows);
@@ -160,7 +155,6 @@ impl Tree {
     }
 
     /// The branch above or below the one that is shown, if there is one.
-    #[must_use]
     pub(crate) fn neighbour(&self, below: bool) -> Option<BranchId> {
         let rows = self.rows();
         let here = rows.iter().position(|(_, b)| b.id == self.current)?;
@@ -214,7 +208,6 @@ impl Tree {
     }
 
     /// A name for a branch that nobody has named.
-    #[must_use]
     pub(crate) fn plain_name(&self) -> String {
         format!("branch {}", self.next + 1)
     }
@@ -265,20 +258,17 @@ impl Tree {
     }
 
     /// What is shown when a branch goes that is shown itself.
-    #[must_use]
     pub(crate) fn instead_of(&self, id: BranchId) -> Option<BranchId> {
         let parent = self.find(id).and_then(|b| b.parent);
         parent.or_else(|| self.branches.iter().map(|b| b.id).find(|&b| b != id))
     }
 
     /// When what was opened ends, in microseconds.
-    #[must_use]
     pub(crate) fn end_us(&self) -> u64 {
         self.origin.until_us
     }
 
     /// Which of some acts were done by hand: those that are not in what was opened.
-    #[must_use]
     pub(crate) fn by_hand(&self, acts: &[PlannedAct]) -> Vec<bool> {
         let mut left: Vec<&PlannedAct> = self.origin.acts.iter().collect();
         let own = |act: &PlannedAct| match left.iter().position(|a| *a == act) {

@@ -59,7 +59,6 @@ impl PartialEq for LogRef {
 
 impl Log {
     /// From what an earlier visit kept.
-    #[must_use]
     pub(crate) fn from_text(text: &str) -> Log {
         let mut log = Log::default();
         text.lines().for_each(|line| log.remember(line));
@@ -67,7 +66,6 @@ impl Log {
     }
 
     /// For the next visit.
-    #[must_use]
     pub(crate) fn text(&self) -> String {
         self.history.join("\n")
     }
@@ -127,14 +125,12 @@ fn done(session: &mut Session, line: &str) -> Came {
 }
 
 /// Whether a record is still the one that a line made: an act in the past may have replaced it.
-#[must_use]
 pub(crate) fn is_there(session: &Session, id: RecordId, known: (u64, Kind)) -> bool {
     let trace = session.run().trace();
     id < trace.len() && (trace.record(id).at_us, trace.record(id).kind) == known
 }
 
 /// The reply to a request, if the cursor has come to it.
-#[must_use]
 pub(crate) fn reply_to(session: &Session, request: RecordId) -> Option<RecordId> {
     let trace = session.run().trace();
     if trace.record(request).kind != Kind::Request {

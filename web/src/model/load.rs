@@ -74,20 +74,17 @@ impl Load {
     }
 
     /// How many requests there are in all.
-    #[must_use]
     pub(crate) fn of(&self) -> u64 {
         self.workloads.iter().map(|w| w.count).sum()
     }
 
     /// When the last of them is asked for, in microseconds.
-    #[must_use]
     pub(crate) fn planned_end_us(&self) -> u64 {
         let spans = self.workloads.iter().map(|w| w.count * w.every_us);
         self.from_us + spans.max().unwrap_or(0)
     }
 
     /// Whether this run has it: it may have been taken back, or another branch is shown.
-    #[must_use]
     pub(crate) fn is_in(&self, run: &Run) -> bool {
         let started = |id: RecordId| matches!(run.act_of(id), Some(Act::Workload(w)) if *w == self.workloads[0]);
         self.first < run.position() && started(self.first)
@@ -146,40 +143,34 @@ impl Load {
     }
 
     /// How many are still to be asked for or to be answered.
-    #[must_use]
     pub(crate) fn left(&self) -> u64 {
         let c = &self.count;
         self.of().saturating_sub(c.answered + c.refused + c.lost)
     }
 
     /// Whether there has been no news for so long that none will come.
-    #[must_use]
     pub(crate) fn is_stuck(&self, now_us: u64) -> bool {
         let rest = self.workloads.iter().map(|w| w.every_us).max().unwrap_or(0);
         now_us > self.count.news_us.max(self.from_us) + PATIENCE_US.max(2 * rest)
     }
 
     /// Whether the requests of this load are answered at all: some operations only make something happen.
-    #[must_use]
     pub(crate) fn has_answers(&self) -> bool {
         self.count.answered > 0
     }
 
     /// How many are done: answered, or refused or lost; where there are no answers, asked for.
-    #[must_use]
     pub(crate) fn done(&self) -> u64 {
         let c = &self.count;
         c.refused + if self.has_answers() { c.answered + c.lost } else { c.asked }
     }
 
     /// Virtual time from its beginning to the last news, in microseconds.
-    #[must_use]
     pub(crate) fn lasted_us(&self) -> u64 {
         self.count.news_us.saturating_sub(self.from_us)
     }
 
     /// How long answers took, in microseconds: the median, and the time within which 95 of 100 came.
-    #[must_use]
     pub(crate) fn took_us(&self) -> Option<(u64, u64)> {
         let mut sorted = self.count.took_us.clone();
         sorted.sort();

@@ -251,7 +251,6 @@ impl Desk {
     }
 
     /// What its tab keeps for a reload, where that is something else than the last time: the trace and its caches.
-    #[must_use]
     pub(crate) fn to_keep(&self) -> Option<Opened> {
         let same = self.kept.get() == Some(self.shape);
         if same || self.accesses.is_empty() || matches!(self.stage, Stage::Reading { .. }) {

@@ -124,7 +124,6 @@ pub(crate) struct Session {
 
 impl Session {
     /// Opens a scenario at its beginning, playing.
-    #[must_use]
     pub(crate) fn new(scenario: Scenario) -> Session {
         let usual = diagram::usual(&scenario);
         let mut run = Run::new(scenario);
@@ -179,13 +178,11 @@ impl Session {
     }
 
     /// The lab.
-    #[must_use]
     pub(crate) fn lab(&self) -> &'static dyn Lab {
         self.run.scenario().lab
     }
 
     /// The scenario as it stands, its end not before what was seen.
-    #[must_use]
     pub(crate) fn scenario(&self) -> Scenario {
         let mut scenario = self.run.scenario().clone();
         scenario.until_us = scenario.until_us.max(self.run.now_us());
@@ -202,7 +199,6 @@ impl Session {
     }
 
     /// Whether the run has come to its end: nothing is under way any more.
-    #[must_use]
     pub(crate) fn at_end(&self) -> bool {
         let until = self.run.scenario().until_us as f64;
         if self.view_us < until {
@@ -302,7 +298,6 @@ impl Session {
     }
 
     /// Whether a record belongs to a sort of messages that is not shown.
-    #[must_use]
     pub(crate) fn is_hidden(&self, id: RecordId) -> bool {
         let record = self.run.trace().record(id);
         diagram::sort_of_record(&self.run, record).is_some_and(|sort| self.hidden.contains(&sort))
@@ -353,7 +348,6 @@ impl Session {
     }
 
     /// The earliest place of the cursor: all processes have started, nothing else has happened.
-    #[must_use]
     pub(crate) fn first_position(&self) -> u32 {
         self.run.names().len() as u32
     }
@@ -378,7 +372,6 @@ impl Session {
     }
 
     /// The end of what the scrubber shows, in microseconds.
-    #[must_use]
     pub(crate) fn end_us(&self) -> f64 {
         self.own_end_us().max(self.view_us)
     }
@@ -441,14 +434,12 @@ impl Session {
     }
 
     /// The last refusal, if the newest record is one.
-    #[must_use]
     pub(crate) fn refusal(&self) -> Option<String> {
         let id = self.frame.event?;
         (self.run.trace().record(id).kind == Kind::Refused).then(|| self.run.label(id))
     }
 
     /// Turns a switch of `setup.broken` and starts the scenario again.
-    #[must_use]
     pub(crate) fn with_switch(&self, name: &'static str) -> Session {
         let mut scenario = self.run.scenario().clone();
         scenario.setup.turn(name);
@@ -492,7 +483,6 @@ impl Session {
     }
 
     /// How the two chosen events stand to each other.
-    #[must_use]
     pub(crate) fn relation(&self) -> Option<(RecordId, RecordId, Relation)> {
         let [Some(a), Some(b)] = self.chosen else { return None };
         let len = self.run.trace().len();
@@ -509,20 +499,17 @@ impl Session {
     }
 
     /// The event whose details are shown.
-    #[must_use]
     pub(crate) fn shown(&self) -> Option<RecordId> {
         let len = self.run.trace().len();
         self.hover.or(self.chosen[1]).or(self.chosen[0]).or_else(|| self.last_event()).filter(|&id| id < len)
     }
 
     /// Whether an event's clocks are covered, because a guide asks for them.
-    #[must_use]
     pub(crate) fn is_veiled(&self, id: RecordId) -> bool {
         self.veil.is_some_and(|from| id >= from)
     }
 
     /// What the diagram shows in a picture of some size.
-    #[must_use]
     pub(crate) fn view(&self, width: f32, height: f32) -> View {
         let lit = self.run.blamed();
         let mut view = View {
@@ -566,7 +553,6 @@ impl Session {
     }
 
     /// Whether a process runs.
-    #[must_use]
     pub(crate) fn status(&self, node: usize) -> Status {
         self.frame.processes[node].status
     }
@@ -576,13 +562,11 @@ impl Session {
 ///
 /// # Panics
 /// When the first built-in scenario is broken, which a test rules out.
-#[must_use]
 pub(crate) fn first_scenario() -> Scenario {
     labs::parse(&LABS[0].spec().scenarios[0].json()).expect("the first scenario is fine")
 }
 
 /// What somebody sees who asks for nothing: it goes on from the picture that the page has before the program runs.
-#[must_use]
 pub(crate) fn first_sight() -> Session {
     let scenario = first_scenario();
     let at_us = diagram::first_moment(&scenario);

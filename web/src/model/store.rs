@@ -63,7 +63,6 @@ pub(crate) struct Model<T = Session> {
 
 impl<T: 'static> Model<T> {
     /// Looks into it.
-    #[must_use]
     pub(crate) fn get(&self) -> Ref<'_, T> {
         self.store.read()
     }

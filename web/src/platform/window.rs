@@ -276,7 +276,6 @@ pub(crate) fn window_width() -> f64 {
 }
 
 /// How high the window is, in pixels.
-#[must_use]
 pub(crate) fn window_height() -> f64 {
     window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default()
 }

@@ -1,7 +1,6 @@
 //! Writing: a thin builder, and numbers as text.
 
 /// A string as JSON, with its quotes.
-#[must_use]
 pub fn quote(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     put_quoted(&mut out, text);
@@ -20,13 +19,11 @@ fn put_quoted(out: &mut String, text: &str) {
 }
 
 /// Microseconds as milliseconds, with as many decimals as needed: `10.5`.
-#[must_use]
 pub fn millis_text(us: u64) -> String {
     thousandths(us, 3)
 }
 
 /// Parts per million as a probability: `0.25`.
-#[must_use]
 pub fn probability_text(ppm: u32) -> String {
     thousandths(u64::from(ppm), 6)
 }
@@ -42,7 +39,6 @@ fn thousandths(n: u64, places: u32) -> String {
 }
 
 /// JSON on several lines, for people to read. The text is known to be JSON.
-#[must_use]
 pub fn pretty(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
     let (mut in_string, mut escaped, mut depth) = (false, false, 0usize);
@@ -96,7 +92,6 @@ pub struct JsonObject {
 
 impl JsonObject {
     /// An empty object.
-    #[must_use]
     pub fn new() -> JsonObject {
         JsonObject::default()
     }
@@ -147,13 +142,11 @@ impl JsonObject {
     }
 
     /// True when no field was given.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.text.is_empty()
     }
 
     /// The finished text; the object is empty afterwards.
-    #[must_use]
     pub fn end(&mut self) -> String {
         if self.text.is_empty() {
             return "{}".into();
@@ -164,7 +157,6 @@ impl JsonObject {
 }
 
 /// A JSON list of values that are JSON already.
-#[must_use]
 pub fn list<S: AsRef<str>>(items: impl IntoIterator<Item = S>) -> String {
     let mut text = String::from("[");
     for item in items {

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 
 /// The text with `\n` line ends and without byte order marks, which concatenated files also have in the middle.
-#[must_use]
 pub fn plain_lines(text: &str) -> Cow<'_, str> {
     if !text.contains('\r') && !text.contains('\u{feff}') {
         return Cow::Borrowed(text);
@@ -15,7 +14,6 @@ pub fn plain_lines(text: &str) -> Cow<'_, str> {
 }
 
 /// The text without terminal escape sequences (ECMA-48), or `None` if it has none.
-#[must_use]
 pub fn without_colours(text: &str) -> Option<String> {
     // rsyslog writes the escape character in octal.
     if text.contains("#033[") {

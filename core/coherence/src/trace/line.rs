@@ -66,7 +66,6 @@ pub(super) fn read_decimal(text: &str) -> Option<u64> {
 }
 
 /// An address in hexadecimal digits, with or without `0x`; `None` where it is none of at most 64 bits.
-#[must_use]
 pub fn read_address(text: &str) -> Option<u64> {
     let digits = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")).unwrap_or(text);
     // The parser would take a sign.

@@ -68,13 +68,11 @@ impl Condition {
     }
 
     /// It as text.
-    #[must_use]
     pub fn text(&self) -> &str {
         &self.text
     }
 
     /// Conditions that are ready for a lab, its rules left out, each with what it means.
-    #[must_use]
     pub fn ready(spec: &LabSpec) -> Vec<(String, String)> {
         let phases = spec.phases.iter().flat_map(|phases| {
             let says = |word: &str| (format!("2 {word}"), format!("two processes are “{word}” in one {}", phases.word));
@@ -90,7 +88,6 @@ impl Condition {
     }
 
     /// Where it holds first in a run, up to the cursor.
-    #[must_use]
     pub fn find(&self, run: &Run) -> Option<ViolationReport> {
         let (_, id) = moments(&self.tree, run).into_iter().min()?;
         Some(ViolationReport {

@@ -12,13 +12,11 @@ pub struct Coverage(BTreeSet<u64>);
 
 impl Coverage {
     /// How many features there are.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
     /// Whether nothing was seen.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -93,7 +91,6 @@ impl Covering {
     }
 
     /// All that was seen.
-    #[must_use]
     pub(super) fn coverage(self) -> Coverage {
         Coverage(self.seen)
     }

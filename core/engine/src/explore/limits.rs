@@ -5,9 +5,11 @@ use crate::{Run, ViolationReport};
 use lightcone_scenario::Scenario;
 use lightcone_tables::{LinkChange, LinkRule};
 use lightcone_trace::{Act, Surgery};
+use strum::VariantArray;
 
 /// A sort of fault that a search may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Fault {
     /// Processes crash and restart.
     Crash,
@@ -22,37 +24,20 @@ pub enum Fault {
     /// Messages take longer than usual.
     Delay,
     /// A message overtakes an earlier one on the same link.
+    #[strum(serialize = "reordering")]
     Overtaking,
 }
 
 impl Fault {
     /// All of them.
-    pub const ALL: [Fault; 7] = [
-        Fault::Crash,
-        Fault::Pause,
-        Fault::Partition,
-        Fault::Loss,
-        Fault::Duplication,
-        Fault::Delay,
-        Fault::Overtaking,
-    ];
+    pub const ALL: [Fault; Fault::VARIANTS.len()] = *Fault::VARIANTS.first_chunk().unwrap();
 
     /// The word for it.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Fault::Crash => "crash",
-            Fault::Pause => "pause",
-            Fault::Partition => "partition",
-            Fault::Loss => "loss",
-            Fault::Duplication => "duplication",
-            Fault::Delay => "delay",
-            Fault::Overtaking => "reordering",
-        }
+        self.into_str()
     }
 
     /// What it does, in one sentence.
-    #[must_use]
     pub const fn says(self) -> &'static str {
         match self {
             Fault::Crash => "Processes crash and restart.",
@@ -66,7 +51,6 @@ impl Fault {
     }
 
     /// The fault of a name.
-    #[must_use]
     pub fn named(name: &str) -> Option<Fault> {
         Fault::ALL.into_iter().find(|f| f.name() == name)
     }
@@ -93,7 +77,6 @@ impl Default for Limits {
 
 impl Limits {
     /// The first violation of a run that counts.
-    #[must_use]
     pub fn first(&self, run: &Run) -> Option<ViolationReport> {
         if !run.is_violated() {
             return None;
@@ -102,7 +85,6 @@ impl Limits {
     }
 
     /// Whether a run is bad that breaks this rule.
-    #[must_use]
     pub fn counts(&self, rule: &str) -> bool {
         self.watched.is_empty() || self.watched.contains(&rule)
     }
@@ -112,7 +94,6 @@ impl Limits {
     }
 
     /// Whether a run may have this act.
-    #[must_use]
     pub fn allows(&self, act: &Act) -> bool {
         match act {
             Act::Crash(_) => self.has(Fault::Crash),

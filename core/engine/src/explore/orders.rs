@@ -73,7 +73,6 @@ pub struct Seen {
 
 impl Seen {
     /// What was covered and what was not, in words.
-    #[must_use]
     pub fn covers(&self, whole: bool, depth: usize) -> String {
         let states = grouped(self.states);
         let all = if whole {
@@ -181,25 +180,21 @@ impl Orders {
     }
 
     /// What it keeps to.
-    #[must_use]
     pub fn limits(&self) -> &Limits {
         &self.limits
     }
 
     /// How far it has come.
-    #[must_use]
     pub fn seen(&self) -> Seen {
         self.seen
     }
 
     /// Whether everything was tried.
-    #[must_use]
     pub fn is_over(&self) -> bool {
         self.places.is_empty()
     }
 
     /// The scenario whose orders are tried.
-    #[must_use]
     pub fn scenario(&self) -> &Scenario {
         &self.base
     }

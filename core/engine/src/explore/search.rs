@@ -55,13 +55,11 @@ pub struct Search {
 impl Search {
     /// A search that has tried nothing. A scenario without acts gets random requests and an adversary, one with acts
     /// other seeds.
-    #[must_use]
     pub fn new(base: Scenario) -> Search {
         Search::at(base, 0, Coverage::default(), Vec::new())
     }
 
     /// The same search within limits. What faults there may be holds for random runs, and not for acts of the scenario.
-    #[must_use]
     pub fn within(mut self, limits: Limits) -> Search {
         self.known.retain_mut(|known| limits.fit(known));
         self.limits = limits;
@@ -69,27 +67,23 @@ impl Search {
     }
 
     /// The same search without an adversary, and without going on from runs that saw something new: to compare with.
-    #[must_use]
     pub fn plain(mut self) -> Search {
         self.plain = true;
         self
     }
 
     /// The search goes on from a run, with what was seen before it and the runs that were kept.
-    #[must_use]
     pub fn at(base: Scenario, next: u64, seen: Coverage, kept: Vec<Scenario>) -> Search {
         let (telling, known, limits) = (telling(&base), known(&base), Limits::default());
         Search { telling, known, base, limits, plain: false, next, seen, kept }
     }
 
     /// Runs that saw something new, to go on from.
-    #[must_use]
     pub fn kept(&self) -> &[Scenario] {
         &self.kept
     }
 
     /// What it keeps to.
-    #[must_use]
     pub fn limits(&self) -> &Limits {
         &self.limits
     }
@@ -100,19 +94,16 @@ impl Search {
     }
 
     /// The first run of the next batch.
-    #[must_use]
     pub fn next(&self) -> u64 {
         self.next
     }
 
     /// What all runs so far have seen.
-    #[must_use]
     pub fn coverage(&self) -> &Coverage {
         &self.seen
     }
 
     /// Makes one run of the next batch.
-    #[must_use]
     pub fn attempt(&self, number: u64) -> Tried {
         let mut covering = Covering::default();
         let mut run = self.made(number, &mut covering);

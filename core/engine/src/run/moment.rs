@@ -35,7 +35,6 @@ fn last_rows(sheet: Sheet) -> Panel {
 
 impl Run {
     /// The moment at the cursor, without the lab's own views: those are [`panels`](Run::panels).
-    #[must_use]
     pub fn frame(&self) -> Frame {
         let world = self.cursor();
         let machine = &self.history.machine;
@@ -61,7 +60,6 @@ impl Run {
 
     /// The lab's own views at the cursor: worked out anew at each call, so ask when they are shown. The lab's table is among
     /// them, with its last rows.
-    #[must_use]
     pub fn panels(&self) -> Vec<Panel> {
         let mut panels = self.history.machine.panels(&*self.cursor().interior);
         panels.extend(self.sheet().map(last_rows));
@@ -69,25 +67,21 @@ impl Run {
     }
 
     /// What all that has happened before the cursor comes to, as a table, in a lab that has one.
-    #[must_use]
     pub fn sheet(&self) -> Option<Sheet> {
         self.history.machine.sheet(self.history.records(), self.position())
     }
 
     /// Situations worth having in one click, at the cursor.
-    #[must_use]
     pub fn situations(&self) -> Vec<Situation> {
         self.history.machine.situations(&*self.cursor().interior)
     }
 
     /// What the settings lead to on the network at the cursor.
-    #[must_use]
     pub fn outlook(&self) -> Option<Outlook> {
         self.history.machine.outlook(self.cursor().network.rule())
     }
 
     /// The lab's numbers at the cursor.
-    #[must_use]
     pub fn metrics(&self) -> Vec<(&'static str, u64)> {
         self.history.machine.metrics(&*self.cursor().interior, self.now_us())
     }

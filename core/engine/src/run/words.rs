@@ -7,32 +7,27 @@ use lightcone_trace::{Act, Kind, MessageId, NONE, NodeId, Record, RecordId};
 
 impl Run {
     /// Label of a record.
-    #[must_use]
     pub fn label(&self, id: RecordId) -> String {
         self.history.describe(self.history.trace.record(id)).0
     }
 
     /// `data` of a record, as JSON.
-    #[must_use]
     pub fn data(&self, id: RecordId) -> String {
         self.history.describe(self.history.trace.record(id)).1
     }
 
     /// The name of the timer that ran out in a record.
-    #[must_use]
     pub fn timer_of(&self, record: &Record) -> Option<&'static str> {
         self.history.timer_name(record)
     }
 
     /// The protocol's own vector clock before and after a record, where it keeps one.
-    #[must_use]
     pub fn own_clock(&self, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
         let note = self.history.note(self.history.trace.record(id))?;
         self.history.machine.own_clock(note).map(|(before, after)| (before.to_vec(), after.to_vec()))
     }
 
     /// The observer's vector stamp of a record as the lab's own clocks count: they may start elsewhere than at zero.
-    #[must_use]
     pub fn observed(&self, id: RecordId) -> Option<Vec<u32>> {
         let record = self.history.trace.record(id);
         let stamp = self.history.trace.vector(record)?;
@@ -40,7 +35,6 @@ impl Run {
     }
 
     /// Why a record turned out as it did, and where the literature says so. Of a timer that ran out, what it is for.
-    #[must_use]
     pub fn why(&self, id: RecordId) -> Option<(String, &'static str)> {
         let record = self.history.trace.record(id);
         let note = self.history.note(record);
@@ -52,7 +46,6 @@ impl Run {
     }
 
     /// What makes a record one that people look for, in a word, if anything does.
-    #[must_use]
     pub fn milestone(&self, record: &Record) -> Option<&'static str> {
         self.history.machine.milestone(self.history.note(record)?)
     }
@@ -60,7 +53,6 @@ impl Run {
     /// Why a record turned out as it did, told from both ends of a message: the record's own reason; where it has none,
     /// that of the input it answers; and for a receive also why its sender answered so, or, where nothing else is
     /// said, why it sent. Each with the record whose reason it is.
-    #[must_use]
     pub fn reasons(&self, id: RecordId) -> Vec<(RecordId, String, &'static str)> {
         let record = self.history.trace.record(id);
         let cause = (record.cause != NONE).then_some(record.cause);
@@ -81,7 +73,6 @@ impl Run {
     }
 
     /// The application's message that a send, receive or deliver record is about, by origin and number there.
-    #[must_use]
     pub fn item(&self, id: RecordId) -> Option<(u16, u64)> {
         let record = self.history.trace.record(id);
         match record.kind {
@@ -92,68 +83,57 @@ impl Run {
     }
 
     /// What a record measures, for the lab's own series.
-    #[must_use]
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
         let note = self.history.note(self.history.trace.record(id));
         note.map(|note| self.history.machine.samples(note)).unwrap_or_default()
     }
 
     /// The act that a record of an act, a request or a refusal speaks of.
-    #[must_use]
     pub fn act_of(&self, id: RecordId) -> Option<&Act> {
         self.history.act(self.history.trace.record(id))
     }
 
     /// The role of a process.
-    #[must_use]
     pub fn role(&self, node: NodeId) -> &'static str {
         self.history.machine.roles()[usize::from(node)]
     }
 
     /// A record as a line of the trace format.
-    #[must_use]
     pub fn line(&self, id: RecordId) -> String {
         self.history.line(id)
     }
 
     /// Label of a message.
-    #[must_use]
     pub fn message_label(&self, id: MessageId) -> String {
         self.history.message_label(id)
     }
 
     /// Like [`Run::message_label`], for use in a sentence: text that the user typed is in quotes.
-    #[must_use]
     pub fn quoted_message_label(&self, id: MessageId) -> String {
         self.history.quoted_message_label(id)
     }
 
     /// Like [`Run::label`], for use in a sentence: message texts that the user typed are in quotes.
-    #[must_use]
     pub fn quoted_label(&self, id: RecordId) -> String {
         self.history.quoted_label(self.trace().record(id))
     }
 
     /// What sort of message this is, in a word.
-    #[must_use]
     pub fn message_kind(&self, id: MessageId) -> &'static str {
         self.history.machine.message_kind(id)
     }
 
     /// What a message says in an election, if it says anything.
-    #[must_use]
     pub fn ballot(&self, id: MessageId) -> Option<Ballot> {
         self.history.machine.ballot(id)
     }
 
     /// The other end of what the link layer did, for a record of kind `link`.
-    #[must_use]
     pub fn link_peer(&self, id: RecordId) -> Option<NodeId> {
         self.history.link_peer(self.history.trace.record(id))
     }
 
     /// XXH64 over the whole trace, with what was let go of it.
-    #[must_use]
     pub fn hash(&self) -> u64 {
         let mut hash = self.let_go.clone();
         hash.take(&self.history, self.history.trace.len());

@@ -43,7 +43,6 @@ pub(super) fn read(text: &str, first: usize, draft: &mut Draft, skip: &mut dyn F
 }
 
 /// Whether a line is a JSON object that tells of an event, or of a record of Lightcone.
-#[must_use]
 pub fn is_json_event(line: &str) -> bool {
     let Ok(fields) = serde_json::from_str::<Fields<'_>>(line.trim()) else { return false };
     let one_of = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));

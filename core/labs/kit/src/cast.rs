@@ -20,19 +20,16 @@ pub struct Servers(pub usize);
 
 impl Servers {
     /// How many there are.
-    #[must_use]
     pub fn count(self) -> usize {
         self.0
     }
 
     /// All of them.
-    #[must_use]
     pub fn all(self) -> Range<NodeId> {
         0..self.0 as NodeId
     }
 
     /// Whether a process is one.
-    #[must_use]
     pub fn has(self, node: NodeId) -> bool {
         self.all().contains(&node)
     }
@@ -43,19 +40,16 @@ impl Servers {
     }
 
     /// How many make a majority.
-    #[must_use]
     pub fn majority(self) -> u32 {
         self.0 as u32 / 2 + 1
     }
 
     /// Whom a client turns to, from 0 on: one after the other, each client beginning at another one.
-    #[must_use]
     pub fn turn(self, client: NodeId, turn: u32) -> NodeId {
         ((usize::from(client) - self.0 + turn as usize) % self.0) as NodeId
     }
 
     /// The one after another.
-    #[must_use]
     pub fn next(self, server: NodeId) -> NodeId {
         (server + 1) % self.0 as NodeId
     }

@@ -19,7 +19,6 @@ pub struct Jobs<J> {
 
 impl<J> Jobs<J> {
     /// Nothing to do; `serial` is the last number that was used, as the disk knows it.
-    #[must_use]
     pub fn new(serial: u32) -> Jobs<J> {
         Jobs { waiting: VecDeque::new(), serial }
     }
@@ -46,13 +45,11 @@ impl<J> Jobs<J> {
     }
 
     /// How many wait.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.waiting.len()
     }
 
     /// Whether nothing waits.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
@@ -71,7 +68,6 @@ pub struct Target {
 
 impl Target {
     /// Asks this one first.
-    #[must_use]
     pub fn new(server: NodeId) -> Target {
         Target { server, answered: true, pointers: 0 }
     }

@@ -24,13 +24,11 @@ pub struct Known(Vec<Vec<Numbers>>);
 
 impl Known {
     /// Nobody knows anything.
-    #[must_use]
     pub fn new(processes: usize) -> Known {
         Known(vec![vec![Numbers::default(); processes]; processes])
     }
 
     /// Whether a process knows a message.
-    #[must_use]
     pub fn has(&self, node: NodeId, (origin, number): (NodeId, u64)) -> bool {
         self.0[usize::from(node)][usize::from(origin)].has(number)
     }

@@ -12,7 +12,6 @@ pub struct Numbers {
 
 impl Numbers {
     /// Whether a number is in it.
-    #[must_use]
     pub fn has(&self, number: u64) -> bool {
         number <= self.all_to || self.above.contains(&number)
     }

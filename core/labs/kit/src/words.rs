@@ -46,7 +46,6 @@ pub enum Quoting {
 
 impl Quoting {
     /// The text, quoted if quoting is on.
-    #[must_use]
     pub fn text(self, text: String) -> String {
         if self == Quoting::On { quoted(&text) } else { text }
     }

@@ -25,7 +25,8 @@ pub struct Receipt {
 }
 
 /// How far a message has come. It only goes forward.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Phase {
     /// To be delivered, or delivered and not acknowledged.
     Live,
@@ -37,13 +38,8 @@ pub enum Phase {
 
 impl Phase {
     /// The word for it in the trace.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Phase::Live => "live",
-            Phase::Dead => "dead",
-            Phase::Acked => "acked",
-        }
+        self.into_str()
     }
 }
 
@@ -77,7 +73,6 @@ pub struct Item {
 
 impl Item {
     /// How often it has been delivered.
-    #[must_use]
     pub fn receives(&self) -> u32 {
         self.last.map_or(0, |last| last.count)
     }
@@ -97,7 +92,6 @@ impl Item {
     }
 
     /// The tombstone of it, after this delivery was acknowledged.
-    #[must_use]
     pub fn acked(&self, by: Option<Delivery>) -> Item {
         Item { phase: Phase::Acked, body: None, last: by, ..self.clone() }
     }

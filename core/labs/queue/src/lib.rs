@@ -191,7 +191,6 @@ pub enum Ask {
 
 impl Ask {
     /// The queue that it is about.
-    #[must_use]
     pub fn queue(&self) -> &Rc<str> {
         match self {
             Ask::Produce { queue, .. } | Ask::Consume { queue } | Ask::Ack { queue, .. } => queue,

@@ -10,7 +10,8 @@ use lightcone_trace::NodeId;
 use std::rc::Rc;
 
 /// How a broker stands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Standing {
     /// Not on the ring.
     Out,
@@ -24,24 +25,16 @@ pub enum Standing {
 
 impl Standing {
     /// The word for it.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Standing::Out => "out",
-            Standing::Joining => "joining",
-            Standing::Member => "member",
-            Standing::Leaving => "leaving",
-        }
+        self.into_str()
     }
 
     /// Whether it is on the ring that is in force.
-    #[must_use]
     pub const fn is_on(self) -> bool {
         matches!(self, Standing::Member | Standing::Leaving)
     }
 
     /// Whether it will be when all who come and go are done.
-    #[must_use]
     pub const fn stays(self) -> bool {
         matches!(self, Standing::Member | Standing::Joining)
     }
@@ -62,14 +55,12 @@ pub struct Table(Rc<[Seat]>);
 
 impl Table {
     /// So many brokers, of whom the first ones are members.
-    #[must_use]
     pub fn new(brokers: usize, members: usize) -> Table {
         let standing = |i| if i < members { Standing::Member } else { Standing::Out };
         Table((0..brokers).map(|i| Seat { version: 0, standing: standing(i) }).collect())
     }
 
     /// How a broker stands.
-    #[must_use]
     pub fn standing(&self, broker: NodeId) -> Standing {
         self.0[usize::from(broker)].standing
     }
@@ -80,7 +71,6 @@ impl Table {
     }
 
     /// The table after a broker has changed its own seat.
-    #[must_use]
     pub fn changed(&self, broker: NodeId, standing: Standing) -> Table {
         let mut seats = self.0.to_vec();
         let seat = &mut seats[usize::from(broker)];
@@ -89,13 +79,11 @@ impl Table {
     }
 
     /// The newer seat of each.
-    #[must_use]
     pub fn merged(&self, other: &Table) -> Table {
         Table(self.0.iter().zip(other.0.iter()).map(|(a, b)| *a.max(b)).collect())
     }
 
     /// All seats in the order of brokers.
-    #[must_use]
     pub fn seats(&self) -> &[Seat] {
         &self.0
     }
@@ -112,7 +100,6 @@ pub(super) struct Rings {
 
 impl Rings {
     /// The rings of a table.
-    #[must_use]
     pub(super) fn of(ctx: &Ctx, table: &Table) -> Rings {
         let ring = |fits| {
             let brokers = table.with(fits).map(|broker| (broker, ctx.name(broker)));

@@ -36,26 +36,22 @@ impl Ring {
     }
 
     /// The virtual nodes, in the order of their places.
-    #[must_use]
     pub fn points(&self) -> &[(u64, NodeId)] {
         &self.points
     }
 
     /// The place of a key.
-    #[must_use]
     pub fn place(&self, key: &str) -> u64 {
         place(self.salt, key)
     }
 
     /// The index of the first point at or after a place, wrapping round.
-    #[must_use]
     pub fn first_at(&self, place: u64) -> usize {
         let after = self.points.partition_point(|(point, _)| *point < place);
         if after == self.points.len() { 0 } else { after }
     }
 
     /// Who a place belongs to; nobody on an empty ring.
-    #[must_use]
     pub fn owner(&self, place: u64) -> Option<NodeId> {
         self.points.get(self.first_at(place)).map(|(_, broker)| *broker)
     }
@@ -67,7 +63,6 @@ impl Ring {
     }
 
     /// The brokers in the order in which one meets them from a place on, each once.
-    #[must_use]
     pub fn walk(&self, place: u64) -> Vec<NodeId> {
         let mut met = Vec::new();
         for (_, broker) in self.points_from(place) {
@@ -80,13 +75,11 @@ impl Ring {
 
     /// The brokers of the next so many points, some perhaps more than once: what a ring gives whose replicas are points and
     /// not brokers (broken on purpose).
-    #[must_use]
     pub fn next_points(&self, place: u64, count: usize) -> Vec<NodeId> {
         self.points_from(place).take(count).map(|(_, broker)| broker).collect()
     }
 
     /// How much of the circle each broker has, in parts per million.
-    #[must_use]
     pub fn shares_ppm(&self) -> Vec<(NodeId, u64)> {
         let brokers: BTreeSet<NodeId> = self.points.iter().map(|(_, broker)| *broker).collect();
         let mut shares: Vec<(NodeId, u128)> = brokers.into_iter().map(|broker| (broker, 0)).collect();
@@ -103,7 +96,6 @@ impl Ring {
     }
 
     /// The largest share over the mean share, in percent: 100 is a perfect balance.
-    #[must_use]
     pub fn balance_percent(&self) -> u64 {
         let shares = self.shares_ppm();
         let largest = shares.iter().map(|(_, ppm)| *ppm).max().unwrap_or(0);
@@ -111,7 +103,6 @@ impl Ring {
     }
 
     /// How much of the circle belongs to somebody else on another ring, in parts per million.
-    #[must_use]
     pub fn moved_ppm(&self, other: &Ring) -> u64 {
         let mut places: Vec<u64> = self.points.iter().chain(&other.points).map(|(point, _)| *point).collect();
         places.sort_unstable();

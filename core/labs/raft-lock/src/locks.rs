@@ -16,7 +16,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
 /// How a lock is held.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Mode {
     /// With others.
     Shared,
@@ -26,12 +27,8 @@ pub enum Mode {
 
 impl Mode {
     /// The word for it.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Mode::Shared => "shared",
-            Mode::Exclusive => "exclusive",
-        }
+        self.into_str()
     }
 
     /// Whether two may hold a lock together.
@@ -77,7 +74,6 @@ pub(super) enum Change {
 
 impl Change {
     /// The name in the trace format.
-    #[must_use]
     pub(super) const fn name(self) -> &'static str {
         match self {
             Change::Granted => "granted",

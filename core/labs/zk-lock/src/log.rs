@@ -16,7 +16,6 @@ pub struct Zxid {
 
 impl Zxid {
     /// As ZooKeeper writes it: one number of 64 bits, the epoch in the upper half.
-    #[must_use]
     pub(super) const fn number(self) -> u64 {
         (self.epoch as u64) << 32 | self.counter as u64
     }

@@ -108,7 +108,8 @@ pub enum Saved {
 }
 
 /// What became of a session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum SessionEvent {
     /// It began.
     Opened,
@@ -121,11 +122,7 @@ pub enum SessionEvent {
 impl SessionEvent {
     /// The word for it, as in the trace format.
     pub(super) const fn name(self) -> &'static str {
-        match self {
-            SessionEvent::Opened => "opened",
-            SessionEvent::Expired => "expired",
-            SessionEvent::Closed => "closed",
-        }
+        self.into_str()
     }
 }
 

@@ -31,7 +31,8 @@ const SESSION_TICKS_MIN: u64 = 2;
 const NODES: [&str; 3] = ["/node", "/node/a", "/node/b"];
 
 /// How a lock is held.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum LockMode {
     /// With others who share it.
     Shared,
@@ -42,10 +43,7 @@ pub enum LockMode {
 impl LockMode {
     /// The word for it.
     pub(super) const fn name(self) -> &'static str {
-        match self {
-            LockMode::Shared => "shared",
-            LockMode::Exclusive => "exclusive",
-        }
+        self.into_str()
     }
 }
 

@@ -99,7 +99,8 @@ impl Op {
 }
 
 /// Why a request fails.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, strum::IntoStaticStr)]
+#[strum(const_into_str)]
 pub enum Fault {
     /// There is no such node.
     NoNode,
@@ -110,6 +111,7 @@ pub enum Fault {
     /// It was changed in between.
     BadVersion,
     /// A node that ends with a session has no children.
+    #[strum(serialize = "NoChildrenForEphemerals")]
     EphemeralParent,
     /// The root cannot be deleted.
     BadArguments,
@@ -118,14 +120,7 @@ pub enum Fault {
 impl Fault {
     /// ZooKeeper's own name for it.
     pub(super) const fn name(self) -> &'static str {
-        match self {
-            Fault::NoNode => "NoNode",
-            Fault::NodeExists => "NodeExists",
-            Fault::NotEmpty => "NotEmpty",
-            Fault::BadVersion => "BadVersion",
-            Fault::EphemeralParent => "NoChildrenForEphemerals",
-            Fault::BadArguments => "BadArguments",
-        }
+        self.into_str()
     }
 }
 

@@ -21,7 +21,6 @@ pub struct Completion {
 
 /// What may stand at a cursor (a place in bytes), given what stands before it. Nothing, where nothing is known or the
 /// line is wrong already.
-#[must_use]
 pub fn complete(line: &str, cursor: usize, cast: &Cast<'_>) -> Vec<Completion> {
     let mut cursor = cursor.min(line.len());
     while !line.is_char_boundary(cursor) {

@@ -6,7 +6,6 @@ use lightcone_coherence::State;
 use serde::Serialize;
 
 /// The colour of a state of a line, 0 to 6.
-#[must_use]
 pub const fn state_tone(state: State) -> u8 {
     match state {
         State::I => 6,
@@ -158,7 +157,6 @@ pub struct BusPicture {
 pub type PlainTable = (Vec<&'static str>, Vec<(String, Vec<String>)>);
 
 /// The same in words, for a table: a row for each place that is in use, for the bus, and for each line of memory.
-#[must_use]
 pub fn as_table(caches: &[CachePicture], memory: &[MemoryLine], bus: &BusPicture) -> PlainTable {
     let mut rows = Vec::new();
     for cache in caches {

@@ -105,10 +105,12 @@ pub struct MatrixRow {
 }
 
 /// A small sign at a process in the cluster's picture: what it has, awaits or was refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Sign {
     /// It has it.
+    #[strum(serialize = "has")]
     Have,
     /// It is on its way.
     Coming,
@@ -120,14 +122,8 @@ pub enum Sign {
 
 impl Sign {
     /// The word for it.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Sign::Have => "has",
-            Sign::Coming => "coming",
-            Sign::Refused => "refused",
-            Sign::Open => "open",
-        }
+        self.into_str()
     }
 }
 

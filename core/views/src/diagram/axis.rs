@@ -20,7 +20,6 @@ pub const LOGICAL_STEP: f64 = 1000.0;
 
 impl Index {
     /// Place of a record, in units of the axis. On the time axis exactly its instant; it never falls from record to record.
-    #[must_use]
     pub fn units(&self, axis: Axis, trace: &Trace, id: RecordId) -> f64 {
         match axis {
             Axis::Time => trace.record(id).at_us as f64,
@@ -34,7 +33,6 @@ impl Index {
     }
 
     /// Place of a time in microseconds.
-    #[must_use]
     pub fn units_at(&self, axis: Axis, trace: &Trace, us: f64) -> f64 {
         match axis {
             Axis::Time => us,
@@ -47,7 +45,6 @@ impl Index {
     }
 
     /// Place of the cursor: behind a record, at a time.
-    #[must_use]
     pub fn units_now(&self, axis: Axis, trace: &Trace, event: Option<RecordId>, us: f64) -> f64 {
         match (axis, event) {
             (Axis::Time, _) => us,
@@ -62,7 +59,6 @@ impl Index {
     }
 
     /// The time that a place stands for, in microseconds: on the logical axis that of the first record there.
-    #[must_use]
     pub fn us_at(&self, axis: Axis, trace: &Trace, units: f64) -> f64 {
         match axis {
             Axis::Time => units,
@@ -75,7 +71,6 @@ impl Index {
     }
 
     /// The first record behind a place.
-    #[must_use]
     pub fn bound_at(&self, axis: Axis, trace: &Trace, units: f64) -> RecordId {
         match axis {
             _ if units < 0.0 => 0,
@@ -86,7 +81,6 @@ impl Index {
     }
 
     /// Where a run ends that is known up to a time.
-    #[must_use]
     pub fn end(&self, axis: Axis, end_us: f64) -> f64 {
         match axis {
             Axis::Time => end_us,

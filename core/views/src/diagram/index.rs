@@ -123,7 +123,6 @@ pub struct Index {
 }
 
 /// Whether a record is drawn as a mark on a lane, unless it is hidden.
-#[must_use]
 pub(super) fn is_drawn(kind: Kind) -> bool {
     !matches!(
         kind,
@@ -155,13 +154,11 @@ fn arrow_to(trace: &Trace, id: RecordId, record: &Record) -> Option<(u64, Arrow)
 
 impl Index {
     /// Of a run as far as it is known.
-    #[must_use]
     pub fn of(run: &Run) -> Index {
         Index::default().updated(run)
     }
 
     /// Of a run of which only a part is kept.
-    #[must_use]
     pub fn only_of(run: &Run, only: Only) -> Index {
         Index { only: Some(Rc::new(only)), ..Index::default() }.updated(run)
     }
@@ -172,19 +169,16 @@ impl Index {
     }
 
     /// What is kept of the run, where not all of it.
-    #[must_use]
     pub fn only(&self) -> Option<&Only> {
         self.only.as_deref()
     }
 
     /// Whether a record is left out.
-    #[must_use]
     pub fn leaves_out(&self, id: RecordId) -> bool {
         self.only.as_ref().is_some_and(|only| only.leaves_out(id))
     }
 
     /// Which records it has taken in: the revision of their trace, and how many.
-    #[must_use]
     pub const fn known(&self) -> (u32, u32) {
         (self.revision, self.known)
     }
@@ -240,7 +234,6 @@ impl Index {
     }
 
     /// The phases of the run, also those that are known to come.
-    #[must_use]
     pub fn phases(&self) -> &[Phase] {
         self.phases.all()
     }
@@ -264,7 +257,6 @@ impl Index {
     }
 
     /// The changes of a process's band up to a record, from the last one before another on.
-    #[must_use]
     pub fn bands(&self, node: NodeId, first: RecordId, end: RecordId) -> &[(RecordId, Option<Band>)] {
         let Some(all) = self.bands.get(usize::from(node)) else { return &[] };
         let from = all.partition_point(|(id, _)| *id < first).saturating_sub(1);
@@ -272,7 +264,6 @@ impl Index {
     }
 
     /// What the band of a process says just after a record.
-    #[must_use]
     pub fn band(&self, node: NodeId, id: RecordId) -> Option<Band> {
         self.bands(node, id, id.saturating_add(1)).last().filter(|(at, _)| *at <= id).and_then(|(_, band)| *band)
     }
@@ -315,25 +306,21 @@ impl Index {
     }
 
     /// Sorts of messages that there are, in the order in which they first came.
-    #[must_use]
     pub fn kinds(&self) -> &[&'static str] {
         &self.kinds
     }
 
     /// Changes of status, in order.
-    #[must_use]
     pub fn changes(&self) -> &[RecordId] {
         &self.changes
     }
 
     /// What stands out in a whole run, in order: acts and requests, faults and their ends, broken rules.
-    #[must_use]
     pub fn outstanding(&self) -> &[RecordId] {
         &self.outstanding
     }
 
     /// Broken rules, in order.
-    #[must_use]
     pub fn violations(&self) -> &[RecordId] {
         &self.violations
     }
@@ -348,56 +335,47 @@ impl Index {
     }
 
     /// Whether a record only keeps the system going: a heartbeat, its answer, a timer for the next one.
-    #[must_use]
     pub fn is_routine(&self, id: RecordId) -> bool {
         self.story.routine().has(id)
     }
 
     /// Whether a message does.
-    #[must_use]
     pub fn is_routine_message(&self, message: MessageId) -> bool {
         self.story.routine().has_message(message)
     }
 
     /// Whether the loss of a routine message made a timer run out.
-    #[must_use]
     pub fn was_missed(&self, message: MessageId) -> bool {
         self.story.routine().was_missed(message)
     }
 
     /// The unit of the story: what a message takes as a rule.
-    #[must_use]
     pub fn story_unit(&self) -> f64 {
         self.story.unit()
     }
 
     /// The stretches of time that the story folds, between two places.
-    #[must_use]
     pub fn folds(&self, from: f64, to: f64) -> &[Fold] {
         self.story.folds(from, to)
     }
 
     /// The same, including the gap that is still growing at the end of a run known up to `known_us`.
-    #[must_use]
     pub fn gaps(&self, from: f64, to: f64, known_us: u64) -> Vec<Fold> {
         let last = self.story.fold_until(known_us, self.story.place_at(known_us as f64));
         self.folds(from, to).iter().copied().chain(last.filter(|gap| gap.from <= to && from <= gap.to)).collect()
     }
 
     /// Step of a record on the logical axis, counted from 1.
-    #[must_use]
     pub fn step(&self, id: RecordId) -> u32 {
         self.steps.get(id as usize).copied().unwrap_or_else(|| self.step_count())
     }
 
     /// Number of steps of the whole run.
-    #[must_use]
     pub fn step_count(&self) -> u32 {
         self.steps.last().copied().unwrap_or(0)
     }
 
     /// First record that has at least this step.
-    #[must_use]
     pub fn first_at_step(&self, step: u32) -> RecordId {
         self.steps.partition_point(|&s| s < step) as RecordId
     }

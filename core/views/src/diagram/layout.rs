@@ -118,7 +118,6 @@ pub(super) struct Sheet<'a> {
 }
 
 /// Lays a view of a run out.
-#[must_use]
 pub fn lay_out(run: &Run, index: &Index, view: &View, frame: &Frame) -> Scene {
     let mut sheet = Sheet::new(run, index, view, frame);
     sheet.draw();
@@ -141,13 +140,11 @@ fn marks_max(view: &View) -> usize {
 }
 
 /// Whether a view shows so many events that its lanes show how many there are, and no marks and messages.
-#[must_use]
 pub fn is_dense(run: &Run, index: &Index, view: &View) -> bool {
     Sheet::new(run, index, view, &run.frame()).is_dense()
 }
 
 /// First record that a view shows, and the one after the last.
-#[must_use]
 pub fn visible(trace: &Trace, index: &Index, view: &View) -> (RecordId, RecordId) {
     let (from_us, to_us) = stretch(trace, index, view);
     (trace.first_at(from_us), trace.count_until(to_us))

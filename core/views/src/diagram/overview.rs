@@ -38,13 +38,11 @@ pub struct Overview<'a> {
 
 impl Overview<'_> {
     /// Place of a value of the axis.
-    #[must_use]
     pub fn x(&self, units: f64) -> f32 {
         MARGIN + (units / self.end.max(1e-9)) as f32 * self.breadth()
     }
 
     /// Value of the axis at a place.
-    #[must_use]
     pub fn units(&self, x: f32) -> f64 {
         f64::from((x - MARGIN) / self.breadth()) * self.end
     }
@@ -54,7 +52,6 @@ impl Overview<'_> {
     }
 
     /// The frame around what is in sight.
-    #[must_use]
     pub fn frame(&self) -> Rect {
         let from = self.x(self.window.0).max(1.0).min(self.width - 2.0 * HANDLE);
         let to = self.x(self.window.1).min(self.width - 1.0).max(from + 2.0 * HANDLE);
@@ -63,7 +60,6 @@ impl Overview<'_> {
 }
 
 /// Lays the strip out.
-#[must_use]
 pub fn lay_out_overview(run: &Run, index: &Index, view: &Overview<'_>) -> Scene {
     let mut strip = Strip { run, index, view, items: Vec::new() };
     strip.draw_columns();

@@ -33,7 +33,6 @@ pub struct Rect {
 
 impl Rect {
     /// Whether two rectangles share any ground.
-    #[must_use]
     pub fn overlaps(&self, other: &Rect) -> bool {
         self.x < other.x + other.w
             && other.x < self.x + self.w
@@ -42,13 +41,11 @@ impl Rect {
     }
 
     /// Whether a point lies in it.
-    #[must_use]
     pub fn holds(&self, p: Point) -> bool {
         (self.x..=self.x + self.w).contains(&p.0) && (self.y..=self.y + self.h).contains(&p.1)
     }
 
     /// The rectangle with its axes swapped.
-    #[must_use]
     pub(super) fn turned(self) -> Rect {
         Rect { x: self.y, y: self.x, w: self.h, h: self.w }
     }
@@ -290,7 +287,6 @@ const REACH_ARROW: f32 = 7.0;
 
 impl Scene {
     /// The break of the axis at a point.
-    #[must_use]
     pub fn fold_at(&self, at: Point) -> Option<u64> {
         self.folds.iter().find(|fold| fold.rect.holds(at)).map(|fold| fold.from_us)
     }
@@ -312,13 +308,11 @@ impl Scene {
     }
 
     /// A point's place along the time and across it.
-    #[must_use]
     pub fn along(&self, p: Point) -> Point {
         if self.orientation == Orientation::Down { turned(p) } else { p }
     }
 
     /// Where the stretch of time begins that is shown, and how long it is, in pixels.
-    #[must_use]
     pub fn stretch(&self) -> (f32, f32) {
         match (self.plot, self.orientation) {
             (None, _) => (0.0, 1.0),
@@ -328,7 +322,6 @@ impl Scene {
     }
 
     /// The event whose ballot is at a point; else the event nearest to it, within reach.
-    #[must_use]
     pub fn event_at(&self, p: Point) -> Option<RecordId> {
         if let Some((_, id)) = self.ballots.iter().find(|(rect, _)| rect.holds(p)) {
             return Some(*id);
@@ -339,7 +332,6 @@ impl Scene {
     }
 
     /// The message whose name is at a point; else the one whose line is nearest to it, within reach.
-    #[must_use]
     pub fn arrow_at(&self, p: Point) -> Option<ArrowPlace> {
         let label = self.labels.iter().find(|label| off_segment(p, label.line.0, label.line.1) <= label.half);
         let named = label.and_then(|label| self.arrows.iter().find(|arrow| (arrow.message, arrow.copy) == label.of));
@@ -352,7 +344,6 @@ impl Scene {
     }
 
     /// The lane nearest to a point.
-    #[must_use]
     pub fn nearest_lane(&self, p: Point) -> Option<NodeId> {
         let off = |at: &f32| (at - self.along(p).1).abs();
         let (lane, _) = self.lanes.iter().enumerate().min_by(|a, b| off(a.1).total_cmp(&off(b.1)))?;
@@ -360,20 +351,17 @@ impl Scene {
     }
 
     /// The lane at a point, where the pointer is on it rather than between two.
-    #[must_use]
     pub fn lane_at(&self, p: Point) -> Option<NodeId> {
         let lane = self.nearest_lane(p)?;
         ((self.lanes[usize::from(lane)] - self.along(p).1).abs() <= REACH).then_some(lane)
     }
 
     /// The lane whose name is at a point.
-    #[must_use]
     pub fn name_at(&self, p: Point) -> Option<NamePlace> {
         self.names.iter().find(|name| name.rect.holds(p)).copied()
     }
 
     /// The lane whose handle of the cut is nearest to a point, within reach.
-    #[must_use]
     pub fn handle_at(&self, p: Point) -> Option<NodeId> {
         let distance = |h: &Point| (h.0 - p.0).powi(2) + (h.1 - p.1).powi(2);
         let (lane, at) = self.handles.iter().enumerate().min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;

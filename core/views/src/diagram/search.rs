@@ -49,13 +49,11 @@ impl Query {
     }
 
     /// Whether nothing is asked for.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.terms.is_empty()
     }
 
     /// Whether a record has everything that is asked for.
-    #[must_use]
     pub fn fits(&self, run: &Run, id: RecordId) -> bool {
         let record = run.trace().record(id);
         let (plain, words): (Vec<&Term>, Vec<&Term>) = self.terms.iter().partition(|t| !matches!(t, Term::Word(_)));
@@ -152,7 +150,6 @@ pub struct Search {
 
 impl Search {
     /// A search that has looked at nothing so far.
-    #[must_use]
     pub fn new(query: Query) -> Search {
         Search { query, ..Search::default() }
     }
@@ -177,26 +174,22 @@ impl Search {
     }
 
     /// What was found so far, in order.
-    #[must_use]
     pub fn hits(&self) -> &[RecordId] {
         &self.hits
     }
 
     /// The hits among some records.
-    #[must_use]
     pub fn hits_between(&self, first: RecordId, end: RecordId) -> &[RecordId] {
         let from = self.hits.partition_point(|&id| id < first);
         &self.hits[from..self.hits.partition_point(|&id| id < end).max(from)]
     }
 
     /// How many records were looked at.
-    #[must_use]
     pub fn seen(&self) -> u32 {
         self.next
     }
 
     /// The hit after a place, or before it; around the end it goes on at the beginning.
-    #[must_use]
     pub fn next(&self, from: Option<RecordId>, forward: bool) -> Option<RecordId> {
         let after = from.map_or(0, |from| self.hits.partition_point(|&id| id <= from));
         let before = from.map_or(0, |from| self.hits.partition_point(|&id| id < from));

@@ -8,13 +8,11 @@ use lightcone_trace::{Kind, MessageId, Record};
 pub const LINK_LAYER: &str = "link layer";
 
 /// The sort of a message on its way; `link` says whether it is a frame that the link layer added.
-#[must_use]
 pub fn sort_of_message(run: &Run, message: Option<MessageId>, link: bool) -> &'static str {
     message.filter(|_| !link).map_or(LINK_LAYER, |message| run.message_kind(message))
 }
 
 /// The sort of messages to which a record belongs; `None` for a record that is not hidden with any.
-#[must_use]
 pub fn sort_of_record(run: &Run, record: &Record) -> Option<&'static str> {
     match record.kind {
         Kind::Link => Some(LINK_LAYER),
@@ -25,7 +23,6 @@ pub fn sort_of_record(run: &Run, record: &Record) -> Option<&'static str> {
 }
 
 /// Which shape and colour a sort of messages has in this lab's pictures, counted from 0: the same in all of its runs.
-#[must_use]
 pub fn look_of_sort(run: &Run, index: &Index, sort: &str) -> usize {
     let declared = run.scenario().lab.spec().sorts;
     let undeclared = || index.kinds().iter().filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER);

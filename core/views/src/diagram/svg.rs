@@ -23,7 +23,6 @@ pub const FONT_FAMILY: &str = "Lightcone Sans, IBM Plex Sans, Inter, Helvetica, 
 
 /// Writes a scene of a run. The mark of an event is a group at its place, a message's line another one; both say in a title what
 /// the page says to who points at them.
-#[must_use]
 pub fn write(scene: &Scene, run: &Run, index: &Index, theme: Theme, title: &str, scenario: &str) -> String {
     let metadata = scenario_element(scenario);
     write_scene(scene, theme, title, &metadata, None, &|part| part_of_run(run, index, part, scene))
@@ -31,7 +30,6 @@ pub fn write(scene: &Scene, run: &Run, index: &Index, theme: Theme, title: &str,
 
 /// The same so that it plays for so many seconds, again and again: messages run along their arrows, and events appear when the time
 /// has come to them. Where nothing plays, the whole picture is there.
-#[must_use]
 pub fn write_playing(scene: &Scene, run: &Run, index: &Index, theme: Theme, title: &str, seconds: f32) -> String {
     let metadata = scenario_element(&run.scenario().to_json());
     let film = Film::new(scene, seconds);
@@ -44,7 +42,6 @@ fn scenario_element(scenario: &str) -> String {
 }
 
 /// Writes a scene that is not the diagram of a run: nothing in it is a record, and no scenario is inside.
-#[must_use]
 pub fn write_plain(scene: &Scene, theme: Theme, title: &str) -> String {
     write_scene(scene, theme, title, "", None, &|_| Default::default())
 }
@@ -157,7 +154,6 @@ fn part_of_run(run: &Run, index: &Index, part: Part, scene: &Scene) -> (String, 
 
 /// Writes a log of another program, as [`lay_out_log`](super::lay_out_log) has it. A mark says its event, a line from where to
 /// where it goes; `data-line` is the line of the log.
-#[must_use]
 pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str) -> String {
     let host = |n: RecordId| &execution.hosts[execution.events[n as usize].host as usize];
     write_scene(scene, theme, title, "", None, &|part| match part {
@@ -183,7 +179,6 @@ pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str
 
 /// Writes the chart of a history, as [`lay_out_history`](super::lay_out_history) has it. A bar says its operation, and `data-line`
 /// the line of its call.
-#[must_use]
 pub fn write_history(scene: &Scene, history: &History, theme: Theme, title: &str) -> String {
     write_scene(scene, theme, title, "", None, &|part| {
         let n = match part {
@@ -196,7 +191,6 @@ pub fn write_history(scene: &Scene, history: &History, theme: Theme, title: &str
 }
 
 /// The scenario inside an SVG file that [`write`] made.
-#[must_use]
 pub fn scenario_in(svg: &str) -> Option<String> {
     let start = svg.find(&format!("<metadata id=\"{SCENARIO_ID}\">"))?;
     let text = &svg[start..];
@@ -205,7 +199,6 @@ pub fn scenario_in(svg: &str) -> Option<String> {
 }
 
 /// A number with at most two decimals and no needless zeros, rounded once, in whole hundredths.
-#[must_use]
 pub fn n(value: f32) -> String {
     let hundredths = (value * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };
@@ -292,7 +285,6 @@ fn write_text(out: &mut String, item: &Item, ink: &str, paper: &str, alpha: &str
 }
 
 /// The attribute, behind a space, that says which end of a text stands at its place.
-#[must_use]
 pub fn anchored(anchor: Anchor) -> &'static str {
     match anchor {
         Anchor::Start => "",
@@ -302,7 +294,6 @@ pub fn anchored(anchor: Anchor) -> &'static str {
 }
 
 /// Text for XML; characters that XML cannot hold become a replacement character.
-#[must_use]
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {

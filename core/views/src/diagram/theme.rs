@@ -49,7 +49,6 @@ pub enum Theme {
 
 impl Theme {
     /// The colour as `#rrggbb`.
-    #[must_use]
     pub const fn hex(self, ink: Ink) -> &'static str {
         match self {
             Theme::Light => light(ink),

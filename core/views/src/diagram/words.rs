@@ -9,7 +9,6 @@ use lightcone_trace::causality::relation;
 use lightcone_trace::{Kind, MessageId, NO_NODE, NONE, RecordId};
 
 /// An event in a few words.
-#[must_use]
 pub fn event(run: &Run, id: RecordId) -> String {
     let record = run.trace().record(id);
     let label = run.quoted_label(id);
@@ -35,13 +34,11 @@ pub fn event(run: &Run, id: RecordId) -> String {
 }
 
 /// When it was, and which one.
-#[must_use]
 pub fn when(run: &Run, id: RecordId) -> String {
     format!("{} ms · event {id}", millis_text(run.trace().record(id).at_us))
 }
 
 /// The protocol's own clock, before → after, where it keeps one.
-#[must_use]
 pub fn own_clock(run: &Run, id: RecordId) -> Option<String> {
     let (before, after) = run.own_clock(id)?;
     let name = run.scenario().lab.spec().own_clock.map_or_else(String::new, |name| format!("{name} "));
@@ -49,7 +46,6 @@ pub fn own_clock(run: &Run, id: RecordId) -> Option<String> {
 }
 
 /// Why two records, called a and b, are ordered or concurrent. `None` if one of them has no clock.
-#[must_use]
 pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
     let trace = run.trace();
     let (ra, rb) = (trace.record(a), trace.record(b));
@@ -79,14 +75,12 @@ pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
 }
 
 /// A message, and between whom it travels.
-#[must_use]
 pub fn message(run: &Run, id: MessageId) -> String {
     let (names, m) = (run.names(), run.trace().message(id));
     format!("{} ({} → {})", run.message_label(id), names[usize::from(m.from)], names[usize::from(m.to)])
 }
 
 /// All that is said of an event that somebody points at, a line for each thing.
-#[must_use]
 pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
     let mut lines = vec![event(run, id), when(run, id)];
     lines.extend(index.band(run.trace().record(id).node, id).map(|band| band.text()));
@@ -95,7 +89,6 @@ pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
 }
 
 /// All that is said of a message's line.
-#[must_use]
 pub fn arrow_lines(run: &Run, arrow: &ArrowPlace) -> Vec<String> {
     let at = |id: RecordId| millis_text(run.trace().record(id).at_us);
     let what = match arrow.message {

@@ -68,7 +68,6 @@ impl Pen {
 
 impl Exercise {
     /// What stands over it.
-    #[must_use]
     pub fn title(&self) -> &'static str {
         match self.kind {
             ExerciseKind::Clocks => "Vector clocks",
@@ -82,7 +81,6 @@ impl Exercise {
     }
 
     /// What has to be done, in a few sentences.
-    #[must_use]
     pub fn task(&self) -> String {
         let names: Vec<&str> = self.lanes.iter().map(|lane| lane.process.as_str()).collect();
         let rules = self.scenario.lab.spec().exercises.own(self.kind).map_or("", |own| own.rules);
@@ -113,7 +111,6 @@ impl Exercise {
     }
 
     /// How an answer is written.
-    #[must_use]
     pub fn hint(&self) -> &'static str {
         match self.kind {
             ExerciseKind::Clocks => "such as (1, 0, 2)",
@@ -127,7 +124,6 @@ impl Exercise {
     }
 
     /// The exercise on a page of A4, with the answers or with room for them.
-    #[must_use]
     pub fn sheet(&self, with_answers: bool) -> Scene {
         let mut pen = Pen::default();
         let rows = rows::rows(self);
@@ -141,7 +137,6 @@ impl Exercise {
     }
 
     /// The picture alone, for whoever asks the questions in another way.
-    #[must_use]
     pub fn picture(&self) -> Scene {
         let mut pen = Pen::default();
         let height = self.draw(&mut pen, 0.0, 0.0);

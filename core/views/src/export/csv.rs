@@ -11,7 +11,6 @@ pub const LAST_COLUMN: &str = "data";
 
 /// Some records, with a line of heads. A multicast is one record: its messages and their receivers stand in one cell each,
 /// parted by spaces. What a record has not is an empty cell.
-#[must_use]
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let vector = run.names().iter().map(|name| format!("vector {name}"));
     let heads: Vec<String> = FIRST_COLUMNS.map(String::from).into_iter().chain(vector).collect();

@@ -18,7 +18,6 @@ use std::collections::{BTreeMap, BTreeSet};
 const WORK: &str = "work";
 
 /// All of a run's operations.
-#[must_use]
 pub fn write(run: &Run) -> String {
     Operations::of(run, run.trace().len()).text
 }
@@ -37,7 +36,6 @@ pub struct Operations {
 
 impl Operations {
     /// Those of the first records.
-    #[must_use]
     pub fn of(run: &Run, end: RecordId) -> Operations {
         let trace = run.trace();
         let mut service = Service { nodes: lock_nodes(run, end), ..Service::default() };

@@ -4,7 +4,6 @@ use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 
 /// Some records, a line for each.
-#[must_use]
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     ids.iter().map(|&id| run.line(id) + "\n").collect()
 }

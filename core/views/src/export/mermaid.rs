@@ -12,7 +12,6 @@ use lightcone_trace::{NodeId, RecordId};
 const TEXT_MAX: usize = 50_000;
 
 /// Some records as a sequence diagram.
-#[must_use]
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let told = Sequence::of(run, ids);
     let scenario = run.scenario();
@@ -74,7 +73,6 @@ fn over(told: &Sequence, node: Option<NodeId>) -> String {
 }
 
 /// A text as Mermaid reads it as nothing else: what has a meaning there becomes a character code, `#59;`.
-#[must_use]
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     // `wrap:` and `nowrap:` at the beginning say how to break lines.

@@ -24,7 +24,6 @@ const SLANT_FUNCTION: &str = "\
 ";
 
 /// Some records as a sequence diagram.
-#[must_use]
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let told = Sequence::of(run, ids);
     let scenario = run.scenario();
@@ -85,7 +84,6 @@ fn arrow(told: &Sequence, flight: usize) -> String {
 }
 
 /// A text as PlantUML reads it as nothing else: what has a meaning there becomes a character code, `<U+005C>`.
-#[must_use]
 pub fn escape(text: &str) -> String {
     let chars: Vec<char> = text.chars().collect();
     let mut out = String::with_capacity(text.len());

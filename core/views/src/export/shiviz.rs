@@ -21,7 +21,6 @@ struct Event {
 }
 
 /// Some records as a log.
-#[must_use]
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let trace = run.trace();
     let hosts: Vec<String> = run.names().iter().map(|name| host(name)).collect();

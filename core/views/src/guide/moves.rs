@@ -113,7 +113,6 @@ impl Move {
     }
 
     /// The lab and the scenario that it opens, where it names a lab: `load LAB/SCENARIO`.
-    #[must_use]
     pub fn elsewhere(&self) -> Option<(&str, &str)> {
         match self {
             Move::Load(which) if !which.starts_with('{') => which.split_once('/'),
@@ -122,7 +121,6 @@ impl Move {
     }
 
     /// The events that it speaks of.
-    #[must_use]
     pub fn events(&self) -> Vec<&EventRef> {
         match self {
             Move::Seek(Place::Behind(e) | Place::Before(e)) | Move::Play(Place::Behind(e) | Place::Before(e)) => {
@@ -231,7 +229,6 @@ impl Condition {
     }
 
     /// Why the selected pair is not what the task asks for, if it asks for a pair and this one is wrong.
-    #[must_use]
     pub fn objection(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> Option<String> {
         let (Condition::Chosen(_), [Some(a), Some(b)]) = (self, chosen) else { return None };
         if a.max(b) >= run.trace().len() || self.holds(run, chosen) {
@@ -241,7 +238,6 @@ impl Condition {
     }
 
     /// Whether it holds at the cursor, with the events that are chosen.
-    #[must_use]
     pub fn holds(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> bool {
         match self {
             Condition::Event(event) => event.find(run).is_some_and(|id| id < run.position()),

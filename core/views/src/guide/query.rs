@@ -93,7 +93,6 @@ impl Query {
     }
 
     /// The events that it is about: they are shown when the answer is.
-    #[must_use]
     pub fn events(&self) -> Vec<&EventRef> {
         match self {
             Query::Relation(a, b) => vec![a, b],
@@ -104,7 +103,6 @@ impl Query {
     }
 
     /// Whether its answer is a clock, which stands at the event and must be covered.
-    #[must_use]
     pub fn is_clock(&self) -> bool {
         matches!(self, Query::Clock(_) | Query::Stamp(_) | Query::Lamport(_))
     }
@@ -224,7 +222,6 @@ fn field(whole: &Run, id: RecordId, node: &str, name: &str) -> Result<String, St
 
 impl Answer {
     /// What a person would give who knows: a text for each field, or the texts in their order.
-    #[must_use]
     pub fn given(&self) -> Vec<String> {
         match self {
             Answer::Clock(_, numbers) => numbers.iter().map(u32::to_string).collect(),
@@ -236,7 +233,6 @@ impl Answer {
     }
 
     /// Whether what was given is right.
-    #[must_use]
     pub fn is_right(&self, given: &[String]) -> bool {
         let plain = |text: &String| text.trim().trim_matches('"').to_string();
         let number = |text: &String| text.trim().parse::<u64>().ok();
@@ -250,7 +246,6 @@ impl Answer {
     }
 
     /// The answer for people.
-    #[must_use]
     pub fn text(&self) -> String {
         match self {
             Answer::Clock(_, numbers) => clock::text(numbers),

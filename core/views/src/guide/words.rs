@@ -150,13 +150,11 @@ impl EventRef {
     }
 
     /// Every event that fits, whichever is meant.
-    #[must_use]
     pub fn all(&self, run: &Run) -> Vec<RecordId> {
         (0..run.trace().len()).filter(|&id| self.fits(run, id)).collect()
     }
 
     /// The event that is meant.
-    #[must_use]
     pub fn find(&self, run: &Run) -> Option<RecordId> {
         let all = self.all(run);
         match self.nth {

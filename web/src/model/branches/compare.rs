@@ -57,7 +57,6 @@ pub(crate) enum OtherClock {
 
 impl Compare {
     /// Compares a run with that of another branch, up to a time at least.
-    #[must_use]
     pub(crate) fn new(shown: &Run, other: BranchId, mut run: Run, until_us: u64) -> Compare {
         let end_us = |run: &Run| {
             let known = run.trace().last_us();
@@ -76,7 +75,6 @@ impl Compare {
     }
 
     /// Where its clock stands while the one of the run that is shown stands somewhere, in microseconds.
-    #[must_use]
     pub(crate) fn now_us(&self, shown_us: f64) -> f64 {
         self.own_us.map_or(shown_us, |us| us as f64)
     }
@@ -122,7 +120,6 @@ fn same(a: &Run, i: RecordId, b: &Run, j: RecordId) -> bool {
 }
 
 /// The first record at which two runs differ.
-#[must_use]
 pub(crate) fn first_difference(a: &Run, b: &Run) -> Option<Difference> {
     let (len_a, len_b) = (a.trace().len(), b.trace().len());
     let record = (0..len_a.max(len_b)).find(|&id| id >= len_a || id >= len_b || !same(a, id, b, id))?;

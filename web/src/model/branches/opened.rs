@@ -21,7 +21,6 @@ pub(crate) struct Opened {
 
 impl Opened {
     /// As JSON text; without what is in it where there is no `room` for that.
-    #[must_use]
     pub(crate) fn to_json(&self, room: bool) -> String {
         let mut o = JsonObject::new();
         o.text("format", FORMAT).text("name", &self.name).text("how", &self.how);

@@ -41,7 +41,6 @@ pub(crate) struct Saved {
 
 impl Saved {
     /// As JSON text.
-    #[must_use]
     pub(crate) fn to_json(&self) -> String {
         let branch = |b: &Branch| {
             let mut o = JsonObject::new();

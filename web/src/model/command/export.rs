@@ -44,7 +44,6 @@ pub(crate) struct Choice {
 
 impl Choice {
     /// What is offered first.
-    #[must_use]
     pub(crate) fn first(theme: Theme) -> Choice {
         Choice {
             form: Form::Svg,
@@ -60,20 +59,17 @@ impl Choice {
     }
 
     /// A figure for a report, without further questions.
-    #[must_use]
     pub(crate) fn figure() -> Choice {
         let first = Choice::first(Theme::Print);
         Choice { form: Form::Png, what: What::Telling, size: Some(Preset::Page), caption: true, ..first }
     }
 
     /// Whether it is a picture.
-    #[must_use]
     pub(crate) fn is_picture(&self) -> bool {
         self.form.source() == Source::Scene
     }
 
     /// Whether it is a text that other programs read, and can be copied as one.
-    #[must_use]
     pub(crate) fn is_text(&self) -> bool {
         !matches!(self.form, Form::Png | Form::Pdf)
     }

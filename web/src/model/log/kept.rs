@@ -30,7 +30,6 @@ pub(crate) struct Again {
 
 impl Desk {
     /// The log with how it is read, as JSON text; nothing where no log is open. Without its text where there is no `room` for that.
-    #[must_use]
     pub(crate) fn to_keep(&self, room: bool) -> Option<String> {
         if !self.open {
             return None;

@@ -44,7 +44,6 @@ pub(crate) fn read_millis(text: &str) -> Result<u64, InputError> {
 
 impl Session {
     /// All acts of the branch, in the order of their times.
-    #[must_use]
     pub(crate) fn act_rows(&self) -> Vec<ActRow> {
         let acts = &self.run.scenario().acts;
         let by_hand = self.tree.by_hand(acts);

@@ -46,7 +46,6 @@ impl Session {
     }
 
     /// Where the run is going and where it is, in microseconds, while it goes ahead.
-    #[must_use]
     pub(crate) fn ahead(&self) -> Option<(f64, f64)> {
         self.ahead.map(|goal| (goal, self.run.now_us() as f64))
     }

@@ -54,13 +54,11 @@ pub(crate) struct History {
 
 impl History {
     /// What would be taken back.
-    #[must_use]
     pub(crate) fn last(&self) -> Option<&str> {
         self.past.last().map(|m| m.what.as_str())
     }
 
     /// What would be done again.
-    #[must_use]
     pub(crate) fn next(&self) -> Option<&str> {
         self.future.last().map(|m| m.what.as_str())
     }
@@ -189,7 +187,6 @@ impl Session {
     }
 
     /// Whether acting now would change a future that is known.
-    #[must_use]
     pub(crate) fn in_the_past(&self) -> bool {
         let position = self.run.position();
         let anchored = |when: When| matches!(when, When::After(id) if id >= position);
@@ -339,7 +336,6 @@ impl Session {
     }
 
     /// Everything that a reload needs.
-    #[must_use]
     pub(crate) fn saved(&mut self, hash: String) -> Saved {
         let moment = self.moment(String::new());
         let (at_us, position) = (moment.at_us as u64, moment.position);
@@ -347,7 +343,6 @@ impl Session {
     }
 
     /// Comes back to what was kept, standing still.
-    #[must_use]
     pub(crate) fn restored(saved: Saved) -> Session {
         let mut session = Session::new((*saved.tree.current().scenario).clone());
         session.tree = saved.tree;
@@ -403,7 +398,6 @@ impl Session {
     }
 
     /// What a link holds besides the scenario and the time, in pairs of key and value.
-    #[must_use]
     pub(crate) fn link_pairs(&self) -> Kept {
         let mut pairs = Kept::new();
         let mut put = |key: &str, value: String| pairs.push((key.to_string(), value));

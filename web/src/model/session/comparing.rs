@@ -21,7 +21,6 @@ impl Session {
     }
 
     /// The future that is not shown: that of the branch from which this one was made, else of the last one made from it.
-    #[must_use]
     pub(crate) fn other_future(&self) -> Option<BranchId> {
         let shown = self.tree.current();
         let children = || self.tree.branches().iter().rev().find(|b| b.parent == Some(shown.id));

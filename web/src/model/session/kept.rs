@@ -62,7 +62,6 @@ impl Session {
     /// How it looks. Keys: `l` clocks, `a` axis, `w` stretch, `f` whether it follows now, `p` speed, `h` hidden sorts;
     /// and where they are not as usual, `d` direction, `o` order of the lanes, `c` collapsed lanes, `r` routine messages
     /// brought out of the folds of the story, `q` search, `i` the events that are chosen.
-    #[must_use]
     pub(crate) fn kept(&self) -> Kept {
         let labels = LABELS.iter().find(|(l, _)| *l == self.labels).map_or("none", |(_, name)| name);
         let axis = AXES.iter().find(|(axis, _)| *axis == self.axis).map_or("time", |(_, name)| name);

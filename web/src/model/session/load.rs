@@ -41,7 +41,6 @@ impl Session {
     }
 
     /// Whether a load goes on.
-    #[must_use]
     pub(crate) fn is_loading(&self) -> bool {
         self.load.as_ref().is_some_and(|load| load.stage == Stage::Running)
     }

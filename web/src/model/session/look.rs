@@ -30,13 +30,11 @@ pub(crate) struct Finder {
 
 impl Finder {
     /// Place of the hit that is shown, counted from 1.
-    #[must_use]
     pub(crate) fn place(&self) -> Option<usize> {
         self.search.hits().binary_search(&self.current?).ok().map(|i| i + 1)
     }
 
     /// Whether there is more to look at.
-    #[must_use]
     pub(crate) fn is_working(&self) -> bool {
         !self.done && !self.stopped && self.trouble.is_none()
     }
@@ -70,7 +68,6 @@ pub(crate) struct Look {
 
 impl Look {
     /// What stays when the same lab is opened again; its lanes only where they are the same.
-    #[must_use]
     pub(crate) fn again(&self, same_lanes: bool) -> Look {
         let lanes = |lanes: &Vec<NodeId>| if same_lanes { lanes.clone() } else { Vec::new() };
         let (collapsed, order) = (lanes(&self.collapsed), lanes(&self.order));
@@ -83,13 +80,11 @@ impl Look {
     }
 
     /// The lanes of so many, in the order in which they stand.
-    #[must_use]
     pub(crate) fn lanes(&self, count: usize) -> Vec<NodeId> {
         lane_order(count, &self.order)
     }
 
     /// The cut as it is drawn.
-    #[must_use]
     pub(crate) fn cut_line(&self) -> Option<CutLine> {
         self.cut.as_ref().map(|cut| CutLine {
             handles: cut.handles.clone(),
@@ -241,7 +236,6 @@ fn units_of(s: &Session, id: RecordId) -> f64 {
 }
 
 /// The first record after a place of the axis.
-#[must_use]
 pub(crate) fn bound_at(s: &Session, units: f64) -> RecordId {
     s.index.bound_at(s.axis, s.run.trace(), units)
 }
@@ -293,13 +287,11 @@ pub(super) fn keep_cut(s: &mut Session, before: Axis) {
 }
 
 /// A message in a few words.
-#[must_use]
 pub(crate) fn message_words(s: &Session, id: MessageId) -> String {
     lightcone_core::views::diagram::words::message(&s.run, id)
 }
 
 /// What the cut is like, in a sentence.
-#[must_use]
 pub(crate) fn verdict(s: &Session, cut: &CutTool) -> String {
     let Some(&(first, _)) = cut.report.backwards.first() else {
         return "Consistent: whatever is received inside was sent inside.".into();
@@ -313,7 +305,6 @@ pub(crate) fn verdict(s: &Session, cut: &CutTool) -> String {
 }
 
 /// Up to where the chosen lane is inside.
-#[must_use]
 pub(crate) fn chosen_words(s: &Session, cut: &CutTool) -> Option<String> {
     let (_, bound) = *cut.handles.get(usize::from(cut.chosen))?;
     let name = s.run.names().get(usize::from(cut.chosen))?;

@@ -14,14 +14,12 @@ const KNOWN_MAX: u32 = 50_000;
 
 impl Session {
     /// The moments of this scenario, if it is told step by step and is still the built-in one.
-    #[must_use]
     pub(crate) fn moments(&self) -> Vec<&'static Step> {
         let Some(builtin) = self.builtin() else { return Vec::new() };
         self.lab().spec().steps.iter().filter(|step| step.scenario == builtin.id).collect()
     }
 
     /// The chapters of the run as far as it is known, in the order of time.
-    #[must_use]
     pub(crate) fn chapters(&self) -> Vec<Moment> {
         let told = self.moments();
         if !told.is_empty() {
@@ -84,7 +82,6 @@ impl Session {
     }
 
     /// Who leads at the cursor, and who is for whom, in a sentence each; nothing where nobody counts votes.
-    #[must_use]
     pub(crate) fn election_words(&self) -> Option<String> {
         let spec = self.lab().spec().phases?;
         let at_us = self.view_us as u64;

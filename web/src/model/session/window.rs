@@ -38,7 +38,6 @@ impl Session {
     }
 
     /// Whether the diagram has another width than it had.
-    #[must_use]
     pub(crate) fn is_narrower_or_wider(&self, wide: f64) -> bool {
         (wide - self.usual.1).abs() >= 1.0
     }
@@ -103,13 +102,11 @@ impl Session {
     }
 
     /// The view clock in units of the axis.
-    #[must_use]
     pub(crate) fn now_units(&self) -> f64 {
         self.index.units_now(self.axis, self.run.trace(), self.frame.event, self.view_us)
     }
 
     /// Whether what only keeps the system going is folded.
-    #[must_use]
     pub(crate) fn folds(&self) -> bool {
         self.axis == Axis::Story && !self.routine
     }
@@ -120,7 +117,6 @@ impl Session {
     }
 
     /// End of the run in units of the axis.
-    #[must_use]
     pub(crate) fn end_units(&self) -> f64 {
         self.index.end(self.axis, self.end_us())
     }

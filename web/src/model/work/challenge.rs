@@ -125,7 +125,6 @@ impl Taken {
     }
 
     /// What the lab says of the scenario in which the switch shows, and the sorts of acts in it.
-    #[must_use]
     pub(crate) fn way(&self) -> Option<(&'static str, Vec<&'static str>)> {
         let lab = labs::find(self.lab)?;
         let builtin = lab.spec().scenario(self.switch.scenario)?;
@@ -142,7 +141,6 @@ impl Taken {
 
 impl Challenge {
     /// What was kept of earlier visits.
-    #[must_use]
     pub(crate) fn from_text(text: &str) -> Challenge {
         let (taken, solved): (Vec<&str>, Vec<&str>) =
             text.split_whitespace().take(SOLVED_MAX).partition(|word| word.starts_with(TAKEN));
@@ -151,7 +149,6 @@ impl Challenge {
     }
 
     /// What is to be kept.
-    #[must_use]
     pub(crate) fn text(&self) -> String {
         let open = self.taken.as_ref().filter(|taken| taken.broke.is_none());
         let taken = open.map(|taken| format!("{TAKEN}{}", card(taken.lab, taken.switch.name, taken.holds)));
@@ -159,13 +156,11 @@ impl Challenge {
     }
 
     /// Whether a card was solved, now or at an earlier visit.
-    #[must_use]
     pub(crate) fn is_solved(&self, lab: &str, switch: &str) -> bool {
         self.solved.contains(&card(lab, switch, false))
     }
 
     /// Whether the rule of a card was shown to be needed.
-    #[must_use]
     pub(crate) fn is_needed(&self, lab: &str, switch: &str) -> bool {
         self.solved.contains(&card(lab, switch, true))
     }
@@ -256,7 +251,6 @@ impl Challenge {
     }
 
     /// Whether the open run is that of the card, is not solved yet, and breaks a rule by now.
-    #[must_use]
     pub(crate) fn is_due(&self, session: &Session) -> bool {
         let Some(taken) = &self.taken else { return false };
         taken.broke.is_none()

@@ -12,7 +12,6 @@ const PARTS: &str = "diagram,transport";
 const HEIGHT_PX: u32 = 480;
 
 /// The line; `base` is the page's address up to `?` or `#`.
-#[must_use]
 pub(crate) fn html(s: &Session, base: &str, line: Line) -> String {
     let (link, at_ms, title) = (short_link(s), millis_text(s.view_us() as u64), escape(&s.title()));
     match line {

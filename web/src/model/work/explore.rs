@@ -59,7 +59,6 @@ pub(crate) struct Going {
 
 impl Going {
     /// Runs a second, once that can be said.
-    #[must_use]
     pub(crate) fn rate(&self) -> Option<f64> {
         let runs = self.tried - self.first?;
         (self.spent_ms > 0.0 && runs > 0).then(|| runs as f64 * 1000.0 / self.spent_ms)
@@ -161,7 +160,6 @@ fn origin(session: &Session) -> Origin {
 
 impl Explorer {
     /// What is broken on purpose in the runs of the search: as in the open run, until something else is chosen for it.
-    #[must_use]
     pub(crate) fn broken(&self, session: &Session) -> Vec<&'static str> {
         let here = origin(session);
         match &self.broken {
@@ -178,19 +176,16 @@ impl Explorer {
     }
 
     /// Whether a rule is watched.
-    #[must_use]
     pub(crate) fn watches(&self, session: &Session, rule: &str) -> bool {
         !self.unwatched(session).contains(&rule)
     }
 
     /// The name of the lab that it is about, where another one is open by now.
-    #[must_use]
     pub(crate) fn elsewhere(&self, session: &Session) -> Option<&'static str> {
         self.lab.filter(|lab| lab.id != session.lab().spec().id).map(|lab| lab.title)
     }
 
     /// Whether it goes on, perhaps standing still.
-    #[must_use]
     pub(crate) fn is_going(&self) -> bool {
         matches!(self.state, State::Going(_))
     }

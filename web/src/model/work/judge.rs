@@ -100,7 +100,6 @@ impl Bench {
     }
 
     /// What its tab keeps for a reload: a text that somebody has opened, and what it is held against.
-    #[must_use]
     pub(crate) fn to_keep(&self) -> Option<Opened> {
         let name = self.file.clone()?;
         Some(Opened { name, how: self.model.name().into(), text: Some(self.text.clone()) })
@@ -187,14 +186,12 @@ impl Bench {
     }
 
     /// What was found about a kind of consistency.
-    #[must_use]
     pub(crate) fn found(&self, consistency: Consistency) -> Option<&Found> {
         let place = self.model.consistencies().iter().position(|other| *other == consistency)?;
         self.found.get(place)
     }
 
     /// The judgements that are shown, the worst of them first.
-    #[must_use]
     pub(crate) fn judgements(&self) -> &[Judgement] {
         let all = match self.found(self.shown) {
             Some(Found::Parts(all)) => all.as_slice(),
@@ -208,7 +205,6 @@ impl Bench {
     }
 
     /// What there is to say about what is shown.
-    #[must_use]
     pub(crate) fn sentence(&self) -> String {
         match (self.found(self.shown), self.judgements().first()) {
             (Some(Found::Misfit(why)), _) => format!("{why}."),
@@ -218,7 +214,6 @@ impl Bench {
     }
 
     /// The operation that breaks what is shown.
-    #[must_use]
     pub(crate) fn broken(&self) -> Option<usize> {
         self.judgements().first()?.breaks.first().copied()
     }
@@ -246,7 +241,6 @@ impl Bench {
     }
 
     /// The operation behind the chosen one, or before it.
-    #[must_use]
     pub(crate) fn next(&self, forward: bool) -> Option<usize> {
         let mut shown: Vec<usize> =
             self.judgements().iter().flat_map(|judgement| judgement.operations.clone()).collect();

@@ -29,7 +29,6 @@ pub(crate) struct Picture {
 
 /// Lays a picture out. `seen` is the size of the diagram on the screen, in pixels; `link` is what a caption may say of where the
 /// run is.
-#[must_use]
 pub(crate) fn picture(s: &Session, choice: &Choice, seen: (f32, f32), link: Option<&str>) -> Picture {
     // Only what is seen is a picture of the moment: all else tells of the run as far as it is known.
     let whole = (choice.what != What::Seen && s.in_the_past()).then(|| {
@@ -63,7 +62,6 @@ pub(crate) fn picture(s: &Session, choice: &Choice, seen: (f32, f32), link: Opti
 
 impl Picture {
     /// The picture as a text, in the forms that are one.
-    #[must_use]
     pub(crate) fn text(&self, s: &Session, choice: &Choice) -> Option<String> {
         let (scene, theme, title) = (&self.scene, choice.theme, s.title());
         match choice.form {
@@ -108,7 +106,6 @@ fn for_paper(s: &Session, run: &Run, index: &Index, choice: &Choice, preset: Pre
 }
 
 /// What the screen shows, without the cursor; and where nothing is known behind that, only up to there.
-#[must_use]
 pub(crate) fn as_seen(s: &Session, (width, height): (f32, f32)) -> View {
     let mut view = s.view(width, height);
     view.now_us = None;
@@ -149,7 +146,6 @@ fn for_screen(s: &Session, run: &Run, index: &Index, choice: &Choice, size: (f32
 }
 
 /// Which records a text is made of.
-#[must_use]
 pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
     let (trace, everything) = (s.run().trace(), Vec::new());
     let (from_us, to_us) = choice.stretch_us;
@@ -178,7 +174,6 @@ pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
 }
 
 /// The shortest link to what is open, behind `#`: a name where nothing was done to a built-in scenario, else the run itself.
-#[must_use]
 pub(crate) fn short_link(s: &Session) -> String {
     let (lab, mut now) = (s.lab().spec().id, s.scenario());
     if let Some(builtin) = s.builtin()
@@ -194,7 +189,6 @@ pub(crate) fn short_link(s: &Session) -> String {
 }
 
 /// The link for a caption, where it is short enough for one; `base` is the page's address before `#`.
-#[must_use]
 pub(crate) fn caption_link(s: &Session, base: &str) -> Option<String> {
     let link = format!("{base}#{}", short_link(s));
     (link.chars().count() <= CAPTION_LINK_CHARS).then_some(link)

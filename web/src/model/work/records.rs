@@ -20,13 +20,11 @@ pub(crate) struct Chosen {
 
 impl Chosen {
     /// How many records are looked at, at most.
-    #[must_use]
     pub(crate) fn len(&self) -> u32 {
         self.end - self.first
     }
 
     /// The numbers of the records in a run.
-    #[must_use]
     pub(crate) fn ids(&self, run: &Run) -> Vec<RecordId> {
         let only = (!self.past_of.is_empty()).then(|| Index::only_of(run, Only::past_of(run, &self.past_of)));
         let hidden = |id: RecordId| {

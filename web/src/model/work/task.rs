@@ -48,7 +48,6 @@ enum State {
 
 impl Task {
     /// Reads a piece of work. What cannot be read is told by the first step.
-    #[must_use]
     pub(crate) fn read(text: &str) -> Task {
         let state = Job::read(text).map_or_else(|e: InputError| State::Wrong(e.to_string()), begin);
         Task(state)

@@ -29,7 +29,6 @@ impl SceneRef {
     }
 
     /// Where the pointer is, while it is on the diagram.
-    #[must_use]
     pub(crate) fn pointer(&self) -> Option<Point> {
         self.1.at.get()
     }

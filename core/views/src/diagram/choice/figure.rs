@@ -10,6 +10,7 @@ use lightcone_trace::frame::Frame;
 use lightcone_trace::{Kind, NodeId, RecordId};
 use std::collections::BTreeSet;
 use std::iter;
+use strum::VariantArray;
 
 /// Size of the smallest type of a picture, in its own units.
 const TYPE: f32 = layout::SMALL;
@@ -48,7 +49,8 @@ const LENGTHS: [f64; 3] = [1.0, 0.75, SHORTEST];
 const SHORTEST: f64 = 0.5;
 
 /// A size of figures.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Preset {
     /// One column of a paper: 85 mm, type of 8 pt.
     Column,
@@ -60,20 +62,14 @@ pub enum Preset {
 
 impl Preset {
     /// All of them.
-    pub const ALL: [Preset; 3] = [Preset::Column, Preset::Page, Preset::Slide];
+    pub const ALL: [Preset; Preset::VARIANTS.len()] = *Preset::VARIANTS.first_chunk().unwrap();
 
     /// Its name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Preset::Column => "column",
-            Preset::Page => "page",
-            Preset::Slide => "slide",
-        }
+        self.into_str()
     }
 
     /// Its width, in millimetres.
-    #[must_use]
     pub const fn width_mm(self) -> f32 {
         match self {
             Preset::Column => 85.0,
@@ -83,7 +79,6 @@ impl Preset {
     }
 
     /// Its smallest type, in points.
-    #[must_use]
     pub const fn type_pt(self) -> f32 {
         match self {
             Preset::Column => 8.0,
@@ -93,14 +88,12 @@ impl Preset {
     }
 
     /// Its width in units of the picture, of which the smallest type has as many as everywhere.
-    #[must_use]
     pub fn width(self) -> f32 {
         self.width_mm() / 25.4 * 72.0 / self.type_pt() * TYPE
     }
 }
 
 /// A picture of a run, or of the part of it that tells most, in a size for reports.
-#[must_use]
 pub fn figure(run: &Run, index: &Index, axis: Axis, preset: Preset, stretch: Option<(f64, f64)>) -> View {
     let stretches = match stretch {
         Some(stretch) => vec![stretch],

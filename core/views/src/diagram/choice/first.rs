@@ -12,14 +12,12 @@ const MARGINS: (f64, f64) = (-0.02, 1.03);
 const RECORDS_MAX: u32 = 1_000;
 
 /// The stretch of an axis in which a run of some length is seen as a whole.
-#[must_use]
 pub fn around(length: f64) -> (f64, f64) {
     (MARGINS.0 * length, MARGINS.1 * length)
 }
 
 /// Shortly before the first message of a scenario's run is sent: half of the time since what came before it, in whole milliseconds
 /// as microseconds; 0 where nothing is sent.
-#[must_use]
 pub fn first_moment(scenario: &Scenario) -> u64 {
     let mut run = Run::new(scenario.clone());
     run.seek_time(scenario.until_us, RECORDS_MAX);
@@ -31,7 +29,6 @@ pub fn first_moment(scenario: &Scenario) -> u64 {
 }
 
 /// A run that has been made up to some time, as a picture of some size in pixels.
-#[must_use]
 pub fn first_view(run: &Run, at_us: u64, width: f32, height: f32) -> (Index, View) {
     let scenario = run.scenario();
     let (from, to) = around(scenario.until_us as f64);

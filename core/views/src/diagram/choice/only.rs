@@ -27,7 +27,6 @@ impl Only {
     }
 
     /// The causal past of events, themselves included.
-    #[must_use]
     pub fn past_of(run: &Run, events: &[RecordId]) -> Only {
         let trace = run.trace();
         Only::of(run, |id| {
@@ -114,19 +113,16 @@ impl Only {
     }
 
     /// Whether a record is left out.
-    #[must_use]
     pub fn leaves_out(&self, id: RecordId) -> bool {
         !self.records.get(id as usize).copied().unwrap_or_default()
     }
 
     /// The lanes on which nothing is kept.
-    #[must_use]
     pub fn lanes_left_out(&self) -> Vec<NodeId> {
         (0..self.lanes.len()).filter(|&i| !self.lanes[i]).map(|i| i as NodeId).collect()
     }
 
     /// The first record that is kept, and the last one.
-    #[must_use]
     pub fn ends(&self) -> Option<(RecordId, RecordId)> {
         let first = self.records.iter().position(|kept| *kept)?;
         let last = self.records.iter().rposition(|kept| *kept)?;

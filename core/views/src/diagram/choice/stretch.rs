@@ -5,7 +5,6 @@ use lightcone_engine::Run;
 
 /// Where a stretch from one time to another, in microseconds, begins and ends in units of an axis. On the axes on which time has
 /// no length of its own, what happens at both ends is inside.
-#[must_use]
 pub fn stretch(run: &Run, index: &Index, axis: Axis, from_us: u64, to_us: u64) -> (f64, f64) {
     let until_us = run.scenario().until_us;
     let place = |us: u64| index.units_at(axis, run.trace(), us as f64);

@@ -27,7 +27,6 @@ pub struct Usual {
 
 /// How a scenario's run is looked at: told as a story where busy instants lie between idle stretches or
 /// there is much to be seen, else in time.
-#[must_use]
 pub fn usual(scenario: &Scenario) -> Usual {
     let until_us = scenario.until_us;
     let mut run = Run::new(scenario.clone());

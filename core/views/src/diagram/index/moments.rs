@@ -150,7 +150,6 @@ impl What {
 
 impl Index {
     /// The record that decides a phase: the one that makes its leader, or the last vote if nobody wins.
-    #[must_use]
     pub fn deciding(&self, run: &Run, phase: usize) -> Option<RecordId> {
         let phases = self.phases();
         let here = phases.get(phase)?;
@@ -175,7 +174,6 @@ impl Index {
     }
 
     /// The moments of a run as far as it is known, in the order of time.
-    #[must_use]
     pub fn moments(&self, run: &Run) -> Vec<Moment> {
         let at_us = |id: RecordId| run.trace().record(id).at_us;
         let mut all: Vec<_> = self.moments.all.iter().copied().filter(|(id, _)| *id < run.trace().len()).collect();

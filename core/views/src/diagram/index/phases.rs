@@ -19,7 +19,6 @@ pub struct Phase {
 
 impl Phase {
     /// What it is, in words.
-    #[must_use]
     pub fn text(&self, spec: &Phases, names: &[String]) -> String {
         match self.leader {
             Some(leader) => format!("{} {}, {} leads", spec.word, self.number, names[usize::from(leader)]),

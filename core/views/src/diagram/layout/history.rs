@@ -111,7 +111,6 @@ pub struct HistoryLook {
 
 impl HistoryMap {
     /// Works out where everything stands: the operations of each judgement, one under the other.
-    #[must_use]
     pub fn new(history: &History, judgements: &[Judgement]) -> HistoryMap {
         let mut map = HistoryMap::default();
         for judgement in judgements {
@@ -178,13 +177,11 @@ impl HistoryMap {
     }
 
     /// Width and height of the whole chart, in pixels, where a part of it is so wide.
-    #[must_use]
     pub fn extent(&self, width: f32) -> Point {
         (self.left(width) + self.width + MARGIN_PX, self.head() + self.height + MARGIN_PX)
     }
 
     /// The bar of an operation with its words, in the picture.
-    #[must_use]
     pub fn place(&self, look: &HistoryLook, operation: usize) -> Option<Rect> {
         let bar = self.bars.iter().find(|bar| bar.operation == operation)?;
         let (x, y) = self.origin(look);
@@ -192,7 +189,6 @@ impl HistoryMap {
     }
 
     /// The operation at a point of the picture.
-    #[must_use]
     pub fn operation_at(&self, look: &HistoryLook, at: Point) -> Option<usize> {
         let (left, top) = self.origin(look);
         if at.0 < self.left(look.size.0) - GAP_PX || at.1 < self.head() {
@@ -209,7 +205,6 @@ impl HistoryMap {
     }
 
     /// Lays out a part.
-    #[must_use]
     pub fn lay_out(&self, look: &HistoryLook) -> Scene {
         let (left, head) = (self.left(look.size.0), self.head());
         let plot = Rect { x: left, y: head, w: (look.size.0 - left).max(0.0), h: (look.size.1 - head).max(0.0) };
@@ -462,7 +457,6 @@ fn faults(history: &History, axis: &Axis) -> Vec<(f32, f32, usize, String)> {
 }
 
 /// Lays out a whole chart, as wide and as high as it is.
-#[must_use]
 pub fn lay_out_history(history: &History, judgements: &[Judgement]) -> Scene {
     let map = HistoryMap::new(history, judgements);
     let size = map.extent(f32::MAX);

@@ -86,7 +86,6 @@ pub struct LogLook<'a> {
 
 impl LogMap {
     /// Works out where everything stands.
-    #[must_use]
     pub fn new(execution: &Execution) -> LogMap {
         let placed = execution.placed();
         let mut by_step: Vec<u32> = (0..placed.len() as u32).collect();
@@ -134,25 +133,21 @@ impl LogMap {
     }
 
     /// The first step of the folded stretch in which an event lies, if it lies in one.
-    #[must_use]
     pub fn folded(&self, event: u32) -> Option<u32> {
         self.axis.fold_of(self.step(event)).map(|fold| fold.from)
     }
 
     /// How many steps have room: all of them where nothing is folded.
-    #[must_use]
     pub fn length(&self) -> f32 {
         self.axis.length()
     }
 
     /// Where a step stands, counted in steps of the picture from its left.
-    #[must_use]
     pub fn place_of(&self, step: u32) -> f32 {
         self.axis.place(step)
     }
 
     /// The first step that stands behind a place, counted in steps of the picture from its left.
-    #[must_use]
     pub fn behind(&self, place: f32) -> u32 {
         self.axis.behind(place).min(self.steps())
     }
@@ -164,25 +159,21 @@ impl LogMap {
     }
 
     /// Length of the longest chain of events.
-    #[must_use]
     pub fn steps(&self) -> u32 {
         self.by_step.last().map_or(0, |n| self.placed[*n as usize].step)
     }
 
     /// The step of an event, counted from 1.
-    #[must_use]
     pub fn step(&self, event: u32) -> u32 {
         self.placed[event as usize].step
     }
 
     /// The events of other hosts of which one is the first at its host to know.
-    #[must_use]
     pub fn heard(&self, event: u32) -> &[(u32, bool)] {
         &self.placed[event as usize].heard
     }
 
     /// Width and height of the whole picture, in pixels, where a part of it is so wide.
-    #[must_use]
     pub fn extent(&self, execution: &Execution, look: &LogLook<'_>) -> (f32, f32) {
         let frame = Frame::new(execution, look);
         let width = frame.plot.x + self.length() * look.step_px + MARGIN_PX;
@@ -190,20 +181,17 @@ impl LogMap {
     }
 
     /// Where the lanes begin, in pixels from the left.
-    #[must_use]
     pub fn left(&self, execution: &Execution, look: &LogLook<'_>) -> f32 {
         Frame::new(execution, look).plot.x
     }
 
     /// Where an event stands in the whole picture, in pixels.
-    #[must_use]
     pub fn place(&self, execution: &Execution, look: &LogLook<'_>, event: u32) -> Point {
         let whole = LogLook { scroll: (0.0, 0.0), ..look.clone() };
         Frame::new(execution, &whole).at(self, execution, event)
     }
 
     /// Lays out a part.
-    #[must_use]
     pub fn lay_out(&self, execution: &Execution, look: &LogLook<'_>) -> Scene {
         let frame = Frame::new(execution, look);
         let mut scene = Scene {
@@ -329,7 +317,6 @@ impl LogMap {
 }
 
 /// Lays out an execution as a whole: as wide as its longest chain of events, or as its story, and as high as it has hosts.
-#[must_use]
 pub fn lay_out_log(execution: &Execution, story: bool) -> Scene {
     let mut map = LogMap::new(execution);
     map.tell(story.then_some(&[]));

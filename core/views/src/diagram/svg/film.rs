@@ -102,7 +102,6 @@ fn now(scene: &Scene, part: f32) -> (Point, Point) {
 }
 
 /// The picture when the line has come to a part of its way, from 0 to 1.
-#[must_use]
 pub fn moment(scene: &Scene, part: f32) -> Scene {
     let mut items = Vec::with_capacity(scene.items.len());
     for item in &scene.items {

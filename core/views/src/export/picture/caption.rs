@@ -14,7 +14,6 @@ const BELOW: f32 = 8.0;
 const MARGIN: f32 = 10.0;
 
 /// What stands under a figure: the lab, the scenario's title, the seed, and where the run can be opened, if that is to be said.
-#[must_use]
 pub fn words(run: &Run, link: Option<&str>) -> String {
     let scenario = run.scenario();
     let lab = scenario.lab.spec().title;
@@ -26,7 +25,6 @@ pub fn words(run: &Run, link: Option<&str>) -> String {
 }
 
 /// How much higher a picture of some width becomes by a caption, in pixels.
-#[must_use]
 pub fn height(width: f32, text: &str) -> f32 {
     ABOVE + LINE * lines(width, text).len() as f32 + BELOW
 }

@@ -49,13 +49,11 @@ impl Face<'_> {
 }
 
 /// Writes a scene as a document of one page.
-#[must_use]
 pub fn write(scene: &Scene, theme: Theme, title: &str, faces: Faces) -> Vec<u8> {
     write_pages(std::slice::from_ref(scene), theme, title, faces)
 }
 
 /// Writes scenes as a document, a page for each.
-#[must_use]
 pub fn write_pages(scenes: &[Scene], theme: Theme, title: &str, faces: Faces) -> Vec<u8> {
     let (catalog, pages, info, first) = (Ref::new(1), Ref::new(2), Ref::new(3), 4);
     let faces: Vec<(Face, i32)> =
@@ -119,7 +117,6 @@ fn used<'a>(scenes: &[Scene], faces: Faces<'a>) -> Vec<Face<'a>> {
 }
 
 /// The first character of a picture's texts that a face does not have: it is drawn as a box.
-#[must_use]
 pub fn lacks(scene: &Scene, face: &[u8]) -> Option<char> {
     let face = ttf_parser::Face::parse(face, 0).ok()?;
     let texts = scene.items.iter().filter_map(|item| match &item.shape {

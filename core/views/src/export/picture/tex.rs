@@ -38,7 +38,6 @@ const MACROS: &str = r"
 ";
 
 /// Writes a scene as a document of one page that is as large as the picture.
-#[must_use]
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
     let (w, h) = (n(scene.width * by), n(scene.height * by));

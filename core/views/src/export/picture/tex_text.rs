@@ -121,7 +121,6 @@ const fn symbol(c: char) -> Option<&'static str> {
 }
 
 /// A text for LaTeX. What these fonts cannot write is said by its number, `U+4E2D`.
-#[must_use]
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {

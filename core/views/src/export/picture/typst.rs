@@ -43,7 +43,6 @@ const WORDS: &str = r#"
 "#;
 
 /// Writes a scene as a document of one page that is as large as the picture.
-#[must_use]
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
     let (w, h) = (n(scene.width * by), n(scene.height * by));
@@ -78,7 +77,6 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
 }
 
 /// A text as a string of Typst.
-#[must_use]
 pub fn quote(text: &str) -> String {
     let mut out = String::from("\"");
     for c in text.chars() {

@@ -7,7 +7,6 @@ const BEHIND: usize = 6;
 
 /// The judgements with at most so many operations, and how many are left out: all where there are not more; else the part that says
 /// most against the history, and in it what led to the break.
-#[must_use]
 pub fn shown_of_history(history: &History, judgements: &[Judgement], most: usize) -> (Vec<Judgement>, usize) {
     let all: usize = judgements.iter().map(|judgement| judgement.operations.len()).sum();
     let Some(worst) = judgements.first().filter(|_| all > most) else { return (judgements.to_vec(), 0) };

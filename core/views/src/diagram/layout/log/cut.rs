@@ -27,7 +27,6 @@ pub struct LogCutReport {
 
 impl LogCut {
     /// A straight line at a place, in steps of the picture from its left.
-    #[must_use]
     pub fn straight(map: &LogMap, execution: &Execution, place: f32) -> LogCut {
         LogCut { outside: vec![map.axis.behind(place); execution.hosts.len()] }
     }
@@ -57,7 +56,6 @@ impl LogCut {
     }
 
     /// Which messages cross it.
-    #[must_use]
     pub fn report(&self, map: &LogMap, execution: &Execution) -> LogCutReport {
         let mut report = LogCutReport::default();
         for &(from, to, _) in &map.arrows {
