@@ -8,7 +8,7 @@ use crate::{film, picture};
 use clap::builder::TypedValueParser;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::engine::{Run, run};
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::diagram::{
@@ -30,7 +30,8 @@ const PLAY_SECONDS_MAX: u64 = 120;
 
 const WRONG_STRETCH: &str = "--from-ms must be before --to-ms";
 
-const LABELS: [Labels; 5] = [Labels::None, Labels::Lamport, Labels::Vector, Labels::Both, Labels::Own];
+const LABELS: [ClockLabels; 5] =
+    [ClockLabels::None, ClockLabels::Lamport, ClockLabels::Vector, ClockLabels::Both, ClockLabels::Own];
 
 #[derive(clap::Args)]
 #[command(after_help = "\
@@ -56,7 +57,7 @@ pub(crate) struct Options {
     story_of: Option<String>,
     /// Clocks beside the events [default: the lab's choice]
     #[arg(long, value_parser = one_of(["none", "lamport", "vector", "both", "own"], LABELS), help_heading = "Appearance")]
-    labels: Option<Labels>,
+    labels: Option<ClockLabels>,
     /// Colour theme
     #[arg(long, default_value = "light", value_parser = theme(), help_heading = "Appearance")]
     theme: Theme,

@@ -17,7 +17,7 @@ use lightcone_core::engine::shrink::{BUDGET, shrink};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
-use lightcone_core::tables::{Sort, Switch};
+use lightcone_core::tables::{RuleKind, Switch};
 use std::io::Write;
 use std::time::Instant;
 
@@ -153,7 +153,7 @@ fn row(lab: &'static dyn Lab, switch: &Switch, seeds: u64) -> String {
     let found = runs.iter().filter(|n| **n <= RUNS_MAX).count();
     let median = Some(runs[runs.len() / 2]).filter(|n| *n <= RUNS_MAX);
     let median = median.map_or(format!("over {RUNS_MAX}"), |n| n.to_string());
-    let sort = if switch.sort == Sort::Safety { "safety" } else { "liveness" };
+    let sort = if switch.sort == RuleKind::Safety { "safety" } else { "liveness" };
     let sizes = first.and_then(|scenario| shrink(&scenario, BUDGET)).map_or("– | – | – | –".into(), |s| {
         let (a, b) = (s.before, s.after);
         let sizes = [(a.acts, b.acts), (a.events as usize, b.events as usize), (a.processes, b.processes)];

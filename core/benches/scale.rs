@@ -79,12 +79,12 @@ fn scenario(load: &Load) -> Scenario {
 fn measure(load: &Load, records: u32) {
     let mut run = Run::new(scenario(load));
     let start = Instant::now();
-    run.keep_few(KEEP);
+    run.space_out_snapshots(KEEP);
     let until_us = run.scenario().until_us;
     while run.position() < records {
         let over = run.seek_time(until_us, STRETCH.min(records - run.position()));
         assert!(!over, "the scenario ends after {} records", run.position());
-        run.let_go(run.position().saturating_sub(KEEP));
+        run.discard_before(run.position().saturating_sub(KEEP));
     }
     assert_eq!(run.violations(), [], "nothing is broken");
     let (hash, seconds) = (run.hash(), start.elapsed().as_secs_f64());

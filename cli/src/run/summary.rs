@@ -5,7 +5,7 @@ use crate::terminal::{BAD, BOLD, FAINT, GOOD, printable, shell_word};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
 use lightcone_core::engine::Run;
-use lightcone_core::tables::Sort;
+use lightcone_core::tables::RuleKind;
 
 /// The summary, with ANSI styles, wrapped at `width` columns.
 pub(super) fn write(run: &Run, options: &Options, width: usize) -> String {
@@ -40,7 +40,7 @@ fn rules(run: &Run, settled: bool) -> Vec<String> {
     let (mut held, mut unchecked) = (Vec::new(), Vec::new());
     for rule in run.scenario().lab.spec().rules {
         if violations.iter().all(|violation| violation.rule != rule.name) {
-            let list = if settled || rule.sort == Sort::Safety { &mut held } else { &mut unchecked };
+            let list = if settled || rule.sort == RuleKind::Safety { &mut held } else { &mut unchecked };
             list.push(rule.name);
         }
     }

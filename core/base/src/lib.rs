@@ -8,11 +8,15 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 pub mod clock;
-pub mod draw;
 pub mod ids;
 pub mod json;
 pub mod log;
+pub mod random;
 pub mod sheet;
 pub mod tag;
 pub mod text;
 pub mod words;
+
+// Labs outside this repository use this name.
+#[doc(hidden)]
+pub use random as draw;

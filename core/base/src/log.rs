@@ -13,7 +13,7 @@ const SHORT: usize = if cfg!(test) { 64 } else { 256 };
 const LONG: usize = if cfg!(test) { 64 } else { 2048 };
 
 /// A log that belongs to a run.
-pub type Long<T> = Log<T, LONG>;
+pub type RunLog<T> = Log<T, LONG>;
 
 /// An append-only list in shared blocks.
 #[derive(Debug)]
@@ -129,7 +129,7 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
 
     /// Lets go of what stands before a position, as far as that are whole blocks, but for items that are still needed. What was needed at
     /// the last time and is not any more goes, too.
-    pub fn let_go(&mut self, before: usize, needed: &BTreeSet<usize>) {
+    pub fn discard_before(&mut self, before: usize, needed: &BTreeSet<usize>) {
         let blocks = (before / BLOCK).clamp(self.gone, self.full.len());
         self.needed = needed.range(..blocks * BLOCK).map(|place| (*place, self.at(*place).clone())).collect();
         self.full[self.gone..blocks].fill(Rc::default());
@@ -213,13 +213,13 @@ mod tests {
         let mut log: Log<u32> = Log::default();
         log.extend(&(0..1000).collect::<Vec<u32>>());
         let whole = log.clone();
-        log.let_go(700, &BTreeSet::from([3, 400, 699, 900]));
+        log.discard_before(700, &BTreeSet::from([3, 400, 699, 900]));
         let first = 700 / SHORT * SHORT;
         assert_eq!((log.first(), log.len(), *log.at(3), *log.at(400), *log.at(699)), (first, 1000, 3, 400, 699));
         assert!(log.iter_from(0).copied().eq(first as u32..1000));
         assert_eq!((log.partition_point(|&i| i < 800), log.partition_point(|&i| i < 5)), (800, first));
         log.push(1000);
-        log.let_go(SHORT, &BTreeSet::from([400]));
+        log.discard_before(SHORT, &BTreeSet::from([400]));
         assert_eq!((log.first(), *log.at(400), log.needed.len()), (first, 400, 1), "what went does not come back");
         assert_eq!((whole.first(), *whole.at(5)), (0, 5), "a copy keeps its own");
     }

@@ -17,10 +17,10 @@ pub use limits::{Fault, Limits};
 pub use search::{BATCH, Search, Tried};
 
 use crate::{Run, ViolationReport, run};
-use lightcone_base::draw::Dice;
+use lightcone_base::random::Dice;
 use lightcone_protocol::{Lab, ProcessInfo};
 use lightcone_scenario::Scenario;
-use lightcone_tables::{Delay, Fields, LinkChange, LinkRule, Operation, Setup, Sort};
+use lightcone_tables::{Delay, Fields, LinkChange, LinkRule, Operation, RuleKind, Setup};
 use lightcone_trace::frame::Mark;
 use lightcone_trace::{Act, NodeId, PlannedAct, When, Workload};
 
@@ -180,7 +180,7 @@ pub struct Found {
 /// A scenario that breaks a safety rule only while it settles, as one that breaks it by itself: settling is an act of it, and its end is the
 /// violation. Any other is as it was. With it, whether it still needs to settle.
 pub fn by_itself(scenario: &Scenario, rule: &str, settles: bool) -> (Scenario, bool) {
-    let is_liveness = scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == Sort::Liveness);
+    let is_liveness = scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness);
     if !settles || is_liveness {
         return (scenario.clone(), settles);
     }
@@ -207,7 +207,7 @@ fn judge(number: u64, scenario: Scenario, run: &Run, limits: &Limits) -> Option<
     let rule = scenario.lab.spec().rule(violation.rule);
     // What breaks only after the end of the scenario needs settling to be seen again.
     let late = run.trace().record(violation.id).at_us > scenario.until_us;
-    let liveness = late || rule.is_some_and(|r| r.sort == Sort::Liveness);
+    let liveness = late || rule.is_some_and(|r| r.sort == RuleKind::Liveness);
     Some(Found { number, scenario, violation, liveness })
 }
 

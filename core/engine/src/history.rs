@@ -1,7 +1,7 @@
 //! The trace together with what the protocol said, and how a record is put into words.
 
 use lightcone_base::json::{JsonObject, list, quote};
-use lightcone_base::log::Long;
+use lightcone_base::log::RunLog;
 use lightcone_protocol::machine::{Machine, Records};
 use lightcone_trace::{
     Act, Detail, DropReason, Kind, LAYER_LINK, LinkEvent, MessageId, NO_NODE, NONE, NodeId, NoteId, Record, RecordId,
@@ -15,7 +15,7 @@ use std::iter;
 pub(crate) struct History {
     /// The part that views read.
     pub(crate) trace: Trace,
-    pub(crate) details: Long<Detail>,
+    pub(crate) details: RunLog<Detail>,
     /// The protocol, with what it said.
     pub(crate) machine: Box<dyn Machine>,
     /// Requests whose records were let go, with what was asked for: somebody may still answer them.
@@ -24,7 +24,7 @@ pub(crate) struct History {
 
 impl History {
     pub(crate) fn new(machine: Box<dyn Machine>) -> History {
-        History { trace: Trace::new(machine.names().len()), details: Long::default(), machine, open: BTreeMap::new() }
+        History { trace: Trace::new(machine.names().len()), details: RunLog::default(), machine, open: BTreeMap::new() }
     }
 
     /// Remembers what was asked for before a record, where nobody has answered it before that: the records will be let go.

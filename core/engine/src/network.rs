@@ -1,6 +1,6 @@
 //! One-way links as they are at a moment of a run: what is set, what is cut, and what becomes of each message.
 
-use lightcone_base::draw::{Purpose, chance, draw, in_range};
+use lightcone_base::random::{Purpose, chance, draw, in_range};
 use lightcone_tables::{DELAY_US_MIN, Delay, LinkChange, LinkRule};
 
 /// Draws for frames of the link layer are counted from here, apart from those for messages.

@@ -111,7 +111,7 @@ impl Run {
 
     /// Lets go of what happened before a position, but for what is still needed. The cursor cannot go back there any more; the run goes on as
     /// it would have, with the same hash in the end. A little more may be kept than was asked for.
-    pub fn let_go(&mut self, before: u32) {
+    pub fn discard_before(&mut self, before: u32) {
         let before = before.min(self.position().saturating_sub(1));
         let start = self.snapshots.iter().rposition(|s| s.records <= before).unwrap_or(0);
         if start == 0 {
@@ -120,11 +120,11 @@ impl Run {
         self.snapshots.drain(..start);
         let Run { snapshots, history, let_go, .. } = self;
         let_go.take(history, snapshots[0].records);
-        snapshots[0].let_go(history);
+        snapshots[0].discard_before(history);
     }
 
     /// Makes snapshots so rarely that a few lie among so many records: what is enough where nobody goes back.
-    pub fn keep_few(&mut self, keep: u32) {
+    pub fn space_out_snapshots(&mut self, keep: u32) {
         if keep < u32::MAX {
             self.every = self.every.max((keep / 4).next_power_of_two());
         }
@@ -136,14 +136,14 @@ impl Run {
     /// # Errors
     /// What `look` says: the run stands still there.
     pub fn play<E>(&mut self, keep: u32, mut look: impl FnMut(&Run) -> Result<(), E>) -> Result<(), E> {
-        self.keep_few(keep);
+        self.space_out_snapshots(keep);
         loop {
             let over = self.seek_time(self.scenario.until_us, STRETCH);
             look(self)?;
             if over {
                 return Ok(());
             }
-            self.let_go(self.position().saturating_sub(keep));
+            self.discard_before(self.position().saturating_sub(keep));
         }
     }
 
@@ -151,11 +151,11 @@ impl Run {
     pub fn seek(&mut self, position: u32) {
         self.play_head(u64::MAX, position);
         let position = position.min(self.head.records).max(self.first());
-        if position == self.head.records && !self.head.quiet {
+        if position == self.head.records && !self.head.unrecorded_progress {
             self.past = None;
             return;
         }
-        let usable = |w: &&World| w.records < position || (w.records == position && !w.quiet);
+        let usable = |w: &&World| w.records < position || (w.records == position && !w.unrecorded_progress);
         let here = self.past.as_ref().filter(usable).map_or(0, |w| w.records);
         let snapshot =
             self.snapshots.iter().rposition(|s| s.records <= position).expect("the cursor stays behind the first one");

@@ -10,8 +10,8 @@
 mod acts;
 mod agenda;
 mod choose;
+mod discard;
 mod effects;
-mod let_go;
 pub(crate) mod link;
 mod queue;
 mod record;
@@ -234,7 +234,7 @@ pub(crate) struct World {
     /// Changes of bands so far.
     bands: u32,
     /// Something has happened since the last record that wrote none, such as an arrival at a paused process.
-    pub(crate) quiet: bool,
+    pub(crate) unrecorded_progress: bool,
     booted: u16,
     agenda: Agenda,
     queue: Queue,
@@ -283,7 +283,7 @@ impl World {
             details: 0,
             stamps: 0,
             bands: 0,
-            quiet: false,
+            unrecorded_progress: false,
             booted: 0,
             agenda: Agenda::default(),
             queue: Queue::default(),
@@ -335,9 +335,9 @@ impl World {
             if !self.advance_once(stage, limit_us) {
                 return false;
             }
-            self.quiet = true;
+            self.unrecorded_progress = true;
         }
-        self.quiet = false;
+        self.unrecorded_progress = false;
         self.look(stage, before);
         true
     }
@@ -359,7 +359,7 @@ impl World {
     /// Lets an act of the plan come right behind the last record, before everything else. False where the moment has to be
     /// made again for that: something has happened since, or other acts wait for the same record.
     pub(crate) fn interrupt(&mut self, index: u32) -> bool {
-        if self.quiet || self.agenda.begins_with_act() {
+        if self.unrecorded_progress || self.agenda.begins_with_act() {
             return false;
         }
         self.agenda.put(Job::Act(index));

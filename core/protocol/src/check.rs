@@ -5,7 +5,7 @@
 
 use crate::{Context, Protocol, Seen};
 use dyn_clone::DynClone;
-use lightcone_base::log::Long;
+use lightcone_base::log::RunLog;
 use lightcone_trace::{Detail, Record, RecordId, Trace};
 
 /// A broken rule, as a check reports it.
@@ -32,9 +32,9 @@ pub struct Past<'a, P: Protocol> {
     /// The records.
     pub trace: &'a Trace,
     /// What each message says.
-    pub messages: &'a Long<P::Message>,
-    pub(crate) details: &'a Long<Detail>,
-    pub(crate) notes: &'a Long<P::Note>,
+    pub messages: &'a RunLog<P::Message>,
+    pub(crate) details: &'a RunLog<Detail>,
+    pub(crate) notes: &'a RunLog<P::Note>,
 }
 
 impl<'a, P: Protocol> Past<'a, P> {

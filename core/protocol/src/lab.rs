@@ -16,7 +16,7 @@ pub struct Misfit {
     /// Name of the setting or the argument.
     pub name: &'static str,
     /// The way to what is wrong inside of it, such as `.counter` or `[2]`; empty where it is wrong as a whole.
-    pub way: String,
+    pub path: String,
     /// What is wrong, in a sentence.
     pub what: String,
 }
@@ -29,26 +29,26 @@ impl From<(&'static str, String)> for Misfit {
 
 impl fmt::Display for Misfit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}: {}", self.name, self.way, self.what)
+        write!(f, "{}{}: {}", self.name, self.path, self.what)
     }
 }
 
 impl Misfit {
     /// One that is wrong as a whole.
     pub fn new(name: &'static str, what: impl Into<String>) -> Misfit {
-        Misfit { name, way: String::new(), what: what.into() }
+        Misfit { name, path: String::new(), what: what.into() }
     }
 
     /// What is wrong inside a setting or an argument that is JSON of its own.
     pub fn inside(name: &'static str, error: InputError) -> Misfit {
-        let way = error.path.trim_start_matches('$');
-        let dot = if way.is_empty() || way.starts_with(['.', '[']) { "" } else { "." };
-        Misfit { name, way: format!("{dot}{way}"), what: error.what }
+        let path = error.path.trim_start_matches('$');
+        let dot = if path.is_empty() || path.starts_with(['.', '[']) { "" } else { "." };
+        Misfit { name, path: format!("{dot}{path}"), what: error.what }
     }
 
     /// The same as an error of the document in which the setting or the argument stands.
     pub fn at(self, place: &str) -> InputError {
-        InputError::new(format!("{place}.{}{}", self.name, self.way), self.what)
+        InputError::new(format!("{place}.{}{}", self.name, self.path), self.what)
     }
 }
 

@@ -10,7 +10,7 @@
 use super::{Broken, Crash, Misfit, Outlook, Situation, What};
 use dyn_clone::DynClone;
 use lightcone_base::json::JsonObject;
-use lightcone_base::log::Long;
+use lightcone_base::log::RunLog;
 use lightcone_base::sheet::Sheet;
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
@@ -115,15 +115,15 @@ pub trait Machine: DynClone {
     /// Forgets what the logs know of the time after a moment.
     fn cut(&mut self, interior: &dyn Interior);
     /// Forgets what the logs know of the time before a moment, but for these messages.
-    fn let_go(&mut self, interior: &dyn Interior, messages: &BTreeSet<usize>);
+    fn discard_before(&mut self, interior: &dyn Interior, messages: &BTreeSet<usize>);
 
     /// The protocol's own request.
     ///
     /// # Errors
     /// The argument and a sentence, where it makes no sense.
     fn request(&self, request: &RequestAct) -> Result<Request, Misfit>;
-    /// See [`Story::make_up`](super::Story::make_up).
-    fn make_up(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value>;
+    /// See [`Story::random_argument`](super::Story::random_argument).
+    fn random_argument(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value>;
     /// The name of a timer in the lab's table.
     fn timer_name(&self, timer: TimerId) -> &'static str;
     /// Whether a timer only keeps periodic traffic going.
@@ -196,5 +196,5 @@ pub struct Records<'a> {
     /// The records.
     pub trace: &'a Trace,
     /// What they know beyond their numbers.
-    pub details: &'a Long<Detail>,
+    pub details: &'a RunLog<Detail>,
 }

@@ -109,7 +109,12 @@ pub trait Story: Protocol {
 
     /// A value of an argument for a made-up request, where the general ones (another process, a short text) would
     /// not do. `bits` are 64 uniform bits for this argument of this request.
-    fn make_up(_ctx: &Context<Self>, _operation: &'static str, _param: &'static str, _bits: u64) -> Option<Value> {
+    fn random_argument(
+        _ctx: &Context<Self>,
+        _operation: &'static str,
+        _param: &'static str,
+        _bits: u64,
+    ) -> Option<Value> {
         None
     }
 

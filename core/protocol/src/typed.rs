@@ -10,7 +10,7 @@ use super::{
 };
 use borsh::BorshSerialize;
 use lightcone_base::json::JsonObject;
-use lightcone_base::log::Long;
+use lightcone_base::log::RunLog;
 use lightcone_base::sheet::Sheet;
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
@@ -25,8 +25,8 @@ use std::rc::Rc;
 pub(crate) struct Typed<P: Story> {
     ctx: Context<P>,
     /// What each message says.
-    messages: Long<P::Message>,
-    notes: Long<P::Note>,
+    messages: RunLog<P::Message>,
+    notes: RunLog<P::Note>,
     /// The timers that were armed in this run so far; a [`TimerId`] is a place here.
     timers: Vec<P::Timer>,
     /// Empty between two steps, and kept for its memory.
@@ -97,7 +97,7 @@ impl<P: Story> Interior for Inner<P> {
 }
 
 /// Puts an item into a log, unless this is a replay and it is there already, and counts it.
-fn note_down<T: Clone>(log: &mut Long<T>, count: &mut usize, item: T) -> u32 {
+fn note_down<T: Clone>(log: &mut RunLog<T>, count: &mut usize, item: T) -> u32 {
     if *count == log.len() {
         log.push(item);
     }
@@ -107,7 +107,7 @@ fn note_down<T: Clone>(log: &mut Long<T>, count: &mut usize, item: T) -> u32 {
 
 impl<P: Story> Typed<P> {
     pub(crate) fn new(ctx: Context<P>) -> Typed<P> {
-        Typed { ctx, messages: Long::default(), notes: Long::default(), timers: Vec::new(), out: Out::default() }
+        Typed { ctx, messages: RunLog::default(), notes: RunLog::default(), timers: Vec::new(), out: Out::default() }
     }
 
     fn note(&self, note: NoteId) -> &P::Note {
@@ -256,10 +256,10 @@ impl<P: Story> Machine for Typed<P> {
         self.notes.truncate(inner.notes);
     }
 
-    fn let_go(&mut self, interior: &dyn Interior, messages: &BTreeSet<usize>) {
+    fn discard_before(&mut self, interior: &dyn Interior, messages: &BTreeSet<usize>) {
         let inner = Inner::<P>::of(interior);
-        self.messages.let_go(inner.messages, messages);
-        self.notes.let_go(inner.notes, &BTreeSet::new());
+        self.messages.discard_before(inner.messages, messages);
+        self.notes.discard_before(inner.notes, &BTreeSet::new());
     }
 
     fn request(&self, request: &RequestAct) -> Result<Request, Misfit> {
@@ -267,8 +267,8 @@ impl<P: Story> Machine for Typed<P> {
         Ok(Rc::new(P::request(&self.ctx, request.node, request.operation.name, args)?))
     }
 
-    fn make_up(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        P::make_up(&self.ctx, operation, param, bits)
+    fn random_argument(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+        P::random_argument(&self.ctx, operation, param, bits)
     }
 
     fn timer_name(&self, timer: TimerId) -> &'static str {

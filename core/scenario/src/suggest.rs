@@ -12,7 +12,7 @@ const SUGGESTIONS_TRIED: u64 = 48;
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
 /// Values for an argument as a person would type them, the first one to begin with and each once.
 pub(super) fn suggestions(machine: &dyn Machine, operation: &Operation, param: &Param) -> Vec<String> {
-    let own = |number: u64| machine.make_up(operation.name, param.name, number.wrapping_mul(SPREAD));
+    let own = |number: u64| machine.random_argument(operation.name, param.name, number.wrapping_mul(SPREAD));
     let asked = Asked { roles: machine.roles(), node: NO_NODE };
     let first = own(0).or_else(|| made_up(param, asked, 0, 0));
     let mut found: Vec<String> = first.iter().map(|value| typed(param, value, machine.names())).collect();

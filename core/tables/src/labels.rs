@@ -2,7 +2,7 @@
 
 /// What stands beside the events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Labels {
+pub enum ClockLabels {
     /// Nothing.
     None,
     /// The Lamport stamp.

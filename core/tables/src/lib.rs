@@ -24,11 +24,15 @@ pub use builtin::Builtin;
 pub use diagram::DiagramStyle;
 pub use exercises::{ExerciseKind, Exercises, OwnExercise};
 pub use http::{HttpForm, HttpKey, Performer};
-pub use labels::Labels;
+pub use labels::ClockLabels;
 pub use load::{Group, Load, Loads, Share};
 pub use made_up::{Asked, made_up, typed};
 pub use network::{DELAY_US_MIN, Delay, LinkChange, LinkRule, MEAN_US_MAX, TIME_US_MAX, read_range};
 pub use params::{Fields, Param, Takes, Value, Values, read_node};
 pub use phases::Phases;
 pub use setup::Setup;
-pub use spec::{Fold, LabSpec, Operation, Rule, Sample, Series, Sort, Step, Switch, TimerSpec, listing};
+pub use spec::{Fold, LabSpec, Operation, Rule, RuleKind, Sample, Series, Step, Switch, TimerSpec, listing};
+
+// Labs outside this repository use these names.
+#[doc(hidden)]
+pub use {labels::ClockLabels as Labels, spec::RuleKind as Sort};

@@ -1,9 +1,9 @@
 //! Arguments that nobody has given: what a workload asks for, and what a form offers.
 
 use crate::{Param, Takes, Value};
-use lightcone_base::draw::in_range;
 use lightcone_base::ids::NodeId;
 use lightcone_base::json::{Payload, millis_text};
+use lightcone_base::random::in_range;
 
 /// Names and roles of the processes, and who is asked.
 #[derive(Clone, Copy, Debug)]

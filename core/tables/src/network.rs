@@ -1,7 +1,7 @@
 //! What links do to messages: delay, loss, duplication, order.
 
-use lightcone_base::draw::{exponential, in_range};
 use lightcone_base::json::{Doc, InputError, JsonObject, Object, millis_text, probability_text};
+use lightcone_base::random::{exponential, in_range};
 
 /// Longest delay and latest time: 1,000 hours. Keeps every sum of times far from overflow.
 pub const TIME_US_MAX: u64 = 3_600_000_000_000;

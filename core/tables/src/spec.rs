@@ -6,7 +6,7 @@
 use super::builtin::Builtin;
 use super::exercises::Exercises;
 use super::http::{self, HttpForm};
-use super::labels::Labels;
+use super::labels::ClockLabels;
 use super::load::Loads;
 use super::params::Param;
 use super::phases::Phases;
@@ -36,14 +36,14 @@ impl Operation {
 /// Whether a broken rule is seen at once or only when nothing moves any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
-pub enum Sort {
+pub enum RuleKind {
     /// Nothing bad ever happens: checked after every event.
     Safety,
     /// Something good happens in the end: checked after settling.
     Liveness,
 }
 
-impl Sort {
+impl RuleKind {
     /// `safety` or `liveness`.
     pub const fn name(self) -> &'static str {
         self.into_str()
@@ -56,7 +56,7 @@ pub struct Rule {
     /// Its name.
     pub name: &'static str,
     /// Safety or liveness.
-    pub sort: Sort,
+    pub sort: RuleKind,
     /// The rule in one sentence.
     pub says: &'static str,
     /// Where the literature says so.
@@ -66,12 +66,12 @@ pub struct Rule {
 impl Rule {
     /// One that is checked after every event.
     pub const fn safety(name: &'static str, says: &'static str, source: &'static str) -> Rule {
-        Rule { name, sort: Sort::Safety, says, source }
+        Rule { name, sort: RuleKind::Safety, says, source }
     }
 
     /// One that is checked after settling.
     pub const fn liveness(name: &'static str, says: &'static str, source: &'static str) -> Rule {
-        Rule { name, sort: Sort::Liveness, says, source }
+        Rule { name, sort: RuleKind::Liveness, says, source }
     }
 }
 
@@ -101,7 +101,7 @@ pub struct Switch {
     /// The rule that this offends.
     pub rule: &'static str,
     /// Safety or liveness.
-    pub sort: Sort,
+    pub sort: RuleKind,
     /// What the broken implementation does, in one sentence.
     pub says: &'static str,
     /// Id of a built-in scenario that shows the damage.
@@ -111,7 +111,7 @@ pub struct Switch {
 impl Switch {
     /// One whose damage is seen at once.
     pub const fn safety(name: &'static str, rule: &'static str, says: &'static str, scenario: &'static str) -> Switch {
-        Switch { name, rule, sort: Sort::Safety, says, scenario }
+        Switch { name, rule, sort: RuleKind::Safety, says, scenario }
     }
 
     /// One whose damage is seen after settling.
@@ -121,7 +121,7 @@ impl Switch {
         says: &'static str,
         scenario: &'static str,
     ) -> Switch {
-        Switch { name, rule, sort: Sort::Liveness, says, scenario }
+        Switch { name, rule, sort: RuleKind::Liveness, says, scenario }
     }
 }
 
@@ -209,7 +209,7 @@ pub struct LabSpec {
     /// Timers that a person may fire.
     pub timers: &'static [TimerSpec],
     /// Which clocks stand beside the events at first: those that the lab is about.
-    pub clocks: Labels,
+    pub clocks: ClockLabels,
     /// A short name for the protocol's own clock, where it is another one than the observer's vector clock.
     pub own_clock: Option<&'static str>,
     /// Requests in the HTTP form of the services that the lab models.
@@ -249,7 +249,7 @@ impl LabSpec {
         switches: &[],
         scenarios: &[],
         timers: &[],
-        clocks: Labels::None,
+        clocks: ClockLabels::None,
         own_clock: None,
         http: &[],
         buffers_on_disk: true,

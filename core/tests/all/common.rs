@@ -1,6 +1,6 @@
 //! What several tests share: random scenarios, traces read as an outsider reads them, and the shared data.
 
-use lightcone_core::base::draw::{Purpose, draw, in_range};
+use lightcone_core::base::random::{Purpose, draw, in_range};
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;

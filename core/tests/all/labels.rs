@@ -3,7 +3,7 @@
 use crate::common::on_all_processors;
 use lightcone_core::engine::Run;
 use lightcone_core::labs::{self, LABS};
-use lightcone_core::tables::{Builtin, Labels};
+use lightcone_core::tables::{Builtin, ClockLabels};
 use lightcone_core::views::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
 use lightcone_core::views::diagram::{Axis, Index, LOGICAL_STEP, Orientation, View, font, lay_out};
 
@@ -110,10 +110,10 @@ fn views(run: &Run, index: &Index, end_us: u64, now_us: u64) -> Vec<View> {
     let mut views = Vec::new();
     for orientation in [Orientation::Right, Orientation::Down] {
         for (width, height) in [(870.0, 430.0), (390.0, 300.0)] {
-            for labels in [Labels::Vector, Labels::Both, Labels::Own] {
+            for labels in [ClockLabels::Vector, ClockLabels::Both, ClockLabels::Own] {
                 for axis in [Axis::Time, Axis::Logical, Axis::Story] {
                     // On a bent axis clocks are as far apart as marks: one sort of them is enough.
-                    if axis == Axis::Story && labels != Labels::Vector {
+                    if axis == Axis::Story && labels != ClockLabels::Vector {
                         continue;
                     }
                     for zoom in [1.0, 4.0] {

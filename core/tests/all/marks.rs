@@ -5,7 +5,7 @@ use crate::common::{cases, on_all_processors, parse};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::LABS;
-use lightcone_core::tables::{Builtin, Labels, Setup};
+use lightcone_core::tables::{Builtin, ClockLabels, Setup};
 use lightcone_core::trace::Kind;
 use lightcone_core::views::diagram::scene::{EventPlace, Part, Scene, Shape};
 use lightcone_core::views::diagram::theme::{Ink, Theme};
@@ -26,7 +26,7 @@ fn views(run: &Run, index: &Index, end_us: u64, now_us: u64) -> Vec<View> {
                         height,
                         axis,
                         orientation,
-                        labels: Labels::Own,
+                        labels: ClockLabels::Own,
                         now_us: Some(now_us),
                         seen_us: Some(now_us),
                         ..View::whole(width, run.names().len(), -0.02 * span, 1.03 * span / zoom)

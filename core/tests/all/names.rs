@@ -41,7 +41,7 @@ fn shown(lab: &dyn Lab, builtin: &Builtin) -> Shown {
         height: SIZE.1,
         axis: usual.axis,
         folded: usual.axis == Axis::Story,
-        labels: if run.names().len() > 10 { lightcone_core::tables::Labels::None } else { lab.spec().clocks },
+        labels: if run.names().len() > 10 { lightcone_core::tables::ClockLabels::None } else { lab.spec().clocks },
         ..View::whole(SIZE.0, run.names().len(), from - 0.02 * span, from + 1.03 * span)
     };
     let windows = ((end / span).ceil() as usize).clamp(1, WINDOWS);

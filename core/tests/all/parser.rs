@@ -434,6 +434,7 @@ fn what_is_wrong_at_the_top_is_named_with_its_path() {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn what_is_wrong_in_an_act_is_named_with_its_path() {
     let at = "$.acts[0].act";
     for (text, path, what) in [

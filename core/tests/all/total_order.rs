@@ -4,7 +4,7 @@
 //! broken on purpose neither judge finds anything; with a switch on they find the same.
 
 use crate::common::{cases, read_lines};
-use lightcone_core::base::draw::Dice;
+use lightcone_core::base::random::Dice;
 use lightcone_core::engine::explore::random_scenario;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs;

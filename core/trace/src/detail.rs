@@ -4,7 +4,7 @@ use super::act::Act;
 use super::record::{DropReason, Record};
 use borsh::BorshSerialize;
 use lightcone_base::ids::{MessageId, NONE, NodeId, NoteId, RecordId, TimerId};
-use lightcone_base::log::Long;
+use lightcone_base::log::RunLog;
 use std::sync::Arc;
 
 /// What a record knows beyond its numbers. Of what a protocol says it has the place in the machine's log.
@@ -48,7 +48,7 @@ pub struct Violation {
 
 impl Detail {
     /// The detail of a record, if it has one.
-    pub fn of<'a>(details: &'a Long<Detail>, record: &Record) -> Option<&'a Detail> {
+    pub fn of<'a>(details: &'a RunLog<Detail>, record: &Record) -> Option<&'a Detail> {
         (record.detail != NONE).then(|| details.at(record.detail as usize))
     }
 

@@ -6,7 +6,7 @@
 use crate::frame::Band;
 use borsh::BorshSerialize;
 use lightcone_base::ids::{MessageId, NONE, NodeId, RecordId};
-use lightcone_base::log::Long;
+use lightcone_base::log::RunLog;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use strum::VariantArray;
@@ -155,12 +155,12 @@ pub struct BandChange {
 #[derive(Clone, Debug, Default)]
 pub struct Trace {
     /// All records, in order of happening.
-    pub records: Long<Record>,
+    pub records: RunLog<Record>,
     /// All messages, in order of sending.
-    pub messages: Long<Message>,
+    pub messages: RunLog<Message>,
     /// All changes of the processes' bands, in order.
-    pub bands: Long<BandChange>,
-    stamps: Long<u32>,
+    pub bands: RunLog<BandChange>,
+    stamps: RunLog<u32>,
     /// Number of stamp rows: kept, because dividing for it at every record is felt.
     rows: u32,
     width: usize,
@@ -281,16 +281,22 @@ impl Trace {
 
     /// Lets go of what was before a moment, given as the numbers of records, messages, stamps and changes of bands that there were, but for
     /// these records with their stamps, these messages and these rows of stamps.
-    pub fn let_go(&mut self, before: [u32; 4], records: &BTreeSet<usize>, messages: &BTreeSet<usize>, rows: &[u32]) {
+    pub fn discard_before(
+        &mut self,
+        before: [u32; 4],
+        records: &BTreeSet<usize>,
+        messages: &BTreeSet<usize>,
+        rows: &[u32],
+    ) {
         let [at, sent, stamped, bands] = before.map(|n| n as usize);
         let stamps = records.iter().map(|id| self.records.at(*id).stamp).filter(|row| *row != NONE);
         let width = self.width;
         let cells = |row: u32| (0..width).map(move |place| row as usize * width + place);
         let stamps: BTreeSet<usize> = stamps.chain(rows.iter().copied()).flat_map(cells).collect();
-        self.stamps.let_go(stamped * self.width, &stamps);
-        self.records.let_go(at, records);
-        self.messages.let_go(sent, messages);
-        self.bands.let_go(bands, &BTreeSet::new());
+        self.stamps.discard_before(stamped * self.width, &stamps);
+        self.records.discard_before(at, records);
+        self.messages.discard_before(sent, messages);
+        self.bands.discard_before(bands, &BTreeSet::new());
     }
 
     /// First record at or after a time.

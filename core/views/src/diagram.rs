@@ -29,7 +29,7 @@ pub use layout::{
 pub use overview::{Overview, lay_out_overview};
 pub use sorts::{LINK_LAYER, look_of_sort, sort_of_message, sort_of_record};
 
-use lightcone_tables::Labels;
+use lightcone_tables::ClockLabels;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 
 /// Which way time runs.
@@ -69,7 +69,7 @@ pub struct View {
     /// What the axis shows.
     pub axis: Axis,
     /// What stands beside the events.
-    pub labels: Labels,
+    pub labels: ClockLabels,
     /// The event whose light cones are shown.
     pub focus: Option<RecordId>,
     /// Two chosen events, compared with each other.
@@ -124,7 +124,7 @@ impl View {
             from,
             to,
             axis: Axis::Time,
-            labels: Labels::Vector,
+            labels: ClockLabels::Vector,
             focus: None,
             chosen: [None, None],
             now_us: None,

@@ -9,7 +9,7 @@ mod paper;
 mod plan;
 
 use given::Given;
-use lightcone_base::draw::{Dice, Purpose, draw};
+use lightcone_base::random::{Dice, Purpose, draw};
 use lightcone_engine::{Run, run};
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;

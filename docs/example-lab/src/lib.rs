@@ -21,7 +21,7 @@ mod tables;
 use borsh::BorshSerialize;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::protocol::{
-    BandOf, Context, Guard, Input, Lab, Misfit, Of, Out, ProcessInfo, Protocol, Seen, Story,
+    BandOf, Context, Guard, Input, Lab, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
 };
 use lightcone_core::tables::{LabSpec, Values};
 use lightcone_core::trace::frame::{Band, Cell, Field, Mark, Panel};
@@ -29,7 +29,7 @@ use lightcone_core::trace::{Kind, NodeId, RecordId};
 use std::collections::VecDeque;
 
 /// The lab. In core this would be a line of the registry.
-pub static LAB: &dyn Lab = &Of::<TokenRing>::NEW;
+pub static LAB: &dyn Lab = &LabFor::<TokenRing>::NEW;
 
 /// How long a request waits before the alarm, in microseconds: many rounds of a ring that works.
 const ALARM_US: u64 = 5_000_000;

@@ -12,7 +12,7 @@ pub(crate) mod possible;
 use crate::model::layout::{Edge, Slot, Stage};
 use crate::model::memory::FileId;
 use crate::model::{branches, load, log, memory};
-use lightcone_core::tables::{LabSpec, Labels};
+use lightcone_core::tables::{ClockLabels, LabSpec};
 use lightcone_core::trace::{Act, MessageId, NodeId, RecordId, Surgery};
 use lightcone_core::views::diagram::Axis;
 
@@ -126,7 +126,7 @@ pub(crate) enum Command {
     /// Follow the view clock again.
     Follow,
     /// What stands beside events.
-    Labels(Labels),
+    Labels(ClockLabels),
     /// What the axis shows.
     Axis(Axis),
     /// How the run is looked at.

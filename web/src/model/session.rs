@@ -32,7 +32,7 @@ use lightcone_core::labs;
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::frame::{FlightFrame, Frame, Panel, Status};
 use lightcone_core::trace::{Act, Kind, MessageId, PlannedAct, RecordId, Surgery, When, Which, causality};
 use lightcone_core::views::diagram::{self, Axis, Index, LINK_LAYER, Usual, View};
@@ -80,7 +80,7 @@ pub(crate) struct Session {
     /// What the axis shows.
     axis: Axis,
     /// What stands beside events.
-    labels: Labels,
+    labels: ClockLabels,
     /// How the run is looked at when nobody says how, and how wide the diagram is then, in pixels.
     usual: (Usual, f64),
     /// Whether what only keeps the system going is brought out of the folds of the story.
@@ -136,7 +136,7 @@ impl Session {
         let frame = run.frame();
         let index = Index::of(&run);
         let clocks = run.scenario().lab.spec().clocks;
-        let labels = if frame.processes.len() > 10 { Labels::None } else { clocks };
+        let labels = if frame.processes.len() > 10 { ClockLabels::None } else { clocks };
         let mut session = Session {
             frame,
             panels: OnceCell::new(),

@@ -6,7 +6,7 @@
 
 use super::{Limits, SPAN_US, random_within};
 use crate::Run;
-use lightcone_base::draw::Dice;
+use lightcone_base::random::Dice;
 use lightcone_protocol::How;
 use lightcone_scenario::Scenario;
 use lightcone_tables::LinkRule;

@@ -18,7 +18,7 @@ use crate::history::History;
 use crate::sim::{Plan, Stage, World};
 use crate::{Run, run};
 use known::Known;
-use lightcone_base::draw::{Dice, stir};
+use lightcone_base::random::{Dice, stir};
 use lightcone_base::words::grouped;
 use lightcone_scenario::Scenario;
 use lightcone_tables::LinkRule;

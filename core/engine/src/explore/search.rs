@@ -7,9 +7,9 @@ use super::coverage::{Coverage, Covering};
 use super::{Found, Limits, adversary, judge, one_lost, random_scenario, variant};
 use crate::{Run, run};
 use adversary::Start;
-use lightcone_base::draw::Dice;
+use lightcone_base::random::Dice;
 use lightcone_scenario::Scenario;
-use lightcone_tables::{Builtin, Setup, Sort};
+use lightcone_tables::{Builtin, RuleKind, Setup};
 use lightcone_trace::{Act, PlannedAct};
 use std::convert::Infallible;
 
@@ -174,7 +174,7 @@ impl Search {
         if self.plain || number % ONE_LOST != ONE_LOST - 1 {
             return None;
         }
-        let waits: Vec<&Telling> = self.telling.iter().filter(|telling| telling.sort == Sort::Liveness).collect();
+        let waits: Vec<&Telling> = self.telling.iter().filter(|telling| telling.sort == RuleKind::Liveness).collect();
         let (turn, rules) = (number / ONE_LOST, waits.len() as u64);
         let telling = waits[turn.checked_rem(rules)? as usize];
         let scenario = Scenario { acts: telling.requests.clone(), ..telling.base.clone() };
@@ -203,7 +203,7 @@ impl Search {
 #[derive(Clone, Debug)]
 struct Telling {
     /// What the rule is good for.
-    sort: Sort,
+    sort: RuleKind,
     /// The scenario that is searched, with the settings added under which the rule shows, where none was chosen; and as long.
     base: Scenario,
     /// What is asked for, and the timers that run out at times the scenario names.

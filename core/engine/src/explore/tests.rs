@@ -118,7 +118,7 @@ fn a_guided_search_sees_more_than_plain_random_runs() {
 fn each_switch_whose_damage_is_to_safety_is_found_within_two_hundred_runs() {
     let mut missed = Vec::new();
     for lab in LABS {
-        for switch in lab.spec().switches.iter().filter(|s| s.sort == Sort::Safety) {
+        for switch in lab.spec().switches.iter().filter(|s| s.sort == RuleKind::Safety) {
             let mut base = Scenario::empty(*lab);
             base.setup.turn(switch.name);
             let mut search = Search::new(base);

@@ -8,18 +8,18 @@ use lightcone_tables::Setup;
 use std::convert::Infallible;
 
 /// Plays a scenario and lets go of all but the newest records again and again; each record is told while it is there.
-fn let_go(scenario: Scenario, keep: u32) -> (Run, Vec<String>) {
+fn discard_before(scenario: Scenario, keep: u32) -> (Run, Vec<String>) {
     let (mut run, mut lines) = (Run::new(scenario), Vec::new());
     let Ok(()) = run.play(keep, |run| {
         lines.extend((lines.len() as u32..run.position()).map(|id| run.line(id)));
         Ok::<(), Infallible>(())
     });
-    run.let_go(run.position().saturating_sub(keep));
+    run.discard_before(run.position().saturating_sub(keep));
     (run, lines)
 }
 
 fn compare(scenario: &Scenario, keep: u32) {
-    let (mut whole, (mut rest, mut lines)) = (run(scenario.clone()), let_go(scenario.clone(), keep));
+    let (mut whole, (mut rest, mut lines)) = (run(scenario.clone()), discard_before(scenario.clone(), keep));
     let name = format!("{}, seed {}", scenario.lab.spec().id, scenario.seed);
     assert_eq!(whole.settle(), rest.settle(), "{name}");
     assert!(whole.frame() == rest.frame(), "{name} ends in another way");
@@ -47,7 +47,7 @@ fn a_run_that_lets_go_of_its_past_goes_on_as_the_whole_one() {
         for seed in 0..12 {
             let scenario = random_scenario(*lab, &Setup::default(), seed);
             compare(&scenario, 10);
-            gone += u32::from(let_go(scenario, 10).0.first() > 0);
+            gone += u32::from(discard_before(scenario, 10).0.first() > 0);
         }
     }
     assert!(gone > 40, "{gone} runs were long enough");

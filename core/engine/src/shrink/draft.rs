@@ -8,7 +8,7 @@
 use crate::explore::{Condition, Limits};
 use crate::{Run, ViolationReport};
 use lightcone_scenario::Scenario;
-use lightcone_tables::{Delay, LinkRule, Sort};
+use lightcone_tables::{Delay, LinkRule, RuleKind};
 use lightcone_trace::{Act, Kind, NO_NODE, NodeId, PlannedAct, Record, RecordId, Surgery, When, Which};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -275,5 +275,5 @@ pub(super) fn sort(steps: &mut [Step]) {
 
 /// Whether a rule is judged in the end.
 pub(super) fn needs_settling(scenario: &Scenario, rule: &str) -> bool {
-    scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == Sort::Liveness)
+    scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness)
 }

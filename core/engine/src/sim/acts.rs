@@ -2,7 +2,7 @@
 
 use super::queue::Due;
 use super::{Armed, Flight, Frame, Intake, Job, Load, Stage, World};
-use lightcone_base::draw::{Purpose, draw, in_range};
+use lightcone_base::random::{Purpose, draw, in_range};
 use lightcone_protocol::Crash;
 use lightcone_protocol::machine::Machine;
 use lightcone_tables::{Asked, made_up};
@@ -334,14 +334,20 @@ impl World {
         }
         let ask = |what: u32| draw(self.seed, Purpose::Workload, index as u32, what, number);
         let node = workload.nodes[in_range(ask(0), 0, workload.nodes.len() as u64 - 1) as usize];
-        let args = make_up(&*stage.history.machine, &workload, node, number, ask);
+        let args = random_argument(&*stage.history.machine, &workload, node, number, ask);
         let act = Arc::new(Act::Request(RequestAct { node, operation: workload.operation, args }));
         self.act(stage, &act);
     }
 }
 
 /// The arguments of a made-up request: those given, and for each other one a value that makes sense.
-fn make_up(machine: &dyn Machine, workload: &Workload, node: NodeId, number: u64, ask: impl Fn(u32) -> u64) -> Fields {
+fn random_argument(
+    machine: &dyn Machine,
+    workload: &Workload,
+    node: NodeId,
+    number: u64,
+    ask: impl Fn(u32) -> u64,
+) -> Fields {
     let mut args = workload.args.clone();
     let asked = Asked { roles: machine.roles(), node };
     for (i, param) in workload.operation.args.iter().enumerate() {
@@ -349,7 +355,7 @@ fn make_up(machine: &dyn Machine, workload: &Workload, node: NodeId, number: u64
             continue;
         }
         let bits = ask(i as u32 + 1);
-        let own = machine.make_up(workload.operation.name, param.name, bits);
+        let own = machine.random_argument(workload.operation.name, param.name, bits);
         if let Some(value) = own.or_else(|| made_up(param, asked, number, bits)) {
             args.set(param.name, value);
         }

@@ -3,7 +3,7 @@
 use super::agenda::Step;
 use super::queue::Due;
 use super::{Armed, Flight, Frame, Stage, World};
-use lightcone_base::draw::{Purpose, draw, in_range};
+use lightcone_base::random::{Purpose, draw, in_range};
 use lightcone_protocol::What;
 use lightcone_protocol::machine::{Left, Machine, Outcome};
 use lightcone_tables::{DELAY_US_MIN, TIME_US_MAX};

@@ -1,7 +1,7 @@
 use crate::model::States;
 use crate::search::{Found, Order, Search};
 use crate::{Consistency, Limits, Model, Verdict, judge, read, report};
-use lightcone_base::draw::{Purpose, draw, in_range};
+use lightcone_base::random::{Purpose, draw, in_range};
 
 /// Overlapping operations with distinct enqueues, answers that are often right, and some timeouts.
 fn random(seed: u64) -> String {

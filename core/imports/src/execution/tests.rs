@@ -1,6 +1,6 @@
 use super::*;
 use crate::{Expression, Regex, read};
-use lightcone_base::draw::{Purpose, draw, in_range};
+use lightcone_base::random::{Purpose, draw, in_range};
 use proptest::prelude::*;
 
 fn execution(text: &str) -> Execution {

@@ -428,7 +428,7 @@ impl Protocol for CausalKv {
 }
 
 impl Story for CausalKv {
-    fn make_up(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
         match param {
             // Mostly one key, so that writes meet.
             "key" => Some(Value::Text(if bits.is_multiple_of(4) { "y" } else { "x" }.into())),

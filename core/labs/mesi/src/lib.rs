@@ -366,8 +366,8 @@ impl Story for Mesi {
         ..Extensions::NONE
     };
 
-    fn make_up(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        setup::make_up(ctx, operation, param, bits)
+    fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+        setup::random_argument(ctx, operation, param, bits)
     }
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {

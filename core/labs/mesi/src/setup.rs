@@ -244,7 +244,7 @@ fn drawn(ctx: &Ctx, node: NodeId, args: Values<'_>) -> (String, Option<Payload>)
 }
 
 /// Values of made-up requests.
-pub(super) fn make_up(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match (operation, param) {
         ("access", "pick") => Some(Value::Int(bits >> 12)),
         (_, "key") if ctx.setup.by_address() => {

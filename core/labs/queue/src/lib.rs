@@ -537,8 +537,8 @@ impl Story for Queue {
         views::charts::metrics(ctx, seen, now_us)
     }
 
-    fn make_up(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        setup::make_up(ctx, operation, param, bits)
+    fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+        setup::random_argument(ctx, operation, param, bits)
     }
 
     fn outlook(ctx: &Ctx, rule: LinkRule) -> Option<Outlook> {

@@ -165,7 +165,7 @@ fn receipt(ctx: &Ctx, payload: &Payload) -> Result<Option<Receipt>, String> {
 }
 
 /// Values of made-up requests.
-pub(super) fn make_up(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match param {
         "queue" => Some(Value::Text(MADE_UP[(bits % MADE_UP.len() as u64) as usize].into())),
         "message_id" => {

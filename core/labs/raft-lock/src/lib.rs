@@ -465,8 +465,8 @@ fn ballot(message: &Message) -> Option<Ballot> {
 impl Story for RaftLock {
     const EXTENSIONS: Extensions<Self> = Extensions { ballot, is_progress, ..Extensions::NONE };
 
-    fn make_up(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        setup::make_up(param, bits)
+    fn random_argument(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+        setup::random_argument(param, bits)
     }
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {

@@ -162,7 +162,7 @@ fn names(payload: &Payload) -> Result<Rc<[Rc<str>]>, InputError> {
 }
 
 /// Values of made-up requests.
-pub(super) fn make_up(param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(param: &'static str, bits: u64) -> Option<Value> {
     let name = |n: u64| MADE_UP[(n % MADE_UP.len() as u64) as usize];
     match param {
         "resource_id" => Some(Value::Text(name(bits).into())),

@@ -468,7 +468,12 @@ impl Protocol for TotalOrder {
 }
 
 impl Story for TotalOrder {
-    fn make_up(_ctx: &Context<Self>, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        _ctx: &Context<Self>,
+        _operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         (param == "payload").then(|| Value::Json(account::made_up(bits)))
     }
 

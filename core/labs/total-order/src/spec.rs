@@ -101,7 +101,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     switches: &SWITCHES,
     scenarios: &scenarios::SCENARIOS,
     timers: &[],
-    clocks: lightcone_tables::Labels::Own,
+    clocks: lightcone_tables::ClockLabels::Own,
     moments: &["acknowledgement"],
     own_clock: Some("clock"),
     exercises: Exercises {

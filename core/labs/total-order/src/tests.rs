@@ -8,7 +8,7 @@ use lightcone_engine::{Run, run};
 use lightcone_golden::{self as golden, Line, list, word};
 use lightcone_protocol::Protocol;
 use lightcone_scenario::Scenario;
-use lightcone_tables::Sort;
+use lightcone_tables::RuleKind;
 use lightcone_trace::Kind;
 use lightcone_trace::frame::ProcessFrame;
 use serde_json::Value;
@@ -264,7 +264,7 @@ fn every_switch_has_a_scenario_in_which_its_rule_fires_and_every_rule_fires_some
         fired.extend(violations.iter().map(|v| v.rule));
         for switch in spec.switches.iter().filter(|s| s.scenario == builtin.id) {
             assert_eq!(scenario.setup.broken, [switch.name]);
-            assert_eq!((violations[0].rule, switch.sort), (switch.rule, Sort::Safety), "{}", switch.name);
+            assert_eq!((violations[0].rule, switch.sort), (switch.rule, RuleKind::Safety), "{}", switch.name);
         }
     }
     let overtaken = spec.scenario("broken-sender-order").expect("it is there");

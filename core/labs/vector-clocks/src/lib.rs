@@ -133,7 +133,7 @@ static SPEC: LabSpec = LabSpec {
     switches: &SWITCHES,
     scenarios: &scenarios::SCENARIOS,
     timers: &[],
-    clocks: lightcone_tables::Labels::Vector,
+    clocks: lightcone_tables::ClockLabels::Vector,
     exercises: lightcone_tables::Exercises { size: &[("processes", [3, 4, 5])], ..lightcone_tables::Exercises::USUAL },
     ..LabSpec::EMPTY
 };
@@ -245,7 +245,12 @@ fn offset_stamp(ctx: &Context<VectorClocks>, node: NodeId, stamp: Vec<u32>) -> V
 impl Story for VectorClocks {
     const EXTENSIONS: Extensions<Self> = Extensions { offset_stamp, ..Extensions::NONE };
 
-    fn make_up(_ctx: &Context<Self>, operation: &'static str, param: &'static str, _bits: u64) -> Option<Value> {
+    fn random_argument(
+        _ctx: &Context<Self>,
+        operation: &'static str,
+        param: &'static str,
+        _bits: u64,
+    ) -> Option<Value> {
         let to_all = (operation, param) == ("multicast", "to");
         to_all.then(|| Payload::from_json("[]").ok().map(Value::Json)).flatten()
     }

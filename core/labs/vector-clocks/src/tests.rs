@@ -4,7 +4,7 @@
 //! changes was to be checked by hand, against the two rules at the head of the lab.
 
 use super::VectorClocks;
-use lightcone_base::draw::{Purpose, draw, in_range};
+use lightcone_base::random::{Purpose, draw, in_range};
 use lightcone_engine::{Run, run};
 use lightcone_golden::{self as golden, Line, vector};
 use lightcone_protocol::Protocol;

@@ -235,8 +235,8 @@ impl Protocol for ZkLock {
 }
 
 impl Story for ZkLock {
-    fn make_up(_ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        setup::make_up(operation, param, bits)
+    fn random_argument(_ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+        setup::random_argument(operation, param, bits)
     }
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {

@@ -323,7 +323,7 @@ pub(super) fn request(operation: &str, args: Values<'_>) -> Result<Job, Misfit> 
 }
 
 /// Values of made-up requests.
-pub(super) fn make_up(operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match param {
         "path" if matches!(operation, "increment" | "append" | "read" | "write") => Some(Value::Text(String::new())),
         "path" if matches!(operation, "lock" | "cancel" | "unlock") => Some(Value::Text(LOCK_PATH.into())),

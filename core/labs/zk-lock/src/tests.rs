@@ -26,5 +26,5 @@ fn lines(run: &Run) -> Vec<Value> {
 /// The labels of a process's records of one kind.
 fn labels(run: &Run, node: &str, kind: &str) -> Vec<String> {
     let own = lines(run).into_iter().filter(|line| line["node"] == node && line["kind"] == kind);
-    own.map(|line| labs::golden::word(&line["label"])).collect()
+    own.map(|line| lightcone_golden::word(&line["label"])).collect()
 }

@@ -20,6 +20,7 @@ fn read(setup: &str, acts: &[&str]) -> Result<Scenario, String> {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn what_makes_no_sense_is_refused_with_its_place() {
     let address = "\"size\":256,\"ways\":2,\"line\":64";
     let ask = |key: &str| format!("{{\"request\":{{\"node\":\"C1\",\"op\":\"read\",\"args\":{{\"key\":\"{key}\"}}}}}}");

@@ -105,7 +105,7 @@ pub struct Index {
     changes: Vec<RecordId>,
     violations: Vec<RecordId>,
     /// Records that stand out in a whole run: acts and requests, faults and their ends, broken rules.
-    outstanding: Vec<RecordId>,
+    landmarks: Vec<RecordId>,
     /// Changes of the band of each process, and how many there are in all.
     bands: Vec<Vec<(RecordId, Option<Band>)>>,
     bands_known: usize,
@@ -209,14 +209,14 @@ impl Index {
             match record.kind {
                 Kind::Crash | Kind::Restart | Kind::Pause | Kind::Resume | Kind::Partition | Kind::Heal => {
                     self.changes.push(id);
-                    self.outstanding.push(id);
+                    self.landmarks.push(id);
                 }
-                Kind::Request | Kind::Act | Kind::Network => self.outstanding.push(id),
+                Kind::Request | Kind::Act | Kind::Network => self.landmarks.push(id),
                 Kind::Send | Kind::Receive | Kind::Deliver => self.follow_item(run, id, record),
                 Kind::Link => self.know_kind(LINK_LAYER),
                 Kind::Violation => {
                     self.violations.push(id);
-                    self.outstanding.push(id);
+                    self.landmarks.push(id);
                 }
                 _ => {}
             }
@@ -316,8 +316,8 @@ impl Index {
     }
 
     /// What stands out in a whole run, in order: acts and requests, faults and their ends, broken rules.
-    pub fn outstanding(&self) -> &[RecordId] {
-        &self.outstanding
+    pub fn landmarks(&self) -> &[RecordId] {
+        &self.landmarks
     }
 
     /// Broken rules, in order.

@@ -3,7 +3,7 @@
 use super::given::{Given, called, multicasts};
 use super::{ORDERED, Question};
 use lightcone_base::clock::Relation;
-use lightcone_base::draw::Dice;
+use lightcone_base::random::Dice;
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{Kind, NodeId, RecordId, Trace, causality};

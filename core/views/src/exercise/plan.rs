@@ -2,8 +2,8 @@
 
 use super::Level;
 use super::ask::below;
-use lightcone_base::draw::Dice;
 use lightcone_base::json::quote;
+use lightcone_base::random::Dice;
 use lightcone_protocol::{Lab, ProcessInfo};
 use lightcone_scenario::Scenario;
 use lightcone_tables::{Delay, ExerciseKind, Fields, LinkRule, Operation, OwnExercise, Value};

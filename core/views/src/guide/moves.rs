@@ -5,7 +5,7 @@ use crate::diagram::Axis;
 use lightcone_base::clock::Relation;
 use lightcone_base::json::Doc;
 use lightcone_engine::Run;
-use lightcone_tables::{Labels, TIME_US_MAX};
+use lightcone_tables::{ClockLabels, TIME_US_MAX};
 use lightcone_trace::{NONE, RecordId};
 
 /// What can be pointed at.
@@ -63,7 +63,7 @@ pub enum Move {
     /// One event is chosen, or two are compared.
     Choose(EventRef, Option<EventRef>),
     /// What stands at events.
-    Labels(Labels),
+    Labels(ClockLabels),
     /// What the axis shows.
     Axis(Axis),
     /// A sort of messages is left out, or shown again.
@@ -138,13 +138,13 @@ fn panel(word: &str) -> Result<&'static str, String> {
     known.ok_or_else(|| format!("there is no {word} to point at; there are {}", PANELS.join(", ")))
 }
 
-fn labels(word: &str) -> Result<Labels, String> {
+fn labels(word: &str) -> Result<ClockLabels, String> {
     Ok(match word {
-        "none" => Labels::None,
-        "lamport" => Labels::Lamport,
-        "vector" => Labels::Vector,
-        "both" => Labels::Both,
-        "own" => Labels::Own,
+        "none" => ClockLabels::None,
+        "lamport" => ClockLabels::Lamport,
+        "vector" => ClockLabels::Vector,
+        "both" => ClockLabels::Both,
+        "own" => ClockLabels::Own,
         _ => return Err(format!("labels takes none, lamport, vector, both or own, not {word}")),
     })
 }

@@ -4,9 +4,9 @@
 use super::{Goal, Player, Wish};
 use crate::model::command::Command;
 use crate::model::session::Session;
-use lightcone_core::base::draw::{Purpose, draw, in_range};
+use lightcone_core::base::random::{Purpose, draw, in_range};
 use lightcone_core::labs::{self, LABS};
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::Act;
 use lightcone_core::views::diagram::Axis;
 use lightcone_core::views::guide::Guide;
@@ -118,7 +118,7 @@ impl Walker {
             Command::Hover(Some(event)),
             Command::Axis(Axis::Logical),
             Command::Axis(Axis::Story),
-            Command::Labels(Labels::Vector),
+            Command::Labels(ClockLabels::Vector),
             Command::Speed(true),
             Command::Zoom(0.5, 0.3),
             Command::Settle,

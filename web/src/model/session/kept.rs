@@ -2,19 +2,19 @@
 
 use super::{SPAN_MIN, SPEEDS, Session};
 use crate::model::look;
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_core::views::diagram::{Axis, Index, LINK_LAYER, Orientation, lane_order};
 
 /// Farthest edge of a stretch that is read from a link, in microseconds: longer than any run.
 const EDGE_MAX: f64 = (1u64 << 50) as f64;
 
-const LABELS: [(Labels, &str); 5] = [
-    (Labels::None, "none"),
-    (Labels::Lamport, "lamport"),
-    (Labels::Vector, "vector"),
-    (Labels::Both, "both"),
-    (Labels::Own, "own"),
+const LABELS: [(ClockLabels, &str); 5] = [
+    (ClockLabels::None, "none"),
+    (ClockLabels::Lamport, "lamport"),
+    (ClockLabels::Vector, "vector"),
+    (ClockLabels::Both, "both"),
+    (ClockLabels::Own, "own"),
 ];
 
 /// What is said of a stretch that nobody has chosen: how much that is follows from how wide the diagram is.
@@ -111,7 +111,7 @@ impl Session {
 
     fn set_labels(&mut self, value: Option<&str>) -> bool {
         let found = LABELS.iter().find(|(_, name)| value == Some(name)).map(|(labels, _)| *labels);
-        let found = found.filter(|l| *l != Labels::Own || self.lab().spec().own_clock.is_some());
+        let found = found.filter(|l| *l != ClockLabels::Own || self.lab().spec().own_clock.is_some());
         self.labels = found.unwrap_or(self.labels);
         found.is_some() || value.is_none()
     }
@@ -240,7 +240,7 @@ mod tests {
     fn a_view_comes_back_and_nonsense_changes_nothing() {
         let mut session = Session::new(first_scenario());
         session.set_axis(Axis::Logical);
-        session.labels = Labels::Both;
+        session.labels = ClockLabels::Both;
         session.zoom(0.5, 0.2);
         session.toggle_hidden(LINK_LAYER);
         session.change_speed(true);

@@ -5,7 +5,7 @@ use super::{History, Session};
 use crate::model::branches::{Compare, Tree};
 use crate::model::load::Load;
 use lightcone_core::engine::Run;
-use lightcone_core::tables::{Builtin, Labels};
+use lightcone_core::tables::{Builtin, ClockLabels};
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{Frame, Panel};
 use lightcone_core::views::diagram::{Axis, Index};
@@ -57,7 +57,7 @@ impl Session {
     }
 
     /// What stands beside events.
-    pub(crate) fn labels(&self) -> Labels {
+    pub(crate) fn labels(&self) -> ClockLabels {
         self.labels
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Session, look};
 use crate::model::command::Command;
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::causality::is_event;
 use lightcone_core::views::diagram::Orientation;
@@ -84,7 +84,7 @@ impl Session {
     }
 
     /// This stands beside the events.
-    pub(crate) fn show_labels(&mut self, labels: Labels) {
+    pub(crate) fn show_labels(&mut self, labels: ClockLabels) {
         self.labels = labels;
     }
 

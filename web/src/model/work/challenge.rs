@@ -17,7 +17,7 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::labs;
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
-use lightcone_core::tables::{Sort, Switch};
+use lightcone_core::tables::{RuleKind, Switch};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -88,7 +88,7 @@ pub(crate) type ChallengeRef = Rc<Store<Challenge>>;
 
 /// The switches of a lab that have a card.
 pub(crate) fn cards(lab: &'static dyn Lab) -> impl Iterator<Item = &'static Switch> {
-    lab.spec().switches.iter().filter(|s| s.sort == Sort::Safety)
+    lab.spec().switches.iter().filter(|s| s.sort == RuleKind::Safety)
 }
 
 /// The scenario in which a switch shows.

@@ -57,7 +57,7 @@ impl Painted {
         let mut down = vec![None; trace.width()];
         let mut cut = None;
         // The index is brought up to date when the diagram is painted, which may be a moment later.
-        for &id in s.index().outstanding().iter().filter(|id| **id < trace.len()) {
+        for &id in s.index().landmarks().iter().filter(|id| **id < trace.len()) {
             let record = trace.record(id);
             if let Some(sort) = SORTS.iter().position(|sort| sort.kinds.contains(&record.kind)) {
                 painted.marks[sort].push((id, record.at_us));

@@ -6,7 +6,7 @@ use crate::model::command::Command;
 use crate::model::look::Wish;
 use crate::model::session::Session;
 use crate::ui::controls::{Drop, Props, segmented};
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::{Axis, LINK_LAYER, Orientation};
 use yew::prelude::*;
@@ -41,9 +41,9 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
 
 /// Which clocks stand at the events. On a small screen the view's menu has these.
 fn clocks(s: &Session, on: &Callback<Command>) -> Html {
-    let own = s.lab().spec().own_clock.map(|name| (Labels::Own, name));
-    let stamps = [(Labels::Lamport, "Lamport"), (Labels::Vector, "vector"), (Labels::Both, "both")];
-    let labels: Vec<_> = [(Labels::None, "none")].into_iter().chain(own).chain(stamps).collect();
+    let own = s.lab().spec().own_clock.map(|name| (ClockLabels::Own, name));
+    let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "vector"), (ClockLabels::Both, "both")];
+    let labels: Vec<_> = [(ClockLabels::None, "none")].into_iter().chain(own).chain(stamps).collect();
     segmented("Clocks at the events", &labels, s.labels(), on.reform(Command::Labels))
 }
 

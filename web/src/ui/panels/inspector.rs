@@ -7,7 +7,7 @@ use crate::model::words::{own_clock, words};
 use crate::ui::words::explained;
 use lightcone_core::base::clock::Relation;
 use lightcone_core::base::json::{millis_text, pretty};
-use lightcone_core::tables::Labels;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::causality::{path, previous_event};
 use lightcone_core::trace::{Kind, NONE, RecordId};
 use lightcone_core::views::diagram::words::comparison;
@@ -151,7 +151,7 @@ fn jump(id: RecordId, text: String, on: &Callback<Command>) -> Html {
 /// The clocks as far as they are asked for: what is switched off in the picture steps back here, too.
 fn clocks_wanted(s: &Session, id: RecordId) -> Html {
     match s.labels() {
-        Labels::None => html! { <details class="data"><summary>{ "clocks" }</summary>{ clocks(s, id) }</details> },
+        ClockLabels::None => html! { <details class="data"><summary>{ "clocks" }</summary>{ clocks(s, id) }</details> },
         _ => clocks(s, id),
     }
 }
@@ -175,7 +175,7 @@ fn clocks(s: &Session, id: RecordId) -> Html {
     let wrong = after != stamp;
     let own = usize::from(record.node);
     // With Lamport's clocks alone beside the events, the vectors would be an answer to another question.
-    let vectors = s.labels() != Labels::Lamport;
+    let vectors = s.labels() != ClockLabels::Lamport;
     let row = |(i, name): (usize, &String)| {
         let class = if i == own {
             "own"

@@ -3,7 +3,7 @@
 use super::{Event, Found, Orders};
 use crate::Run;
 use lightcone_scenario::Scenario;
-use lightcone_tables::{Delay, LinkRule, Sort};
+use lightcone_tables::{Delay, LinkRule, RuleKind};
 use lightcone_trace::{Act, NodeId, Surgery, Which};
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ impl Orders {
                 run.settle();
             }
             let violation = self.limits.first(&run).filter(|v| v.rule == rule)?;
-            let liveness = settled || self.base.lab.spec().rule(rule).is_some_and(|r| r.sort == Sort::Liveness);
+            let liveness = settled || self.base.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness);
             Some(Found { number: self.seen.states, scenario, violation, liveness })
         })
     }

@@ -4,7 +4,7 @@ use super::super::tables::SPEC;
 use lightcone_engine::explore::run_and_settle;
 use lightcone_engine::run;
 use lightcone_scenario::Scenario;
-use lightcone_tables::{Setup, Sort};
+use lightcone_tables::{RuleKind, Setup};
 use lightcone_trace::Kind;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,8 @@ fn every_scenario_keeps_its_rules_or_breaks_the_one_that_it_is_there_for() {
         let scenario = scenario(builtin.id);
         assert!(builtin.stop_us <= scenario.until_us, "{}: the stop is in the run", builtin.id);
         let switch = SPEC.switches.iter().find(|s| s.scenario == builtin.id);
-        let run = if switch.is_some_and(|s| s.sort == Sort::Safety) { run(scenario) } else { run_and_settle(scenario) };
+        let run =
+            if switch.is_some_and(|s| s.sort == RuleKind::Safety) { run(scenario) } else { run_and_settle(scenario) };
         let broken: BTreeSet<&str> = run.violations().iter().map(|v| v.rule).collect();
         let refused = (0..run.trace().len()).find(|id| run.trace().record(*id).kind == Kind::Refused);
         assert_eq!(refused, None, "{}", builtin.id);

@@ -136,7 +136,7 @@ fn committed(all: &[Start]) -> Result<(), Misfit> {
         let (server, commit) = (i + 1, start.commit as usize);
         let has = |other: &Start| other.log.get(..commit) == Some(&start.log[..commit]);
         let count = all.iter().filter(|other| has(other)).count();
-        let wrong = |what: String| Misfit { name: "commits", way: format!(".S{server}"), what };
+        let wrong = |what: String| Misfit { name: "commits", path: format!(".S{server}"), what };
         if count < majority {
             return Err(wrong(format!("entry {commit} is on {count} of {} servers, and so not committed", all.len())));
         }

@@ -3,7 +3,7 @@
 use super::super::locks::deadlock;
 use super::super::locks::{Change, Locks, Mode, Outcome, Policy, Rules};
 use super::super::{Call, Command};
-use lightcone_base::draw::Dice;
+use lightcone_base::random::Dice;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 

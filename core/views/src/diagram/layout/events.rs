@@ -6,7 +6,7 @@ use super::super::scene::{EventPlace, Part, Point, Rect, Shape};
 use super::super::theme::Ink;
 use super::{Cone, Face, LABEL, PLAIN, Sheet};
 use lightcone_base::clock;
-use lightcone_tables::Labels;
+use lightcone_tables::ClockLabels;
 use lightcone_trace::causality::is_event;
 use lightcone_trace::{Kind, Record, RecordId};
 use std::rc::Rc;
@@ -162,24 +162,24 @@ impl Sheet<'_> {
         }
         let vector = || self.run.observed(id).map(|v| clock::text(&v));
         match self.view.labels {
-            Labels::None => None,
-            Labels::Own => {
+            ClockLabels::None => None,
+            ClockLabels::Own => {
                 let (before, after) = self.run.own_clock(id)?;
                 // A receive that waits changes nothing, and would only say the same again.
                 let says = record.kind == Kind::Send || before != after;
                 says.then(|| clock::short(&after))
             }
-            Labels::Lamport => Some(record.lamport.to_string()),
-            Labels::Vector => vector(),
-            Labels::Both => vector().map(|v| format!("{} {v}", record.lamport)),
+            ClockLabels::Lamport => Some(record.lamport.to_string()),
+            ClockLabels::Vector => vector(),
+            ClockLabels::Both => vector().map(|v| format!("{} {v}", record.lamport)),
         }
     }
 
     pub(super) fn draw_clock_labels(&mut self) {
-        if self.view.labels == Labels::None {
+        if self.view.labels == ClockLabels::None {
             return;
         }
-        let own = self.view.labels == Labels::Own;
+        let own = self.view.labels == ClockLabels::Own;
         let has_clock = |r: &Record| is_event(r) || (own && r.kind == Kind::Deliver);
         let all: Vec<(RecordId, Record)> = self.drawn().iter().copied().filter(|(_, r)| has_clock(r)).collect();
         let comparable = self.run.scenario().lab.spec().own_clock.is_none();
@@ -196,7 +196,7 @@ impl Sheet<'_> {
             // What the protocol itself believes, where that is not what has happened.
             let wrong =
                 self.run.own_clock(id).map(|(_, own)| own).filter(|own| Some(own) != self.run.observed(id).as_ref());
-            match wrong.filter(|_| comparable && !self.is_veiled(id) && self.view.labels != Labels::Lamport) {
+            match wrong.filter(|_| comparable && !self.is_veiled(id) && self.view.labels != ClockLabels::Lamport) {
                 Some(own) => self.draw_clock_label(id, cone, format!("{} ≠ {text}", clock::text(&own)), Ink::Bad),
                 None => self.draw_clock_label(id, cone, text, Ink::Muted),
             }

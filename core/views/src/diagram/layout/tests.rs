@@ -19,7 +19,7 @@ fn on_screen(run: &Run, index: &Index, (width, height): (f32, f32)) -> View {
         height,
         axis: Axis::Story,
         folded: true,
-        labels: lightcone_tables::Labels::None,
+        labels: lightcone_tables::ClockLabels::None,
         now_us: Some(until_us),
         seen_us: Some(until_us),
         ..whole

@@ -1,7 +1,7 @@
 use super::*;
 use crate::diagram::svg;
 use crate::diagram::theme::Theme;
-use lightcone_base::draw::Dice;
+use lightcone_base::random::Dice;
 use lightcone_histories::{Limits, Model, judge, read};
 
 /// Clients that write and read one register at the same time, mostly as they should; some never hear an answer.

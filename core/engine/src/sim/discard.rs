@@ -16,7 +16,7 @@ impl World {
 
     /// Lets a history go of the time before this world, but for what may still be asked for: messages that are under way or wait, where
     /// they were sent, the processes' stamps, and broken rules.
-    pub(crate) fn let_go(&self, history: &mut History) {
+    pub(crate) fn discard_before(&self, history: &mut History) {
         history.keep_open_requests(self.records);
         let flights = self.in_flight().filter(|flight| flight.message != NONE);
         let undone = self.processes.iter().flat_map(|process| &process.undone).filter_map(Job::intake);
@@ -37,8 +37,13 @@ impl World {
         let details: BTreeSet<usize> = details.map(|detail| detail as usize).collect();
 
         let stamps: Vec<u32> = self.processes.iter().map(|process| process.stamp).collect();
-        history.details.let_go(self.details as usize, &details);
-        history.trace.let_go([self.records, self.messages, self.stamps, self.bands], &records, &messages, &stamps);
-        history.machine.let_go(&*self.interior, &messages);
+        history.details.discard_before(self.details as usize, &details);
+        history.trace.discard_before(
+            [self.records, self.messages, self.stamps, self.bands],
+            &records,
+            &messages,
+            &stamps,
+        );
+        history.machine.discard_before(&*self.interior, &messages);
     }
 }
