@@ -2,24 +2,17 @@
 //!
 //! Data goes to standard output, messages for people to standard error. [`Failure`] defines the exit status.
 
-mod exercise;
-mod explore;
+mod commands;
 mod film;
-mod history;
-mod import;
 mod input;
-mod labs;
-mod manual;
-mod memory_trace;
 mod output;
 mod picture;
-mod render;
-mod run;
 mod terminal;
 mod usage;
 mod values;
 
 use clap::{CommandFactory, FromArgMatches, Parser};
+use commands::{exercise, explore, history, import, labs, manual, memory_trace, render, run};
 use std::process::ExitCode;
 use terminal::{Failure, unusable};
 

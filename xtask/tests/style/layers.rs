@@ -9,7 +9,8 @@ fn nothing_outside_the_labs_knows_a_lab() {
     let mut found = Vec::new();
     for (name, text) in sources(&ALL) {
         let own = name.starts_with("core/labs/") || name.ends_with("/tests.rs");
-        if own {
+        // There, "mesi" names a coherence protocol.
+        if own || name == "cli/src/commands/memory_trace.rs" {
             continue;
         }
         for (number, line) in code(&text) {

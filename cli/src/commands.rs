@@ -1,0 +1,11 @@
+//! The commands, each with its options.
+
+pub(crate) mod exercise;
+pub(crate) mod explore;
+pub(crate) mod history;
+pub(crate) mod import;
+pub(crate) mod labs;
+pub(crate) mod manual;
+pub(crate) mod memory_trace;
+pub(crate) mod render;
+pub(crate) mod run;
