@@ -277,7 +277,8 @@ test('the table says the same as the trace', async ({ page }) => {
     const r = all[i]!;
     const stamped = r.vector !== undefined && r.vector !== null && Object.keys(r.vector).length > 0;
     const what = r.kind === 'receive' && r.peer ? `${r.label} from ${r.peer}` : r.label;
-    expect(cells.slice(0, 5)).toEqual([String(r.id), String(r.at_us / 1000), r.node ?? 'network', r.kind, what]);
+    if (r.kind === 'receive') expect(cells[4]).toMatch(/^["“].+["”] from P\d$/);
+    expect(cells.slice(0, 5).map((cell) => cell.replace(/["“”]/g, ''))).toEqual([String(r.id), String(r.at_us / 1000), r.node ?? 'network', r.kind, what.replace(/["“”]/g, '')]);
     if (stamped) expect(cells[5]).toBe(String(r.lamport));
   });
 });

@@ -418,7 +418,7 @@ impl Session {
     /// The words of an act, for the list and the names of branches.
     pub(crate) fn act_words(&self, act: &Act) -> String {
         let trace = self.run.trace();
-        let label = |id| if id < trace.message_count() { self.run.message_label(id) } else { id.to_string() };
+        let label = |id| if id < trace.message_count() { self.run.quoted_message_label(id) } else { id.to_string() };
         act.words_with(self.run.names(), &label)
     }
 }

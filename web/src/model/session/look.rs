@@ -311,7 +311,7 @@ pub(crate) fn chosen_words(s: &Session, cut: &CutTool) -> Option<String> {
     let trace = s.run.trace();
     let last = (0..bound.min(trace.len())).rev().find(|&id| trace.record(id).node == cut.chosen && !s.is_hidden(id));
     Some(match last {
-        Some(id) => format!("{name} up to event {id}: {}", s.run.label(id)),
+        Some(id) => format!("{name} up to event {id}: {}", s.run.quoted_label(id)),
         None => format!("{name}: nothing inside"),
     })
 }

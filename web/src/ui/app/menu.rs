@@ -187,7 +187,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<Entry>) {
     entries.push(entry("duplicate".into(), Surgery::Duplicate));
     entries.push(entry("drop".into(), Surgery::Drop));
     let said = if copy > 1 { format!(", copy {copy}") } else { String::new() };
-    (format!("message {}{said}", s.run().message_label(id)), entries)
+    (format!("message {}{said}", s.run().quoted_message_label(id)), entries)
 }
 
 /// What can be done to a message that is not under way any more: all of it begins where it was sent.
@@ -203,7 +203,7 @@ fn arrived_entries(s: &Session, id: u32) -> (String, Vec<Entry>) {
     entries.push(entry("go back and duplicate it".into(), Surgery::Duplicate));
     let wish = Command::SeekEvent(message.send);
     entries.push(Entry { text: "go to where it was sent".into(), wish, why_not: None });
-    (format!("message {}", s.run().message_label(id)), entries)
+    (format!("message {}", s.run().quoted_message_label(id)), entries)
 }
 
 /// What one process can be asked for that leads to another one.

@@ -157,7 +157,7 @@ fn tip(s: &Session, painted: &Painted, chapters: &[Moment], share: f64, end: f64
             <b>{ format!("{} ms", millis_text(at_us)) }</b>
             if let Some(phase) = phase_text(s, at_us) { <span>{ phase }</span> }
             if let Some(moment) = moment { <span>{ &moment.words }</span> }
-            if let Some((id, _)) = near { <span>{ s.run().label(id) }</span> }
+            if let Some((id, _)) = near { <span>{ s.run().quoted_label(id) }</span> }
         </div>
     }
 }

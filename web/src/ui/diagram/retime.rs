@@ -116,7 +116,7 @@ pub(super) fn marked(s: &Session, scene: &Scene, heads: &[Head], target: Target)
         ),
         Target::Message(id, _) => (
             html! { <circle class="key-mark" cx={n(x)} cy={n(y)} r="11" /> },
-            format!("message {}", s.run().message_label(id)),
+            format!("message {}", s.run().quoted_message_label(id)),
         ),
         Target::Link(..) | Target::Offers(..) => return Default::default(),
     };

@@ -47,7 +47,7 @@ pub(crate) fn EventTable(props: &Props) -> Html {
             <tr key={id} {class}>
                 <td><button class="link" {onclick} aria-label={format!("Choose event {id}")}>{ id }</button></td>
                 <td>{ millis_text(record.at_us) }</td><td>{ name }</td><td>{ record.kind.name() }</td>
-                <td class="label">{ s.run().label(id) }{ from }</td>
+                <td class="label">{ s.run().quoted_label(id) }{ from }</td>
                 <td>{ if vector.is_empty() { String::new() } else { record.lamport.to_string() } }</td><td>{ vector }</td>
             </tr>
         }
