@@ -315,3 +315,10 @@ pub(crate) fn every_switch_is_caught(
         assert!(fired.contains(rule.name), "{} never fired", rule.name);
     }
 }
+
+/// Whether a combination of three options with three values and two options with two values is tested.
+///
+/// 18 of the 108 are, and they contain every pair of values. With `LIGHTCONE_CASES=100`, all are.
+pub(crate) fn is_sampled([a, b, c]: [usize; 3], [x, y]: [bool; 2]) -> bool {
+    all_cases() || ((a + b) % 3 == c && (x == y) == (a == b))
+}

@@ -1,6 +1,6 @@
 //! Every scenario of every lab, laid out in many ways: no text lies on another, on an arrow's head or on a mark.
 
-use crate::common::on_all_processors;
+use crate::common::{is_sampled, on_all_processors};
 use lightcone_core::engine::Run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::tables::{Builtin, ClockLabels};
@@ -105,18 +105,18 @@ fn overlaps(scene: &Scene) -> Vec<String> {
     found
 }
 
-fn views(run: &Run, index: &Index, end_us: u64, now_us: u64) -> Vec<View> {
+fn views(run: &Run, index: &Index, end_us: u64, now_us: u64, moment: usize) -> Vec<View> {
     let steps = f64::from(index.step_count() + 1) * LOGICAL_STEP;
     let mut views = Vec::new();
     for orientation in [Orientation::Right, Orientation::Down] {
         for (width, height) in [(870.0, 430.0), (390.0, 300.0)] {
-            for labels in [ClockLabels::Vector, ClockLabels::Both, ClockLabels::Own] {
+            for (option, labels) in [ClockLabels::Vector, ClockLabels::Both, ClockLabels::Own].into_iter().enumerate() {
                 for axis in [Axis::Time, Axis::Logical, Axis::Story] {
-                    // On a bent axis clocks are as far apart as marks: one sort of them is enough.
-                    if axis == Axis::Story && labels != ClockLabels::Vector {
-                        continue;
-                    }
                     for zoom in [1.0, 4.0] {
+                        if !is_sampled([moment, axis as usize, option], [orientation == Orientation::Down, zoom > 1.0])
+                        {
+                            continue;
+                        }
                         let span = match axis {
                             Axis::Time => end_us as f64,
                             Axis::Logical => steps,
@@ -158,13 +158,13 @@ fn look(lab: &str, builtin: &Builtin, looked: &mut Looked) {
     run.seek_time(until_us, u32::MAX);
     let mut index = Index::default();
     index.update(&run);
-    for share in [1, 2, 4] {
+    for (moment, share) in [1, 2, 4].into_iter().enumerate() {
         run.seek_time(until_us * share / 4, u32::MAX);
         let frame = run.frame();
         let events: Vec<u32> = (0..frame.position)
             .filter(|&id| lightcone_core::trace::causality::is_event(run.trace().record(id)))
             .collect();
-        for (i, mut view) in views(&run, &index, until_us, run.now_us()).into_iter().enumerate() {
+        for (i, mut view) in views(&run, &index, until_us, run.now_us(), moment).into_iter().enumerate() {
             // With two events chosen in some of them.
             if i % 3 == 0 && events.len() > 4 {
                 view.chosen = [Some(events[events.len() / 3]), Some(events[events.len() / 2])];

@@ -1,7 +1,7 @@
 //! Every scenario of every lab and many random runs, laid out in many ways: a mark stands at its instant, as ticks and the
 //! cursor do, no arrow runs backwards, and marks of one lane do not lie on one another.
 
-use crate::common::{cases, on_all_processors, parse};
+use crate::common::{cases, is_sampled, on_all_processors, parse};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::LABS;
@@ -15,12 +15,15 @@ use lightcone_core::views::diagram::{Axis, Index, Orientation, View, is_dense, l
 const ROUNDING: f32 = 0.02;
 
 /// Views of a stretch of a run.
-fn views(run: &Run, index: &Index, end_us: u64, now_us: u64) -> Vec<View> {
+fn views(run: &Run, index: &Index, end_us: u64, now_us: u64, moment: usize) -> Vec<View> {
     let mut views = Vec::new();
     for orientation in [Orientation::Right, Orientation::Down] {
-        for (width, height) in [(870.0, 430.0), (390.0, 300.0), (1_440.0, 320.0)] {
+        for (option, (width, height)) in [(870.0, 430.0), (390.0, 300.0), (1_440.0, 320.0)].into_iter().enumerate() {
             for axis in [Axis::Time, Axis::Logical, Axis::Story] {
                 for zoom in [1.0, 5.0] {
+                    if !is_sampled([moment, axis as usize, option], [orientation == Orientation::Down, zoom > 1.0]) {
+                        continue;
+                    }
                     let span = index.end(axis, end_us as f64);
                     views.push(View {
                         height,
@@ -128,10 +131,10 @@ fn look(run: &mut Run, what: &str) -> usize {
     let mut index = Index::default();
     index.update(run);
     let mut marks = 0;
-    for share in [1, 2, 4] {
+    for (moment, share) in [1, 2, 4].into_iter().enumerate() {
         run.seek_time(end_us * share / 4, u32::MAX);
         let frame = run.frame();
-        for view in views(run, &index, end_us, run.now_us()) {
+        for view in views(run, &index, end_us, run.now_us(), moment) {
             let scene = lay_out(run, &index, &view, &frame);
             marks += scene.events.len();
             let mut wrong = wrong_places(run, &index, &view, &scene);
