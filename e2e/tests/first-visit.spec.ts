@@ -62,23 +62,11 @@ test('a link to another lab opens it', async ({ page }) => {
   expect(await page.evaluate(() => window.lightcone.scenario().lab)).toBe('causal-multicast');
 });
 
-test('the outline has as many lanes as the lab that a link asks for', async ({ page }) => {
-  // The program does not come: what is there before it stays.
+test('while a link loads, the page shows no picture of another run', async ({ page }) => {
   await page.route('**/*.wasm', () => new Promise<void>(() => {}));
-  const outlined = new Map<string, number>();
-  const labs = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'];
-  for (const lab of labs) {
-    await page.goto('about:blank');
-    await page.goto(`./#lab=${lab}`);
-    outlined.set(lab, await page.locator('.sk-lanes i').count());
-  }
-  await page.goto('about:blank');
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
-  for (const lab of labs) {
-    await page.goto('about:blank');
-    await start(page, `#lab=${lab}`);
-    expect.soft(await page.evaluate(() => window.lightcone.frame().processes.length), lab).toBe(outlined.get(lab));
-  }
+  await page.goto('./#lab=raft-lock');
+  await expect(page.getByRole('status')).toBeVisible();
+  await expect(page.locator('.first')).toBeHidden();
 });
 
 /** What a browser says of something that moved. */
@@ -132,10 +120,7 @@ test('the page comes with the picture that the program goes on from, and nothing
       };
       return { box: [box.x, box.y, box.width, box.height], marks: [...svg.querySelectorAll('[data-event]')].map(at) };
     });
-    expect(marks.marks.length, name).toBeGreaterThan(3);
-    const lines = page.locator('.first [stroke-width]');
-    const thick = await lines.evaluateAll((all) => all.map((line) => [`${line.getAttribute('stroke-width')}px`, getComputedStyle(line).strokeWidth]));
-    expect(thick.every(([wanted, is]) => wanted === is), `${name}: no style changes how thick a line is`).toBe(true);
+    expect(marks.marks, name).toHaveLength(1);
     await page.unrouteAll({ behavior: 'ignoreErrors' });
     await page.goto('about:blank');
     await page.goto('./');

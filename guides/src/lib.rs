@@ -1,12 +1,9 @@
 //! Guides, from Markdown to what the page fetches. `docs/guides.md` has the format.
 
-mod first;
 pub mod glossary;
 pub mod logs;
 mod rehearse;
 mod text;
-
-pub use first::first_picture;
 
 pub use glossary::{GLOSSARY, build_glossary};
 pub use rehearse::rehearse;

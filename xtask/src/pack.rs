@@ -42,18 +42,10 @@ impl Packer<'_> {
         let text = std::fs::read_to_string(&html).map_err(|e| cannot("read", &html, &e))?;
         let root = self.root;
         let page = std::thread::scope(|scope| {
-            // Guides are written while the program is compiled, whose last crates keep one core busy. What stands in the page itself is
-            // made with them.
-            let mut guides = Some(scope.spawn(|| write_guides(root, &fresh)));
-            let mut written =
-                move || guides.take().map_or(Ok(()), |thread| thread.join().map_err(|_| GUIDES_FAILED)?);
-            let page = replace_links(&text, |link| {
-                if link.0.get("rel") == Some(&"inline") {
-                    written()?;
-                }
-                self.part(link, &fresh)
-            });
-            written().and(page)
+            // The last crates of the page keep only one core busy.
+            let guides = scope.spawn(|| write_guides(root, &fresh));
+            let page = replace_links(&text, |link| self.part(link, &fresh));
+            guides.join().map_err(|_| GUIDES_FAILED)?.and(page)
         })?;
         let file = fresh.join("index.html");
         std::fs::write(&file, page).map_err(|e| cannot("write", &file, &e))?;
@@ -76,7 +68,6 @@ impl Packer<'_> {
                 put(&folder.join(name), &bytes()?)?;
                 Ok(String::new())
             }
-            "inline" => String::from_utf8(bytes()?).map_err(|_| format!("{href} is no text")),
             "css" => Ok(format!("<link rel=\"stylesheet\" href=\"./{}\">", named(site, &source, &bytes()?)?)),
             "icon" => {
                 let kind = link.get("type")?;
@@ -216,7 +207,7 @@ mod tests {
             Ok(String::new())
         });
         assert!(page.is_ok_and(|page| !page.contains("data-trunk")));
-        let known = ["copy-file", "inline", "css", "icon", "rust"];
+        let known = ["copy-file", "css", "icon", "rust"];
         assert!(kinds.len() > 10 && kinds.iter().all(|kind| known.contains(&kind.as_str())), "{kinds:?}");
     }
 }

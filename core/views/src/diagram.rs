@@ -20,7 +20,7 @@ pub mod theme;
 pub mod words;
 
 pub use axis::{Axis, LOGICAL_STEP};
-pub use choice::{Only, Preset, Usual, WHOLE, around, figure, first_moment, first_view, stretch, usual};
+pub use choice::{Only, Preset, Usual, WHOLE, around, figure, first_moment, stretch, usual};
 pub use index::{Arrow, Fold, Index, Moment, Phase};
 pub use layout::{
     HistoryLook, HistoryMap, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap, is_dense, lay_out,

@@ -7,7 +7,7 @@ mod stretch;
 mod usual;
 
 pub use figure::{Preset, figure};
-pub use first::{around, first_moment, first_view};
+pub use first::{around, first_moment};
 pub use only::Only;
 pub use stretch::stretch;
 pub use usual::{Usual, WHOLE, usual};

@@ -285,7 +285,7 @@ fn write_text(out: &mut String, item: &Item, ink: &str, paper: &str, alpha: &str
 }
 
 /// The attribute, behind a space, that says which end of a text stands at its place.
-pub fn anchored(anchor: Anchor) -> &'static str {
+fn anchored(anchor: Anchor) -> &'static str {
     match anchor {
         Anchor::Start => "",
         Anchor::Middle => " text-anchor=\"middle\"",

@@ -1,7 +1,6 @@
 //! The first picture that somebody sees who asks for nothing: the first scenario shortly before its first message is sent.
 //! `index.html` has it before any program runs, and the program goes on from there.
 
-use super::super::{Axis, Index, View};
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_trace::Kind;
@@ -26,20 +25,4 @@ pub fn first_moment(scenario: &Scenario) -> u64 {
     let sent_us = trace.record(sent).at_us;
     let before_us = (0..sent).map(|id| trace.record(id).at_us).filter(|us| *us < sent_us).max().unwrap_or(0);
     before_us.midpoint(sent_us) / 1_000 * 1_000
-}
-
-/// A run that has been made up to some time, as a picture of some size in pixels.
-pub fn first_view(run: &Run, at_us: u64, width: f32, height: f32) -> (Index, View) {
-    let scenario = run.scenario();
-    let (from, to) = around(scenario.until_us as f64);
-    let labels = scenario.lab.spec().clocks;
-    let view = View {
-        height,
-        axis: Axis::Time,
-        labels,
-        now_us: Some(at_us),
-        seen_us: Some(at_us),
-        ..View::whole(width, run.names().len(), from, to)
-    };
-    (Index::of(run), view)
 }
