@@ -10,6 +10,7 @@
 mod bench;
 mod count;
 mod dist;
+mod new_lab;
 mod pack;
 mod process;
 mod seal;
@@ -37,6 +38,8 @@ cargo xtask <command>
             [-- arguments]      handed to Playwright
   dist    Make the optimised static site in dist/, with relative paths
   bench   Measure the simulator, and the page where it has measurements
+  new-lab NAME
+          Create and register the lab core/labs/NAME, as a copy of the example
 
 Tools that are missing (wasm-bindgen, wasm-opt) are put once into the user's cache folder;
 the variable LIGHTCONE_TOOLS names another folder. LIGHTCONE_CHROMIUM names the browser for tests.
@@ -65,7 +68,10 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         "test" => test::run(&root, rest),
         "dist" => dist::run(&root, rest),
         "bench" => bench::run(&root, rest),
-        other => Err(Failure::Usage(format!("there is no command `{other}`: choose serve, test, dist or bench"))),
+        "new-lab" => new_lab::run(&root, rest),
+        other => {
+            Err(Failure::Usage(format!("there is no command `{other}`: choose serve, test, dist, bench or new-lab")))
+        }
     }
 }
 

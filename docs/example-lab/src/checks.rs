@@ -37,7 +37,7 @@ impl Check<TokenRing> for MutualExclusion {
                 None
             }
             _ if record.kind == Kind::Crash => {
-                // Whoever is down does nothing, and when it starts again it is outside.
+                // A crashed process restarts outside its critical section.
                 self.inside[node] = None;
                 None
             }
@@ -46,7 +46,7 @@ impl Check<TokenRing> for MutualExclusion {
     }
 }
 
-/// When nothing moves any more, nobody waits.
+/// Once the system is idle, no request is waiting.
 #[derive(Clone, Debug)]
 struct Stuck {
     /// Requests that were taken in and have not had their turn.

@@ -4,16 +4,16 @@
 //! Processes share something that only one of them may use at a time: they enter its *critical section* in turn.
 //! There is no server to ask. The processes form a ring, R1 → R2 → … → Rn → R1, and one *token* goes round:
 //!
-//! 1. Only who has the token may enter.
-//! 2. Who gets it and has a request waiting enters, once, and passes the token on when it leaves. So everybody
-//!    gets a turn in every round: nobody starves.
-//! 3. Who gets it and wants nothing passes it on after a short rest.
-//! 4. Who waits too long sounds an alarm. In the paper that is how a lost token is found: the processes then
+//! 1. Only the process with the token may enter.
+//! 2. A process with a waiting request enters once, and passes the token on when it leaves. So every process
+//!    gets a turn in every round, and none starves.
+//! 3. A process without a request passes the token on after a short rest.
+//! 4. A process that waits too long raises an alarm. In the paper, this detects a lost token: the processes then
 //!    elect one of them to make a new one.
 //!
 //! Here the token cannot get lost, so nobody needs to make a new one. It is on disk wherever it rests, leaves that
 //! disk in the same instant in which it is sent, and travels over reliable FIFO links. Requests wait on disk too.
-//! A crash ends the stay of who is inside, and no more: the token is still there when the process starts again.
+//! A crash only ends the critical section: the process still has the token when it restarts.
 
 mod checks;
 mod tables;
@@ -21,50 +21,49 @@ mod tables;
 use borsh::BorshSerialize;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::protocol::{
-    BandOf, Context, Guard, Input, Lab, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
+    BandOf, Context, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
 };
 use lightcone_core::tables::{LabSpec, Values};
 use lightcone_core::trace::frame::{Band, Cell, Field, Mark, Panel};
 use lightcone_core::trace::{Kind, NodeId, RecordId};
 use std::collections::VecDeque;
 
-/// The lab. In core this would be a line of the registry.
-pub static LAB: &dyn Lab = &LabFor::<TokenRing>::NEW;
+/// This lab's entry in a list of labs.
+pub static LAB: LabFor<TokenRing> = LabFor::NEW;
 
 /// How long a request waits before the alarm, in microseconds: many rounds of a ring that works.
 const ALARM_US: u64 = 5_000_000;
 
 #[derive(Clone, Copy, Debug, BorshSerialize)]
-struct TokenRing;
+pub struct TokenRing;
 
 type Ctx = Context<TokenRing>;
 type Effects = Out<TokenRing>;
 
-/// Settings.
 #[derive(Clone, Debug)]
-struct Setup {
+pub struct Setup {
     processes: usize,
     rest_us: u64,
     two_tokens: bool,
     token_in_memory: bool,
 }
 
-/// What travels: the token, with the number of times that it was handed on.
+/// The only message. It counts how often it was passed on.
 #[derive(Clone, Debug, BorshSerialize)]
-struct Token {
+pub struct Token {
     hop: u32,
 }
 
 /// A request that waits: its record, and how long it wants to be inside.
 #[derive(Clone, Copy, Debug)]
-struct Ask {
+pub struct Ask {
     id: RecordId,
     for_us: u64,
 }
 
 /// What a process holds in memory.
 #[derive(Clone, Debug)]
-struct State {
+pub struct State {
     token: Option<u32>,
     /// The request whose critical section this process is in.
     inside: Option<RecordId>,
@@ -72,7 +71,7 @@ struct State {
 
 /// What is on a process's disk.
 #[derive(Clone, Debug)]
-struct Durable {
+pub struct Durable {
     token: Option<u32>,
     waiting: VecDeque<Ask>,
     entered: u32,
@@ -80,27 +79,26 @@ struct Durable {
 
 /// A change of what is on disk.
 #[derive(Clone, Debug)]
-enum Write {
+pub enum Write {
     Ask(Ask),
     Take(u32),
     Enter,
     Pass,
 }
 
-/// The timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Timer {
+pub enum Timer {
     /// The critical section is over.
     Leave,
     /// The token has rested where nobody needs it.
     Rest,
-    /// A request has waited for long.
+    /// A request has waited too long.
     Alarm,
 }
 
 /// What the protocol says about an event.
 #[derive(Clone, Debug, BorshSerialize)]
-enum Note {
+pub enum Note {
     Asks,
     Takes,
     /// The critical section begins, for this request.
@@ -118,7 +116,7 @@ impl Protocol for TokenRing {
     type Write = Write;
     type Message = Token;
     type Timer = Timer;
-    /// How long somebody wants to be inside, in microseconds: there is one operation only.
+    /// The length of the critical section in microseconds. There is only one operation.
     type Request = u64;
     type Note = Note;
 
@@ -235,7 +233,7 @@ impl Story for TokenRing {
             Note::Enters(_) => format!("{name} has the token, and of the requests here this one has waited longest."),
             Note::Leaves => format!("The time is over. One turn in each round: {name} passes the token on."),
             Note::Passes => format!("The token leaves {name}'s disk in the instant in which it is sent: there is one."),
-            Note::Alarm => format!("{name} has waited for long. In the paper it would now see to a new token."),
+            Note::Alarm => format!("{name} has waited too long. In the paper it would now see to a new token."),
         };
         Some((text, "Le Lann 1977"))
     }
@@ -290,10 +288,10 @@ fn ask(state: &mut State, durable: &Durable, ask: Ask, out: &mut Effects) {
     }
 }
 
-/// The token has come.
+/// Handles the arrival of the token.
 fn take(ctx: &Ctx, me: NodeId, state: &mut State, durable: &Durable, hop: u32, out: &mut Effects) {
     if state.token.is_some() {
-        // A second one is there only where it was put on purpose. It goes on at once.
+        // Only the switch `two-tokens` creates a second token. Pass it on at once.
         return out.send(next(ctx, me), Token { hop: hop + 1 });
     }
     out.with_input(Some(Note::Takes), (!ctx.setup.token_in_memory).then_some(Write::Take(hop)));
@@ -301,7 +299,7 @@ fn take(ctx: &Ctx, me: NodeId, state: &mut State, durable: &Durable, hop: u32, o
     use_token(ctx, state, durable, out);
 }
 
-/// What to do with a token that is here: whoever has waited longest enters; else it rests.
+/// Serves the oldest waiting request, or lets the token rest if there is none.
 fn use_token(ctx: &Ctx, state: &mut State, durable: &Durable, out: &mut Effects) {
     match durable.waiting.front() {
         Some(first) => enter(state, *first, out),
@@ -316,7 +314,7 @@ fn enter(state: &mut State, ask: Ask, out: &mut Effects) {
     out.arm(Timer::Leave, ask.for_us, ask.for_us);
 }
 
-/// The critical section is over: one turn, then the token goes on.
+/// Leaves the critical section and passes the token on.
 fn leave(ctx: &Ctx, me: NodeId, state: &mut State, durable: &Durable, out: &mut Effects) {
     let request = state.inside.take().expect("who leaves was inside");
     out.reply(request, Note::Leaves);
@@ -335,7 +333,7 @@ fn next(ctx: &Ctx, me: NodeId) -> NodeId {
     (me + 1) % ctx.processes() as NodeId
 }
 
-/// The token, where a process has it: on disk, or in the broken variant in memory.
+/// The process's token, if it has one: on disk, or in the broken variant in memory.
 fn holds(seen: &Seen<'_, TokenRing>) -> Option<u32> {
     seen.durable.token.or(seen.state.and_then(|s| s.token))
 }

@@ -3,16 +3,18 @@
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
+use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Fields, Setup, Value as Given};
 use lightcone_core::trace::Kind;
 use lightcone_core::trace::frame::Panel;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::diagram::{Index, View, lay_out, svg};
-use lightcone_example_lab::LAB;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+
+static LAB: &dyn Lab = &lightcone_example_lab::LAB;
 
 /// So many random runs, scaled by `LIGHTCONE_CASES` (percent), at least one.
 fn cases(normal: u64) -> u64 {

@@ -1,0 +1,102 @@
+//! `cargo xtask new-lab NAME`: copies the example lab into `core/labs/NAME` and registers it.
+
+use crate::process::{Failure, cargo, run as run_command};
+use crate::sizes;
+use std::path::Path;
+use std::process::ExitCode;
+
+const EXAMPLE: &str = "docs/example-lab/src";
+const REGISTRY: &str = "core/labs/src/lib.rs";
+
+/// Runs the command.
+pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
+    let [name] = args else { return Err(Failure::Usage("new-lab takes one name, such as two-phase-commit".into())) };
+    for (file, text) in plan(root, name)? {
+        let path = root.join(&file);
+        let written = std::fs::create_dir_all(path.parent().unwrap_or(root)).and_then(|()| std::fs::write(&path, text));
+        written.map_err(|e| format!("cannot write {file}: {e}"))?;
+    }
+    run_command(&mut cargo(root, &["fmt", "-p", "lightcone-labs", "-p", &format!("lightcone-{name}")]))?;
+    println!("Created core/labs/{name}, a token ring to change into your protocol. See docs/adding-a-lab.md.");
+    println!("Test it:  cargo test -p lightcone-{name}\nRun it:   cargo run -p lightcone -- run {name}/crash");
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The files to write, with their paths from the project's root.
+fn plan(root: &Path, name: &str) -> Result<Vec<(String, String)>, String> {
+    let read = |file: &Path| {
+        let text = std::fs::read_to_string(root.join(file));
+        text.map(|text| text.replace("\r\n", "\n")).map_err(|e| format!("cannot read {}: {e}", file.display()))
+    };
+    let is_word = |word: &str| !word.is_empty() && word.bytes().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
+    if !name.starts_with(|c: char| c.is_ascii_lowercase()) || !name.split('-').all(is_word) {
+        return Err(format!("`{name}` is not a lab's name: start with a letter, and use a-z, 0-9 and single hyphens"));
+    }
+    let (folder, package, module) = (format!("core/labs/{name}"), format!("lightcone-{name}"), name.replace('-', "_"));
+    if root.join(&folder).exists() || read("Cargo.lock".as_ref())?.contains(&format!("name = \"{package}\"")) {
+        return Err(format!("the name `{name}` is taken: {folder} or the package {package} exists"));
+    }
+    let mut files = vec![
+        (format!("{folder}/Cargo.toml"), include_str!("new_lab/Cargo.toml.in").replace("NAME", name)),
+        (format!("{folder}/src/tests.rs"), include_str!("new_lab/tests.rs.in").into()),
+    ];
+    let example = root.join(EXAMPLE);
+    for file in sizes::files(&example)? {
+        let inside = file.strip_prefix(&example).unwrap_or(&file);
+        files.push((format!("{folder}/src/{}", inside.display()), renamed(&read(&file)?, name)));
+    }
+    let registrations = [
+        ("Cargo.toml", vec![("lightcone-labs =", format!("{package} = {{ path = \"{folder}\" }}\n"))]),
+        ("core/labs/Cargo.toml", vec![("lightcone-kit.", format!("{package}.workspace = true\n"))]),
+        (
+            REGISTRY,
+            vec![
+                ("pub use ", format!("pub use lightcone_{module} as {module};\n")),
+                ("];", format!("    &{module}::LAB,\n")),
+            ],
+        ),
+    ];
+    for (file, lines) in registrations {
+        let mut text = read(file.as_ref())?;
+        for (before, line) in lines {
+            text.insert_str(text.find(before).ok_or_else(|| format!("{file} has no line with `{before}`"))?, &line);
+        }
+        files.push((file.into(), text));
+    }
+    Ok(files)
+}
+
+/// A file of the example under the new lab's name.
+fn renamed(text: &str, name: &str) -> String {
+    let capitalised = |word: &str| word[..1].to_uppercase() + &word[1..];
+    text.replace("lightcone_core::", "lightcone_")
+        .replace("mod tables;\n", "mod tables;\n#[cfg(test)]\nmod tests;\n")
+        .replace("token-ring", name)
+        .replace("TokenRing", &name.split('-').map(capitalised).collect::<String>())
+        .replace("Token ring", &capitalised(&name.replace('-', " ")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::project_root;
+
+    #[test]
+    fn a_new_lab_has_its_own_name_and_is_registered() {
+        let files = plan(&project_root(), "my-lab2").expect("the name is free");
+        let has = |file: &str, part: &str| files.iter().any(|(name, text)| name == file && text.contains(part));
+        assert!(has("core/labs/my-lab2/src/lib.rs", "impl Protocol for MyLab2 {"));
+        assert!(has("core/labs/my-lab2/src/lib.rs", "mod tests;"));
+        assert!(has("core/labs/my-lab2/src/tables.rs", "id: \"my-lab2\""));
+        assert!(has(REGISTRY, "my_lab2::LAB,\n];"));
+        assert!(has("Cargo.toml", "lightcone-my-lab2 = { path = \"core/labs/my-lab2\" }"));
+        assert!(files.iter().all(|(_, text)| !text.contains("token-ring") && !text.contains("lightcone_core")));
+    }
+
+    #[test]
+    fn bad_and_taken_names_are_refused() {
+        for name in ["", "2pc", "Paxos", "a--b", "../a", "kit", "engine", "src"] {
+            assert!(plan(&project_root(), name).is_err(), "{name}");
+        }
+    }
+}
