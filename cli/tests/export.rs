@@ -103,7 +103,11 @@ fn every_form_of_a_scenario_of_each_lab_is_written() {
                 Form::Csv => b"id,at_us,node,kind",
                 Form::JsonLines => b"{\"id\":0,",
             };
-            assert!(bytes.starts_with(begins), "{name}: {}", form.title());
+            assert!(
+                bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes).starts_with(begins),
+                "{name}: {}",
+                form.title()
+            );
         }
     }
 }

@@ -132,7 +132,7 @@ test('LaTeX, Typst, Mermaid, PlantUML, ShiViz, CSV and JSON lines are what they 
     ['Mermaid', 'textbook.mmd', /^sequenceDiagram$/m],
     ['PlantUML', 'textbook.puml', /^@startuml[^]*@enduml\s*$/m],
     ['ShiViz log', 'textbook.shiviz', /\{"P1": ?1/],
-    ['CSV', 'textbook.csv', /^id,/],
+    ['CSV', 'textbook.csv', /^\ufeff?id,/],
     ['JSON lines', 'textbook.jsonl', /^\{"id":/],
   ];
   for (const [name, file, content] of forms) {

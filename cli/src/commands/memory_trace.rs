@@ -7,17 +7,21 @@ use crate::values::{count, one_of};
 use lightcone_core::base::json::list;
 use lightcone_core::base::sheet::csv_line;
 use lightcone_core::coherence::{
-    Access, Geometry, Row, SUPPLIERS, System, TraceError, TraceFile, TraceReader, WRITES, rules_of, sheet,
+    Access, Geometry, PROTOCOLS, Row, SUPPLIERS, System, TraceError, TraceFile, TraceReader, WRITES, rules_of, sheet,
 };
 use std::collections::VecDeque;
 use std::io::Read;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 /// Most processors: more are on no bus.
 const CPUS_MAX: u64 = 64;
 
 /// The values of `--protocol`.
-const PROTOCOLS: [&str; 4] = ["mesi", "msi", "moesi", "mesif"];
+fn protocols() -> [&'static str; 4] {
+    static NAMES: LazyLock<[String; 4]> = LazyLock::new(|| PROTOCOLS.map(|family| family.name().to_lowercase()));
+    NAMES.each_ref().map(String::as_str)
+}
 
 #[derive(clap::Args)]
 #[command(after_help = "\
@@ -42,7 +46,7 @@ pub(crate) struct Options {
     #[arg(long, value_name = "BYTES", value_parser = count(u64::MAX))]
     line: u64,
     /// Coherence protocol
-    #[arg(long, default_value = PROTOCOLS[0], value_parser = one_of(PROTOCOLS, PROTOCOLS))]
+    #[arg(long, default_value = protocols()[0], value_parser = one_of(protocols(), protocols()))]
     protocol: &'static str,
     /// Short for --protocol msi
     #[arg(long, overrides_with = "protocol")]

@@ -1,5 +1,10 @@
 //! Vector clocks as programming languages print them: maps, lists of pairs, and lists or tuples of numbers.
 
+pub(super) mod columns;
+mod vector;
+
+pub use vector::VectorClock;
+
 use lightcone_base::text::head;
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! One execution of a log: hosts, events, and what about their clocks cannot be.
 
-use super::vector::VectorClock;
+use super::clock::VectorClock;
 
 /// An event of a log. There may be hundreds of thousands, so none has room to spare.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -268,46 +268,4 @@ pub(super) fn ruler(line: &str) -> Option<&str> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Regex;
-    use proptest::prelude::*;
-
-    fn by_expression(form: Form, text: &str) -> Vec<(Range<usize>, Range<usize>)> {
-        let regex = Regex::new(form.expression().expect("it has one")).expect("an expression");
-        let group = |m: &regress::Match, name| m.named_group(name).expect("a group that always matches");
-        regex.0.find_iter(text).map(|m| (group(&m, "clock"), group(&m, "event"))).collect()
-    }
-
-    fn by_hand(form: Form, text: &str) -> Vec<(Range<usize>, Range<usize>)> {
-        let mut found = Vec::new();
-        form.each(text, &mut |row| found.push((row.clock.expect("a clock"), row.event)));
-        found
-    }
-
-    #[test]
-    fn logs_without_vector_clocks_are_known_by_their_ids_and_numbers() {
-        assert_eq!(Form::guess("P1 send m1 hello\nP2 thinks\nP2 receive m1\n"), Some(Form::Plain));
-        assert_eq!(Form::guess("P1 1 starts\nP2 2 starts\nP1 3 ends\n"), Some(Form::Plain));
-        assert_eq!(Form::guess("hello world\nthis is a text\n"), None);
-        assert_eq!(Form::guess("P1: sent 4.\nP2: received 4.\n"), Some(Form::Plain));
-        let row = plain("P1: 12 sent m4, to P2", 10).expect("an event");
-        assert_eq!((row.host, row.clock, row.event), (10..12, Some(14..16), 17..31));
-        assert_eq!(row.id, Some((true, 22..24)));
-        assert_eq!((ruler("=== run 2 ==="), ruler("======"), ruler("== x ==")), (Some("run 2"), Some(""), None));
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
-
-        #[test]
-        fn what_is_found_by_hand_is_what_the_expression_finds(
-            lines in prop::collection::vec("(a|b c|é|) ?(\\{\\}|\\{x\\}|\\{\\{y\\}\\}|)[ \t]{0,2}(z|\\{w\\} v|)[ \t]?", 0..9),
-        ) {
-            let text = lines.join("\n");
-            for form in [Form::HostFirst, Form::EventFirst, Form::OneLine] {
-                prop_assert_eq!(by_hand(form, &text), by_expression(form, &text), "{:?} {:?}", form, text);
-            }
-        }
-    }
-}
+mod tests;

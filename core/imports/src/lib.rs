@@ -10,7 +10,6 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod clock;
-mod columns;
 mod difference;
 mod execution;
 mod expression;
@@ -23,8 +22,8 @@ mod pattern;
 mod read;
 mod search;
 mod upload;
-mod vector;
 
+pub use clock::VectorClock;
 pub use execution::{Clocks, Event, Execution, Remark};
 pub use expression::{EXPRESSION_BYTES_MAX, Expression, Regex, groups_of, is_expression};
 pub use form::{EVENT_FIRST, Form, GOVECTOR, Layout, ONE_LINE, suggested_expression};
@@ -35,7 +34,3 @@ pub use pairs::{PAIRS_EVENTS_MAX, Pairs, Relation};
 pub use pattern::PATTERN_LANES;
 pub use read::{Log, is_json_event, read, read_found, read_known, read_parts};
 pub use upload::{Upload, usual_form};
-pub use vector::VectorClock;
-
-#[cfg(test)]
-mod tests;

@@ -14,7 +14,8 @@ fn nothing_outside_the_labs_knows_a_lab() {
             continue;
         }
         for (number, line) in code(&text) {
-            for id in &ids {
+            // In histories, "queue" is the data type and not the lab of the same name.
+            for id in ids.iter().filter(|id| **id != "queue" || !name.starts_with("core/histories/")) {
                 if line.contains(&format!("\"{id}\"")) {
                     found.push(format!("{name}:{number} speaks of {id}"));
                 }

@@ -114,3 +114,8 @@ impl Datum {
         }
     }
 }
+
+/// The start of a text, for quoting it in a message.
+pub(super) fn shortened(text: &str) -> String {
+    lightcone_base::words::shorten(text, 40)
+}

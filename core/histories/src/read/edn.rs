@@ -4,7 +4,7 @@ mod prepare;
 
 use self::prepare::{NUMBER_TAG, prepare};
 use super::LineError;
-use super::datum::Datum;
+use super::datum::{Datum, shortened};
 use super::jepsen::{Event, assemble};
 use crate::model::Model;
 use crate::operation::History;
@@ -31,12 +31,6 @@ pub(super) fn read(text: &str, model: Model) -> Result<History, LineError> {
 pub(super) fn first(text: &str, line: usize) -> Result<Datum, LineError> {
     let text = &prepare(text).map_err(|e| LineError::new(line, e.what))?;
     Reader { text, at: 0, line }.datum()
-}
-
-/// The first characters of a text.
-pub(super) fn shortened(text: &str) -> String {
-    let short: String = text.chars().take(40).collect();
-    if short.len() < text.len() { format!("{short}…") } else { short }
 }
 
 struct Reader<'a> {

@@ -1,8 +1,7 @@
 //! Calls and returns by process, as Jepsen has them, put together to operations.
 
 use super::LineError;
-use super::datum::Datum;
-use super::edn::shortened;
+use super::datum::{Datum, shortened};
 use crate::model::{Model, knows};
 use crate::operation::{Call, Fault, History, Mark, Mode, Operation, Value};
 use std::collections::BTreeMap;

@@ -4,8 +4,7 @@
 mod queue;
 
 use super::LineError;
-use super::datum::Datum;
-use super::edn::shortened;
+use super::datum::{Datum, shortened};
 use crate::model::{Model, knows};
 use crate::operation::{Call, Held, Hidden, History, Mark, Mode, Operation, Value};
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,8 +5,8 @@
 
 use super::layout::{Description, HostPosition, Layout, Located, Notation, words};
 use super::plain::is_verb;
+use crate::clock::columns::{ListEvent, assign, tick_score};
 use crate::clock::{Stamp, Stamps, stamps_in};
-use crate::columns::{ListEvent, assign, tick_score};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The sample consists of runs of lines from all over the log, which may be one host's file after another.

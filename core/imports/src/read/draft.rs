@@ -1,9 +1,8 @@
 //! An execution while it is read, before all of its hosts are known.
 
-use crate::clock::Stamp;
-use crate::columns::{ListEvent, assign};
+use crate::clock::columns::{ListEvent, assign};
+use crate::clock::{Stamp, VectorClock};
 use crate::execution::{Clocks, Event, Execution, Remark};
-use crate::vector::VectorClock;
 use lightcone_base::words::shorten;
 use std::collections::BTreeMap;
 

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The host and the counters of an event.
-pub(super) type ListEvent<'a> = (&'a str, &'a [u64]);
+pub(crate) type ListEvent<'a> = (&'a str, &'a [u64]);
 
 /// Measures how well the hosts' own counters tick: 2 points for each step of one, and 1 point for each larger step.
-pub(super) fn tick_score<'a>(own_counters: impl Iterator<Item = (&'a str, u64)>) -> usize {
+pub(crate) fn tick_score<'a>(own_counters: impl Iterator<Item = (&'a str, u64)>) -> usize {
     let mut last = BTreeMap::new();
     let points = |(host, own): (&'a str, u64)| match own.saturating_sub(last.insert(host, own).unwrap_or(0)) {
         0 => 0,
@@ -19,7 +19,7 @@ pub(super) fn tick_score<'a>(own_counters: impl Iterator<Item = (&'a str, u64)>)
 /// The position of each host that has one, and the [`tick_score`] of that assignment.
 ///
 /// Causality decides it for a complete and correct log. Names and the order of first events cover excerpts and faulty clocks.
-pub(super) fn assign<'a>(events: &[ListEvent<'a>]) -> (BTreeMap<&'a str, usize>, usize) {
+pub(crate) fn assign<'a>(events: &[ListEvent<'a>]) -> (BTreeMap<&'a str, usize>, usize) {
     let width = events.iter().map(|(_, counters)| counters.len()).max().unwrap_or(0);
     let mut seen = BTreeSet::new();
     let by_first_event: Vec<&str> = events.iter().map(|(host, _)| *host).filter(|host| seen.insert(*host)).collect();

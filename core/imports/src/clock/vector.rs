@@ -14,7 +14,7 @@ enum Entries {
 
 impl VectorClock {
     /// A clock of entries that stand in the order of the hosts.
-    pub(super) fn new(entries: &[(u32, u64)]) -> VectorClock {
+    pub(crate) fn new(entries: &[(u32, u64)]) -> VectorClock {
         if entries.iter().any(|(_, entry)| *entry > u32::MAX.into()) {
             return VectorClock(Entries::Wide(Box::new(entries.into())));
         }
