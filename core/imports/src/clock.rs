@@ -110,7 +110,7 @@ impl<'a> Cursor<'a> {
             } else {
                 stamp.counters.push(self.number()?);
             }
-            let _ = self.eat(",") || self.eat(";") || self.eat("crate");
+            let _ = self.eat(",") || self.eat(";") || self.eat("@@");
         }
         (stamp.names.is_empty() || !stamp.is_list()).then_some(stamp)
     }
