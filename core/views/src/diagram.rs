@@ -1,8 +1,8 @@
-//! The space-time diagram: laid out once, into a [`scene::Scene`], from which every surface is painted.
+//! The space-time diagram, laid out once into a [`scene::Scene`] that every output is painted from.
 //!
-//! [`Index`] grows with the run and answers "what is between these two times". [`layout::lay_out`] turns a
-//! [`View`] of a run into shapes. [`svg`] writes them as a file; the page paints the same scene on a canvas.
-//! Only here and in [`export::picture`](super::export::picture) has core floats: nothing that is drawn flows back into a run.
+//! [`Index`] grows with the run and answers time range queries. [`layout::lay_out`] turns a [`View`] of a run into
+//! shapes. [`svg`] writes them to a file; the page paints the same scene on a canvas. Floats are safe here and in
+//! [`export::picture`](super::export::picture), because drawing never affects a run.
 
 mod axis;
 mod choice;
@@ -42,69 +42,62 @@ pub enum Orientation {
     Down,
 }
 
-/// A line over the lanes, as it is drawn.
+/// A cut, drawn as a line across the lanes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CutLine {
-    /// For each lane where the line is wanted, in units of the axis, and the first record that is outside.
+    /// Per lane: the requested position in axis units, and the first record outside the cut.
     pub handles: Vec<(f64, RecordId)>,
     /// The lane whose handle the keyboard moves.
     pub chosen: Option<NodeId>,
-    /// Messages that run backwards over the line.
+    /// Messages received inside the cut but sent outside it.
     pub backwards: Vec<MessageId>,
 }
 
-/// What is to be seen.
+/// What to draw of a run, and at which size in pixels.
 #[derive(Clone, Debug, PartialEq)]
 pub struct View {
-    /// Width of the picture, in pixels.
     pub width: f32,
-    /// Height of the picture, in pixels.
     pub height: f32,
-    /// Where the time that is shown begins, in units of the axis.
+    /// Start of the visible range, in axis units.
     pub from: f64,
-    /// Where it ends.
+    /// End of the visible range, in axis units.
     pub to: f64,
-    /// Which way it runs.
     pub orientation: Orientation,
-    /// What the axis shows.
     pub axis: Axis,
-    /// What stands beside the events.
+    /// The clocks to write beside events.
     pub labels: ClockLabels,
     /// The event whose light cones are shown.
     pub focus: Option<RecordId>,
-    /// Two chosen events, compared with each other.
+    /// The two selected events to compare.
     pub chosen: [Option<RecordId>; 2],
-    /// Virtual time of the line that says "now", in microseconds; none in a picture for a report.
+    /// Virtual time of the cursor; `None` in an exported picture.
     pub now_us: Option<u64>,
-    /// Up to when the run is known where somebody looks at it while it goes on, in microseconds: behind that, more may come. A picture
-    /// of what is seen has this and no `now_us`.
+    /// How far a run in progress is known. An export of the visible part sets this, but not `now_us`.
     pub seen_us: Option<u64>,
-    /// Whether what only keeps the system going is folded into a rhythm along the lanes, and lanes on which nothing else happens
-    /// shrink to a line.
+    /// Draw routine events as ticks, and shrink lanes with only routine events to a line.
     pub folded: bool,
-    /// Sorts of messages that are left out.
+    /// Message kinds to hide.
     pub hidden: Vec<&'static str>,
-    /// Records that a violation names, lit up.
+    /// Records highlighted as part of a violation.
     pub lit: Vec<RecordId>,
-    /// Records that somebody points at: ringed.
+    /// Records to draw a ring around.
     pub ringed: Vec<RecordId>,
-    /// From this record on clocks are covered, because somebody is asked for one.
+    /// Hide clocks from this record on, because the user is being asked for one.
     pub veil: Option<RecordId>,
     /// Lanes that are drawn as a thin line only.
     pub collapsed: Vec<NodeId>,
-    /// Lanes that stand first, in this order; the others come behind them as they are numbered.
+    /// Lanes to show first, in this order; the rest follow by id.
     pub order: Vec<NodeId>,
-    /// Hits of a search among the records in sight, in order.
+    /// Search hits among the visible records, sorted.
     pub hits: Vec<RecordId>,
-    /// A line over the lanes.
     pub cut: Option<CutLine>,
-    /// Lanes that are not there at all.
+    /// Lanes to omit entirely.
     pub left_out: Vec<NodeId>,
-    /// How wide a picture for a report is on paper, in millimetres.
+    /// Printed width, if this is a figure for a report.
     pub millimetres: Option<f32>,
 }
 
-/// All lanes of so many in the order in which they stand, when some are wanted first.
+/// All `count` lanes in display order, starting with those in `first`.
 pub fn lane_order(count: usize, first: &[NodeId]) -> Vec<NodeId> {
     let mut all: Vec<NodeId> = Vec::with_capacity(count);
     for node in first.iter().copied().chain(0..count as NodeId) {
@@ -116,7 +109,7 @@ pub fn lane_order(count: usize, first: &[NodeId]) -> Vec<NodeId> {
 }
 
 impl View {
-    /// A whole run in a picture of some length along the time, for reports: with room for all lanes.
+    /// A view for export, tall enough for all lanes.
     pub fn whole(width: f32, lanes: usize, from: f64, to: f64) -> View {
         View {
             width,
@@ -144,7 +137,7 @@ impl View {
         }
     }
 
-    /// The same with time downwards, as long as it was wide, and with room for so many lanes.
+    /// Turns the view so that time runs downwards. Its width becomes its height.
     pub fn down(self, lanes: usize) -> View {
         let across = layout::DOWN_TOP + layout::BOTTOM + layout::DOWN_GAP * lanes.max(1) as f32;
         View { width: across, height: self.width, orientation: Orientation::Down, ..self }

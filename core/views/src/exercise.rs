@@ -1,7 +1,7 @@
-//! Exercises about a run, as data: what is given, what is asked, and what is accepted as an answer.
+//! Exercises about a run: the given events, the questions and the accepted answers.
 //!
-//! Given is the beginning of a run: the events of each process in order, and which message each sent or received. No
-//! clock is given, so each answer has to be worked out. Answers are read from the stamps of the run.
+//! Students see the first events of each process and their messages, but no clocks. The answers come from the run's
+//! timestamps.
 
 mod ask;
 mod given;
@@ -21,23 +21,23 @@ use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use strum::VariantArray;
 
-/// Questions of one exercise, at most.
+/// Maximum number of questions per exercise.
 pub const QUESTIONS: usize = 6;
-/// Events that a question for an order is about.
+/// Number of events in an ordering question.
 const ORDERED: usize = 4;
-/// Random runs that are tried until one fits its level; more of them where something has to come of a protocol's own rules.
+/// Random runs to try until one fits the level. Protocol-specific exercises need more.
 const ATTEMPTS: u64 = 30;
 const ATTEMPTS_OWN: u64 = 200;
 
-/// How many events are given, and what a random run has: processes, messages that overtake one another, losses.
+/// Difficulty: the number of events and processes, and how the network behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, VariantArray)]
 #[serde(into = "u8")]
 pub enum Level {
-    /// The first 8 events of the run; few processes, and messages arrive in the order in which they were sent.
+    /// 8 events, few processes, FIFO links.
     One,
-    /// The first 14; more processes, and messages overtake one another.
+    /// 14 events, more processes, reordering.
     Two,
-    /// The first 22; more processes still, and some messages are lost.
+    /// 22 events, even more processes, losses.
     Three,
 }
 
@@ -45,7 +45,7 @@ impl Level {
     /// All levels, the easiest first.
     pub const ALL: [Level; Level::VARIANTS.len()] = *Level::VARIANTS.first_chunk().unwrap();
 
-    /// Events given, at most.
+    /// Maximum number of given events.
     pub const fn events(self) -> usize {
         match self {
             Level::One => 8,
@@ -54,7 +54,7 @@ impl Level {
         }
     }
 
-    /// Requests given, at most, where each is a whole turn.
+    /// Maximum number of requests in a turn-based exercise.
     const fn turns(self) -> usize {
         match self {
             Level::One => 5,
@@ -63,7 +63,7 @@ impl Level {
         }
     }
 
-    /// What is given at most where a protocol's own rules are applied: it takes more until something comes of them.
+    /// Maximum number of given events or turns. Protocol-specific exercises need more events to get interesting.
     const fn given(self, own: Option<&OwnExercise>) -> usize {
         match (self, own) {
             (_, None) => self.events(),
@@ -85,18 +85,18 @@ impl From<Level> for u8 {
     }
 }
 
-/// One event as it is given.
+/// An event as students see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Event {
-    /// Its process and its place there, counted from 1: `A.2`.
+    /// Its process and its number there, counted from 1: `A.2`.
     pub id: String,
     /// `local`, `send`, `receive` or `timeout`.
     pub does: &'static str,
     /// Messages that it sent, or the one that it received.
     pub messages: Vec<String>,
-    /// Its place among all events that are given, counted from 1: where it is drawn.
+    /// Its position among all given events, counted from 1.
     pub place: usize,
-    /// What else must be known of it: which timer ran out, what was asked for.
+    /// Extra detail: the timer that expired or the operation requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub says: Option<String>,
 }
@@ -106,52 +106,52 @@ pub struct Event {
 pub struct Lane {
     /// The process; clocks have their components in the order of the lanes.
     pub process: String,
-    /// What happened there.
     pub events: Vec<Event>,
 }
 
-/// A message that is sent in what is given.
+/// A message sent by one of the given events.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Message {
     /// `m1`, `m2` and so on.
     pub id: String,
-    /// Who sent it.
     pub from: String,
-    /// To whom.
     pub to: String,
-    /// The event of its sending.
+    /// Id of the send event.
     pub sent: String,
-    /// The events of its arrival, as far as they are given: none where it is lost or comes later.
+    /// Ids of the given receive events; empty if the message is lost or arrives later.
     pub received: Vec<String>,
     /// Whether it never arrives.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lost: bool,
-    /// What else must be known of it: the letter of its multicast, or what it says.
+    /// Extra detail: the letter of its multicast, or its label.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub says: Option<String>,
 }
 
-/// One question with all its right answers.
+/// A question with all its correct answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Question {
     /// `q1`, `q2` and so on.
     pub id: String,
-    /// Which events it is about, by their ids: one for clocks, two for a relation, several for an order, and for a cut the last
-    /// event inside of each lane, with the number 0 where none is.
+    /// Event ids: one for a clock, two for a relation, several for an order. For a cut, each lane's last event inside
+    /// it, or number 0 if there is none.
     pub about: Vec<String>,
     /// The question as a sentence.
     pub text: String,
-    /// Each right answer: `(1, 0, 2)` for a clock, `→`, `←` or `∥` for a relation, events with commas for an order,
-    /// `consistent` or a message that breaks it for a cut, the letters of multicasts that wait or `none`, and for states
-    /// `candidate 2` or the states of all processes with commas.
+    /// All correct answers. The format depends on the kind:
+    /// - clock: `(1, 0, 2)`
+    /// - relation: `→`, `←` or `∥`
+    /// - order: comma-separated events
+    /// - cut: `consistent`, or a message that makes it inconsistent
+    /// - hold-back: the letters of the waiting multicasts, or `none`
+    /// - states: `candidate 2`, or the comma-separated states of all processes
     pub accept: Vec<String>,
 }
 
 impl Question {
-    /// Whether an answer is right, however it is written: with any brackets, commas or arrows or none, with words such as *and* and *term*, and
-    /// what waits in any order.
+    /// Whether an answer is correct. Ignores case, punctuation, filler words and the order of held-back messages.
     pub fn accepts(&self, given: &str, kind: ExerciseKind) -> bool {
-        // Between two events the signs are the answer.
+        // In a relation, the arrow is the answer, not a separator.
         let between = if kind == ExerciseKind::Relation { ",;()" } else { ",;()[]{}<>|/→≺" };
         let plain = |text: &str| {
             let text = text.to_lowercase().replace("->", " ");
@@ -166,7 +166,7 @@ impl Question {
         };
         let given = plain(given);
         self.accept.iter().map(|right| plain(right)).any(|right| {
-            // Letters that stand for themselves, such as those of MESI, need nothing between them.
+            // One-letter states, as in MESI, need no separators.
             let letters = right.iter().all(|part| part.len() == 1 && part.chars().all(char::is_alphabetic));
             right == given || letters && kind == ExerciseKind::States && right.concat() == given.concat()
         })
@@ -176,36 +176,27 @@ impl Question {
 /// An exercise with its answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Exercise {
-    /// What is asked for.
     pub kind: ExerciseKind,
-    /// How hard it is.
     pub level: Level,
-    /// Chooses the run, where that is a random one, and the questions.
+    /// Selects the questions, and the run if it is random.
     pub seed: u64,
-    /// The run that it is about.
     #[serde(serialize_with = "as_file")]
     pub scenario: Scenario,
-    /// What is given, lane by lane.
     pub lanes: Vec<Lane>,
-    /// The messages that are sent there.
     pub messages: Vec<Message>,
-    /// What is asked.
     pub questions: Vec<Question>,
 }
 
-/// A scenario as the object of its file.
+/// Serialises a scenario in its file format.
 fn as_file<S: Serializer>(scenario: &Scenario, serializer: S) -> Result<S::Ok, S::Error> {
     RawValue::from_string(scenario.to_json_line()).map_err(S::Error::custom)?.serialize(serializer)
 }
 
 impl Exercise {
-    /// An exercise about the beginning of a run, as far as the run has been played.
-    ///
-    /// The same run, kind, level and seed make the same exercise.
+    /// An exercise about the start of a run, as far as it has been simulated. Deterministic.
     ///
     /// # Errors
-    ///
-    /// A sentence, where the lab has no exercises of the kind or the beginning of the run has nothing to ask for.
+    /// If the lab has no exercises of this kind, or the run is unsuitable.
     pub fn of(run: &Run, kind: ExerciseKind, level: Level, seed: u64) -> Result<Exercise, String> {
         let spec = run.scenario().lab.spec();
         has(spec, kind)?;
@@ -222,7 +213,7 @@ impl Exercise {
             let kind = kind.name();
             return Err(format!("the beginning of this run has nothing to ask for in an exercise about {kind}"));
         }
-        // Turns are a table, which is filled in from its first row on.
+        // Turns form a table, so keep all of them in order.
         let mut questions = if by_turns { asked } else { pick(asked, kind, &mut dice) };
         if matches!(kind, ExerciseKind::Clocks | ExerciseKind::HoldBack | ExerciseKind::States) {
             questions.sort_by_key(|question| given.place(&question.about[0]));
@@ -234,19 +225,16 @@ impl Exercise {
         Ok(Exercise { kind, level, seed, scenario, lanes, messages, questions })
     }
 
-    /// An exercise about a random run of a lab: the first one that fits its level among some, else the best of them.
-    ///
-    /// The same lab, kind, level and seed make the same exercise.
+    /// An exercise about the first random run that fits the level, or else the best one tried. Deterministic.
     ///
     /// # Errors
-    ///
-    /// A sentence, where the lab has no exercises of the kind or none of the runs has anything to ask for.
+    /// If the lab has no exercises of this kind, or no run yields a question.
     pub fn random(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, seed: u64) -> Result<Exercise, String> {
         has(lab.spec(), kind)?;
         let mut best: Result<Exercise, String> = Err(String::new());
         let attempts = if lab.spec().exercises.own(kind).is_some() { ATTEMPTS_OWN } else { ATTEMPTS };
         for attempt in 0..attempts {
-            // Half of the bits: a seed that a person can type and that every program reads exactly.
+            // 32 bits are short enough to type, and exact in every JSON parser.
             let run_seed = draw(seed, Purpose::Explore, kind as u32, u8::from(level).into(), attempt) >> 32;
             let exercise = Exercise::of(&run(plan::scenario(lab, kind, level, run_seed)), kind, level, seed);
             if exercise.as_ref().is_ok_and(Exercise::fits) {
@@ -259,16 +247,12 @@ impl Exercise {
         best
     }
 
-    /// The exercise as one JSON object on one line.
-    ///
-    /// # Errors
-    ///
-    /// Never for an exercise that was made here; the sentence of the writer otherwise.
+    /// The exercise as one line of JSON.
     pub fn json(&self) -> Result<String, String> {
         serde_json::to_string(self).map_err(|e| e.to_string())
     }
 
-    /// Whether it has all that its level promises: the questions, different answers, overtaking messages or lost ones.
+    /// Whether it has enough questions, distinct answers, events and receipts for its level.
     fn fits(&self) -> bool {
         let own = self.scenario.lab.spec().exercises.own(self.kind);
         let given = self.level.given(own);
@@ -281,18 +265,18 @@ impl Exercise {
         full && events == given && received * 4 >= events && self.idle() <= QUESTIONS / 2
     }
 
-    /// How good it is, to choose among some that do not fit.
+    /// A score for choosing among exercises that do not fit.
     fn worth(&self) -> usize {
         let received = self.messages.iter().filter(|message| !message.received.is_empty()).count();
         1 + (self.questions.len() - self.idle()) * 8 + self.answers() * 6 + received
     }
 
-    /// For how many questions nothing waits: there is little to find out about them.
+    /// Number of trivial hold-back questions, whose answer is `none`.
     fn idle(&self) -> usize {
         self.questions.iter().filter(|question| question.accept[0] == "none").count()
     }
 
-    /// How many different answers there are.
+    /// Number of distinct answers.
     fn answers(&self) -> usize {
         let mut all: Vec<&String> = self.questions.iter().filter_map(|question| question.accept.first()).collect();
         all.sort_unstable();
@@ -301,7 +285,7 @@ impl Exercise {
     }
 }
 
-/// Whether a run keeps the rules on which a lab's own exercises rest.
+/// Checks that a run meets the assumptions of a protocol-specific exercise.
 fn rules_hold(run: &Run, own: &OwnExercise) -> Result<(), String> {
     if !run.scenario().setup.broken.is_empty() {
         return Err(
@@ -317,7 +301,7 @@ fn rules_hold(run: &Run, own: &OwnExercise) -> Result<(), String> {
     Ok(())
 }
 
-/// All that can be asked about what is given.
+/// All candidate questions about the given events.
 fn ask_for(kind: ExerciseKind, run: &Run, given: &mut Given, dice: &mut Dice) -> Vec<Question> {
     let trace = run.trace();
     match kind {
@@ -340,7 +324,7 @@ fn ask_for(kind: ExerciseKind, run: &Run, given: &mut Given, dice: &mut Dice) ->
     }
 }
 
-/// Whether a lab has exercises of a kind.
+/// Checks that a lab has exercises of this kind.
 fn has(spec: &LabSpec, kind: ExerciseKind) -> Result<(), String> {
     let kinds: Vec<&str> = spec.exercises.all().map(ExerciseKind::name).collect();
     if kinds.contains(&kind.name()) {
@@ -349,7 +333,7 @@ fn has(spec: &LabSpec, kind: ExerciseKind) -> Result<(), String> {
     Err(format!("the lab {} has no exercises of the kind {}; it has {}", spec.id, kind.name(), kinds.join(", ")))
 }
 
-/// Some of the questions in a random order, of each sort of answer as many as there are of the others, as far as that goes.
+/// Picks and shuffles questions, balancing the different kinds of answer.
 fn pick(asked: Vec<Question>, kind: ExerciseKind, dice: &mut Dice) -> Vec<Question> {
     let sort = |question: &Question| match (kind, question.accept[0].as_str()) {
         (ExerciseKind::Relation, answer) => answer.to_string(),

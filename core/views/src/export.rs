@@ -1,13 +1,10 @@
-//! A run, or a part of it, in the forms that other programs read: one file for each form, each a pure function that returns a text
-//! or bytes.
+//! Exports a run, or part of one. Each format is a module with a pure function that returns text or bytes.
 //!
-//! There are two sorts. A picture ([`picture`]: TikZ, Typst, PDF, beside the SVG of [`diagram`](super::diagram)) is written from
-//! a finished [`Scene`], so that it has the same marks and texts wherever it goes. Everything else is written from records: the
-//! trace as JSON lines and as CSV, a log for ShiViz, sequence diagrams for Mermaid and PlantUML, and the operations of clients.
-//! [`chosen`] says which records.
+//! Pictures ([`picture`]: TikZ, Typst, PDF; SVG is in [`diagram`](super::diagram)) are written from a finished scene,
+//! so they look the same in every format. The rest is written from records, which [`chosen`] selects: JSON lines, CSV,
+//! ShiViz logs, Mermaid and PlantUML sequence diagrams, and client histories.
 //!
-//! Deliberately knows no files, no browser and no command line, and not how a picture is laid out: whoever asks brings a scene, or
-//! the numbers of records. It knows no lab either.
+//! This module does no I/O or layout and depends on no particular lab.
 
 pub mod csv;
 pub mod history;
@@ -22,37 +19,29 @@ use super::diagram::Index;
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 
-/// What a form is written from.
+/// The input of an export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {
-    /// From a picture that is laid out: axis, labels, theme and size hold.
+    /// A laid-out picture: axis, labels, theme and size apply.
     Scene,
-    /// From records: only the choice of them holds.
+    /// Records: only the selection applies.
     Records,
 }
 
-/// A form in which a run leaves Lightcone.
+/// An export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// A picture whose text is text, with the scenario inside.
+    /// Has the scenario embedded.
     Svg,
-    /// A picture in pixels.
     Png,
-    /// A document of LaTeX that draws with TikZ.
+    /// LaTeX with TikZ.
     Tex,
-    /// A document of Typst.
     Typst,
-    /// A page whose text is text.
     Pdf,
-    /// A sequence diagram of Mermaid.
     Mermaid,
-    /// A sequence diagram of PlantUML.
     PlantUml,
-    /// A log that ShiViz reads.
     Shiviz,
-    /// A row for each record.
     Csv,
-    /// The trace, a line for each record.
     JsonLines,
 }
 
@@ -71,7 +60,7 @@ impl Form {
         Form::JsonLines,
     ];
 
-    /// The ending of a file's name, without the dot.
+    /// The file extension, without the dot.
     pub const fn ending(self) -> &'static str {
         match self {
             Form::Svg => "svg",
@@ -87,7 +76,7 @@ impl Form {
         }
     }
 
-    /// The form of a file with this ending, in whatever case.
+    /// Looks up a file extension, ignoring case.
     pub fn of_ending(ending: &str) -> Option<Form> {
         Form::ALL.into_iter().find(|form| form.ending().eq_ignore_ascii_case(ending))
     }
@@ -105,7 +94,6 @@ impl Form {
         }
     }
 
-    /// What it is called.
     pub const fn title(self) -> &'static str {
         match self {
             Form::Svg => "SVG",
@@ -121,7 +109,7 @@ impl Form {
         }
     }
 
-    /// What it is written from.
+    /// Whether the format is written from a scene or from records.
     pub const fn source(self) -> Source {
         match self {
             Form::Svg | Form::Png | Form::Tex | Form::Typst | Form::Pdf => Source::Scene,
@@ -129,7 +117,7 @@ impl Form {
         }
     }
 
-    /// Some records of a run in this form; none where it is a picture.
+    /// Exports records in this format; `None` for picture formats.
     pub fn of_records(self, run: &Run, ids: &[RecordId]) -> Option<String> {
         match self {
             Form::Mermaid => Some(mermaid::write(run, ids)),
@@ -142,23 +130,23 @@ impl Form {
     }
 }
 
-/// The records of a stretch of time, both ends included, that are not left out of the picture.
+/// The records in `from_us..=to_us` that pass the index's filter.
 pub fn chosen(run: &Run, index: &Index, from_us: u64, to_us: u64) -> Vec<RecordId> {
     let ids = run.trace().first_at(from_us)..run.trace().count_until(to_us);
     ids.filter(|&id| !index.leaves_out(id)).collect()
 }
 
-/// Whether a character would end a line somewhere, or is none that can be seen.
+/// Whether a character is a control character or a line separator.
 fn ends_line(c: char) -> bool {
     c.is_control() || matches!(c, '\u{2028}' | '\u{2029}')
 }
 
-/// A text on one line.
+/// Replaces line breaks and control characters with spaces.
 fn one_line(text: &str) -> String {
     text.chars().map(|c| if ends_line(c) { ' ' } else { c }).collect()
 }
 
-/// For the tests of escapes: whether two texts say the same on one line, whatever space stands around them.
+/// Compares texts, ignoring line breaks and surrounding whitespace.
 #[cfg(test)]
 fn says_the_same(escaped: &str, text: &str) -> bool {
     let trimmed = |text: &str| text.trim_matches([' ', '\u{a0}']).trim().to_string();

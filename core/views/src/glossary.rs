@@ -1,8 +1,7 @@
-//! The glossary: terms of the field, each in one sentence, found in the words that a page shows.
+//! The glossary: one-sentence definitions, and how to find their terms in a text.
 //!
-//! It is written in Markdown (`guides/glossary.md`; `docs/guides.md` has the format) and reaches the page as JSON. Where a
-//! term stands in a label is worked out here, so that the page and the test that holds the glossary against all labels
-//! cannot disagree.
+//! It is written in Markdown (`guides/glossary.md`, format in `docs/guides.md`) and reaches the page as JSON. The page
+//! and the test that checks all labels share the matching code here, so they cannot disagree.
 
 use lightcone_base::json::{Doc, InputError};
 use std::ops::Range;
@@ -10,50 +9,45 @@ use std::ops::Range;
 /// All entries, in the order in which they are written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Glossary {
-    /// The entries.
     pub entries: Vec<Entry>,
 }
 
 /// A term and what it means.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The term.
     pub term: String,
     /// Other spellings of it.
     pub also: Vec<String>,
-    /// Ids of the labs in which it means this; all, where the list is empty.
+    /// Ids of the labs that this definition applies to; empty for all.
     pub labs: Vec<String>,
     /// One sentence, as plain text.
     pub text: String,
-    /// The heading that it stands under.
+    /// The heading of its section.
     pub group: String,
 }
 
-/// Where terms stand in a text: the range in bytes, and the number of the entry.
+/// Matches in a text: byte range and entry index.
 pub type Found = Vec<(Range<usize>, usize)>;
 
 impl Glossary {
-    /// Reads the glossary as the page gets it.
-    ///
-    /// # Errors
-    /// Names the path of what is wrong.
+    /// Parses the JSON that the page receives.
     pub fn parse(json: &str) -> Result<Glossary, InputError> {
         let entries = Doc::parse(json)?.list()?.iter().map(entry).collect::<Result<Vec<_>, _>>()?;
         Ok(Glossary { entries })
     }
 
-    /// Where terms of a lab stand in a text, from left to right; none lies on another.
+    /// Finds a lab's terms in a text, from left to right and without overlaps.
     ///
-    /// At each place the longest spelling is taken. A spelling has word boundaries at both ends and may have an `s` more.
-    /// [`is_exact`] says which spellings must be written exactly so; of all others the first letter may be large or small.
+    /// The longest spelling wins. It must be a whole word. Unless it [`is_exact`], it may have a plural `s` and its
+    /// first letter may be in either case.
     pub fn find(&self, text: &str, lab: &str) -> Found {
         let mut spellings: Vec<(&str, usize)> = self.spellings(lab).collect();
-        // The longest first. The sort is stable, so of two that are equally long the one that is written first goes before.
+        // Longest first. The sort is stable, so ties keep the glossary's order.
         spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
         let mut found = Vec::new();
         let (mut end, mut before) = (0, None);
         for (at, first) in text.char_indices() {
-            // Most characters stand inside a word, where no spelling begins.
+            // Shortcut: no match starts inside a word.
             let inside = before.replace(first).is_some_and(|before| are_one_word(before, first));
             if at < end || inside {
                 continue;
@@ -67,13 +61,13 @@ impl Glossary {
         found
     }
 
-    /// The entry of a term or of another spelling of it, in a lab.
+    /// Looks up an entry by any of its spellings.
     pub fn named(&self, word: &str, lab: &str) -> Option<&Entry> {
         let known = self.spellings(lab).find(|(spelling, _)| reach(word, 0, spelling) == Some(word.len()));
         known.map(|(_, entry)| &self.entries[entry])
     }
 
-    /// All spellings that hold in a lab, with the numbers of their entries.
+    /// All spellings that apply to a lab, with their entry indices.
     fn spellings(&self, lab: &str) -> impl Iterator<Item = (&str, usize)> {
         let mine = self.entries.iter().enumerate().filter(move |(_, entry)| entry.is_of(lab));
         mine.flat_map(|(i, entry)| entry.spellings().map(move |spelling| (spelling, i)))
@@ -81,7 +75,7 @@ impl Glossary {
 }
 
 impl Entry {
-    /// Whether it holds in a lab.
+    /// Whether the entry applies to a lab.
     pub fn is_of(&self, lab: &str) -> bool {
         self.labs.is_empty() || self.labs.iter().any(|known| known == lab)
     }
@@ -92,8 +86,8 @@ impl Entry {
     }
 }
 
-/// Whether a spelling counts only as it is written: one character alone, or a capital behind the first character. So `S` is
-/// no `s`, and `DIFF` is not what `diff` means; but a sentence may begin with `Lease`.
+/// Whether a spelling must match exactly: it is a single character or has a capital after the first. So `S` does not
+/// match `s`, nor `DIFF` `diff`, but `lease` matches `Lease`.
 pub fn is_exact(spelling: &str) -> bool {
     let mut rest = spelling.chars();
     rest.next();
@@ -101,7 +95,7 @@ pub fn is_exact(spelling: &str) -> bool {
     rest.peek().is_none() || rest.any(char::is_uppercase)
 }
 
-/// Where a spelling that begins at a place of a text ends there, if it stands there as a word of its own.
+/// The end of a whole-word match of `spelling` at byte `at`.
 fn reach(text: &str, at: usize, spelling: &str) -> Option<usize> {
     let mut left = text[at..].char_indices();
     let mut last = None;
@@ -158,7 +152,7 @@ mod tests {
         Glossary { entries: terms.iter().map(entry).collect() }
     }
 
-    /// What is found, as the words that it covers and the term that they mean.
+    /// Each match as (matched text, term).
     fn found<'a>(glossary: &'a Glossary, text: &'a str, lab: &str) -> Vec<(&'a str, &'a str)> {
         let found = glossary.find(text, lab);
         found.into_iter().map(|(range, i)| (&text[range], glossary.entries[i].term.as_str())).collect()

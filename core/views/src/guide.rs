@@ -1,8 +1,8 @@
-//! Guides: what is read beside the diagram, step by step, and what each step does to it.
+//! Guides: step-by-step texts beside the diagram, and what each step does to the page.
 //!
-//! A guide is written in Markdown (`docs/guides.md`) and reaches the page as JSON with the text as HTML. What a step
-//! *does* stays a line of words, read by this module, so that whoever builds the page and the page itself can never
-//! disagree. A question never holds its answer: it holds a [`Query`], and the run knows.
+//! A guide is written in Markdown (see `docs/guides.md`) and reaches the page as JSON with HTML text. A step's commands
+//! stay plain text, which this module parses for both the builder and the page. A question stores a [`Query`] instead
+//! of an answer, so the answer always comes from the run.
 
 mod moves;
 mod query;
@@ -17,108 +17,98 @@ pub use words::EventRef;
 use lightcone_base::json::{Doc, InputError, Object};
 use lightcone_engine::Run;
 
-/// A guide.
+/// A tutorial for a lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Guide {
-    /// Its title.
     pub title: String,
-    /// One sentence on what one learns.
+    /// A one-sentence summary.
     pub says: String,
-    /// Its steps; at least one.
+    /// Never empty.
     pub steps: Vec<Step>,
 }
 
-/// A step.
+/// One page of a guide, with an optional question or task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Its heading.
     pub title: String,
-    /// Its text, as HTML that the builder wrote from Markdown.
+    /// The text, rendered from Markdown.
     pub html: String,
-    /// What it does, in order.
+    /// Commands to run, in order.
     pub moves: Vec<Move>,
-    /// What it asks.
     pub ask: Option<Ask>,
-    /// What it waits for.
     pub check: Option<Check>,
 }
 
-/// A question.
+/// A question for the reader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ask {
     /// The question, as HTML.
     pub question: String,
-    /// Where its answer stands.
     pub answer: Query,
-    /// What one may choose from, where the run does not say that itself.
+    /// Explicit choices, if they are not derived from the run.
     pub choices: Vec<String>,
-    /// What is said after a right answer, as HTML.
+    /// Feedback for a correct answer, as HTML.
     pub right: String,
-    /// What is said after a wrong one.
+    /// Feedback for a wrong answer that matches none of `slips`.
     pub wrong: String,
-    /// Wrong answers behind which a known misconception stands, and what is said to it.
     pub slips: Vec<Slip>,
 }
 
-/// A wrong answer that is often given.
+/// A common wrong answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slip {
-    /// What was given: its texts, with commas between them.
+    /// The answer, with its parts separated by commas.
     pub given: String,
-    /// What is behind it, as HTML.
+    /// An explanation of the misconception, as HTML.
     pub says: String,
 }
 
 impl Slip {
-    /// Whether this is what was given. A choice that goes on with a colon is named by what stands before it.
+    /// Whether the reader gave this answer. For a choice with a colon, the text before the colon is enough.
     pub fn fits(&self, given: &[String]) -> bool {
         let given = given.iter().map(|text| text.trim()).collect::<Vec<_>>().join(", ");
         given == self.given || given.strip_prefix(&self.given).is_some_and(|rest| rest.starts_with(':'))
     }
 
-    /// What was given, text by text.
+    /// The parts of the answer.
     pub fn texts(&self) -> Vec<String> {
         self.given.split(", ").map(String::from).collect()
     }
 }
 
 impl Ask {
-    /// What is said to a wrong answer: to the misconception behind it, where it is a known one.
+    /// The feedback for a wrong answer, specific if it is a known slip.
     pub fn said_to(&self, given: &[String]) -> &str {
         self.slips.iter().find(|slip| slip.fits(given)).map_or(&self.wrong, |slip| &slip.says)
     }
 }
 
-/// Something that the person is to do.
+/// A task for the reader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Check {
-    /// When it is done.
     pub until: Condition,
     /// What to do, as HTML.
     pub hint: String,
-    /// What is said then.
+    /// Feedback once the task is done.
     pub done: String,
-    /// What does it for the person.
+    /// Commands that do the task for the reader.
     pub show: Vec<Move>,
 }
 
 impl Step {
-    /// The lab that it leads to, where it names one.
+    /// The lab that the step switches to, if any.
     pub fn lab(&self) -> Option<&str> {
         self.moves.iter().find_map(Move::elsewhere).map(|(lab, _)| lab)
     }
 
-    /// Whether it begins with a scenario of its own.
+    /// Whether the step loads a scenario.
     pub fn loads(&self) -> bool {
         self.moves.iter().any(|m| matches!(m, Move::Load(_)))
     }
 }
 
 impl Guide {
-    /// Reads a guide as the page gets it.
-    ///
-    /// # Errors
-    /// Names the path of what is wrong.
+    /// Parses the JSON that the page receives.
     pub fn parse(json: &str) -> Result<Guide, InputError> {
         let doc = Doc::parse(json)?;
         let mut o = doc.object()?;
@@ -136,7 +126,7 @@ fn text(o: &mut Object<'_>, key: &str) -> Result<String, InputError> {
     o.take(key).map_or(Ok(String::new()), |doc| doc.string())
 }
 
-/// A list of lines, each read in some way.
+/// Parses each string of an optional list.
 fn lines<T>(o: &mut Object<'_>, key: &str, read: impl Fn(&str) -> Result<T, String>) -> Result<Vec<T>, InputError> {
     let Some(doc) = o.take(key) else { return Ok(Vec::new()) };
     doc.list()?.iter().map(|item| read(&item.string()?).or_else(|what| item.error(what))).collect()
@@ -184,7 +174,7 @@ fn check(doc: &Doc<'_>) -> Result<Check, InputError> {
     Ok(Check { until, hint, done, show })
 }
 
-/// The same run, known to its end: what questions and places are read from. The run itself stays where it is.
+/// A copy of a run simulated to its end, for resolving queries and cursor positions.
 pub fn whole(run: &Run) -> Run {
     let mut whole = run.fork();
     let until_us = whole.scenario().until_us;

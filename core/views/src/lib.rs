@@ -1,11 +1,9 @@
-//! What is made of a run for those who look at it: pictures, files for other programs, numbers over
-//! time, guides, a glossary.
+//! Presentations of a run: diagrams, exports, time series, exercises, guides and the glossary.
 //!
-//! A view asks a [`Run`](lightcone_engine::Run) for records and frames and hands on plain shapes, numbers or words; nothing
-//! that it works out flows back into a run. This is the only place with floats in it (in [`diagram`] and in
-//! [`export::picture`]).
+//! A view turns the records and frames of a [`Run`](lightcone_engine::Run) into shapes, numbers or text. Nothing it
+//! computes affects a run, so it may use floats.
 //!
-//! Deliberately knows no lab: what a lab wants shown, it says in its tables and frames.
+//! It depends on no particular lab: labs declare what to show in their tables and frames.
 
 pub mod diagram;
 pub mod exercise;

@@ -1,4 +1,4 @@
-//! Numbers over time, worked out from a trace whatever its lab: for charts and for CSV.
+//! Time series computed from the trace of any lab, for charts and CSV.
 
 use lightcone_engine::Run;
 use lightcone_tables::{Fold, Sample, Series};
@@ -6,33 +6,31 @@ use lightcone_trace::{Kind, NodeId, RecordId};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The application's message, by origin and number there.
+/// An application message's origin and sequence number.
 type Item = (NodeId, u64);
 
-/// Stretches into which a run is cut.
+/// Number of equal time intervals per chart.
 pub const BUCKETS: usize = 60;
 
 /// A line of a chart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// What it is, such as `median`.
+    /// For example `median`.
     pub name: &'static str,
-    /// One value for each bucket; `None` where there is nothing to say.
+    /// One value per bucket; `None` if there is no data.
     pub values: Vec<Option<u64>>,
-    /// The value at the cursor, where that is about all that has been so far.
+    /// The value at the cursor, for cumulative series.
     pub now: Option<u64>,
 }
 
 /// One or more lines over the same time, in the same unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chart {
-    /// What it shows.
     pub title: &'static str,
     /// Unit of the values: `/s`, `µs` or empty for a count.
     pub unit: &'static str,
-    /// Its lines.
     pub lines: Vec<Line>,
-    /// Whether what they have come to is to be compared, and not the way there.
+    /// Draw final values as bars instead of lines over time.
     pub bars: bool,
 }
 
@@ -42,21 +40,20 @@ impl Line {
     }
 }
 
-/// What is known of a run until a position.
+/// Per-bucket measurements of a run up to a position.
 struct Samples {
     end_us: u64,
     sent: Vec<u64>,
     lost: Vec<u64>,
     delivered: Vec<u64>,
-    /// From the first sending of a message, or its delivery at its origin, to each first delivery of it.
+    /// From a message's first send or local delivery to its first delivery at each process.
     latency_us: Vec<Vec<u64>>,
     /// From a message's first arrival at a process to its delivery there.
     held_us: Vec<Vec<u64>>,
-    /// Most things received and not delivered at one process.
+    /// The longest hold-back queue of any process.
     waiting: Vec<Option<u64>>,
 }
 
-/// Bucket of a time.
 fn bucket(at_us: u64, end_us: u64) -> usize {
     ((u128::from(at_us) * BUCKETS as u128 / u128::from(end_us.max(1))) as usize).min(BUCKETS - 1)
 }
@@ -89,7 +86,7 @@ impl Samples {
                         begun_at.entry(item).or_insert(at_us);
                     }
                 }
-                // A copy of what is here already waits for nothing.
+                // Duplicates do not count as waiting.
                 (Kind::Receive, Some(item)) if !delivered.contains(&(node, item)) => {
                     if let Entry::Vacant(place) = received_at.entry((node, item)) {
                         place.insert(at_us);
@@ -98,9 +95,9 @@ impl Samples {
                 }
                 (Kind::Deliver, Some(item)) => {
                     s.delivered[b] += 1;
-                    // Some write first and send then.
+                    // Some protocols deliver locally before they send.
                     let start_us = *begun_at.entry(item).or_insert(at_us);
-                    // What a process hands to itself at once has not travelled: it would only pull numbers down.
+                    // Skip immediate local deliveries, which would skew the latency.
                     let at_once_at_home = node == item.0 && at_us == start_us;
                     if delivered.insert((node, item)) && !at_once_at_home {
                         s.latency_us[b].push(at_us - start_us);
@@ -122,7 +119,7 @@ impl Samples {
         s
     }
 
-    /// Fills the stretches until this one with the number that waited until now, and notes the new one.
+    /// Fills the empty buckets up to `b` with the previous queue length, then records and returns the new one.
     fn wait_until(&mut self, b: usize, before: u64, now: u64) -> u64 {
         let first = self.waiting.iter().position(Option::is_none).unwrap_or(BUCKETS);
         for place in self.waiting.iter_mut().take(b + 1).skip(first) {
@@ -138,7 +135,7 @@ impl Samples {
     }
 }
 
-/// The value below which so many of a hundred lie (the nearest one, counted from the smallest).
+/// The nearest-rank percentile.
 fn percentile(values: &[u64], percent: usize) -> Option<u64> {
     let mut sorted = values.to_vec();
     sorted.sort();
@@ -146,7 +143,7 @@ fn percentile(values: &[u64], percent: usize) -> Option<u64> {
     sorted.get(rank - 1).copied()
 }
 
-/// The charts of a run, until the cursor, over a time from 0 to `end_us`.
+/// The charts of a run up to the cursor, on a time axis from 0 to `end_us`.
 pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let s = Samples::take(run, run.position(), end_us);
     let lines = vec![Line::new("sent", s.rate(&s.sent)), Line::new("lost", s.rate(&s.lost))];
@@ -158,7 +155,7 @@ pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
     charts
 }
 
-/// What the lab itself measures.
+/// The lab-specific charts.
 fn own_charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let all = run.scenario().lab.spec().series;
     let mut samples: Vec<Vec<(usize, Sample)>> = vec![Vec::new(); all.len()];
@@ -168,7 +165,7 @@ fn own_charts(run: &Run, end_us: u64) -> Vec<Chart> {
             samples[sample.series].push((bucket(run.trace().record(id).at_us, end_us), sample));
         }
     }
-    // What comes after the cursor is not known.
+    // Buckets after the cursor stay empty.
     let seen = bucket(run.now_us(), end_us);
     let mut charts: Vec<Chart> = Vec::new();
     for together in all.chunk_by(|a, b| a.title == b.title) {
@@ -187,7 +184,6 @@ fn own_charts(run: &Run, end_us: u64) -> Vec<Chart> {
     charts
 }
 
-/// The lines of a series.
 fn lines(series: &Series, samples: &[(usize, Sample)], end_us: u64) -> Vec<Line> {
     let named = |usual| if series.line.is_empty() { usual } else { series.line };
     let (usual, values) = match series.fold {
@@ -198,7 +194,7 @@ fn lines(series: &Series, samples: &[(usize, Sample)], end_us: u64) -> Vec<Line>
         Fold::Ratio => ("mean", ratios(samples, 1)),
         Fold::Percent => ("share", ratios(samples, 100)),
         Fold::Total | Fold::Bar => ("in all", levels(samples, |sum, sample| sum + sample.value)),
-        // Where nothing has moved it yet, nothing is known of it.
+        // A level is unknown until it first changes.
         Fold::Level if samples.is_empty() => ("level", vec![None; BUCKETS]),
         Fold::Level => ("level", levels(samples, |level, sample| (level + sample.value).saturating_sub(sample.of))),
     };
@@ -206,7 +202,7 @@ fn lines(series: &Series, samples: &[(usize, Sample)], end_us: u64) -> Vec<Line>
     vec![Line { name: named(usual), values, now }]
 }
 
-/// The values that fall into each stretch.
+/// Groups the values by bucket.
 fn by_bucket(samples: &[(usize, Sample)]) -> Vec<Vec<u64>> {
     let mut values = vec![Vec::new(); BUCKETS];
     for (b, sample) in samples {
@@ -215,7 +211,7 @@ fn by_bucket(samples: &[(usize, Sample)]) -> Vec<Vec<u64>> {
     values
 }
 
-/// The first sample of each thing that there are samples of.
+/// The first sample for each distinct `of`.
 fn firsts(samples: &[(usize, Sample)]) -> Vec<(usize, Sample)> {
     let mut known = BTreeSet::new();
     samples.iter().copied().filter(|(_, sample)| known.insert(sample.of)).collect()
@@ -230,7 +226,7 @@ fn sums(samples: &[Vec<u64>]) -> Vec<Option<u64>> {
     samples.iter().map(|values| Some(values.iter().sum())).collect()
 }
 
-/// From the first sample on, everything so far, so many times, rounded to the nearest.
+/// The cumulative ratio `times * value / of` per bucket, rounded.
 fn ratios(samples: &[(usize, Sample)], times: u64) -> Vec<Option<u64>> {
     let (mut value, mut of) = (0, 0);
     let mut rest = samples.iter().peekable();
@@ -244,7 +240,7 @@ fn ratios(samples: &[(usize, Sample)], times: u64) -> Vec<Option<u64>> {
     (0..BUCKETS).map(ratio).collect()
 }
 
-/// What the samples until the end of each stretch come to. Before the first one it is what that one begins at.
+/// The running total at the end of each bucket, starting from the first sample's `of`.
 fn levels(samples: &[(usize, Sample)], add: impl Fn(u64, &Sample) -> u64) -> Vec<Option<u64>> {
     let mut level = samples.first().map_or(0, |(_, sample)| sample.of);
     let mut rest = samples.iter().peekable();
@@ -257,7 +253,7 @@ fn levels(samples: &[(usize, Sample)], add: impl Fn(u64, &Sample) -> u64) -> Vec
     (0..BUCKETS).map(until).collect()
 }
 
-/// Which part of each stretch is covered, up to the stretch of the last sample.
+/// The percentage of each bucket that the intervals `of..value` cover, up to the last sample.
 fn covers(samples: &[(usize, Sample)], end_us: u64) -> Vec<Option<u64>> {
     let border = |b: usize| (u128::from(end_us) * b as u128 / BUCKETS as u128) as u64;
     let last = samples.last().map_or(0, |(b, _)| *b);
@@ -283,7 +279,7 @@ impl Samples {
     }
 }
 
-/// Charts as CSV: one row for each bucket, its first microsecond before the values.
+/// Charts as CSV: one row per bucket, with its start time first.
 pub fn csv(charts: &[Chart], end_us: u64) -> String {
     let lines = || charts.iter().flat_map(|chart| chart.lines.iter().map(move |line| (chart, line)));
     let mut heads = vec!["from_us".to_string()];
@@ -339,7 +335,7 @@ mod tests {
         assert_eq!(of(Fold::Total, &[sample(1, 2, 0), sample(1, 1, 0), sample(3, 4, 0)]), numbers([0, 3, 3, 7]));
         // Seven from the start; two are added, one is taken away.
         assert_eq!(of(Fold::Level, &[sample(1, 9, 7), sample(3, 8, 9)]), numbers([7, 9, 9, 8]));
-        // Two that are held together: each from nothing to one.
+        // Two overlapping holds, each going from 0 to 1.
         assert_eq!(of(Fold::Level, &[sample(1, 1, 0), sample(2, 1, 0), sample(2, 0, 1)]), numbers([0, 1, 1, 1]));
     }
 

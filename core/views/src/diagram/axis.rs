@@ -1,4 +1,4 @@
-//! What the axis shows, and what a place along it stands for. Marks, arrows, ticks, bands and the cursor all ask here.
+//! Conversions between records, times and positions on an axis.
 
 use super::Index;
 use super::index::takes_step;
@@ -9,9 +9,9 @@ use lightcone_trace::{Kind, RecordId, Trace};
 pub enum Axis {
     /// Virtual time, in microseconds.
     Time,
-    /// Order: every event one step further, so that busy instants open up.
+    /// One step per event, which spreads out simultaneous events.
     Logical,
-    /// Time that is bent, for all lanes alike: idle stretches are folded, busy instants opened.
+    /// Compressed time, shared by all lanes: idle periods are folded, simultaneous events spread out.
     Story,
 }
 
@@ -19,7 +19,7 @@ pub enum Axis {
 pub const LOGICAL_STEP: f64 = 1000.0;
 
 impl Index {
-    /// Place of a record, in units of the axis. On the time axis exactly its instant; it never falls from record to record.
+    /// Position of a record in axis units. Never decreases from one record to the next.
     pub fn units(&self, axis: Axis, trace: &Trace, id: RecordId) -> f64 {
         match axis {
             Axis::Time => trace.record(id).at_us as f64,
@@ -32,7 +32,7 @@ impl Index {
         }
     }
 
-    /// Place of a time in microseconds.
+    /// Position of a time, in axis units.
     pub fn units_at(&self, axis: Axis, trace: &Trace, us: f64) -> f64 {
         match axis {
             Axis::Time => us,
@@ -44,7 +44,7 @@ impl Index {
         }
     }
 
-    /// Place of the cursor: behind a record, at a time.
+    /// Position of the cursor, which is after `event` at time `us`.
     pub fn units_now(&self, axis: Axis, trace: &Trace, event: Option<RecordId>, us: f64) -> f64 {
         match (axis, event) {
             (Axis::Time, _) => us,
@@ -58,7 +58,7 @@ impl Index {
         }
     }
 
-    /// The time that a place stands for, in microseconds: on the logical axis that of the first record there.
+    /// The time at a position. On the logical axis, the time of the first record there.
     pub fn us_at(&self, axis: Axis, trace: &Trace, units: f64) -> f64 {
         match axis {
             Axis::Time => units,
@@ -70,7 +70,7 @@ impl Index {
         }
     }
 
-    /// The first record behind a place.
+    /// The first record after a position.
     pub fn bound_at(&self, axis: Axis, trace: &Trace, units: f64) -> RecordId {
         match axis {
             _ if units < 0.0 => 0,
@@ -80,7 +80,7 @@ impl Index {
         }
     }
 
-    /// Where a run ends that is known up to a time.
+    /// Position of the end of a run that is known up to `end_us`.
     pub fn end(&self, axis: Axis, end_us: f64) -> f64 {
         match axis {
             Axis::Time => end_us,

@@ -1,4 +1,4 @@
-//! What is shown of a run, and how, where nobody says more: the usual axis, figures in the sizes of reports, only what matters.
+//! Chooses what to show of a run: the default axis, the range of a figure, the relevant records.
 
 mod figure;
 mod first;

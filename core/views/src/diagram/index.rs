@@ -1,4 +1,4 @@
-//! What a diagram must find quickly: arrows and waiting times by time, steps of the logical axis, changes of status.
+//! Fast lookups for the diagram: arrows and holds by time, logical steps, status changes.
 
 pub(super) mod buckets;
 mod moments;
@@ -18,19 +18,18 @@ use std::rc::Rc;
 pub use story::Fold;
 use story::Story;
 
-/// Stretches in a block of the index, which knows the earliest beginning among them.
+/// Intervals per block of `Spans`.
 const BLOCK: usize = 256;
 
 /// A message, a copy of one, or a frame of the link layer that has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arrow {
-    /// Which message; [`NONE`] for an acknowledgement of the link layer.
+    /// [`NONE`] for a link-layer acknowledgement.
     pub message: MessageId,
-    /// Which copy.
     pub copy: u16,
-    /// The record of its sending.
+    /// The record that sent it.
     pub origin: RecordId,
-    /// The record of its end.
+    /// The record that received or dropped it.
     pub end: RecordId,
     /// Whether it is a frame that the link layer added.
     pub link: bool,
@@ -39,17 +38,16 @@ pub struct Arrow {
 /// The time between the arrival of an application's message and its delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hold {
-    /// Where it waited.
     pub node: NodeId,
-    /// Whose message it is.
+    /// The message's original sender.
     pub origin: NodeId,
-    /// Since when: its `receive`, or its `send` at the sender itself.
+    /// The `receive`, or the `send` at the sender itself.
     pub from: RecordId,
-    /// Until when: its `deliver`; `None` while it waits.
+    /// The `deliver`; `None` while the message waits.
     pub to: Option<RecordId>,
 }
 
-/// Stretches of time in the order of their ends, found by overlap.
+/// Time intervals sorted by their ends, for overlap queries.
 #[derive(Clone, Debug)]
 struct Spans<T> {
     all: Vec<(u64, u64, T)>,
@@ -64,7 +62,7 @@ impl<T> Default for Spans<T> {
 }
 
 impl<T> Spans<T> {
-    /// Adds a stretch that ends no earlier than all the others.
+    /// `to_us` must not be earlier than the end of any previous interval.
     fn push(&mut self, from_us: u64, to_us: u64, item: T) {
         if self.all.len().is_multiple_of(BLOCK) {
             self.earliest.push(u64::MAX);
@@ -88,36 +86,34 @@ impl<T> Spans<T> {
     }
 }
 
-/// Grows with a run; made anew when its trace was cut.
+/// Lookup tables that grow with a run and are rebuilt when its trace is truncated.
 #[derive(Clone, Debug, Default)]
 pub struct Index {
     revision: u32,
     known: u32,
     arrows: Spans<Arrow>,
     holds: Spans<Hold>,
-    /// What has arrived and is not delivered: by place, origin and number there.
+    /// Undelivered messages by receiver, origin and sequence number.
     waiting: BTreeMap<(NodeId, NodeId, u64), RecordId>,
-    /// Last number of each origin that was delivered at each place.
+    /// Highest delivered sequence number by receiver and origin.
     delivered: BTreeMap<(NodeId, NodeId), u64>,
-    /// Number of steps of the logical axis before each record.
+    /// The logical step of each record.
     steps: Vec<u32>,
     /// Records that change a status: crash, restart, pause, resume, partition, heal.
     changes: Vec<RecordId>,
     violations: Vec<RecordId>,
-    /// Records that stand out in a whole run: acts and requests, faults and their ends, broken rules.
     landmarks: Vec<RecordId>,
-    /// Changes of the band of each process, and how many there are in all.
+    /// Band changes per process.
     bands: Vec<Vec<(RecordId, Option<Band>)>>,
     bands_known: usize,
     phases: phases::Follower,
     moments: moments::Follower,
-    /// How much happens when, along the time and along the order.
+    /// Event density along each axis.
     by_time: Buckets,
     by_step: Buckets,
     by_place: Buckets,
-    /// Sorts of messages that there are.
+    /// Message kinds in order of first appearance.
     kinds: Vec<&'static str>,
-    /// What is kept of the run, where not all of it.
     only: Option<Rc<Only>>,
     pub(super) story: Story,
 }
@@ -138,13 +134,13 @@ pub(super) fn takes_step(kind: Kind) -> bool {
     )
 }
 
-/// The flight that a record ends, with the time of its beginning.
+/// The arrow that ends at a record, with its start time in µs.
 fn arrow_to(trace: &Trace, id: RecordId, record: &Record) -> Option<(u64, Arrow)> {
     if record.cause == NONE || !matches!(record.kind, Kind::Receive | Kind::Drop | Kind::Link) {
         return None;
     }
     let cause = trace.record(record.cause);
-    // What the layer sends again has the protocol's `send` as its cause: that is no flight.
+    // A retransmission is caused by a `send` on the same process, which needs no arrow.
     let arrives = record.kind != Kind::Link || cause.node != record.node;
     let link = record.kind == Kind::Link || cause.kind == Kind::Link;
     let copy = if record.kind == Kind::Link { 1 } else { record.count };
@@ -153,12 +149,12 @@ fn arrow_to(trace: &Trace, id: RecordId, record: &Record) -> Option<(u64, Arrow)
 }
 
 impl Index {
-    /// Of a run as far as it is known.
+    /// Indexes all known records of a run.
     pub fn of(run: &Run) -> Index {
         Index::default().updated(run)
     }
 
-    /// Of a run of which only a part is kept.
+    /// Indexes a filtered run.
     pub fn only_of(run: &Run, only: Only) -> Index {
         Index { only: Some(Rc::new(only)), ..Index::default() }.updated(run)
     }
@@ -168,22 +164,21 @@ impl Index {
         self
     }
 
-    /// What is kept of the run, where not all of it.
+    /// The filter, if any.
     pub fn only(&self) -> Option<&Only> {
         self.only.as_deref()
     }
 
-    /// Whether a record is left out.
     pub fn leaves_out(&self, id: RecordId) -> bool {
         self.only.as_ref().is_some_and(|only| only.leaves_out(id))
     }
 
-    /// Which records it has taken in: the revision of their trace, and how many.
+    /// The trace revision and the number of records indexed.
     pub const fn known(&self) -> (u32, u32) {
         (self.revision, self.known)
     }
 
-    /// Takes in what has come since.
+    /// Indexes the records added since the last call.
     pub fn update(&mut self, run: &Run) {
         let trace = run.trace();
         if self.revision != trace.revision() || self.known > trace.len() {
@@ -233,12 +228,12 @@ impl Index {
         self.bands_known = trace.bands.len();
     }
 
-    /// The phases of the run, also those that are known to come.
+    /// All known phases, including those after the cursor.
     pub fn phases(&self) -> &[Phase] {
         self.phases.all()
     }
 
-    /// Opens a folded stretch that is idle since some time, or folds it again.
+    /// Expands or collapses the gap that starts at `from_us`.
     pub fn toggle_fold(&mut self, run: &Run, from_us: u64) {
         self.story = self.story.toggled(from_us);
         self.by_place = Buckets::default();
@@ -256,14 +251,14 @@ impl Index {
         }
     }
 
-    /// The changes of a process's band up to a record, from the last one before another on.
+    /// A process's band changes in `first..end`, preceded by the last one before `first`.
     pub fn bands(&self, node: NodeId, first: RecordId, end: RecordId) -> &[(RecordId, Option<Band>)] {
         let Some(all) = self.bands.get(usize::from(node)) else { return &[] };
         let from = all.partition_point(|(id, _)| *id < first).saturating_sub(1);
         &all[from..all.partition_point(|(id, _)| *id < end).max(from)]
     }
 
-    /// What the band of a process says just after a record.
+    /// A process's band just after a record.
     pub fn band(&self, node: NodeId, id: RecordId) -> Option<Band> {
         self.bands(node, id, id.saturating_add(1)).last().filter(|(at, _)| *at <= id).and_then(|(_, band)| *band)
     }
@@ -294,38 +289,37 @@ impl Index {
         }
     }
 
-    /// The arrows that share any time with a stretch.
+    /// The arrows that overlap a time range.
     pub fn arrows_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &Arrow> {
         self.arrows.between(from_us, to_us)
     }
 
-    /// The waiting times that share any time with a stretch, those that still go on last.
+    /// The finished holds that overlap a time range, followed by all unfinished ones.
     pub fn holds_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = Hold> {
         let open = self.waiting.iter().map(|(&(node, origin, _), &from)| Hold { node, origin, from, to: None });
         self.holds.between(from_us, to_us).copied().chain(open)
     }
 
-    /// Sorts of messages that there are, in the order in which they first came.
+    /// Message kinds in order of first appearance.
     pub fn kinds(&self) -> &[&'static str] {
         &self.kinds
     }
 
-    /// Changes of status, in order.
+    /// Crashes, pauses, partitions and their ends, in order.
     pub fn changes(&self) -> &[RecordId] {
         &self.changes
     }
 
-    /// What stands out in a whole run, in order: acts and requests, faults and their ends, broken rules.
+    /// Acts, requests, faults, recoveries and violations, in order.
     pub fn landmarks(&self) -> &[RecordId] {
         &self.landmarks
     }
 
-    /// Broken rules, in order.
     pub fn violations(&self) -> &[RecordId] {
         &self.violations
     }
 
-    /// How much happens along an axis.
+    /// Event counts along an axis.
     pub(super) fn density(&self, axis: Axis) -> &Buckets {
         match axis {
             Axis::Time => &self.by_time,
@@ -334,32 +328,31 @@ impl Index {
         }
     }
 
-    /// Whether a record only keeps the system going: a heartbeat, its answer, a timer for the next one.
+    /// Whether a record is routine, such as a heartbeat, its reply or its timer.
     pub fn is_routine(&self, id: RecordId) -> bool {
         self.story.routine().has(id)
     }
 
-    /// Whether a message does.
     pub fn is_routine_message(&self, message: MessageId) -> bool {
         self.story.routine().has_message(message)
     }
 
-    /// Whether the loss of a routine message made a timer run out.
+    /// Whether the loss of a routine message caused a timeout.
     pub fn was_missed(&self, message: MessageId) -> bool {
         self.story.routine().was_missed(message)
     }
 
-    /// The unit of the story: what a message takes as a rule.
+    /// The unit of the story axis: the mean message delay in µs.
     pub fn story_unit(&self) -> f64 {
         self.story.unit()
     }
 
-    /// The stretches of time that the story folds, between two places.
+    /// The gaps in the story axis between two positions.
     pub fn folds(&self, from: f64, to: f64) -> &[Fold] {
         self.story.folds(from, to)
     }
 
-    /// The same, including the gap that is still growing at the end of a run known up to `known_us`.
+    /// Like [`Self::folds`], plus the gap that is still growing at the end of a run known up to `known_us`.
     pub fn gaps(&self, from: f64, to: f64, known_us: u64) -> Vec<Fold> {
         let last = self.story.fold_until(known_us, self.story.place_at(known_us as f64));
         self.folds(from, to).iter().copied().chain(last.filter(|gap| gap.from <= to && from <= gap.to)).collect()

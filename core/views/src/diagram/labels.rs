@@ -1,20 +1,20 @@
-//! Where a text finds room: never on another text, nor on an arrow.
+//! Places labels so that they overlap neither each other nor arrows.
 
 use super::scene::{Point, Rect};
 use lightcone_trace::MessageId;
 use std::iter;
 use std::ops::RangeInclusive;
 
-/// Size of a cell of the grid in which taken ground is looked up: about that of a label.
+/// Cell size of the lookup grid, roughly the size of a label.
 const CELL: (f32, f32) = (48.0, 18.0);
-/// Distance of the points that refuse most places, in pixels: less than the height of a label, and than a piece of a line. A power of
-/// two, so that dividing by it rounds nothing.
+/// Spacing of the sample points, in pixels. Smaller than a label's height or a line segment, and a power of two so that
+/// division is exact.
 const POINTS: f32 = 4.0;
 /// Length of the pieces of a slanted text, in pixels.
 const STRIP: f32 = 5.0;
-/// Least distance of two texts side by side.
+/// Minimum horizontal distance between two texts.
 const APART: f32 = 2.0;
-/// How far a text is moved off hatched ground that it touches, in pixels.
+/// How far a text may move to avoid hatching, in pixels.
 const NUDGE: f32 = 4.0;
 /// Room kept free around what is drawn.
 const MARGIN: f32 = 1.5;
@@ -22,16 +22,16 @@ const MARGIN: f32 = 1.5;
 /// Which arrow a line belongs to: its message, and which copy.
 pub(super) type Own = (MessageId, u16);
 
-/// By what ground is taken.
+/// What occupies an area.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Taken {
-    /// A mark or a text: nothing may lie on it.
+    /// A mark or a text, which nothing may cover.
     Whole,
-    /// The line of an arrow: a hairline may cross it, and its own name may stand close to it.
+    /// An arrow's line. Leader lines may cross it, and its own label may touch it.
     Line(Own),
 }
 
-/// Ground that is taken, in the list of one cell.
+/// An occupied rectangle in a cell's linked list.
 #[derive(Debug)]
 struct Entry {
     rect: Rect,
@@ -40,17 +40,17 @@ struct Entry {
     next: Option<u32>,
 }
 
-/// What ground is taken.
+/// The occupied areas of a diagram.
 #[derive(Debug)]
 pub(super) struct Room {
-    /// For each cell what was taken last of what touches it.
+    /// Per cell: the head of its list in `entries`.
     cells: Vec<Option<u32>>,
     entries: Vec<Entry>,
     points: Points,
     columns: usize,
     rows: usize,
     bounds: Rect,
-    /// Hatched ground, on which a text stands only where there is no other.
+    /// Hatched areas, used for text only as a last resort.
     hatched: Vec<Rect>,
 }
 
@@ -62,7 +62,7 @@ impl Room {
         Room { cells, entries: Vec::new(), points, columns, rows, bounds, hatched: Vec::new() }
     }
 
-    /// The rows and columns of cells that a rectangle touches; what lies outside counts to the cells at the edge.
+    /// The rows and columns that a rectangle touches, clamped to the grid.
     fn cells_of(&self, rect: &Rect) -> (RangeInclusive<usize>, RangeInclusive<usize>) {
         let place = |at: f32, size: f32, count: usize| ((at / size).max(0.0) as usize).min(count - 1);
         let (x, y) = (rect.x - self.bounds.x, rect.y - self.bounds.y);
@@ -70,7 +70,7 @@ impl Room {
         (place(y, CELL.1, self.rows)..=place(y + rect.h, CELL.1, self.rows), columns)
     }
 
-    /// Whether a rectangle shares ground with what is taken in some way.
+    /// Whether a rectangle overlaps an entry that `counts` accepts.
     fn meets(&self, rect: &Rect, counts: impl Fn(Taken) -> bool) -> bool {
         let (rows, columns) = self.cells_of(rect);
         for row in rows {
@@ -88,22 +88,19 @@ impl Room {
         false
     }
 
-    /// Marks ground as taken.
     pub(super) fn take(&mut self, rect: Rect) {
         self.take_as(rect, Taken::Whole);
     }
 
-    /// Says that ground is hatched.
     pub(super) fn hatch(&mut self, rect: Rect) {
         self.hatched.push(rect);
     }
 
-    /// The hatched ground that a rectangle touches.
     pub(super) fn hatched_under(&self, rect: Rect) -> impl Iterator<Item = Rect> + '_ {
         self.hatched.iter().filter(move |hatched| hatched.overlaps(&rect)).copied()
     }
 
-    /// The same place a little up or down, where that is off the hatched ground that it only touches.
+    /// Nudges a rectangle up or down if that moves it off the hatching.
     fn off_hatching(&self, rect: Rect) -> Option<Rect> {
         let under = self.hatched_under(rect).next()?;
         let (up, down) = (rect.y + rect.h - under.y + 0.1, under.y + under.h - rect.y + 0.1);
@@ -132,12 +129,12 @@ impl Room {
         }
     }
 
-    /// Whether a hairline touches no mark and no text.
+    /// Whether a leader line avoids all marks and texts.
     pub(super) fn is_clear(&self, a: Point, b: Point) -> bool {
         !pieces(a, b, 0.5).any(|piece| self.meets(&piece, |by| by == Taken::Whole))
     }
 
-    /// Whether a rectangle is free and inside.
+    /// Whether a rectangle is unoccupied and within bounds.
     pub(super) fn is_free(&self, rect: &Rect) -> bool {
         self.is_inside(rect) && !self.is_taken(rect)
     }
@@ -151,7 +148,7 @@ impl Room {
         self.points.are_taken(rect) || self.meets(rect, |_| true)
     }
 
-    /// Takes a strip along a line where all of it is free: its middle, its direction, its length and its height.
+    /// Takes a slanted strip with direction `along` if all of it is free, and returns whether it was.
     pub(super) fn place_strip(&mut self, middle: Point, along: Point, (w, h): (f32, f32), own: Own) -> bool {
         let strip: Vec<Rect> = strip(middle, along, (w + 2.0 * APART, h)).collect();
         let taken = |rect: &Rect| self.meets(rect, |by| by != Taken::Line(own));
@@ -163,9 +160,9 @@ impl Room {
         free
     }
 
-    /// Takes the first free one of some places; one on hatched ground only if no other is free.
+    /// Takes the first free candidate, preferring those without hatching.
     pub(super) fn place(&mut self, candidates: impl IntoIterator<Item = Rect>) -> Option<Rect> {
-        // One search for all sorts of labels: a copy of it for each would be a good part of the program.
+        // Dynamic dispatch: a copy of the search per caller would bloat the binary.
         self.place_first(&mut candidates.into_iter())
     }
 
@@ -191,13 +188,12 @@ impl Room {
     }
 }
 
-/// Points all over the ground, and which of them lie within what is taken. In a crowded picture nearly every place is refused, and
-/// these refuse most of them at once.
+/// A bitmap of occupied sample points. It quickly rejects most candidates in a crowded picture.
 #[derive(Debug)]
 struct Points {
     /// A bit for each point, row by row.
     bits: Vec<u64>,
-    /// Points in a row, and rows.
+    /// Columns and rows.
     count: (usize, usize),
     origin: Point,
 }
@@ -208,8 +204,7 @@ impl Points {
         Points { bits: vec![0; count.0.div_ceil(64) * count.1], count, origin: (bounds.x, bounds.y) }
     }
 
-    /// Goes through the points within a rectangle, those on its edge left out: as words of the list, and which bits of each. Stops where
-    /// it is told to.
+    /// Calls `each` with the word index and bit mask of the points strictly inside `rect`, until it returns true.
     fn within(&self, rect: &Rect, mut each: impl FnMut(usize, u64) -> bool) -> bool {
         let along = |from: f32, to: f32, count: usize| {
             (((from / POINTS).floor() + 1.0).max(0.0) as usize, ((to / POINTS).ceil().max(0.0) as usize).min(count))
@@ -245,7 +240,7 @@ impl Points {
     }
 }
 
-/// A slanted strip as rectangles that cover it, each a short piece of it.
+/// Covers a slanted strip with small rectangles.
 fn strip(middle: Point, (dx, dy): Point, (w, h): (f32, f32)) -> impl Iterator<Item = Rect> {
     let count = (w / STRIP).ceil().max(1.0);
     let long = w / count;
@@ -292,7 +287,7 @@ mod tests {
             asked in vec((0.0..300.0_f32, 0.0..80.0_f32, 0.0..100.0_f32, 0.0..20.0_f32), 1..40),
             whole in any::<bool>(),
         ) {
-            // Whole numbers too: there edges meet, and points lie on them.
+            // Test integers too, where edges coincide with each other and with sample points.
             let rect = |(x, y, w, h): (f32, f32, f32, f32)| {
                 if whole { Rect { x: x.round(), y: y.round(), w: w.round(), h: h.round() } } else { Rect { x, y, w, h } }
             };

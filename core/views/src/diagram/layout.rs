@@ -32,35 +32,34 @@ use lightcone_trace::frame::Frame;
 use lightcone_trace::{Kind, MessageId, NodeId, Record, RecordId, Trace};
 use std::rc::Rc;
 
-// Everything is laid out with time along x and the lanes across it; where time runs downwards, the finished
-// scene is turned at one place. Only letters must know of it: they stay upright.
+// The layout always has time along x. If time runs downwards, the finished scene is transposed. Only text needs special
+// handling, because it stays upright.
 
 /// Height of the axis above the lanes.
 pub(super) const TOP: f32 = 36.0;
-/// Its width beside the lanes, where time runs downwards.
+/// Width of the axis when time runs downwards.
 pub(super) const DOWN_TOP: f32 = 68.0;
 /// Room below the last lane.
 pub(super) const BOTTOM: f32 = 10.0;
 const RIGHT: f32 = 10.0;
-/// Largest distance between two lanes, and where time runs downwards: labels stand between the lanes then.
+/// Maximum lane spacing, with time to the right and downwards. Downwards, labels need more room between lanes.
 const GAP_MAX: [f32; 2] = [120.0, 240.0];
-/// Room for a lane in a picture for a report, where time runs downwards.
+/// Lane spacing in an export when time runs downwards.
 pub(super) const DOWN_GAP: f32 = 150.0;
-/// Room for a collapsed lane, to the right and downwards.
+/// Room for a collapsed lane, with time to the right and downwards.
 const THIN: [f32; 2] = [17.0, 36.0];
-/// Where lanes stand that are left out.
+/// Off-screen position of omitted lanes.
 const OUT: f32 = -1_000.0;
 /// Size of clock labels and message labels.
 pub(super) const SMALL: f32 = 11.0;
-/// With more marks than this, lanes show density instead of marks: on a screen, where one can come nearer, and in a picture,
-/// which has to show what it is asked for.
+/// With more marks than this, lanes show density instead. Exports have a higher limit, since readers cannot zoom in.
 const MARKS_MAX: usize = 4_000;
 const PICTURE_MARKS_MAX: usize = 50_000;
 
-/// How a record stands to the event whose cones are shown.
+/// A record's causal relation to the event in focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cone {
-    /// No event is pointed at.
+    /// No event is in focus.
     None,
     Past,
     Own,
@@ -68,7 +67,7 @@ pub(super) enum Cone {
     Outside,
 }
 
-/// How a text is written.
+/// A text style.
 #[derive(Clone, Copy)]
 pub(super) struct Face {
     pub(super) size: f32,
@@ -77,9 +76,9 @@ pub(super) struct Face {
     pub(super) halo: bool,
 }
 
-/// Labels over what may lie there.
+/// Labels with a halo, readable over other shapes.
 pub(super) const LABEL: Face = Face { size: SMALL, bold: false, anchor: Anchor::Start, halo: true };
-/// Labels on free ground.
+/// Labels on an empty background.
 pub(super) const PLAIN: Face = Face { halo: false, ..LABEL };
 
 /// Everything that the parts of the layout share.
@@ -94,30 +93,28 @@ pub(super) struct Sheet<'a> {
     pub(super) plot: Rect,
     /// Distance between two open lanes.
     pub(super) gap: f32,
-    /// Whether time runs downwards.
     pub(super) down: bool,
     /// Radius of a mark.
     pub(super) r: f32,
     /// Lanes that are drawn as a thin line.
     thin: Vec<NodeId>,
-    /// Routine messages that matter for what is chosen.
+    /// Routine messages to unfold because the selected events depend on them.
     brought_out: Vec<MessageId>,
     /// First visible record and the one after the last.
     pub(super) visible: (RecordId, RecordId),
     pub(super) stretch_us: (u64, u64),
     status_labels: Vec<ground::StatusLabel>,
     bands: Vec<bands::Stretch>,
-    /// Where the letters of the chosen events stand.
+    /// Positions of the letters "a" and "b" of the selected events.
     letters: Vec<(RecordId, Rect)>,
-    /// The visible records that have a mark. In a dense view, only the first of them.
+    /// The visible records that have a mark. Truncated in a dense view.
     drawn: Rc<[(RecordId, Record)]>,
-    /// How far off their lanes marks stand that would lie on one another.
     stacks: stacks::Stacks,
-    /// What is being drawn.
+    /// The event or arrow that new shapes belong to.
     part: Option<Part>,
 }
 
-/// Lays a view of a run out.
+/// Lays out a view of a run.
 pub fn lay_out(run: &Run, index: &Index, view: &View, frame: &Frame) -> Scene {
     let mut sheet = Sheet::new(run, index, view, frame);
     sheet.draw();
@@ -127,7 +124,7 @@ pub fn lay_out(run: &Run, index: &Index, view: &View, frame: &Frame) -> Scene {
     sheet.scene
 }
 
-/// The most height that the lanes of a picture fill, where time runs to the right.
+/// The maximum height that the lanes can fill when time runs to the right.
 pub(super) fn height_max(run: &Run, index: &Index, view: &View) -> f32 {
     let thin = rhythm::thin_lanes(run, index, view, visible(run.trace(), index, view));
     let thin = thin.iter().filter(|node| !view.left_out.contains(node)).count();
@@ -139,7 +136,7 @@ fn marks_max(view: &View) -> usize {
     if view.now_us.or(view.seen_us).is_some() { MARKS_MAX } else { PICTURE_MARKS_MAX }
 }
 
-/// Whether a view shows so many events that its lanes show how many there are, and no marks and messages.
+/// Whether a view has too many events for marks and arrows, and shows their density instead.
 pub fn is_dense(run: &Run, index: &Index, view: &View) -> bool {
     Sheet::new(run, index, view, &run.frame()).is_dense()
 }
@@ -157,7 +154,7 @@ impl<'a> Sheet<'a> {
         self.draw_cones();
         self.draw_bands();
         self.draw_lanes();
-        // Under the events and their labels: the cursor often stands right on one.
+        // Drawn below events and labels, since the cursor is often right on one.
         self.draw_now();
         if self.is_dense() {
             self.draw_density();
@@ -244,13 +241,13 @@ impl<'a> Sheet<'a> {
         self.scene.items.push(Item { shape, ink, alpha, clipped: false, part: None });
     }
 
-    /// The ground that a text takes, along the time and across it.
+    /// The extent of a text along and across the time axis.
     pub(super) fn ground(&self, text: &str, face: Face) -> (f32, f32) {
         let (w, h) = (font::text_width(text, face.size, face.bold), face.size + 2.0);
         if self.down { (h, w) } else { (w, h) }
     }
 
-    /// A text on its ground, with its letters upright.
+    /// An upright text inside `rect`.
     pub(super) fn words(&self, rect: Rect, text: String, face: Face) -> Shape {
         let Face { size, bold, anchor, halo } = face;
         let ground = if self.down { rect.turned() } else { rect };
@@ -263,18 +260,17 @@ impl<'a> Sheet<'a> {
         Shape::Text { at: if self.down { turned(at) } else { at }, size, bold, anchor, text, halo, along: None }
     }
 
-    /// Hatches ground.
     pub(super) fn put_hatched(&mut self, rect: Rect, alpha: f32) {
         self.room.hatch(rect);
         self.put(Shape::Hatched(rect), Ink::Hatch, alpha);
     }
 
-    /// Writes a text where it has found room. Where that is hatched, the hatching leaves it out.
+    /// Writes a text and clears any hatching under it.
     pub(super) fn write(&mut self, rect: Rect, text: String, face: Face, ink: Ink, alpha: f32) {
         let under: Vec<Rect> = self.room.hatched_under(rect).collect();
         for hatched in under {
             let (from, to) = ((rect.x - 3.0).max(hatched.x), (rect.x + rect.w + 3.0).min(hatched.x + hatched.w));
-            // Right over the hatching: other texts that stand on it keep theirs.
+            // Insert directly above the hatching, so that the fill covers no other text.
             let over = self.scene.items.iter().position(|item| item.shape == Shape::Hatched(hatched));
             let shape = Shape::Fill(Rect { x: from, w: to - from, ..hatched });
             let fill = Item { shape, ink: Ink::Paper, alpha: 1.0, clipped: true, part: None };
@@ -284,7 +280,6 @@ impl<'a> Sheet<'a> {
         self.put(words, ink, alpha);
     }
 
-    /// Whether there is so much in sight that lanes show density instead of marks.
     pub(super) fn is_dense(&self) -> bool {
         self.drawn.len() > marks_max(self.view)
     }
@@ -299,28 +294,27 @@ impl<'a> Sheet<'a> {
         self.plot.x + (share * f64::from(self.plot.w)) as f32
     }
 
-    /// Place of a record along the axis: on the time axis exactly its instant. It never falls from record to record.
+    /// A record's x coordinate. Never decreases from one record to the next.
     pub(super) fn x_of(&self, id: RecordId) -> f32 {
         self.x(self.index.units(self.view.axis, self.trace, id))
     }
 
-    /// Place of a time along the axis.
     pub(super) fn x_of_time(&self, at_us: u64) -> f32 {
         self.x(self.index.units_at(self.view.axis, self.trace, at_us as f64))
     }
 
-    /// The instant at which the run is shown, in microseconds: what comes later is faint. None in a picture of all of it.
+    /// The current time; later events are faint. `None` in an export of the whole run.
     pub(super) fn shown_us(&self) -> Option<u64> {
         self.view.now_us.or(self.view.seen_us)
     }
 
-    /// Place of that instant.
+    /// The x coordinate of the current time.
     pub(super) fn x_of_now(&self) -> Option<f32> {
         let now_us = self.shown_us()?;
         Some(self.x(self.index.units_now(self.view.axis, self.trace, self.frame.event, now_us as f64)))
     }
 
-    /// The lanes in the order in which they stand.
+    /// The lanes in display order.
     pub(super) fn in_order(&self) -> Vec<NodeId> {
         let all = lane_order(self.scene.lanes.len(), &self.view.order);
         all.into_iter().filter(|node| !self.view.left_out.contains(node)).collect()
@@ -330,12 +324,12 @@ impl<'a> Sheet<'a> {
         self.scene.lanes[usize::from(node)]
     }
 
-    /// Whether a record is there and happens at a process: a partition, say, happens at none.
+    /// Whether a record exists and belongs to a process. A partition, for example, does not.
     pub(super) fn has_lane(&self, id: RecordId) -> bool {
         id < self.trace.len() && usize::from(self.trace.record(id).node) < self.scene.lanes.len()
     }
 
-    /// Where a record's mark stands: at its instant, off its lane where others stand there.
+    /// Position of a record's mark, including its offset in a stack.
     pub(super) fn place_of(&self, id: RecordId) -> Point {
         (self.x_of(id), self.lane(self.trace.record(id).node) + self.stacks.off(id))
     }
@@ -344,26 +338,25 @@ impl<'a> Sheet<'a> {
         Ink::Process((node % NodeId::from(TONES)) as u8)
     }
 
-    /// The ink of words that belong to a process.
+    /// The text colour of a process.
     pub(super) fn word_ink(node: NodeId) -> Ink {
         Ink::Word((node % NodeId::from(TONES)) as u8)
     }
 
-    /// Whether a person wants a record out of the way.
+    /// Whether the view hides this kind of record.
     pub(super) fn is_hidden(&self, record: &Record) -> bool {
         let hidden = &self.view.hidden;
-        // The link layer is nearly always hidden, and what is sent and received is none of it: then its sort need not be found out.
+        // Usually only the link layer is hidden. Sends and receives are never part of it, so skip their lookup.
         let is_message = matches!(record.kind, Kind::Send | Kind::Receive);
         hidden.iter().any(|sort| !is_message || *sort != LINK_LAYER)
             && sort_of_record(self.run, record).is_some_and(|sort| hidden.contains(&sort))
     }
 
-    /// Whether a record lies behind the cursor, in the known future.
+    /// Whether a record comes after the cursor.
     pub(super) fn is_ahead(&self, id: RecordId) -> bool {
         id >= self.frame.position
     }
 
-    /// How a record stands to the event whose cones are shown.
     pub(super) fn cone(&self, id: RecordId) -> Cone {
         let Some(focus) = self.view.focus.filter(|&f| self.has_lane(f)) else { return Cone::None };
         if focus == id {
@@ -377,19 +370,18 @@ impl<'a> Sheet<'a> {
         }
     }
 
-    /// Whether a message only keeps the system going; faint, unless somebody looks for causes.
+    /// Whether to fade a routine message. Never true while light cones are shown.
     pub(super) fn is_quiet(&self, message: MessageId, cone: Cone) -> bool {
         cone == Cone::None && self.index.is_routine_message(message) && !self.stands_out(message)
     }
 
-    /// How strongly something is drawn.
     pub(super) fn alpha(&self, cone: Cone, ahead: bool) -> f32 {
         let strength = if cone == Cone::Outside { 0.16 } else { 1.0 };
         if ahead { strength * 0.32 } else { strength }
     }
 }
 
-/// Places of so many lanes, and the distance between two open ones.
+/// The position of each lane, and the distance between two open ones.
 fn lanes(count: usize, view: &View, all_thin: &[NodeId], plot: &Rect) -> (Vec<f32>, f32) {
     let down = usize::from(view.orientation == Orientation::Down);
     let is_collapsed = |i: usize| all_thin.contains(&(i as NodeId));
@@ -411,14 +403,14 @@ fn lanes(count: usize, view: &View, all_thin: &[NodeId], plot: &Rect) -> (Vec<f3
     (places, gap)
 }
 
-/// What `clamp` does, but where nothing is between the bounds, the lower one.
+/// Like `clamp`, but returns `low` if `low > high`.
 fn within(x: f32, low: f32, high: f32) -> f32 {
     x.min(high).max(low)
 }
 
-/// The stretch of time that a view shows.
+/// The visible time range in µs.
 fn stretch(trace: &Trace, index: &Index, view: &View) -> (u64, u64) {
-    // On the logical axis a step to both sides: a record without a step of its own stands between two.
+    // Pad the logical axis by a step, since a record without its own step lies between two.
     let more = if view.axis == Axis::Logical { LOGICAL_STEP } else { 0.0 };
     let time = |units: f64| index.us_at(view.axis, trace, units);
     (time(view.from - more).max(0.0) as u64, time(view.to + more).max(0.0).ceil() as u64)

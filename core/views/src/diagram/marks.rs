@@ -1,4 +1,4 @@
-//! One shape for each kind of event: told apart without their colours.
+//! A distinct shape for each kind of event, recognisable without colour.
 //!
 //! No mark at the end of a message is a triangle, which would look like a second arrowhead.
 
@@ -20,7 +20,7 @@ const ROUND: [Point; 10] = [
     (-0.87, -0.5),
 ];
 
-/// How far a mark reaches to its sides, along the lane and below it, and above, in radii.
+/// A mark's extent in radii: (sideways and down, up).
 pub(super) fn reach(kind: Kind) -> (f32, f32) {
     match kind {
         Kind::Request | Kind::Reply => (1.3, 3.0),
@@ -32,7 +32,7 @@ pub(super) fn reach(kind: Kind) -> (f32, f32) {
     }
 }
 
-/// The shapes of an event's mark, and whether a shape has an ink other than the process's.
+/// The shapes of a mark, each with its colour if that is not the process's.
 pub(crate) fn mark(kind: Kind, at: Point, r: f32) -> Vec<(Shape, Option<Ink>)> {
     let (x, y) = at;
     let own = |shape| (shape, None);
@@ -96,7 +96,7 @@ fn square((x, y): Point, r: f32) -> Vec<Point> {
     vec![(x - r, y - r), (x + r, y - r), (x + r, y + r), (x - r, y + r)]
 }
 
-/// An arrow's head with its tip at a point.
+/// An arrowhead pointing from `from` to `tip`.
 pub(crate) fn head(from: Point, tip: Point, size: f32) -> Shape {
     let (dx, dy) = (tip.0 - from.0, tip.1 - from.1);
     let length = (dx * dx + dy * dy).sqrt().max(0.001);
@@ -106,7 +106,7 @@ pub(crate) fn head(from: Point, tip: Point, size: f32) -> Shape {
     Shape::Polygon(vec![tip, (base.0 - uy * half, base.1 + ux * half), (base.0 + uy * half, base.1 - ux * half)])
 }
 
-/// A point on the way from one to another, short of its end by so many pixels.
+/// The point `pixels` before the end of a line.
 pub(crate) fn short_of(from: Point, to: Point, pixels: f32) -> Point {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let length = (dx * dx + dy * dy).sqrt();

@@ -1,4 +1,4 @@
-//! The whole run in a slim strip: how much happens when, what went wrong, and which part is in sight.
+//! The overview strip: event density, faults and the visible range of a whole run.
 
 use super::index::Index;
 use super::scene::{Item, Rect, Scene, Shape};
@@ -14,21 +14,18 @@ const COLUMN_PX: f32 = 3.0;
 const MARGIN: f32 = 10.0;
 /// Room above the columns for marks, in pixels.
 const HEAD: f32 = 8.0;
-/// Width of the handles at both ends of what is in sight, in pixels.
+/// Width of the handles at the ends of the visible range, in pixels.
 const HANDLE: f32 = 5.0;
 
-/// What the strip shows.
+/// What the strip shows, and at which size in pixels.
 #[derive(Clone, Copy, Debug)]
 pub struct Overview<'a> {
-    /// Width of the strip, in pixels.
     pub width: f32,
-    /// Its height.
     pub height: f32,
-    /// What the axis shows.
     pub axis: Axis,
     /// End of the run, in units of the axis; it begins at 0.
     pub end: f64,
-    /// What is in sight, in units of the axis.
+    /// The visible range, in units of the axis.
     pub window: (f64, f64),
     /// The cursor, in units of the axis.
     pub now: f64,
@@ -37,12 +34,12 @@ pub struct Overview<'a> {
 }
 
 impl Overview<'_> {
-    /// Place of a value of the axis.
+    /// Converts axis units to pixels.
     pub fn x(&self, units: f64) -> f32 {
         MARGIN + (units / self.end.max(1e-9)) as f32 * self.breadth()
     }
 
-    /// Value of the axis at a place.
+    /// Converts pixels to axis units.
     pub fn units(&self, x: f32) -> f64 {
         f64::from((x - MARGIN) / self.breadth()) * self.end
     }
@@ -51,7 +48,7 @@ impl Overview<'_> {
         (self.width - 2.0 * MARGIN).max(1.0)
     }
 
-    /// The frame around what is in sight.
+    /// The frame around the visible range.
     pub fn frame(&self) -> Rect {
         let from = self.x(self.window.0).max(1.0).min(self.width - 2.0 * HANDLE);
         let to = self.x(self.window.1).min(self.width - 1.0).max(from + 2.0 * HANDLE);
@@ -59,7 +56,7 @@ impl Overview<'_> {
     }
 }
 
-/// Lays the strip out.
+/// Lays out the overview strip.
 pub fn lay_out_overview(run: &Run, index: &Index, view: &Overview<'_>) -> Scene {
     let mut strip = Strip { run, index, view, items: Vec::new() };
     strip.draw_columns();
@@ -99,7 +96,7 @@ impl Strip<'_> {
         (self.view.breadth() / COLUMN_PX).ceil() as usize
     }
 
-    /// How much happens when: one shape, however long the run.
+    /// Draws the density histogram as one shape, however long the run is.
     fn draw_columns(&mut self) {
         let columns = self.index.density(self.view.axis).columns(self.columns(), self.end());
         let most = columns.iter().copied().fold(1.0, f32::max);
@@ -115,7 +112,7 @@ impl Strip<'_> {
         self.fill(MARGIN, floor, self.view.breadth(), 1.0, Ink::Lane, 0.8);
     }
 
-    /// Partitions and crashes last: a hatching, and a line at the foot.
+    /// Hatches partitions and underlines downtime.
     fn draw_cuts(&mut self) {
         let (index, trace) = (self.index, self.run.trace());
         let end = self.view.x(self.view.end);
@@ -148,7 +145,7 @@ impl Strip<'_> {
         self.fill(from, self.view.height - 4.0, (to - from).max(1.0), 3.0, Ink::Bad, 0.7);
     }
 
-    /// A cross where something crashed, a wedge where a rule was broken; as many as columns at most.
+    /// Draws a cross for each crash (at most one per column) and a wedge for each violation.
     fn draw_marks(&mut self) {
         let crashes = self.index.changes().iter().filter(|&&id| self.run.trace().record(id).kind == Kind::Crash);
         let mut last = f32::MIN;

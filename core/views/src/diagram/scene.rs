@@ -1,4 +1,4 @@
-//! A picture as a list of shapes: no colours, only meanings; no screen, only places.
+//! A picture as a list of shapes, independent of theme and output format.
 
 use super::Orientation;
 use super::theme::Ink;
@@ -7,32 +7,24 @@ use lightcone_trace::{MessageId, NodeId, RecordId};
 /// A point, in pixels from the top left.
 pub type Point = (f32, f32);
 
-/// Which end of a text stands at its place.
+/// Horizontal alignment of a text relative to its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
-    /// Its left end.
     Start,
-    /// Its middle.
     Middle,
-    /// Its right end.
     End,
 }
 
-/// A rectangle, its sides level and upright.
+/// An axis-aligned rectangle with its top left corner at (`x`, `y`).
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
-    /// Left.
     pub x: f32,
-    /// Top.
     pub y: f32,
-    /// Width.
     pub w: f32,
-    /// Height.
     pub h: f32,
 }
 
 impl Rect {
-    /// Whether two rectangles share any ground.
     pub fn overlaps(&self, other: &Rect) -> bool {
         self.x < other.x + other.w
             && other.x < self.x + self.w
@@ -40,7 +32,6 @@ impl Rect {
             && other.y < self.y + self.h
     }
 
-    /// Whether a point lies in it.
     pub fn holds(&self, p: Point) -> bool {
         (self.x..=self.x + self.w).contains(&p.0) && (self.y..=self.y + self.h).contains(&p.1)
     }
@@ -56,16 +47,12 @@ pub(super) fn turned((x, y): Point) -> Point {
     (y, x)
 }
 
-/// A shape.
+/// A drawing primitive. Any `width` is a stroke width.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Shape {
-    /// A straight line.
     Line {
-        /// From.
         from: Point,
-        /// To.
         to: Point,
-        /// Thickness.
         width: f32,
         /// Dash and gap; `None` for a solid line.
         dash: Option<(f32, f32)>,
@@ -76,59 +63,38 @@ pub enum Shape {
     Hatched(Rect),
     /// A closed, filled polygon.
     Polygon(Vec<Point>),
-    /// A closed outline filled with the paper.
-    Outline {
-        /// Corners.
-        points: Vec<Point>,
-        /// Thickness.
-        width: f32,
-    },
+    /// A closed outline filled with the background colour.
+    Outline { points: Vec<Point>, width: f32 },
     /// A filled disc.
-    Disc {
-        /// Middle.
-        at: Point,
-        /// Radius.
-        r: f32,
-    },
-    /// A ring, filled with the paper or not at all.
+    Disc { at: Point, r: f32 },
+    /// The outline of a circle.
     Ring {
-        /// Middle.
         at: Point,
-        /// Radius.
         r: f32,
-        /// Thickness.
         width: f32,
-        /// Whether the paper shows inside.
+        /// Filled with the background colour instead of transparent.
         filled: bool,
     },
     /// An open line through several points.
-    Path {
-        /// The points.
-        points: Vec<Point>,
-        /// Thickness.
-        width: f32,
-    },
-    /// A line of text, at its baseline.
+    Path { points: Vec<Point>, width: f32 },
+    /// One line of text.
     Text {
-        /// Place of the anchor.
+        /// The anchor point, on the baseline.
         at: Point,
         /// Size in pixels.
         size: f32,
         /// Semibold.
         bold: bool,
-        /// Which end stands there.
         anchor: Anchor,
-        /// What it says.
         text: String,
-        /// Whether the paper shows around it, so that it can be read over lines.
+        /// Outline the text in the background colour, to keep it readable over lines.
         halo: bool,
-        /// The direction along which it is written, of length 1 and never to the left; level where there is none.
+        /// Unit vector of the writing direction, never pointing left; `None` for horizontal.
         along: Option<Point>,
     },
 }
 
 impl Shape {
-    /// Moves it.
     pub(crate) fn shift(&mut self, dx: f32, dy: f32) {
         let moved = |(x, y): Point| (x + dx, y + dy);
         match self {
@@ -141,7 +107,7 @@ impl Shape {
         }
     }
 
-    /// The shape with its axes swapped; letters stay upright.
+    /// Swaps x and y. Text stays upright.
     fn turn(&mut self) {
         match self {
             Shape::Line { from, to, .. } => (*from, *to) = (turned(*from), turned(*to)),
@@ -154,57 +120,47 @@ impl Shape {
     }
 }
 
-/// What a shape is a part of.
+/// The event or arrow that a shape belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The mark of an event.
     Event(RecordId),
-    /// A message's line, by its place in [`Scene::arrows`].
+    /// An index into [`Scene::arrows`].
     Arrow(usize),
 }
 
-/// A shape in its ink.
+/// A shape with its style.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
-    /// The shape.
     pub shape: Shape,
-    /// Its ink.
     pub ink: Ink,
     /// 0 invisible, 1 opaque.
     pub alpha: f32,
-    /// Whether it lies in the plot and is clipped to it.
+    /// Whether [`Scene::clip`] applies.
     pub clipped: bool,
-    /// What it belongs to, where it is the mark of an event or a message's line.
     pub part: Option<Part>,
 }
 
 /// Where an event was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct EventPlace {
-    /// Which record.
     pub id: RecordId,
-    /// Where.
     pub at: Point,
-    /// Routine: a stroke on its lane, and no mark.
+    /// Drawn as a routine tick instead of a mark.
     pub folded: bool,
 }
 
 /// Where a message was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ArrowPlace {
-    /// Which message.
     pub message: MessageId,
-    /// Which copy.
     pub copy: u16,
-    /// The record of its sending.
+    /// The record that sent it.
     pub origin: RecordId,
-    /// The record of its end, where it has ended.
+    /// The record that received or dropped it, if any.
     pub end: Option<RecordId>,
-    /// From its send.
     pub from: Point,
-    /// To its end.
     pub to: Point,
-    /// Whether it is still under way.
     pub in_flight: bool,
     /// Whether it is a frame that the link layer added.
     pub link: bool,
@@ -213,85 +169,75 @@ pub struct ArrowPlace {
 /// Where the name of a lane was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct NamePlace {
-    /// Whose name it is.
     pub node: NodeId,
-    /// The ground on which it can be pointed at.
+    /// The clickable area.
     pub rect: Rect,
-    /// Whether there was room only for a part of it.
+    /// Whether the name was truncated.
     pub shortened: bool,
 }
 
-/// A picture.
+/// A laid-out picture in pixels, with the positions needed for hit testing.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
-    /// Width in pixels.
     pub width: f32,
-    /// Height in pixels.
     pub height: f32,
     /// Shapes, from the back to the front.
     pub items: Vec<Item>,
-    /// Events that can be pointed at.
     pub events: Vec<EventPlace>,
-    /// Ballots, each with the event that it speaks of.
+    /// Vote tags with their events.
     pub ballots: Vec<(Rect, RecordId)>,
-    /// The names of messages, each as a line through its letters, and half their height.
     pub labels: Vec<LabelPlace>,
-    /// Messages that can be pointed at.
     pub arrows: Vec<ArrowPlace>,
-    /// Place of each lane across the time.
+    /// Position of each lane across the time axis.
     pub lanes: Vec<f32>,
-    /// The names of the lanes.
     pub names: Vec<NamePlace>,
     /// Handles of the cut, one for each lane.
     pub handles: Vec<Point>,
     /// The part that scrolls.
     pub plot: Option<Rect>,
-    /// What is clipped is clipped to this.
     pub clip: Option<Rect>,
-    /// Which way time runs.
     pub orientation: Orientation,
-    /// How wide it is on paper, in millimetres, where that was asked for.
+    /// Printed width, if one was requested.
     pub millimetres: Option<f32>,
-    /// Breaks of the axis that can be opened or closed.
     pub folds: Vec<FoldPlace>,
-    /// How many of the messages in sight that are not routine bear their name, and how many there are.
+    /// Visible non-routine messages: (labelled, total).
     pub named: (u32, u32),
-    /// How many events in sight have a clock for which there was no room.
+    /// Number of clock labels that did not fit.
     pub clockless: u32,
 }
 
-/// Where the name of a message was written.
+/// Where a message label was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct LabelPlace {
     /// Which message, and which copy of it.
     pub of: (MessageId, u16),
-    /// Where its middle line begins and ends.
+    /// The ends of its centre line.
     pub line: (Point, Point),
-    /// Half the height of its letters.
+    /// Half the text height.
     pub half: f32,
 }
 
-/// A break of the axis.
+/// Where a gap in the axis was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct FoldPlace {
-    /// Since when nothing happens there, in microseconds; of a log its first step.
+    /// Start time of the gap. For an imported log, its first step.
     pub from_us: u64,
-    /// Where it can be pointed at.
+    /// The clickable area.
     pub rect: Rect,
 }
 
-/// How far off an event may be pointed at, in pixels: half a fingertip.
+/// Hit radius of an event, in pixels: half a fingertip.
 const REACH: f32 = 16.0;
-/// How far off a message's line may be pointed at, in pixels.
+/// Hit distance of an arrow, in pixels.
 const REACH_ARROW: f32 = 7.0;
 
 impl Scene {
-    /// The break of the axis at a point.
+    /// The start time of the gap at a point.
     pub fn fold_at(&self, at: Point) -> Option<u64> {
         self.folds.iter().find(|fold| fold.rect.holds(at)).map(|fold| fold.from_us)
     }
 
-    /// Swaps the axes of everything: what was laid out with time to the right then has it downwards.
+    /// Swaps x and y everywhere, so that time runs downwards.
     pub(super) fn turn(&mut self) {
         self.items.iter_mut().for_each(|item| item.shape.turn());
         self.events.iter_mut().for_each(|event| event.at = turned(event.at));
@@ -307,12 +253,12 @@ impl Scene {
         self.clip = self.clip.map(Rect::turned);
     }
 
-    /// A point's place along the time and across it.
+    /// A point's coordinates along and across the time axis.
     pub fn along(&self, p: Point) -> Point {
         if self.orientation == Orientation::Down { turned(p) } else { p }
     }
 
-    /// Where the stretch of time begins that is shown, and how long it is, in pixels.
+    /// Start and length of the plot along the time axis, in pixels.
     pub fn stretch(&self) -> (f32, f32) {
         match (self.plot, self.orientation) {
             (None, _) => (0.0, 1.0),
@@ -321,7 +267,7 @@ impl Scene {
         }
     }
 
-    /// The event whose ballot is at a point; else the event nearest to it, within reach.
+    /// The event whose vote tag is at a point, or else the nearest event within reach.
     pub fn event_at(&self, p: Point) -> Option<RecordId> {
         if let Some((_, id)) = self.ballots.iter().find(|(rect, _)| rect.holds(p)) {
             return Some(*id);
@@ -331,7 +277,7 @@ impl Scene {
         (distance(&nearest) <= REACH * REACH).then_some(nearest.id)
     }
 
-    /// The message whose name is at a point; else the one whose line is nearest to it, within reach.
+    /// The arrow whose label is at a point, or else the nearest arrow within reach.
     pub fn arrow_at(&self, p: Point) -> Option<ArrowPlace> {
         let label = self.labels.iter().find(|label| off_segment(p, label.line.0, label.line.1) <= label.half);
         let named = label.and_then(|label| self.arrows.iter().find(|arrow| (arrow.message, arrow.copy) == label.of));
@@ -350,7 +296,7 @@ impl Scene {
         Some(lane as NodeId)
     }
 
-    /// The lane at a point, where the pointer is on it rather than between two.
+    /// The nearest lane, if it is within reach.
     pub fn lane_at(&self, p: Point) -> Option<NodeId> {
         let lane = self.nearest_lane(p)?;
         ((self.lanes[usize::from(lane)] - self.along(p).1).abs() <= REACH).then_some(lane)
@@ -361,7 +307,7 @@ impl Scene {
         self.names.iter().find(|name| name.rect.holds(p)).copied()
     }
 
-    /// The lane whose handle of the cut is nearest to a point, within reach.
+    /// The lane of the nearest cut handle within reach.
     pub fn handle_at(&self, p: Point) -> Option<NodeId> {
         let distance = |h: &Point| (h.0 - p.0).powi(2) + (h.1 - p.1).powi(2);
         let (lane, at) = self.handles.iter().enumerate().min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;

@@ -1,6 +1,6 @@
-//! Search: which records say something, are of a kind, belong to a process or to a message.
+//! Searches records by label, kind, process or message.
 //!
-//! Labels are written when somebody asks, so a search over a long run goes on in slices.
+//! Labels are formatted on demand, which is slow, so a long run is searched in slices.
 
 use super::Axis;
 use super::index::Index;
@@ -8,29 +8,29 @@ use super::index::buckets::Buckets;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, Record, RecordId};
 
-/// What a record must have, all of it.
+/// One condition of a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Term {
-    /// A word in its label, in small letters.
+    /// A lowercase substring of the label.
     Word(String),
-    /// One of some kinds, or of some sorts of messages.
+    /// Any of these record kinds or message kinds.
     Kind(Vec<Kind>, Vec<&'static str>),
-    /// It happened at one of them, or its message was lost between one of them and another.
+    /// A record at one of these processes, or the loss of a message to or from one.
     Node(Vec<NodeId>),
     Message(MessageId),
 }
 
-/// What is searched for.
+/// Conditions that a record must all meet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     terms: Vec<Term>,
 }
 
 impl Query {
-    /// Reads words, `kind:…`, `node:…` and `message:…`; what belongs together stands in `"…"`.
+    /// Parses words, quoted phrases, `kind:…`, `node:…` and `message:…`.
     ///
     /// # Errors
-    /// One sentence, where something of this kind is not there.
+    /// If a kind or process is unknown, or a message id is not a number.
     pub fn parse(text: &str, run: &Run, index: &Index) -> Result<Query, String> {
         let mut terms = Vec::new();
         for word in words(text) {
@@ -48,16 +48,15 @@ impl Query {
         Ok(Query { terms })
     }
 
-    /// Whether nothing is asked for.
     pub fn is_empty(&self) -> bool {
         self.terms.is_empty()
     }
 
-    /// Whether a record has everything that is asked for.
+    /// Whether a record matches all terms.
     pub fn fits(&self, run: &Run, id: RecordId) -> bool {
         let record = run.trace().record(id);
         let (plain, words): (Vec<&Term>, Vec<&Term>) = self.terms.iter().partition(|t| !matches!(t, Term::Word(_)));
-        // What costs nothing first: a label is written only for what may be a hit.
+        // Check the cheap terms first, to avoid formatting labels.
         if !plain.into_iter().all(|term| has(run, record, term)) {
             return false;
         }
@@ -69,7 +68,7 @@ impl Query {
     }
 }
 
-/// Words, and what stands in quotes as one.
+/// Splits at whitespace, except inside quotes.
 fn words(text: &str) -> Vec<String> {
     let (mut all, mut word, mut quoted) = (Vec::new(), String::new(), false);
     for c in text.chars() {
@@ -84,7 +83,7 @@ fn words(text: &str) -> Vec<String> {
     all
 }
 
-/// What is named, or else everything whose name begins so: that is what stands there while a name is typed.
+/// The exact matches or, failing that, the prefix matches, so that a half-typed name works.
 fn named<T: Copy>(all: &[(T, &str)], value: &str) -> Vec<T> {
     let value = value.to_lowercase();
     let exact = all.iter().filter(|(_, name)| name.to_lowercase() == value).map(|(item, _)| *item).collect();
@@ -115,7 +114,7 @@ fn node(value: &str, run: &Run) -> Result<Term, String> {
     Ok(Term::Node(found))
 }
 
-/// Whether a record has what costs nothing to find out.
+/// Checks a term that needs no label. Words always pass.
 fn has(run: &Run, record: &Record, term: &Term) -> bool {
     let of_message = record.message != NONE && matches!(record.kind, Kind::Send | Kind::Receive | Kind::Drop);
     match term {
@@ -135,12 +134,12 @@ fn has(run: &Run, record: &Record, term: &Term) -> bool {
     }
 }
 
-/// A search at work: grows with its run.
+/// An incremental search of a growing run.
 #[derive(Clone, Debug, Default)]
 pub struct Search {
     query: Query,
     hits: Vec<RecordId>,
-    /// First record that was not looked at.
+    /// The first record not yet examined.
     next: RecordId,
     revision: u32,
     by_time: Buckets,
@@ -149,12 +148,11 @@ pub struct Search {
 }
 
 impl Search {
-    /// A search that has looked at nothing so far.
     pub fn new(query: Query) -> Search {
         Search { query, ..Search::default() }
     }
 
-    /// Looks at so many records more. True when it has seen all of them.
+    /// Examines up to `count` more records. Returns true once all have been examined.
     pub fn advance(&mut self, run: &Run, index: &Index, count: u32) -> bool {
         let trace = run.trace();
         if self.revision != trace.revision() || self.next > trace.len() {
@@ -173,23 +171,23 @@ impl Search {
         end == trace.len()
     }
 
-    /// What was found so far, in order.
+    /// The hits so far, in order.
     pub fn hits(&self) -> &[RecordId] {
         &self.hits
     }
 
-    /// The hits among some records.
+    /// The hits in `first..end`.
     pub fn hits_between(&self, first: RecordId, end: RecordId) -> &[RecordId] {
         let from = self.hits.partition_point(|&id| id < first);
         &self.hits[from..self.hits.partition_point(|&id| id < end).max(from)]
     }
 
-    /// How many records were looked at.
+    /// Number of records examined.
     pub fn seen(&self) -> u32 {
         self.next
     }
 
-    /// The hit after a place, or before it; around the end it goes on at the beginning.
+    /// The next or previous hit, wrapping around.
     pub fn next(&self, from: Option<RecordId>, forward: bool) -> Option<RecordId> {
         let after = from.map_or(0, |from| self.hits.partition_point(|&id| id <= from));
         let before = from.map_or(0, |from| self.hits.partition_point(|&id| id < from));
@@ -200,7 +198,6 @@ impl Search {
         }
     }
 
-    /// Hits along the time, or along the order.
     pub(super) fn buckets(&self, axis: Axis) -> &Buckets {
         match axis {
             Axis::Time => &self.by_time,
@@ -243,7 +240,7 @@ mod tests {
         assert_eq!(hello, [(Kind::Receive, Some("P3".into()))], "P2 was down");
         assert_eq!(found("\"hello there\" kind:send").len(), 1);
         assert_eq!(found("\"there hello\""), []);
-        // The first message of the multicast: its sending, and its loss.
+        // The send and the loss of the multicast's first message.
         assert_eq!(found("message:0").iter().map(|f| f.0).collect::<Vec<_>>(), [Kind::Send, Kind::Drop]);
     }
 

@@ -1,18 +1,18 @@
-//! Sorts of messages, by which a person hides what is not wanted in a picture.
+//! Message kinds, by which users filter the diagram.
 
 use super::Index;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, Record};
 
-/// What the frames of the link layer are called.
+/// The message kind of link-layer frames.
 pub const LINK_LAYER: &str = "link layer";
 
-/// The sort of a message on its way; `link` says whether it is a frame that the link layer added.
+/// The kind of a message in transit. `link` is true for a link-layer frame.
 pub fn sort_of_message(run: &Run, message: Option<MessageId>, link: bool) -> &'static str {
     message.filter(|_| !link).map_or(LINK_LAYER, |message| run.message_kind(message))
 }
 
-/// The sort of messages to which a record belongs; `None` for a record that is not hidden with any.
+/// The message kind whose filter hides a record, if any.
 pub fn sort_of_record(run: &Run, record: &Record) -> Option<&'static str> {
     match record.kind {
         Kind::Link => Some(LINK_LAYER),
@@ -22,7 +22,7 @@ pub fn sort_of_record(run: &Run, record: &Record) -> Option<&'static str> {
     }
 }
 
-/// Which shape and colour a sort of messages has in this lab's pictures, counted from 0: the same in all of its runs.
+/// The index of a message kind's shape and colour. For kinds that the lab declares, it is the same in every run.
 pub fn look_of_sort(run: &Run, index: &Index, sort: &str) -> usize {
     let declared = run.scenario().lab.spec().sorts;
     let undeclared = || index.kinds().iter().filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER);

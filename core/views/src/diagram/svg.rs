@@ -1,4 +1,4 @@
-//! A scene as an SVG file: text stays text, and the scenario is inside, so that the file can be opened again.
+//! Writes a scene as SVG with selectable text. The scenario is embedded, so the file can be reopened.
 
 mod film;
 
@@ -18,35 +18,32 @@ use std::fmt::Write;
 
 /// Id of the element that holds the scenario.
 pub const SCENARIO_ID: &str = "lightcone-scenario";
-/// The typeface, and what stands in for it where it is not installed.
+/// The font and its fallbacks.
 pub const FONT_FAMILY: &str = "Lightcone Sans, IBM Plex Sans, Inter, Helvetica, Arial, sans-serif";
 
-/// Writes a scene of a run. The mark of an event is a group at its place, a message's line another one; both say in a title what
-/// the page says to who points at them.
+/// Writes the diagram of a run. Each event and arrow is a group whose title is its tooltip on the page.
 pub fn write(scene: &Scene, run: &Run, index: &Index, theme: Theme, title: &str, scenario: &str) -> String {
     let metadata = scenario_element(scenario);
     write_scene(scene, theme, title, &metadata, None, &|part| part_of_run(run, index, part, scene))
 }
 
-/// The same so that it plays for so many seconds, again and again: messages run along their arrows, and events appear when the time
-/// has come to them. Where nothing plays, the whole picture is there.
+/// Writes the diagram as a looping animation. Viewers without animation show the complete picture.
 pub fn write_playing(scene: &Scene, run: &Run, index: &Index, theme: Theme, title: &str, seconds: f32) -> String {
     let metadata = scenario_element(&run.scenario().to_json());
     let film = Film::new(scene, seconds);
     write_scene(scene, theme, title, &metadata, Some(&film), &|part| part_of_run(run, index, part, scene))
 }
 
-/// The element in which the scenario travels.
 fn scenario_element(scenario: &str) -> String {
     format!("<metadata id=\"{SCENARIO_ID}\">{}</metadata>\n", escape(scenario))
 }
 
-/// Writes a scene that is not the diagram of a run: nothing in it is a record, and no scenario is inside.
+/// Writes a scene without tooltips or an embedded scenario.
 pub fn write_plain(scene: &Scene, theme: Theme, title: &str) -> String {
     write_scene(scene, theme, title, "", None, &|_| Default::default())
 }
 
-/// Writes a scene: what is said of a part of it are attributes of its group and lines of its title.
+/// `part_says` returns the attributes and title lines of a part's group.
 fn write_scene(
     scene: &Scene,
     theme: Theme,
@@ -101,11 +98,11 @@ fn write_scene(
     out
 }
 
-/// The beginning of the file: its size, its title, what is defined, and the paper.
+/// The start of the file: size, title, definitions and background.
 fn opening(scene: &Scene, theme: Theme, title: &str, metadata: &str) -> String {
     let (w, h) = (n(scene.width), n(scene.height));
     let mut out = String::new();
-    // On paper a picture has the size that was asked for.
+    // Use the printed size if one was requested.
     let (wide, high) = match scene.millimetres {
         Some(mm) => (format!("{}mm", n(mm)), format!("{}mm", n(mm * scene.height / scene.width))),
         None => (w.clone(), h.clone()),
@@ -132,7 +129,7 @@ fn opening(scene: &Scene, theme: Theme, title: &str, metadata: &str) -> String {
     out
 }
 
-/// What the page says of the mark of an event, or of a message's line.
+/// The attributes and tooltip lines of an event or arrow.
 fn part_of_run(run: &Run, index: &Index, part: Part, scene: &Scene) -> (String, Vec<String>) {
     match part {
         Part::Event(id) => {
@@ -141,7 +138,7 @@ fn part_of_run(run: &Run, index: &Index, part: Part, scene: &Scene) -> (String, 
         }
         Part::Arrow(place) => {
             let arrow = &scene.arrows[place];
-            // What the link layer adds has no message of its own.
+            // Link-layer frames have no message id of their own.
             let attributes = match arrow.message {
                 NONE => "data-link=\"acknowledgement\"".into(),
                 id if arrow.link => format!("data-message=\"{id}\" data-link=\"frame\""),
@@ -152,8 +149,7 @@ fn part_of_run(run: &Run, index: &Index, part: Part, scene: &Scene) -> (String, 
     }
 }
 
-/// Writes a log of another program, as [`lay_out_log`](super::lay_out_log) has it. A mark says its event, a line from where to
-/// where it goes; `data-line` is the line of the log.
+/// Writes a scene from [`lay_out_log`](super::lay_out_log). `data-line` is each event's line in the log.
 pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str) -> String {
     let host = |n: RecordId| &execution.hosts[execution.events[n as usize].host as usize];
     write_scene(scene, theme, title, "", None, &|part| match part {
@@ -177,8 +173,7 @@ pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str
     })
 }
 
-/// Writes the chart of a history, as [`lay_out_history`](super::lay_out_history) has it. A bar says its operation, and `data-line`
-/// the line of its call.
+/// Writes a scene from [`lay_out_history`](super::lay_out_history). `data-line` is the line of each call.
 pub fn write_history(scene: &Scene, history: &History, theme: Theme, title: &str) -> String {
     write_scene(scene, theme, title, "", None, &|part| {
         let n = match part {
@@ -198,7 +193,7 @@ pub fn scenario_in(svg: &str) -> Option<String> {
     Some(unescape(&text[..text.find("</metadata>")?]))
 }
 
-/// A number with at most two decimals and no needless zeros, rounded once, in whole hundredths.
+/// Formats a number with at most two decimals and no trailing zeros.
 pub fn n(value: f32) -> String {
     let hundredths = (value * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };

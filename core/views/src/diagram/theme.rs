@@ -1,47 +1,42 @@
-//! Colours. Process colours are the Okabe–Ito palette (Okabe & Ito 2008, "Color universal design"),
-//! darkened or lightened until a line has a contrast of 3 : 1 against the paper and no two of them come too close for
-//! somebody who sees fewer colours: `core/tests/all/design.rs` computes both, `docs/design-checks.md` has the figures.
+//! Colours. Process colours are the Okabe–Ito palette (Okabe & Ito 2008, "Color universal design"), adjusted to have a
+//! contrast of 3:1 against the background and to stay distinct for colour-blind readers. `xtask/tests/design.rs` checks
+//! both; `docs/design-checks.md` has the figures.
 
-/// A colour by its meaning.
+/// A semantic colour, which a [`Theme`] resolves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Ink {
-    /// The ground.
+    /// The background.
     Paper,
-    /// Text that matters.
     Text,
-    /// Text beside it.
+    /// Secondary text.
     Muted,
-    /// Grid lines.
     Grid,
-    /// A lane.
     Lane,
-    /// What is chosen, and now.
+    /// The selection and the cursor.
     Accent,
-    /// What is in the causal past of the chosen event.
+    /// The causal past of the selected event.
     Past,
-    /// What is in its causal future.
+    /// The causal future of the selected event.
     Future,
     /// Losses, crashes, violations.
     Bad,
-    /// The hatching of a cut or a pause.
+    /// The hatching of a partition or a pause.
     Hatch,
     /// A process's own colour, for lines and marks.
     Process(u8),
-    /// The same for letters, which need more contrast.
+    /// A process's colour for text, which needs more contrast.
     Word(u8),
-    /// A state along a lane: where there are no colours, greys that differ even when they are pale.
+    /// A state band. In print, greys that stay distinct even when pale.
     Band(u8),
 }
 
 /// Number of process colours.
 pub const TONES: u8 = 7;
 
-/// A set of colours.
+/// A colour scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Theme {
-    /// Dark on light.
     Light,
-    /// Light on dark.
     Dark,
     /// Black on white; readable in grey.
     Print,

@@ -1,4 +1,4 @@
-//! What happened, in words: for whoever points at something, and for pictures that say it too.
+//! Descriptions of events and messages, for tooltips on the page and in exports.
 
 use super::Index;
 use super::scene::ArrowPlace;
@@ -33,12 +33,12 @@ pub fn event(run: &Run, id: RecordId) -> String {
     }
 }
 
-/// When it was, and which one.
+/// An event's time and id.
 pub fn when(run: &Run, id: RecordId) -> String {
     format!("{} ms · event {id}", millis_text(run.trace().record(id).at_us))
 }
 
-/// The protocol's own clock, before → after, where it keeps one.
+/// The protocol's own clock as "before → after", if it keeps one.
 pub fn own_clock(run: &Run, id: RecordId) -> Option<String> {
     let (before, after) = run.own_clock(id)?;
     let name = run.scenario().lab.spec().own_clock.map_or_else(String::new, |name| format!("{name} "));
@@ -74,13 +74,13 @@ pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
     })
 }
 
-/// A message, and between whom it travels.
+/// A message's label, sender and receiver.
 pub fn message(run: &Run, id: MessageId) -> String {
     let (names, m) = (run.names(), run.trace().message(id));
     format!("{} ({} → {})", run.message_label(id), names[usize::from(m.from)], names[usize::from(m.to)])
 }
 
-/// All that is said of an event that somebody points at, a line for each thing.
+/// The lines of an event's tooltip.
 pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
     let mut lines = vec![event(run, id), when(run, id)];
     lines.extend(index.band(run.trace().record(id).node, id).map(|band| band.text()));
@@ -88,7 +88,7 @@ pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
     lines
 }
 
-/// All that is said of a message's line.
+/// The lines of an arrow's tooltip.
 pub fn arrow_lines(run: &Run, arrow: &ArrowPlace) -> Vec<String> {
     let at = |id: RecordId| millis_text(run.trace().record(id).at_us);
     let what = match arrow.message {
@@ -112,7 +112,7 @@ mod tests {
     use lightcone_labs::{self as labs, LABS};
     use std::collections::BTreeSet;
 
-    /// For each record, everything from which program order and messages lead to it. Uses no clocks.
+    /// The causal past of each record, computed from program order and messages instead of clocks.
     fn pasts(run: &Run) -> Vec<BTreeSet<RecordId>> {
         let (trace, mut pasts) = (run.trace(), Vec::<BTreeSet<RecordId>>::new());
         for id in 0..trace.len() {

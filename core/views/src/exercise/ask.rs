@@ -1,4 +1,4 @@
-//! What is asked about events: clocks, relations, orders and cuts.
+//! Generates the candidate questions for each kind of exercise.
 
 use super::given::{Given, called, multicasts};
 use super::{ORDERED, Question};
@@ -9,21 +9,21 @@ use lightcone_trace::frame::Band;
 use lightcone_trace::{Kind, NodeId, RecordId, Trace, causality};
 use std::collections::BTreeSet;
 
-/// Most orders that are accepted as one answer: a question with more has nothing to get wrong.
+/// A question with more correct orders than this is too easy.
 const ORDERS_MAX: usize = 8;
-/// Cuts and sets of events that are drawn, among which the questions are chosen.
+/// Number of random cuts or event sets to try.
 const DRAWN: usize = 40;
 
 fn question(about: Vec<String>, text: String, accept: Vec<String>) -> Question {
     Question { id: String::new(), about, text, accept }
 }
 
-/// A number below a count that is not 0.
+/// A random number in `0..count`. `count` must be positive.
 pub(super) fn below(dice: &mut Dice, count: usize) -> usize {
     usize::try_from(dice.range(0, count as u64 - 1)).unwrap_or(0)
 }
 
-/// The vector clocks of events: of those that know of other processes, where there are enough.
+/// Asks for vector clocks, preferably of events that know of other processes.
 pub(super) fn clocks(trace: &Trace, given: &Given) -> Vec<Question> {
     let ask = |id: &RecordId| {
         let (name, clock) = (given.ids.get(id)?, trace.vector(trace.record(*id))?);
@@ -40,16 +40,16 @@ pub(super) fn clocks(trace: &Trace, given: &Given) -> Vec<Question> {
     chosen.iter().filter_map(ask).collect()
 }
 
-/// How each pair of events of different processes stands to each other.
+/// Asks for the causal relation of each pair of events on different processes.
 pub(super) fn relations(trace: &Trace, given: &Given) -> Vec<Question> {
     let mut asked = Vec::new();
     for (i, &a) in given.chosen.iter().enumerate() {
         for &b in &given.chosen[i + 1..] {
-            // Which of two events of one process came first can be read off.
+            // The order of two events on one process is obvious.
             if trace.record(a).node == trace.record(b).node {
                 continue;
             }
-            // In the run's order a question would never have the answer ←.
+            // Swap some pairs, or the answer would never be ←.
             let (a, b) = if (a ^ b) & 1 == 0 { (a, b) } else { (b, a) };
             let answer = match causality::relation(trace, a, b) {
                 Some(Relation::Before) => "→",
@@ -66,7 +66,7 @@ pub(super) fn relations(trace: &Trace, given: &Given) -> Vec<Question> {
     asked
 }
 
-/// Some sets of events of which only a few orders respect happened-before, each with all of these orders.
+/// Asks to order sets of events that have few orders consistent with happened-before.
 pub(super) fn orders(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Question> {
     let mut asked: Vec<Question> = Vec::new();
     if given.chosen.len() < ORDERED {
@@ -78,7 +78,7 @@ pub(super) fn orders(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Quest
         let mut lanes: Vec<_> = set.iter().map(|id| trace.record(*id).node).collect();
         lanes.sort_unstable();
         lanes.dedup();
-        // The events of one lane, or nearly, stand there in their order.
+        // The order is obvious if the events span too few lanes.
         if lanes.len() < 3.min(given.lanes.iter().filter(|lane| !lane.events.is_empty()).count()) {
             continue;
         }
@@ -104,7 +104,7 @@ pub(super) fn orders(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Quest
     asked
 }
 
-/// All orders of some events in which none stands before one that happened before it; one more than are accepted at most.
+/// Collects the topological orders of `left`, stopping once there are more than `ORDERS_MAX`.
 fn extend(
     order: &mut Vec<RecordId>,
     left: &[RecordId],
@@ -125,7 +125,7 @@ fn extend(
     }
 }
 
-/// Some cuts, each with all messages that break it.
+/// Asks whether random cuts are consistent.
 pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Question> {
     let lanes = given.lanes.len();
     let of_lane =
@@ -133,7 +133,7 @@ pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Questio
     let mut asked: Vec<Question> = Vec::new();
     for _ in 0..DRAWN {
         let counts: Vec<usize> = (0..lanes).map(|lane| below(dice, given.count(lane) + 1)).collect();
-        // The empty cut and the whole are consistent whatever the run.
+        // The empty cut and the full cut are always consistent.
         let inside: usize = counts.iter().sum();
         if inside == 0 || inside == given.chosen.len() {
             continue;
@@ -145,7 +145,7 @@ pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Questio
         if asked.iter().any(|known| known.about == about) {
             continue;
         }
-        // Receives behind what is given lie outside, too.
+        // Receipts after the given events are outside the cut.
         let given_only = |id: &RecordId| given.ids.contains_key(id);
         let cut = causality::cut(trace, &bounds);
         let mut breaking: Vec<_> =
@@ -154,7 +154,7 @@ pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Questio
         breaking.dedup();
         let accept =
             if breaking.is_empty() { vec!["consistent".into()] } else { breaking.into_iter().map(called).collect() };
-        // Event 0 is no event: nothing of that process is in the cut.
+        // Event 0 means that the cut contains no event of that process.
         let (none, some): (Vec<String>, Vec<String>) = about.iter().cloned().partition(|event| event.ends_with(".0"));
         let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
         let none = if none.is_empty() { String::new() } else { format!(", and none of {},", listed(&none)) };
@@ -167,8 +167,8 @@ pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Questio
     asked
 }
 
-/// The record before which a process has done all that an event led to at once: its next event, or the end of the run. None, where
-/// that next event belongs to the same step, so that "right after" would not say which of the two.
+/// The process's next event, or the end of the run. `None` if the next event is at the same instant, which would make
+/// "right after" ambiguous.
 fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
     let own = trace.record(event);
     let next = (event + 1..trace.len()).find(|&id| {
@@ -181,7 +181,7 @@ fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
     }
 }
 
-/// Which multicasts wait at a process right after each event.
+/// Asks which multicasts are held back right after each event.
 pub(super) fn waiting(run: &Run, given: &Given) -> Vec<Question> {
     let (trace, names) = (run.trace(), multicasts(run));
     let ask = |&event: &RecordId| {
@@ -209,7 +209,7 @@ fn state_before(trace: &Trace, node: NodeId, end: RecordId) -> Option<Band> {
     known.filter(|change| change.node == node).last()?.band
 }
 
-/// The processes that have a role in the phases of a run, and the others to which something happens.
+/// The processes that have a role in the run's phases or a given event.
 pub(super) fn with_roles(run: &Run, given: &Given) -> Vec<NodeId> {
     let has_role =
         |node: &NodeId| state_before(run.trace(), *node, run.trace().len()).is_some_and(|b| is_role(run, &b));
@@ -221,7 +221,7 @@ fn is_role(run: &Run, band: &Band) -> bool {
     run.scenario().lab.spec().phases.is_none_or(|phases| phases.counts(band.word))
 }
 
-/// In which state the process of each event is right after it.
+/// Asks for the state of each event's process right after the event.
 pub(super) fn states(run: &Run, given: &Given) -> Vec<Question> {
     let trace = run.trace();
     let ask = |&event: &RecordId| {
@@ -234,19 +234,19 @@ pub(super) fn states(run: &Run, given: &Given) -> Vec<Question> {
     given.chosen.iter().filter_map(ask).collect()
 }
 
-/// What the number behind a state counts.
+/// The lab's word for a phase, such as "term".
 fn phase(run: &Run) -> &'static str {
     run.scenario().lab.spec().phases.map_or("phase", |phases| phases.word)
 }
 
-/// In which state all of some processes are when each request has been answered.
+/// Asks for the states of `nodes` after each request has been answered.
 pub(super) fn states_by_turns(run: &Run, given: &Given, nodes: &[NodeId]) -> Vec<Question> {
     let trace = run.trace();
     let names: Vec<String> = nodes.iter().map(|node| run.names()[usize::from(*node)].clone()).collect();
     let ask = |(i, event): (usize, &RecordId)| {
         let next = (event + 1..trace.len()).find(|id| trace.record(*id).kind == Kind::Request);
         let end = given.chosen.get(i + 1).copied().or(next).unwrap_or(trace.len());
-        // Which line it is about need not be said: there is one.
+        // There is only one cache line, so the question need not name it.
         let states: Option<Vec<&str>> = nodes.iter().map(|node| Some(state_before(trace, *node, end)?.word)).collect();
         let name = given.ids.get(event)?;
         let text = format!("In which state is the line in {} after {name}?", listed(&names));

@@ -8,7 +8,7 @@ use lightcone_tables::{ExerciseKind, OwnExercise, Value};
 use lightcone_trace::{Act, Kind, LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, Trace, causality};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What is given, and how its events are called.
+/// The given events and messages, with their names.
 pub(super) struct Given {
     pub(super) lanes: Vec<Lane>,
     pub(super) messages: Vec<Message>,
@@ -18,7 +18,7 @@ pub(super) struct Given {
 }
 
 impl Given {
-    /// The first events of a run. Where a lab's own rules have to be applied, what they speak of is given, too.
+    /// Takes up to `most` events from the start of a run. `own` adds the details that the protocol's rules need.
     pub(super) fn of(run: &Run, most: usize, own: Option<&OwnExercise>) -> Given {
         let (trace, names) = (run.trace(), run.names());
         let by_turns = own.is_some_and(|own| !own.turns.is_empty());
@@ -46,13 +46,13 @@ impl Given {
         Given { lanes, messages: messages.into_values().collect(), ids, chosen }
     }
 
-    /// Leaves only the lanes of some processes.
+    /// Removes all lanes but those of `nodes`.
     pub(super) fn keep(&mut self, nodes: &[NodeId]) {
         let mut node = 0..;
         self.lanes.retain(|_| node.next().is_some_and(|node| nodes.contains(&node)));
     }
 
-    /// Where an event stands among all, in the order in which they happened.
+    /// An event's position among all given events.
     pub(super) fn place(&self, event: &str) -> Option<usize> {
         let mut all = self.lanes.iter().flat_map(|lane| &lane.events);
         all.find(|other| other.id == event).map(|event| event.place)
@@ -64,7 +64,7 @@ impl Given {
     }
 }
 
-/// The set-up field of a run that is not as a lab's own rules need it.
+/// The first setup field that lacks the value the exercise needs.
 pub(super) fn unfit(scenario: &Scenario, own: &OwnExercise) -> Option<&'static str> {
     let fits = |(field, value): &&(&str, &str)| {
         let with = scenario.with_setup_field(field, value);
@@ -73,7 +73,7 @@ pub(super) fn unfit(scenario: &Scenario, own: &OwnExercise) -> Option<&'static s
     own.needs.iter().find(|need| !fits(need)).map(|(field, _)| *field)
 }
 
-/// The same run where the lab shows what its first request is about, if it shows something else.
+/// Reruns the scenario with the lab showing the subject of the first request; `None` if no change is needed.
 pub(super) fn looked_at(run: &Run) -> Option<Run> {
     let (trace, scenario) = (run.trace(), run.scenario());
     let first = (0..trace.len()).find(|id| trace.record(*id).kind == Kind::Request)?;
@@ -81,7 +81,7 @@ pub(super) fn looked_at(run: &Run) -> Option<Run> {
     (next.setup != scenario.setup).then(|| lightcone_engine::run(next))
 }
 
-/// The first argument of a request, where it is a name.
+/// The first argument of a request, if it is text.
 fn subject(act: &Act) -> Option<String> {
     let Act::Request(request) = act else { return None };
     match request.args.value(request.operation.args, request.operation.args.first()?.name) {
@@ -90,7 +90,7 @@ fn subject(act: &Act) -> Option<String> {
     }
 }
 
-/// Whether the protocol's own clock of some process does not begin with zeros.
+/// Whether any process's protocol clock starts above zero.
 pub(super) fn begins_elsewhere(run: &Run) -> bool {
     let trace = run.trace();
     let first = |node: NodeId| {
@@ -100,14 +100,14 @@ pub(super) fn begins_elsewhere(run: &Run) -> bool {
     (0..run.names().len() as NodeId).any(first)
 }
 
-/// What a request asks for, with its first argument: `write x`.
+/// A request's operation and first argument: `write x`.
 fn asked_for(act: &Act) -> Option<String> {
     let Act::Request(request) = act else { return None };
     Some(format!("{} {}", request.operation.name, subject(act).unwrap_or_default()))
 }
 
-/// The first events of a run. It ends before a receive whose sending is not an event of the run: nobody could answer then. Where
-/// only a protocol's rules are given, it ends before the first fault, too: they do not speak of those.
+/// The first events of a run. Stops before a receipt without a matching send, which would make questions unanswerable.
+/// With `by_rules`, also stops at the first fault, since the stated rules do not cover faults.
 fn beginning(trace: &Trace, most: usize, by_rules: bool) -> Vec<RecordId> {
     let mut chosen = Vec::new();
     let mut known = BTreeSet::new();
@@ -132,7 +132,7 @@ fn beginning(trace: &Trace, most: usize, by_rules: bool) -> Vec<RecordId> {
     chosen
 }
 
-/// The first requests of a run, as far as each came when the one before it had been answered.
+/// The first requests of a run, as long as they do not overlap.
 fn requests(run: &Run, most: usize) -> Vec<RecordId> {
     let trace = run.trace();
     let (mut chosen, mut answered): (Vec<RecordId>, usize) = (Vec::new(), 0);
@@ -142,7 +142,7 @@ fn requests(run: &Run, most: usize) -> Vec<RecordId> {
             Kind::Reply => answered += 1,
             Kind::Crash | Kind::Pause | Kind::Drop => break,
             Kind::Request if chosen.len() == most || answered != chosen.len() => break,
-            // Only one thing is looked at.
+            // All requests must have the same subject.
             Kind::Request if chosen.first().is_some_and(|first| about(*first) != about(id)) => break,
             Kind::Request => chosen.push(id),
             _ => {}
@@ -155,7 +155,7 @@ fn requests(run: &Run, most: usize) -> Vec<RecordId> {
     chosen
 }
 
-/// How a message is called: counted from 1 over the run.
+/// A message's name: `m1`, `m2` and so on.
 pub(super) fn called(message: MessageId) -> String {
     format!("m{}", u64::from(message) + 1)
 }
@@ -170,7 +170,7 @@ fn messages(record: &Record) -> std::ops::Range<MessageId> {
     if record.message == NONE { 0..0 } else { record.message..record.message.saturating_add(count) }
 }
 
-/// All messages that are sent in the beginning of a run, with their receives there.
+/// The messages that the chosen events send, with their receipts among those events.
 fn given_messages(
     trace: &Trace,
     names: &[String],
@@ -192,7 +192,7 @@ fn given_messages(
             }
         }
     }
-    // A frame of the link layer may be lost, and its message arrives all the same.
+    // A lost link-layer frame does not mean that its message is lost.
     let is_lost = |record: &&Record| record.kind == Kind::Drop && record.code & LAYER_LINK == 0;
     for record in trace.records.iter_from(0).filter(is_lost) {
         if let Some(known) = all.get_mut(&record.message) {
@@ -202,10 +202,10 @@ fn given_messages(
     all
 }
 
-/// The multicast that a record is about, by origin and number there.
+/// A multicast's origin and sequence number.
 pub(super) type Item = (NodeId, u64);
 
-/// Names of the multicasts of a run, in the order of their sending: `a`, `b` and so on.
+/// Names the multicasts `a`, `b` and so on, in the order sent.
 pub(super) fn multicasts(run: &Run) -> BTreeMap<Item, String> {
     let mut names = BTreeMap::new();
     for id in 0..run.trace().len() {
@@ -223,7 +223,7 @@ fn letter(count: usize) -> String {
     if count < 26 { letter.into() } else { format!("{letter}{}", count / 26) }
 }
 
-/// Says of each message what a protocol's rules speak of: which multicast it is, or what it says.
+/// Annotates each message with its multicast's letter or its label.
 fn name_messages(run: &Run, kind: ExerciseKind, messages: &mut BTreeMap<MessageId, Message>) {
     let names = multicasts(run);
     for (id, message) in messages {
@@ -236,7 +236,7 @@ fn name_messages(run: &Run, kind: ExerciseKind, messages: &mut BTreeMap<MessageI
     }
 }
 
-/// Who can be asked for what a request of the run asked for: the processes whose states are looked at.
+/// The processes that accept the requested operation. Questions ask for their states.
 pub(super) fn asked_roles(run: &Run, requests: &[RecordId]) -> Vec<NodeId> {
     let all = 0..run.names().len() as NodeId;
     let operation = requests.iter().find_map(|id| match run.act_of(*id) {

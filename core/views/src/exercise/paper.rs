@@ -1,5 +1,4 @@
-//! An exercise on a sheet of paper: the picture without what is asked for, the questions with room to write, and on a second sheet
-//! the same with the answers. A sheet is a scene as the diagram is, so it goes into every form that pictures have.
+//! Printable exercise sheets and answer keys. A sheet is a scene, so it can be exported in every picture format.
 
 mod figure;
 mod place;
@@ -12,25 +11,25 @@ use crate::diagram::theme::Ink;
 use crate::export::picture::broken;
 use lightcone_tables::ExerciseKind;
 
-/// A4 in pixels of 96 an inch, and its width in millimetres.
+/// A4 in pixels at 96 dpi, and its width in millimetres.
 const PAGE: (f32, f32) = (793.7, 1122.5);
 const PAGE_MM: f32 = 210.0;
 const MARGIN: f32 = 62.0;
-/// Size of letters: the heading, text, and small print.
+/// Font sizes.
 const TITLE: f32 = 21.0;
 const TEXT: f32 = 12.5;
 const SMALL: f32 = 10.5;
-/// Distance of two lines of text, as a part of their size.
+/// Line height, as a multiple of the font size.
 const LEADING: f32 = 1.42;
 /// Length of the line for a name.
 const NAME_LINE: f32 = 210.0;
-/// Least and most room of a lane.
+/// Minimum and maximum height of a lane.
 const LANE: (f32, f32) = (48.0, 86.0);
-/// Room between the picture and the questions, and at the sides of a picture that stands alone.
+/// Gap between the picture and the questions, and the side margin of a standalone picture.
 const ROWS_APART: f32 = 14.0;
 const EDGE: f32 = 6.0;
 
-/// What is drawn, piece by piece from the top.
+/// Collects the shapes of a sheet.
 #[derive(Default)]
 struct Pen {
     items: Vec<Item>,
@@ -49,13 +48,13 @@ impl Pen {
         self.put(Shape::Text { at, size, bold, anchor, text: text.into(), halo: false, along: None }, Ink::Text);
     }
 
-    /// A number in a ring, as it stands in the picture and before its question.
+    /// Draws a circled question number.
     fn number(&mut self, (x, y): Point, number: usize) {
         self.put(Shape::Ring { at: (x, y), r: 8.5, width: 1.1, filled: true }, Ink::Text);
         self.text((x, y + 3.8), 10.5, true, Anchor::Middle, number.to_string());
     }
 
-    /// Text in as many lines as it needs; where the next one stands.
+    /// Draws wrapped text and returns its bottom edge.
     fn paragraph(&mut self, top: f32, size: f32, text: &str) -> f32 {
         let lines = broken(text, size, PAGE.0 - 2.0 * MARGIN);
         let count = lines.len();
@@ -67,7 +66,7 @@ impl Pen {
 }
 
 impl Exercise {
-    /// What stands over it.
+    /// The heading of the sheet.
     pub fn title(&self) -> &'static str {
         match self.kind {
             ExerciseKind::Clocks => "Vector clocks",
@@ -80,7 +79,7 @@ impl Exercise {
         }
     }
 
-    /// What has to be done, in a few sentences.
+    /// The instructions.
     pub fn task(&self) -> String {
         let names: Vec<&str> = self.lanes.iter().map(|lane| lane.process.as_str()).collect();
         let rules = self.scenario.lab.spec().exercises.own(self.kind).map_or("", |own| own.rules);
@@ -110,7 +109,7 @@ impl Exercise {
         }
     }
 
-    /// How an answer is written.
+    /// A hint on the format of an answer.
     pub fn hint(&self) -> &'static str {
         match self.kind {
             ExerciseKind::Clocks => "such as (1, 0, 2)",
@@ -123,12 +122,12 @@ impl Exercise {
         }
     }
 
-    /// The exercise on a page of A4, with the answers or with room for them.
+    /// The exercise on an A4 page, with the answers or with blanks.
     pub fn sheet(&self, with_answers: bool) -> Scene {
         let mut pen = Pen::default();
         let rows = rows::rows(self);
         let top = self.head(&mut pen, with_answers);
-        // What is left of the page belongs to the picture.
+        // The picture gets the rest of the page.
         let room = PAGE.1 - MARGIN - top - rows::height(&rows, with_answers) - ROWS_APART;
         let top = self.draw(&mut pen, top, room) + ROWS_APART;
         let end = rows::draw(&rows, &mut pen, top, with_answers);
@@ -136,7 +135,7 @@ impl Exercise {
         Scene { width: PAGE.0, height, items: pen.items, millimetres: Some(PAGE_MM), ..Scene::default() }
     }
 
-    /// The picture alone, for whoever asks the questions in another way.
+    /// The picture without the questions.
     pub fn picture(&self) -> Scene {
         let mut pen = Pen::default();
         let height = self.draw(&mut pen, 0.0, 0.0);
@@ -144,7 +143,7 @@ impl Exercise {
         Scene { width: PAGE.0 - 2.0 * (MARGIN - EDGE), height, items: pen.items, ..Scene::default() }
     }
 
-    /// Draws the picture with what its marks mean into so much room, if it can do with that; where it ends.
+    /// Draws the picture and its legend, within a height of `room` if possible. Returns the bottom edge.
     fn draw(&self, pen: &mut Pen, top: f32, room: f32) -> f32 {
         let legend = figure::legend(self);
         let says: Vec<String> = legend.iter().map(|(letter, says)| format!("{letter}: {says}")).collect();
@@ -160,7 +159,7 @@ impl Exercise {
         end
     }
 
-    /// Heading, a line for the name, which sheet it is, and what has to be done; where it ends.
+    /// Draws the heading, name line, sheet number and instructions. Returns the bottom edge.
     fn head(&self, pen: &mut Pen, with_answers: bool) -> f32 {
         let right = PAGE.0 - MARGIN;
         let base = MARGIN + 8.0;
@@ -178,7 +177,7 @@ impl Exercise {
         pen.paragraph(base + 31.0, TEXT, &self.task()) + 16.0
     }
 
-    /// What the marks of the picture mean, as far as it has them.
+    /// Explains lost and unfinished arrows, if the picture has any.
     fn notes(&self) -> String {
         let mut notes = Vec::new();
         let open = |lost: bool| self.messages.iter().any(|m| m.received.is_empty() && m.lost == lost);
@@ -197,7 +196,6 @@ impl Exercise {
     }
 }
 
-/// How wide a text is.
 fn wide(text: &str, bold: bool) -> f32 {
     text_width(text, TEXT, bold)
 }

@@ -9,14 +9,14 @@ use lightcone_scenario::Scenario;
 use lightcone_tables::{Delay, ExerciseKind, Fields, LinkRule, Operation, OwnExercise, Value};
 use lightcone_trace::{Act, NodeId, PlannedAct, When, Workload};
 
-/// Latest instant of a request: longer than a message takes at the highest level, so that chains of messages come about.
+/// Latest time of a request. Longer than any message delay, so that causal chains form.
 const LAST_REQUEST_US: u64 = 160_000;
-/// Time for a request and all that it leads to, where one begins when the one before it is over.
+/// Time for one request to complete in a turn-based exercise.
 const TURN_US: u64 = 40_000;
 /// Length of the run: the last message arrives before its end.
 const UNTIL_US: u64 = 400_000;
 
-/// What links do at a level: in order, with overtaking, and with losses on top of it.
+/// The network of a level: FIFO, then reordering, then also losses.
 fn links(level: Level) -> LinkRule {
     let uniform = |min_us, max_us| Delay::Uniform { min_us, max_us };
     let plain = LinkRule { fifo: false, loss_ppm: 0, duplicate_ppm: 0, ..LinkRule::default() };
@@ -27,7 +27,7 @@ fn links(level: Level) -> LinkRule {
     }
 }
 
-/// Requests of a level: enough for as many events as are given.
+/// Enough requests to produce the level's number of events.
 fn requests(level: Level) -> u64 {
     match level {
         Level::One => 6,
@@ -36,7 +36,7 @@ fn requests(level: Level) -> u64 {
     }
 }
 
-/// A random scenario of a lab. The run is drawn from the seed, and what is asked for from its dice.
+/// A random scenario. The seed determines both the requests and the run.
 pub(super) fn scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, seed: u64) -> Scenario {
     let spec = lab.spec();
     let mut scenario = Scenario::empty(lab);
@@ -49,15 +49,15 @@ pub(super) fn scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, 
     let needs = own.map_or(&[][..], |own| own.needs).iter().copied();
     let more = own.map_or(&[][..], |own| own.setup).iter().map(|(field, values)| (*field, values[level as usize]));
     for (field, value) in needs.chain(more) {
-        // A test holds all of these against the lab.
+        // A test checks that the lab accepts all these values.
         scenario = scenario.with_setup_field(field, value).unwrap_or(scenario);
     }
     if kind == ExerciseKind::HoldBack {
-        // Some messages take long, so that what they lead to overtakes them.
+        // Vary delays widely, so that effects overtake their causes.
         scenario.network.delay = Delay::Uniform { min_us: 2_000, max_us: 90_000 };
     }
     match own.filter(|own| own.kind == ExerciseKind::States) {
-        // Nobody asks for anything: states change by themselves.
+        // States change without any requests.
         Some(OwnExercise { turns: [], .. }) => return scenario,
         Some(own) => return by_turns(scenario, own, level, seed),
         None => {}
@@ -81,7 +81,7 @@ pub(super) fn scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, 
         let (operation, nodes) = &choice[of(choice.len())];
         let nodes = vec![nodes[of(nodes.len())]];
         let at_us = 1_000 * (1 + of(LAST_REQUEST_US as usize / 1_000) as u64);
-        // A workload of one request: its arguments are made up as those of a random run.
+        // A workload of one request, so that its arguments are random.
         let workload = Workload { operation, nodes, count: 1, every_us: 1_000, args: Fields::default() };
         acts.push(PlannedAct { when: When::At(at_us), act: Act::Workload(workload) });
     }
@@ -89,7 +89,7 @@ pub(super) fn scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, 
     scenario
 }
 
-/// The same with requests that are answered one after the other.
+/// Adds requests that do not overlap.
 fn by_turns(mut scenario: Scenario, own: &OwnExercise, level: Level, seed: u64) -> Scenario {
     let delay = Delay::Uniform { min_us: 500, max_us: 1_500 };
     scenario.network = LinkRule { delay, ..links(Level::One) };
@@ -107,7 +107,7 @@ fn by_turns(mut scenario: Scenario, own: &OwnExercise, level: Level, seed: u64) 
     scenario
 }
 
-/// The processes that take an operation.
+/// The processes that accept an operation.
 fn takers(operation: &Operation, processes: &[ProcessInfo]) -> Vec<NodeId> {
     let takes = |p: &ProcessInfo| operation.is_taken_by(p.role);
     processes.iter().enumerate().filter(|(_, p)| takes(p)).map(|(i, _)| i as NodeId).collect()

@@ -4,13 +4,13 @@ use lightcone_base::sheet::csv;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, NO_NODE, NONE, RecordId};
 
-/// The columns before those of the vector stamp, with the names of the trace format.
+/// The columns before the vector clock, named as in the trace format.
 pub const FIRST_COLUMNS: [&str; 9] = ["id", "at_us", "node", "kind", "label", "message", "peer", "cause", "lamport"];
-/// The column behind them: whatever else the record knows, as JSON.
+/// The last column: the record's remaining data as JSON.
 pub const LAST_COLUMN: &str = "data";
 
-/// Some records, with a line of heads. A multicast is one record: its messages and their receivers stand in one cell each,
-/// parted by spaces. What a record has not is an empty cell.
+/// Writes records with a header row. A multicast is one row, with space-separated messages and receivers. Missing
+/// values are empty cells.
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let vector = run.names().iter().map(|name| format!("vector {name}"));
     let heads: Vec<String> = FIRST_COLUMNS.map(String::from).into_iter().chain(vector).collect();

@@ -1,10 +1,12 @@
-//! The clients' operations as calls and returns, a JSON object a line, in order of happening.
+//! The clients' operations as a chronological history in JSON lines.
 //!
-//! Every request is an `invoke`, every reply a `return`; an operation without a return may or may not have taken effect. Before them
-//! stands a `start` for each key that has a value from the beginning. What a lock service ends by itself is an `expire` at the
-//! instant at which its commit first took effect: a lease that is over, a transaction that is aborted, a session that ends; and so is
-//! what a client gives back within a longer piece of work. That is read from the trace's own data, so no lab is known here. After a
-//! crash a client is in another `session`, counted from 1: it has forgotten what it had seen.
+//! - `start`: the initial value of a key. These lines come first.
+//! - `invoke` and `return`: a request and its reply. Without a return, the operation may or may not have taken effect.
+//! - `expire`: the end of a lock, at the time its commit is first applied.
+//!
+//! Locks expire when a lease or session ends, a transaction aborts, or a client releases them inside a `work`
+//! operation. This is read from the trace's data, without depending on a lab. A crashed client forgets what it has
+//! seen, so it continues in a new `session`, counted from 1.
 
 use lightcone_base::json::JsonObject;
 use lightcone_engine::Run;
@@ -14,7 +16,7 @@ use lightcone_trace::{Act, Kind, NONE, NodeId, RecordId, RequestAct};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The operation in which a client takes and gives back several locks.
+/// The operation in which a client acquires and releases several locks.
 const WORK: &str = "work";
 
 /// All of a run's operations.
@@ -22,20 +24,19 @@ pub fn write(run: &Run) -> String {
     Operations::of(run, run.trace().len()).text
 }
 
-/// The operations of the beginning of a run, and where they are in it.
+/// The history of a prefix of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Operations {
     /// A line for each call, return and expiry.
     pub text: String,
     /// The record of each line.
     pub records: Vec<RecordId>,
-    /// What was done to processes and links meanwhile. Places are twice the number of lines before them, less one: the calls and
-    /// returns of these lines have even ones.
+    /// Crashes, pauses and partitions. Line `n` has position `2n`; faults take the odd positions in between.
     pub faults: Vec<Fault>,
 }
 
 impl Operations {
-    /// Those of the first records.
+    /// The history of the records before `end`.
     pub fn of(run: &Run, end: RecordId) -> Operations {
         let trace = run.trace();
         let mut service = Service { nodes: lock_nodes(run, end), ..Service::default() };
@@ -85,19 +86,19 @@ impl Operations {
         self.records.push(id);
     }
 
-    /// Notes what begins or ends with a record that is no operation's; `open` has what goes on: its kind, whose, and which it is.
+    /// Starts or ends faults. `open` has the kind, process and index of each ongoing one.
     fn fault(&mut self, run: &Run, id: RecordId, kind: Kind, open: &mut Vec<(Kind, NodeId, usize)>) {
         let node = run.trace().record(id).node;
         let place = (2 * self.records.len()).saturating_sub(1);
         let ended = match kind {
             Kind::Restart => Kind::Crash,
             Kind::Resume => Kind::Pause,
-            // A cut takes the place of the one before.
+            // A new partition replaces the previous one.
             Kind::Heal | Kind::Partition => Kind::Partition,
             _ => kind,
         };
         let over = |(other, whose, _): &(Kind, NodeId, usize)| {
-            // Who is down is not paused any more.
+            // A crash also ends a pause.
             (*other == ended || kind == Kind::Crash && *other == Kind::Pause)
                 && (*whose == node || ended == Kind::Partition)
         };
@@ -118,7 +119,7 @@ impl Operations {
     }
 }
 
-/// What stands under a key before anybody has written: who reads it has it from no operation.
+/// The line for a key's initial value.
 fn start(key: &str, value: &str) -> String {
     let mut data = JsonObject::new();
     data.text("key", key).raw("value", value);
@@ -127,7 +128,7 @@ fn start(key: &str, value: &str) -> String {
     o.end() + "\n"
 }
 
-/// What a record says. A request names all its arguments: what was not given has its default, and that counts as well.
+/// A record's data. For a request, omitted arguments are filled in with their defaults.
 fn with_defaults(run: &Run, id: RecordId) -> String {
     let data = run.data(id);
     let Some(Act::Request(given)) = run.act_of(id) else { return data };
@@ -141,11 +142,11 @@ fn with_defaults(run: &Run, id: RecordId) -> String {
     data.replacen(&open(&before), &open(&after), 1)
 }
 
-/// A lock that has ended without its holder's doing.
+/// A lock that ended without a release operation in the history.
 struct End {
     process: String,
     resource: String,
-    /// Under which token; none where it is whatever the process has there.
+    /// `None` matches any token.
     token: Option<u64>,
 }
 
@@ -162,24 +163,24 @@ impl End {
     }
 }
 
-/// What is known of a replicated service from what its servers apply: whoever applies an entry first shows it.
+/// Tracks a replicated lock service, using the first server to apply each entry.
 #[derive(Default)]
 struct Service {
     /// The last entry that was applied anywhere.
     applied: u64,
-    /// Nodes of a tree that stand for a wish to have a lock.
+    /// Paths of the znodes that represent lock requests.
     nodes: BTreeSet<String>,
-    /// Of each of them, who made it and under which token.
+    /// The owner and token of each of `nodes`.
     owners: BTreeMap<String, (String, u64)>,
-    /// Whose session it is.
+    /// The client of each session.
     sessions: BTreeMap<u64, String>,
-    /// Nodes that their owners give back.
+    /// Znodes released by their owners.
     given_back: BTreeSet<String>,
-    /// Who has ever done a longer piece of work, in which locks come and go: its operations do not tell of all it has.
+    /// Clients that have run `work`, and so may hold locks that their operations do not show.
     worked: BTreeSet<String>,
 }
 
-/// The nodes that clients say stand for their locks.
+/// The znodes that clients report as their locks.
 fn lock_nodes(run: &Run, end: RecordId) -> BTreeSet<String> {
     let states = (0..end).filter(|&id| run.trace().record(id).kind == Kind::State);
     states.filter_map(|id| text(&data(run, id)?, "node").filter(|node| node.starts_with('/'))).collect()
@@ -220,7 +221,7 @@ impl Service {
         }
     }
 
-    /// A transaction on a tree of nodes.
+    /// The locks that a ZooKeeper transaction ends.
     fn transaction(&mut self, zxid: u64, txn: &Value) -> Vec<End> {
         let path = text(txn, "path");
         let session = |key: &str| txn.get(key).and_then(Value::as_u64);
@@ -253,7 +254,7 @@ impl Service {
         Some(End { process, resource: resource.into(), token: Some(token) })
     }
 
-    /// What an entry takes away. Who only waits has no token.
+    /// The locks that an effect of a log entry ends. A client that is only waiting has no token.
     fn effect(&self, effect: &Value) -> Option<Vec<End>> {
         let (process, resource) = (text(effect, "client_id")?, text(effect, "resource_id")?);
         let token = effect.get("token")?.as_u64().filter(|token| *token > 0)?;
@@ -264,7 +265,8 @@ impl Service {
             _ => false,
         };
         let end = |token| End { process: process.clone(), resource: resource.clone(), token };
-        // Within the work a lock may have got another token than an operation has told: whatever is there is over, and this token is.
+        // During `work`, the lock's token may differ from the one an operation returned. End both this token and
+        // whatever else the client holds there.
         let tokens = [worked.then_some(None), Some(Some(token))];
         ends.then(|| tokens.into_iter().flatten().map(end).collect())
     }

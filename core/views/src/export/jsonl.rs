@@ -3,7 +3,7 @@
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 
-/// Some records, a line for each.
+/// Writes one line per record.
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     ids.iter().map(|&id| run.line(id) + "\n").collect()
 }

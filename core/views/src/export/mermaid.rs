@@ -1,17 +1,17 @@
-//! A sequence diagram of Mermaid, which draws every message level, at the place of its end.
+//! Mermaid sequence diagrams. Mermaid has only horizontal arrows, so each is drawn where its message ends.
 //!
-//! A lost message is an arrow with a cross. That a message takes time is said in words, and where its sender did something else
-//! meanwhile, a note stands where it was sent: so the order of what happens at each process is kept.
+//! Labels give the times, and a lost message ends in a cross. If the sender acted in the meantime, a note marks the
+//! send, which preserves the order of each process's events.
 
 use super::ends_line;
 use super::sequence::{End, Row, Sequence, id};
 use lightcone_engine::Run;
 use lightcone_trace::{NodeId, RecordId};
 
-/// Most characters that Mermaid draws unless it is told otherwise (`maxTextSize`).
+/// Mermaid's default `maxTextSize`.
 const TEXT_MAX: usize = 50_000;
 
-/// Some records as a sequence diagram.
+/// Writes records as a sequence diagram.
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let told = Sequence::of(run, ids);
     let scenario = run.scenario();
@@ -63,7 +63,7 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
     head + &body
 }
 
-/// Over whom a note stands: where it is the network's, over all.
+/// The participants that a note spans: all of them for a network event.
 fn over(told: &Sequence, node: Option<NodeId>) -> String {
     match (node, told.lanes.first(), told.lanes.last()) {
         (Some(node), _, _) => id(node),
@@ -72,22 +72,22 @@ fn over(told: &Sequence, node: Option<NodeId>) -> String {
     }
 }
 
-/// A text as Mermaid reads it as nothing else: what has a meaning there becomes a character code, `#59;`.
+/// Replaces Mermaid's special characters with codes such as `#59;`.
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    // `wrap:` and `nowrap:` at the beginning say how to break lines.
+    // A leading `wrap:` or `nowrap:` is a directive.
     let words = text.trim_start().to_lowercase();
     let wraps = words.starts_with("wrap") || words.starts_with("nowrap");
     for c in text.chars() {
         match c {
             c if ends_line(c) => out.push(' '),
-            // Ends of statements, codes and what stands for them inside, markup, directives, formulas, escapes.
+            // Statement separators, codes and their internal placeholders, markup, directives, formulas, escapes.
             '#' | ';' | '<' | '>' | '&' | '%' | '$' | '\\' | 'ﬂ' | '¶' => code(&mut out, c),
             ':' if wraps => code(&mut out, c),
             c => out.push(c),
         }
     }
-    // Only spaces would be no text at all.
+    // Mermaid treats a blank text as missing.
     if out.trim().is_empty() { "#160;".into() } else { out }
 }
 
@@ -95,7 +95,7 @@ fn code(out: &mut String, c: char) {
     *out += &format!("#{};", u32::from(c));
 }
 
-/// The name of a process: as a text, and without what begins its settings.
+/// Escapes a process name, including the characters that start participant settings.
 fn name(text: &str) -> String {
     escape(text).replace('@', "#64;").replace(':', "#58;")
 }

@@ -1,7 +1,7 @@
-//! A picture written for paper: from a [`Scene`], in points (1/72 inch), with the same marks and texts as its SVG.
+//! Writes a [`Scene`] in print formats, measured in points (1/72 inch), with the same content as its SVG.
 //!
-//! What the three writers share stands here: the size on paper, hatching as lines, and where a caption stands. Like the layout,
-//! these are numbers with fractions; nothing of them flows back into a run.
+//! This module has what the three writers share: scale, hatching and captions. As in the layout, floats are safe
+//! because nothing here affects a run.
 
 mod caption;
 mod legend;
@@ -18,23 +18,23 @@ pub use tex_text::escape as tex_escape;
 
 use crate::diagram::scene::{Anchor, Point, Rect, Scene};
 
-/// Points for a pixel of a picture without a size on paper: CSS has 96 pixels an inch.
+/// Points per pixel if no printed size is set. CSS has 96 pixels per inch.
 const POINTS_A_PIXEL: f32 = 0.75;
 /// Distance and thickness of the lines of a hatching, in pixels, as in the SVG.
 const HATCH_STEP: f32 = 5.0;
 const HATCH_WIDTH: f32 = 1.5;
-/// Thickness of the paper around a letter over lines, in pixels, as in the SVG.
+/// Stroke width of a text's halo, in pixels, as in the SVG.
 const HALO: f32 = 3.0;
 
-/// How many points a unit of a scene has.
+/// Points per scene unit.
 fn scale(scene: &Scene) -> f32 {
     scene.millimetres.map_or(POINTS_A_PIXEL, |mm| mm / 25.4 * 72.0 / scene.width)
 }
 
-/// The middles of the lines with which a rectangle is hatched; they reach a little over its edge, so whoever draws them clips.
+/// The lines that hatch a rectangle. They overshoot its edges, so the caller must clip them.
 fn hatch(r: &Rect) -> Vec<(Point, Point)> {
     let root = std::f32::consts::SQRT_2;
-    // On such a line x + y is the same everywhere.
+    // x + y is constant along each line.
     let (first, last) = (r.x + r.y, r.x + r.y + r.w + r.h);
     let step = HATCH_STEP * root;
     let begin = (first / step).floor() as i64;
@@ -46,7 +46,7 @@ fn hatch(r: &Rect) -> Vec<(Point, Point)> {
     sums.take_while(|sum| *sum < last + HATCH_WIDTH).map(ends).filter(|(a, b)| a.0 < b.0).collect()
 }
 
-/// Which part of a text stands before its place.
+/// The fraction of a text's width that lies before its anchor.
 fn share_before(anchor: Anchor) -> f32 {
     match anchor {
         Anchor::Start => 0.0,

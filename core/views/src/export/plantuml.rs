@@ -1,19 +1,19 @@
-//! A sequence diagram of PlantUML: a message is a slanted arrow that begins where it is sent, and a lost one ends in a cross.
+//! PlantUML sequence diagrams. A message is a slanted arrow from its send; a lost one ends in a cross.
 //!
-//! PlantUML puts whatever comes next below the lower end of a slanted arrow. So the slant says that a message takes time, the
-//! more the more happens meanwhile, and where its receiver did something else before, a note stands where it arrives.
+//! PlantUML puts the next row below the end of a slanted arrow, so the slant only hints at how much happens in the
+//! meantime. If the receiver acts before the message arrives, a note marks the arrival.
 
 use super::ends_line;
 use super::sequence::{End, Row, Sequence, id};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 
-/// By how many pixels an arrow falls, and by how many more for each row that stands between its ends; at most.
+/// An arrow's base slant, the increment per row between its ends, and the maximum.
 const SLANT_PX: usize = 10;
 const SLANT_ROW_PX: usize = 4;
 const SLANT_PX_MAX: usize = 60;
 
-/// What makes an arrow slanted where that is known. A version that is no number is that of a build of today.
+/// Slants arrows in versions that support it. A non-numeric version is assumed to be a recent build.
 const SLANT_FUNCTION: &str = "\
 !function $falls($px)
 !if (%version() > \"1.\" && %version() < \"1.2022.06\")
@@ -23,7 +23,7 @@ const SLANT_FUNCTION: &str = "\
 !endfunction
 ";
 
-/// Some records as a sequence diagram.
+/// Writes records as a sequence diagram.
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let told = Sequence::of(run, ids);
     let scenario = run.scenario();
@@ -83,7 +83,7 @@ fn arrow(told: &Sequence, flight: usize) -> String {
     format!("{} {line} {} : {}{more}\n", id(f.from), id(f.to), escape(&f.label))
 }
 
-/// A text as PlantUML reads it as nothing else: what has a meaning there becomes a character code, `<U+005C>`.
+/// Replaces PlantUML's special characters with codes such as `<U+005C>`.
 pub fn escape(text: &str) -> String {
     let chars: Vec<char> = text.chars().collect();
     let mut out = String::with_capacity(text.len());
@@ -92,7 +92,7 @@ pub fn escape(text: &str) -> String {
         let doubled = chars.get(i + 1) == Some(&c) || i > 0 && chars[i - 1] == c;
         let means = match c {
             '\\' | '~' | '<' | '>' | '&' | '%' | '[' | ']' | '|' | '$' | '!' | '^' | '@' => true,
-            // Bold, italic, struck out, underlined, in one width, a diagram inside; headings and lists at the beginning.
+            // Doubled, these are text styles or embedded diagrams; at the start, headings or lists.
             '*' | '/' | '-' | '_' | '\'' | '"' | '{' | '}' => first || doubled,
             '#' | '=' | '.' | ':' | ';' | '+' => first,
             _ => false,
@@ -103,7 +103,7 @@ pub fn escape(text: &str) -> String {
             c => out.push(c),
         }
     }
-    // Only spaces would be no text at all.
+    // PlantUML treats a blank text as missing.
     if out.trim().is_empty() { "<U+00A0>".into() } else { out }
 }
 

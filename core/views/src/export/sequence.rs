@@ -1,7 +1,7 @@
-//! What the two sequence diagrams share: the story of some records as a list of things said and messages sent and ended.
+//! The model shared by the Mermaid and PlantUML exports: a list of notes, sends and message ends.
 //!
-//! In a sequence diagram a message is an arrow between two rows that are next to each other, if not the same. Here a flight
-//! says where in the list it begins and ends, and whether anything stands between: each language then keeps what it can.
+//! Neither language can draw an arrow that spans other rows. A flight records its first and last row, so that each
+//! writer can preserve as much of the order as possible.
 
 use lightcone_base::json::millis_text;
 use lightcone_engine::Run;
@@ -11,9 +11,8 @@ use std::collections::BTreeMap;
 /// How a flight ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum End {
-    /// It arrives.
     Received,
-    /// It is lost, for a reason.
+    /// With the reason.
     Lost(&'static str),
     /// It has not ended among the chosen records.
     UnderWay,
@@ -24,21 +23,19 @@ pub(super) enum End {
 pub(super) struct Flight {
     pub(super) from: NodeId,
     pub(super) to: NodeId,
-    /// What it says, and which copy it is.
+    /// The message label, plus the copy number for a duplicate.
     pub(super) label: String,
     pub(super) end: End,
-    /// When it was sent and ended, in microseconds.
     pub(super) sent_us: u64,
     pub(super) ended_us: Option<u64>,
-    /// Place of its sending in the list, where that was chosen.
+    /// The row of the send, if it is among the chosen records.
     sent: Option<usize>,
     ended: Option<usize>,
 }
 
-/// One row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Row {
-    /// A process does something that is no message, or several things one after the other; nobody where it is the network.
+    /// Consecutive notes of one process; `None` for the network.
     Says(Option<NodeId>, Vec<String>),
     /// A flight begins.
     Sent(usize),
@@ -46,17 +43,16 @@ pub(super) enum Row {
     Ended(usize),
 }
 
-/// The story of some records.
+/// The rows and flights of some records.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sequence {
     pub(super) rows: Vec<Row>,
     pub(super) flights: Vec<Flight>,
-    /// The processes that are in it.
+    /// The processes involved.
     pub(super) lanes: Vec<NodeId>,
 }
 
 impl Sequence {
-    /// Of some records of a run, in their order.
     pub(super) fn of(run: &Run, ids: &[RecordId]) -> Sequence {
         let mut told = Sequence::default();
         // The copies that have not ended yet, by message and copy.
@@ -118,7 +114,7 @@ impl Sequence {
         self.rows.push(Row::Ended(flight));
     }
 
-    /// Adds what a record says; to the row before it, where the same process has said something there.
+    /// Adds a note, merging it with the previous row if that is a note of the same process.
     fn say(&mut self, run: &Run, id: RecordId, record: &Record) {
         let node = (record.node != NO_NODE).then_some(record.node);
         let label = run.label(id);
@@ -135,31 +131,29 @@ impl Sequence {
         }
     }
 
-    /// Whether its sender did anything between the sending of a flight and its end, so that an arrow at its end would move the
-    /// sending.
+    /// Whether the sender acted during the flight, so that an arrow at its end would misplace the send.
     pub(super) fn leaves_early(&self, flight: usize) -> bool {
         let Flight { from, sent, ended, .. } = self.flights[flight];
         let (Some(sent), Some(ended)) = (sent, ended) else { return false };
-        // What is sent in the same breath stands side by side.
+        // Consecutive sends count as one action.
         let mut between = self.rows[sent + 1..ended].iter().skip_while(|row| self.is_sent_by(row, from));
         between.any(|row| self.concerns(row, from))
     }
 
-    /// Whether its receiver did anything between the sending of a flight and its end, so that an arrow at its sending would move
-    /// the receipt.
+    /// Whether the receiver acted during the flight, so that an arrow at its start would misplace the receipt.
     pub(super) fn arrives_late(&self, flight: usize) -> bool {
         let Flight { to, sent, ended, .. } = self.flights[flight];
         let (Some(sent), Some(ended)) = (sent, ended) else { return false };
         self.rows[sent + 1..ended].iter().any(|row| self.concerns(row, to))
     }
 
-    /// How many rows stand between the two ends of a flight.
+    /// Number of rows between the two ends of a flight.
     pub(super) fn rows_between(&self, flight: usize) -> usize {
         let Flight { sent, ended, .. } = self.flights[flight];
         sent.zip(ended).map_or(0, |(sent, ended)| ended - sent - 1)
     }
 
-    /// Whether the sending of a flight is in the list.
+    /// Whether a flight's send is among the chosen records.
     pub(super) fn is_sent_in_it(&self, flight: usize) -> bool {
         self.flights[flight].sent.is_some()
     }
@@ -178,14 +172,14 @@ impl Sequence {
 }
 
 impl Flight {
-    /// From when to when it was under way, in milliseconds: `12–17.5 ms`.
+    /// The time in transit: `12–17.5 ms`.
     pub(super) fn times(&self) -> String {
         let sent = millis_text(self.sent_us);
         self.ended_us.map_or(format!("from {sent} ms"), |ended| format!("{sent}–{} ms", millis_text(ended)))
     }
 }
 
-/// The name of a process inside the file, where only letters and digits are safe.
+/// An alphanumeric identifier for a process.
 pub(super) fn id(node: NodeId) -> String {
     format!("p{}", node + 1)
 }

@@ -1,10 +1,9 @@
-//! A log for ShiViz: the parser's expression, an empty line where several executions would be parted, then two lines for each
-//! event, `host {clock}` and what happened.
+//! ShiViz logs: the parser expression, an empty execution delimiter, then two lines per event (`host {clock}` and a
+//! description).
 //!
-//! Events are the records that have a place in the happened-before order; what a process did in the same step is told in the
-//! text of its event. ShiViz wants each host to count its own events from 1 without a gap, and a part of a run does not. So
-//! clocks are counted anew: a component is the number of chosen events of that process of which the event knows. Then one clock
-//! is less than another exactly when the trace's are.
+//! Only records that advance the clock are events; the others are merged into an event's description. ShiViz requires
+//! each host to number its events from 1 without gaps, which part of a run does not. So clocks are renumbered to count
+//! only the chosen events. This preserves their order.
 
 use super::one_line;
 use lightcone_base::json::JsonObject;
@@ -12,7 +11,7 @@ use lightcone_engine::Run;
 use lightcone_trace::causality::is_event;
 use lightcone_trace::{Kind, NO_NODE, RecordId};
 
-/// The first line of the file: how to read two lines of it.
+/// The first line of the file: the expression that parses one event.
 pub const PARSER: &str = r"(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)";
 
 struct Event {
@@ -20,12 +19,12 @@ struct Event {
     text: String,
 }
 
-/// Some records as a log.
+/// Writes records as a ShiViz log.
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let trace = run.trace();
     let hosts: Vec<String> = run.names().iter().map(|name| host(name)).collect();
     let events = events(run, ids);
-    // For each process, which of its own counts are there, in order.
+    // Per process: its own clock component at each chosen event.
     let mut known: Vec<Vec<u32>> = vec![Vec::new(); hosts.len()];
     for event in &events {
         let record = trace.record(event.id);
@@ -47,8 +46,8 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
     out
 }
 
-/// The events among some records, each with what its process did from then on until its next one. What a process did before
-/// its first event is told with that, and a request with the event that follows it.
+/// Groups records into events. A record joins its process's previous event; requests, and records before the first
+/// event, join the next one.
 fn events(run: &Run, ids: &[RecordId]) -> Vec<Event> {
     let trace = run.trace();
     let mut events: Vec<Event> = Vec::new();
@@ -56,7 +55,7 @@ fn events(run: &Run, ids: &[RecordId]) -> Vec<Event> {
     let mut early: Vec<String> = vec![String::new(); run.names().len()];
     for &id in ids {
         let record = trace.record(id);
-        // The network's records and those of the link layer are no events of a process.
+        // Network and link-layer records are not process events.
         if record.node == NO_NODE || matches!(record.kind, Kind::Boot | Kind::Link | Kind::Drop) {
             continue;
         }
@@ -71,7 +70,7 @@ fn events(run: &Run, ids: &[RecordId]) -> Vec<Event> {
             None => early[node] += &format!("{text}; "),
         }
     }
-    // Requests after the last event led to none.
+    // Requests with no following event join the last one.
     for (node, text) in early.iter().enumerate().filter(|(_, text)| !text.is_empty()) {
         if let Some(place) = last[node] {
             events[place].text += &format!("; {}", text.trim_end_matches("; "));
@@ -93,7 +92,7 @@ fn text(run: &Run, id: RecordId) -> String {
     }
 }
 
-/// The name of a process as a host: without spaces, which would end it.
+/// A process name without whitespace, which ShiViz does not allow in a host.
 fn host(name: &str) -> String {
     name.chars().map(|c| if c.is_whitespace() || c.is_control() { '_' } else { c }).collect()
 }

@@ -1,4 +1,4 @@
-//! What a step does to the page, in a line of words each.
+//! The one-line commands of a guide step.
 
 use super::words::{EventRef, Token, tokens};
 use crate::diagram::Axis;
@@ -8,7 +8,7 @@ use lightcone_engine::Run;
 use lightcone_tables::{ClockLabels, TIME_US_MAX};
 use lightcone_trace::{NONE, RecordId};
 
-/// What can be pointed at.
+/// The parts of the page that `point` accepts.
 pub const PANELS: [&str; 13] = [
     "act",
     "network",
@@ -25,58 +25,51 @@ pub const PANELS: [&str; 13] = [
     "scenarios",
 ];
 
-/// What a step calls the picture of the network among the lab's views.
+/// The name of the network picture in a `view` command.
 pub const CLUSTER: &str = "Cluster";
 
-/// A place of the cursor.
+/// A cursor position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// The beginning.
     Start,
-    /// The end.
     End,
     /// A time, in microseconds.
     At(u64),
-    /// Just behind an event.
+    /// Just after an event.
     Behind(EventRef),
-    /// Just before an event, and before the step that it is a part of: a process's state has all of a step from its beginning.
+    /// Just before the step that contains an event, since a step changes a process's state all at once.
     Before(EventRef),
 }
 
-/// Something that a step does.
+/// A command of a guide step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Move {
     /// Opens a scenario: the id of a built-in one, or the JSON of one.
     Load(String),
-    /// A line of the console, done at the cursor.
+    /// Runs a console command at the cursor.
     Act(String),
-    /// The cursor goes somewhere at once.
+    /// Jumps to a position.
     Seek(Place),
-    /// The run plays from the cursor to a place behind it.
+    /// Plays forward to a position.
     Play(Place),
-    /// Events get a ring.
+    /// Draws rings around events.
     Ring(Vec<EventRef>),
-    /// Parts of the page get an outline.
+    /// Outlines parts of the page.
     Point(Vec<&'static str>),
-    /// These of the lab's views are what it is about, by their titles.
+    /// Names the lab views that the step is about, by title.
     View(Vec<String>),
-    /// One event is chosen, or two are compared.
+    /// Selects one event, or compares two.
     Choose(EventRef, Option<EventRef>),
-    /// What stands at events.
     Labels(ClockLabels),
-    /// What the axis shows.
     Axis(Axis),
-    /// A sort of messages is left out, or shown again.
+    /// Hides a message kind (`true`) or shows it again.
     Hide(String, bool),
-    /// The whole run is in view.
+    /// Zooms to the whole run.
     Fit,
 }
 
 impl Move {
-    /// Reads a line.
-    ///
-    /// # Errors
-    /// One sentence.
+    /// Parses one command.
     pub fn parse(line: &str) -> Result<Move, String> {
         let (word, rest) = line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), ""));
         let rest = rest.trim();
@@ -112,7 +105,7 @@ impl Move {
         })
     }
 
-    /// The lab and the scenario that it opens, where it names a lab: `load LAB/SCENARIO`.
+    /// The lab and scenario of a `load LAB/SCENARIO` command.
     pub fn elsewhere(&self) -> Option<(&str, &str)> {
         match self {
             Move::Load(which) if !which.starts_with('{') => which.split_once('/'),
@@ -120,7 +113,7 @@ impl Move {
         }
     }
 
-    /// The events that it speaks of.
+    /// The events that the command refers to.
     pub fn events(&self) -> Vec<&EventRef> {
         match self {
             Move::Seek(Place::Behind(e) | Place::Before(e)) | Move::Play(Place::Behind(e) | Place::Before(e)) => {
@@ -150,10 +143,7 @@ fn labels(word: &str) -> Result<ClockLabels, String> {
 }
 
 impl Place {
-    /// Reads a place: `start`, `end`, `12.5 ms`, an event, or `before` and an event.
-    ///
-    /// # Errors
-    /// One sentence.
+    /// Parses `start`, `end`, `12.5 ms`, `EVENT` or `before EVENT`.
     pub fn parse(text: &str) -> Result<Place, String> {
         if let Some(ms) = text.strip_suffix("ms") {
             let at = Doc::parse(ms.trim()).and_then(|doc| doc.millis(0, TIME_US_MAX)).map_err(|e| e.what)?;
@@ -167,11 +157,11 @@ impl Place {
         })
     }
 
-    /// Where that is in a run that is known to its end: time in microseconds, and number of records where a time
-    /// alone does not say it.
+    /// Resolves the position in a complete run: the time in µs and, for an event, the number of records before the
+    /// cursor.
     ///
     /// # Errors
-    /// When there is no such event.
+    /// If there is no such event.
     pub fn find(&self, whole: &Run) -> Result<(u64, Option<u32>), String> {
         let at = |id: RecordId| whole.trace().record(id).at_us;
         Ok(match self {
@@ -184,31 +174,28 @@ impl Place {
     }
 }
 
-/// The record that began the step of which a record is a part.
+/// The first record of the step that contains `id`.
 fn begins(run: &Run, id: RecordId) -> RecordId {
     let (trace, record) = (run.trace(), run.trace().record(id));
     let input = Some(record.cause).filter(|&cause| cause != NONE).map(|cause| (cause, trace.record(cause)));
     input.filter(|(_, input)| (input.node, input.at_us) == (record.node, record.at_us)).map_or(id, |(cause, _)| cause)
 }
 
-/// When something that the person is to do is done.
+/// The condition that completes a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// An event is there.
+    /// The event has happened.
     Event(EventRef),
-    /// A rule is broken; any, where none is named.
+    /// This rule is violated; `None` for any rule.
     Violated(Option<String>),
     /// A switch of `setup.broken` is on.
     Broken(String),
-    /// Two events are chosen that stand so to each other.
+    /// Two events with this relation are selected.
     Chosen(Relation),
 }
 
 impl Condition {
-    /// Reads a condition: an event, `violated RULE`, `broken SWITCH`, `chosen concurrent` or `chosen before`.
-    ///
-    /// # Errors
-    /// One sentence.
+    /// Parses an event, `violated RULE`, `broken SWITCH`, `chosen concurrent` or `chosen before`.
     pub fn parse(line: &str) -> Result<Condition, String> {
         let words = tokens(line)?;
         let word = |i: usize| match words.get(i) {
@@ -237,7 +224,7 @@ impl Condition {
         crate::diagram::words::comparison(run, a, b)
     }
 
-    /// Whether it holds at the cursor, with the events that are chosen.
+    /// Whether the condition holds at the cursor, given the selected events.
     pub fn holds(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> bool {
         match self {
             Condition::Event(event) => event.find(run).is_some_and(|id| id < run.position()),
@@ -251,7 +238,7 @@ impl Condition {
                 let found =
                     (a < len && b < len).then(|| lightcone_trace::causality::relation(run.trace(), a, b)).flatten();
                 match wanted {
-                    // The person may choose them in either order.
+                    // The reader may select them in either order.
                     Relation::Before => matches!(found, Some(Relation::Before | Relation::After)),
                     wanted => found == Some(*wanted),
                 }

@@ -1,4 +1,4 @@
-//! Questions to a run: what a guide asks is answered by the trace, and never written down twice.
+//! Queries that compute a guide's answers from the trace, so that no answer is hard-coded.
 
 use super::words::{EventRef, Token, show, tokens};
 use lightcone_base::clock::{self, Relation};
@@ -7,57 +7,50 @@ use lightcone_engine::Run;
 use lightcone_trace::causality::relation;
 use lightcone_trace::{NO_NODE, RecordId};
 
-/// A question to a run.
+/// A question about a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Query {
-    /// The protocol's own clock after an event; the observer's where it keeps none.
+    /// The protocol's own clock after an event, or the simulator's if the protocol keeps none.
     Clock(EventRef),
-    /// The observer's vector stamp of an event.
+    /// The vector timestamp computed by the simulator.
     Stamp(EventRef),
-    /// The Lamport stamp of an event.
     Lamport(EventRef),
-    /// How two events stand to each other.
+    /// The causal relation of two events.
     Relation(EventRef, EventRef),
-    /// What stands at an event, among all events of its kind and process.
+    /// An event's label. The labels of all matching events are the choices.
     Label(EventRef),
-    /// The order in which the events of a kind happen at a process.
+    /// The order of the matching events.
     Order(EventRef),
-    /// Where an event happens.
+    /// The process at which an event happens.
     Node(EventRef),
-    /// How many events there are that fit.
+    /// The number of matching events.
     Count(EventRef),
-    /// Whether there is such an event.
     Exists(EventRef),
-    /// A value in the data of an event, by the names on the way to it.
+    /// The value at a path in an event's data.
     Value(EventRef, String),
-    /// What a process shows under a name, just behind an event.
+    /// A field of a process just after an event: (event, process, field).
     Field(EventRef, String, String),
 }
 
-/// An answer, and so what is to be typed or chosen.
+/// A correct answer. Its variant determines the input control.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// A number for each name.
+    /// Process names and their components.
     Clock(Vec<String>, Vec<u32>),
-    /// One number.
     Number(u64),
-    /// One of some texts.
+    /// The options and the index of the correct one.
     Choice(Vec<String>, usize),
-    /// Some texts in their order.
+    /// Texts in the correct order.
     Order(Vec<String>),
-    /// A text.
     Text(String),
 }
 
-/// How two events can stand to each other, as one chooses it.
+/// The choices of a relation question.
 const RELATIONS: [&str; 3] =
     ["a → b: a happened before b", "b → a: b happened before a", "a ∥ b: neither knew of the other"];
 
 impl Query {
-    /// Reads a query, such as `clock receive P2 #1`.
-    ///
-    /// # Errors
-    /// One sentence.
+    /// Parses a query such as `clock receive P2 #1`.
     pub fn parse(line: &str) -> Result<Query, String> {
         let (word, rest) = line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), ""));
         let one = || EventRef::parse(rest);
@@ -92,7 +85,7 @@ impl Query {
         })
     }
 
-    /// The events that it is about: they are shown when the answer is.
+    /// The events to reveal with the answer.
     pub fn events(&self) -> Vec<&EventRef> {
         match self {
             Query::Relation(a, b) => vec![a, b],
@@ -102,15 +95,12 @@ impl Query {
         }
     }
 
-    /// Whether its answer is a clock, which stands at the event and must be covered.
+    /// Whether the answer is a clock, which the diagram must then hide.
     pub fn is_clock(&self) -> bool {
         matches!(self, Query::Clock(_) | Query::Stamp(_) | Query::Lamport(_))
     }
 
-    /// The answer, from a run that is known to its end.
-    ///
-    /// # Errors
-    /// One sentence, when the run cannot say.
+    /// Computes the answer from a complete run.
     pub fn answer(&self, whole: &Run, choices: &[String]) -> Result<Answer, String> {
         let trace = whole.trace();
         let stamp = |id: RecordId| whole.observed(id).ok_or("this event has no stamp");
@@ -149,7 +139,7 @@ impl Query {
                 let processes = whole.scenario().processes();
                 let right = &processes[usize::from(node)];
                 if choices.is_empty() {
-                    // A client is no plausible answer to a question about servers.
+                    // A client is not a plausible answer to a question about servers.
                     let is_only = processes.iter().filter(|p| p.role == right.role).count() == 1;
                     let plausible = processes.iter().filter(|p| is_only || p.role == right.role);
                     return choice(plausible.map(|p| p.name.clone()).collect(), &right.name);
@@ -221,7 +211,7 @@ fn field(whole: &Run, id: RecordId, node: &str, name: &str) -> Result<String, St
 }
 
 impl Answer {
-    /// What a person would give who knows: a text for each field, or the texts in their order.
+    /// The correct input, with one text per field or list item.
     pub fn given(&self) -> Vec<String> {
         match self {
             Answer::Clock(_, numbers) => numbers.iter().map(u32::to_string).collect(),
@@ -232,7 +222,7 @@ impl Answer {
         }
     }
 
-    /// Whether what was given is right.
+    /// Whether the reader's input is correct.
     pub fn is_right(&self, given: &[String]) -> bool {
         let plain = |text: &String| text.trim().trim_matches('"').to_string();
         let number = |text: &String| text.trim().parse::<u64>().ok();
@@ -245,7 +235,7 @@ impl Answer {
         }
     }
 
-    /// The answer for people.
+    /// The answer formatted for display.
     pub fn text(&self) -> String {
         match self {
             Answer::Clock(_, numbers) => clock::text(numbers),

@@ -1,4 +1,4 @@
-//! Facts about one run that were worked out by hand.
+//! Checks queries against known facts about one run.
 
 use super::*;
 use lightcone_labs as labs;

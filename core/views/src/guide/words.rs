@@ -1,11 +1,10 @@
-//! Events by words: `receive P2 #1`, `send P1 "m2"`, `deliver P3 last`, `receive P3 from P1`.
+//! Textual references to events: `receive P2 #1`, `send P1 "m2"`, `deliver P3 last`, `receive P3 from P1`.
 
 use lightcone_base::json::Doc;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, NO_NODE, RecordId};
 use std::fmt;
 
-/// A piece of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Token {
     Word(String),
@@ -13,7 +12,7 @@ pub(super) enum Token {
     Comma,
 }
 
-/// Cuts a line into words, texts in quotes and commas.
+/// Splits a line into words, quoted texts and commas.
 pub(super) fn tokens(line: &str) -> Result<Vec<Token>, String> {
     let mut found = Vec::new();
     let mut rest = line.trim_start();
@@ -36,7 +35,7 @@ pub(super) fn tokens(line: &str) -> Result<Vec<Token>, String> {
     Ok(found)
 }
 
-/// Length of a text in quotes, the quotes with it.
+/// Byte length of the quoted text at the start, including the quotes.
 fn quotation(text: &str) -> Option<usize> {
     let mut escaped = false;
     for (i, byte) in text.bytes().enumerate().skip(1) {
@@ -50,7 +49,7 @@ fn quotation(text: &str) -> Option<usize> {
     None
 }
 
-/// Which of several.
+/// Which of the matching events is meant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Nth {
     /// Counted from 1.
@@ -58,12 +57,10 @@ enum Nth {
     Last,
 }
 
-/// An event in words.
+/// A reference to an event by kind, process, sender, label and ordinal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventRef {
-    /// Its kind.
     pub kind: Kind,
-    /// Where it happens.
     pub node: Option<String>,
     from: Option<String>,
     text: Option<String>,
@@ -91,17 +88,14 @@ impl fmt::Display for EventRef {
 }
 
 impl EventRef {
-    /// Reads one event.
-    ///
-    /// # Errors
-    /// One sentence.
+    /// Parses exactly one reference.
     pub fn parse(line: &str) -> Result<EventRef, String> {
         let list = Self::list(&tokens(line)?)?;
         let [one] = <[EventRef; 1]>::try_from(list).map_err(|_| format!("one event is needed here: {line}"))?;
         Ok(one)
     }
 
-    /// Reads events with commas between them.
+    /// Parses comma-separated references.
     pub(super) fn list(tokens: &[Token]) -> Result<Vec<EventRef>, String> {
         tokens.split(|t| *t == Token::Comma).map(Self::from_tokens).collect()
     }
@@ -149,12 +143,12 @@ impl EventRef {
             && self.text.as_ref().is_none_or(|text| run.label(id).contains(text.as_str()))
     }
 
-    /// Every event that fits, whichever is meant.
+    /// All matching events, ignoring the ordinal.
     pub fn all(&self, run: &Run) -> Vec<RecordId> {
         (0..run.trace().len()).filter(|&id| self.fits(run, id)).collect()
     }
 
-    /// The event that is meant.
+    /// The event referred to, if it exists.
     pub fn find(&self, run: &Run) -> Option<RecordId> {
         let all = self.all(run);
         match self.nth {
@@ -163,16 +157,13 @@ impl EventRef {
         }
     }
 
-    /// The event that is meant, or a sentence.
-    ///
-    /// # Errors
-    /// When there is none.
+    /// Like [`Self::find`], with an error message if there is no such event.
     pub fn need(&self, run: &Run) -> Result<RecordId, String> {
         self.find(run).ok_or_else(|| format!("there is no event “{self}” in this run"))
     }
 }
 
-/// A token as it is shown to people.
+/// Formats a token for an error message.
 pub(super) fn show(token: &Token) -> String {
     match token {
         Token::Word(word) => word.clone(),

@@ -12,64 +12,61 @@ use std::collections::BTreeSet;
 use std::iter;
 use strum::VariantArray;
 
-/// Size of the smallest type of a picture, in its own units.
+/// Smallest font size, in picture units.
 const TYPE: f32 = layout::SMALL;
-/// Distances of two lanes in a figure, in the same units: the first at which messages bear names is taken.
+/// Lane spacings to try, in picture units. The first with room for the labels wins.
 const LANES: [f32; 3] = [42.0, 63.0, 84.0];
-/// Most that a figure is high, in millimetres: a page of A4 has room for it with its legend and caption.
+/// Maximum figure height: fits on an A4 page with legend and caption.
 const HIGHEST_MM: f32 = 230.0;
-/// How much of the story has room in a figure: a unit in its own units.
+/// Picture units per unit of the story axis.
 const UNIT: f64 = 38.0;
-/// Where in a figure that which it is about stands, as a share of it: what led to it stands before.
+/// Where each kind of key moment goes, as a fraction of the figure's width.
 const BROKEN_AT: f64 = 0.85;
 const STOP_AT: f64 = 0.8;
 const STARTS_AT: f64 = 0.25;
 const FAULT_AT: f64 = 0.12;
 const FIRST_AT: f64 = 0.06;
-/// How far the moment that a run is about may stand behind the fault that led to it, as a share of a figure that shows both.
+/// Maximum distance between a fault and the key moment for showing both, as a fraction of the figure's width.
 const BOTH: f64 = 0.8;
-/// The same where it says where it begins: most of the figure is about that.
+/// Like `BOTH`, for a crash before the scenario's `figure_us`.
 const LED: f64 = 0.6;
-/// Fewest events that tell anything.
+/// Minimum number of events in a candidate range.
 const TELLS: usize = 5;
-/// So many times as many events another part of a run may tell.
+/// A candidate range needs at least 1/3 as many events as the best one.
 const LESS: usize = 3;
-/// Fewest events of what a run is about.
+/// Fallback minimum for a range around a key moment.
 const TELLS_LITTLE: usize = 2;
-/// More messages than this for each process that takes part are a knot.
+/// A range with more messages than this per participating process is too tangled to read.
 const KNOT: usize = 5;
-/// Of so many hundred messages in a figure so many bear their names, where that can be.
+/// Target percentage of labelled messages.
 const NAMED_PERCENT: u32 = 80;
-/// Half the width of a mark, with some air.
+/// Half the width of a mark, plus padding.
 const MARK: f32 = 8.0;
-/// More of a run may bring more marks that are cut; after so many tries that is left as it is.
+/// Limit on widening a range, since each attempt may clip new marks.
 const UNCUT_TRIES: usize = 4;
-/// A stretch that is a knot, or in which names find no room, is cut to these shares of its length, one after the other.
+/// Fractions of its length to try for a range that is tangled or has no room for labels.
 const LENGTHS: [f64; 3] = [1.0, 0.75, SHORTEST];
 const SHORTEST: f64 = 0.5;
 
-/// A size of figures.
+/// A standard figure size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Preset {
-    /// One column of a paper: 85 mm, type of 8 pt.
+    /// One column of a paper: 85 mm, 8 pt text.
     Column,
-    /// The width of a page: 170 mm, type of 9 pt.
+    /// The width of a page: 170 mm, 9 pt text.
     Page,
-    /// A slide of 16:9, 13⅓ × 7½ inches: type of 18 pt.
+    /// A 16:9 slide: 13⅓ × 7½ inches, 18 pt text.
     Slide,
 }
 
 impl Preset {
-    /// All of them.
     pub const ALL: [Preset; Preset::VARIANTS.len()] = *Preset::VARIANTS.first_chunk().unwrap();
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
 
-    /// Its width, in millimetres.
     pub const fn width_mm(self) -> f32 {
         match self {
             Preset::Column => 85.0,
@@ -78,7 +75,7 @@ impl Preset {
         }
     }
 
-    /// Its smallest type, in points.
+    /// Smallest font size.
     pub const fn type_pt(self) -> f32 {
         match self {
             Preset::Column => 8.0,
@@ -87,20 +84,20 @@ impl Preset {
         }
     }
 
-    /// Its width in units of the picture, of which the smallest type has as many as everywhere.
+    /// Width in picture units, scaled so that the smallest text prints at [`Self::type_pt`].
     pub fn width(self) -> f32 {
         self.width_mm() / 25.4 * 72.0 / self.type_pt() * TYPE
     }
 }
 
-/// A picture of a run, or of the part of it that tells most, in a size for reports.
+/// A view in a preset size. Without a `stretch`, it shows the most informative part of the run.
 pub fn figure(run: &Run, index: &Index, axis: Axis, preset: Preset, stretch: Option<(f64, f64)>) -> View {
     let stretches = match stretch {
         Some(stretch) => vec![stretch],
         None => telling(run, index, axis, f64::from(preset.width())),
     };
     let frame = run.frame();
-    // A slide has its height, however far its lanes stand apart.
+    // A slide has a fixed height, so lane spacing makes no difference.
     let lanes = if preset == Preset::Slide { &LANES[..1] } else { &LANES[..] };
     let mut best: Option<(u32, View)> = None;
     for stretch in stretches {
@@ -127,7 +124,7 @@ pub fn figure(run: &Run, index: &Index, axis: Axis, preset: Preset, stretch: Opt
     best.expect("there is a stretch").1
 }
 
-/// A picture whose ends cut no mark in two: it shows a little more, as long as that helps.
+/// Widens the range until its edges clip no mark.
 fn uncut(run: &Run, index: &Index, mut view: View, frame: &Frame) -> (View, Scene) {
     let mut scene = layout::lay_out(run, index, &view, frame);
     for _ in 0..UNCUT_TRIES {
@@ -136,7 +133,7 @@ fn uncut(run: &Run, index: &Index, mut view: View, frame: &Frame) -> (View, Scen
             let x = event.at.0 - plot.x;
             (left.max(MARK - x), right.max(x + MARK - plot.w))
         });
-        // An arrow that ends right behind the edge has its head in the picture, and so it has what it leads to.
+        // An arrow that ends just past the edge has a visible head, so include its target too.
         let ends =
             scene.arrows.iter().map(|arrow| arrow.to.0 - plot.x - plot.w).filter(|over| (0.0..MARK).contains(over));
         let right = ends.fold(right, |right, over| right.max(over + MARK));
@@ -157,7 +154,7 @@ fn view_of(run: &Run, index: &Index, axis: Axis, preset: Preset, (from, to): (f6
     let around = layout::TOP + layout::BOTTOM;
     let height = match preset {
         Preset::Slide => width * 9.0 / 16.0,
-        // With many lanes it still fits on a page of paper.
+        // Shrink the spacing if the lanes would not fit on a page.
         _ => around + lane.min((HIGHEST_MM * width / preset.width_mm() - around) / lanes as f32) * lanes as f32,
     };
     let margin = (to - from) * 0.02;
@@ -177,8 +174,8 @@ fn view_of(run: &Run, index: &Index, axis: Axis, preset: Preset, (from, to): (f6
     }
 }
 
-/// The whole run where it has room; else what leads to a broken rule, or to the moment that a built-in scenario is about, or what
-/// follows from the first fault, or its beginning. After it the same once more, ever shorter.
+/// Candidate ranges, longest first. If the whole run does not fit, they surround a violation, a built-in scenario's key
+/// moment, the first fault or the start.
 fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> {
     let trace = run.trace();
     let (first, end) = match index.only().and_then(Only::ends) {
@@ -190,7 +187,7 @@ fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> 
         Axis::Story => (width - f64::from(names) - 44.0) / UNIT * index.story_unit(),
         _ => f64::MAX,
     };
-    // Who asks for the story of something wants to see how it ends.
+    // A filtered run is shown in full, so that its outcome is visible.
     if end - first <= span * WHOLE || index.only().is_some() {
         return vec![(first, end)];
     }
@@ -198,7 +195,7 @@ fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> 
         let from = (at - span * length * share).clamp(first, end - span * length);
         (from, from + span * length)
     };
-    // Whatever it is about, something must happen there.
+    // Counts the non-routine events in a range.
     let told = |(from, to): (f64, f64)| {
         let records = index.bound_at(axis, trace, from)..index.bound_at(axis, trace, to);
         records.filter(|&id| is_event(trace.record(id)) && !index.is_routine(id)).count()
@@ -208,23 +205,23 @@ fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> 
     let beginnings: Vec<Spot> = begun.into_iter().chain([(first, 0.0)]).collect();
     let clear = |places: &[Spot]| {
         LENGTHS.into_iter().find_map(|length| {
-            // What tells much less than the next best is not what the run is about.
+            // Skip candidates with far fewer events than the best one.
             let most = places.iter().map(|place| told(around(place, length))).max().unwrap_or(0);
             let tells = |place: &Spot| told(around(place, length)) >= TELLS.max(most / LESS);
             let is_clear = |place: &&Spot| tells(place) && !is_knot(run, index, axis, around(place, length));
             Some((*places.iter().find(is_clear)?, length))
         })
     };
-    // A run that breaks a rule is about that, whatever stands around it; so is one that says where its figure begins.
+    // A violation or an explicit `figure_us` always wins.
     let said = run.scenario().builtin().is_some_and(|builtin| builtin.figure_us.is_some());
     let sure = about.first().copied().filter(|_| said || run.is_violated());
-    // Better a little of what it is about than much of something else.
+    // Prefer a few relevant events to many irrelevant ones.
     let little = || {
         let most = about.iter().map(|place| told(around(place, 1.0))).max().unwrap_or(0);
         let place = about.iter().find(|place| told(around(place, 1.0)) >= TELLS_LITTLE.max(most / LESS));
         place.map(|place| (*place, 1.0))
     };
-    // Where all of it is a knot, its beginning; where nothing tells enough, what tells most.
+    // If every range is tangled, use the start. If none has enough events, use the fullest.
     let loosest = || tells(&(first, 0.0), SHORTEST).then_some(((first, 0.0), SHORTEST));
     let most = || Some((*about.iter().chain(&beginnings).max_by_key(|place| told(around(place, 1.0)))?, 1.0));
     let found = match sure {
@@ -236,30 +233,29 @@ fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> 
     iter::once(longest).chain(shorter).map(|length| around(&place, length)).collect()
 }
 
-/// A place, in units of the axis, and where in the figure it is to stand, as a share of it.
+/// A position in axis units, and where it goes as a fraction of the figure's width.
 type Spot = (f64, f64);
 
-/// What a figure of so many units may be about, the best first: where it is, and where in the figure it is to stand.
-/// The second is where it begins to tell something.
+/// Key moments for a figure `span` units wide, best first, and the point where activity starts.
 fn moments(run: &Run, index: &Index, axis: Axis, span: f64) -> (Vec<Spot>, Option<Spot>) {
     let trace = run.trace();
     let is_fault = |id: &&RecordId| matches!(trace.record(**id).kind, Kind::Crash | Kind::Pause | Kind::Partition);
     let broken = run.violations().first().and_then(|v| v.events.last().copied());
     let stop = run.scenario().builtin().and_then(|builtin| trace.count_until(builtin.stop_us).checked_sub(1));
     let fault = index.changes().iter().find(is_fault).copied();
-    // A run begins to tell something with its first moment: a timer that runs out, a first answer.
+    // Activity starts with the first moment, such as a timeout or a reply.
     let begun = index.moments(run).first().map(|moment| index.bound_at(Axis::Time, trace, moment.at_us as f64 - 1.0));
     let begun = begun.filter(|&id| id < trace.len());
     let place = |id: RecordId| index.units(axis, trace, id);
-    // What went wrong and what came of it, where both have room.
+    // The fault and its consequence, if both fit.
     let both = fault.zip(stop).filter(|&(fault, stop)| fault < stop && place(stop) - place(fault) < span * BOTH);
     let both = both.map(|(fault, _)| fault);
-    // A scenario that bears the name of its fault is about that, whatever comes of it later.
+    // If the scenario is named after its fault, prefer the fault to later events.
     let builtin = run.scenario().builtin();
     let id = builtin.map_or("", |builtin| builtin.id);
     let named = fault.filter(|&fault| id.contains(trace.record(fault).kind.name()));
     let said = builtin.and_then(|builtin| builtin.figure_us).map(|us| trace.count_until(us.saturating_sub(1)));
-    // And so is one that says what its figure is about, with the crash before it where both have room.
+    // Include the crash before `figure_us` if both fit.
     let crash = fault.filter(|&fault| trace.record(fault).kind == Kind::Crash);
     let led = crash.zip(said).filter(|&(crash, said)| crash < said && place(said) - place(crash) < span * LED);
     let found = [
@@ -276,7 +272,7 @@ fn moments(run: &Run, index: &Index, axis: Axis, span: f64) -> (Vec<Spot>, Optio
     (about, begun.map(|id| (place(id), FIRST_AT)))
 }
 
-/// Whether so many messages are under way in a stretch that nobody can follow them.
+/// Whether a range has too many messages to follow.
 fn is_knot(run: &Run, index: &Index, axis: Axis, (from, to): (f64, f64)) -> bool {
     let trace = run.trace();
     let us = |units: f64| index.us_at(axis, trace, units).max(0.0) as u64;

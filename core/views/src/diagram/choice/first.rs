@@ -1,22 +1,22 @@
-//! The first picture that somebody sees who asks for nothing: the first scenario shortly before its first message is sent.
-//! `index.html` has it before any program runs, and the program goes on from there.
+//! The picture on a first visit: the first scenario, just before its first message is sent. `index.html` shows it until
+//! the app has loaded and takes over.
 
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_trace::Kind;
 
-/// How much of a run stands before and behind it in a picture of the whole, as shares of its length.
+/// The visible range of a whole run with margins, as fractions of its length.
 const MARGINS: (f64, f64) = (-0.02, 1.03);
-/// Most records that are made to find a message.
+/// Maximum number of records to simulate in search of a message.
 const RECORDS_MAX: u32 = 1_000;
 
-/// The stretch of an axis in which a run of some length is seen as a whole.
+/// The axis range that shows a whole run of the given length.
 pub fn around(length: f64) -> (f64, f64) {
     (MARGINS.0 * length, MARGINS.1 * length)
 }
 
-/// Shortly before the first message of a scenario's run is sent: half of the time since what came before it, in whole milliseconds
-/// as microseconds; 0 where nothing is sent.
+/// The time in µs halfway between the first send and the instant before it, rounded down to a millisecond. 0 if nothing
+/// is sent.
 pub fn first_moment(scenario: &Scenario) -> u64 {
     let mut run = Run::new(scenario.clone());
     run.seek_time(scenario.until_us, RECORDS_MAX);

@@ -1,11 +1,10 @@
-//! Only what matters: the causal past of some events, what came of one request, what concerns one key. The rest is left out, and
-//! the picture is laid out anew.
+//! Filters a run down to the causal past of some events, the effects of one request, or the events of one key.
 
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::{Kind, NO_NODE, NONE, NodeId, RecordId};
 
-/// What is kept of a run.
+/// The records and lanes that pass a filter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Only {
     records: Vec<bool>,
@@ -35,10 +34,10 @@ impl Only {
         })
     }
 
-    /// What came of a request, as far as its reply: its steps, their messages, and what these led to.
+    /// The events that a request caused, up to its reply.
     ///
     /// # Errors
-    /// When the record is no request, nor a reply to one.
+    /// If the record is neither a request nor caused by one.
     pub fn request(run: &Run, id: RecordId) -> Result<Only, String> {
         let trace = run.trace();
         if id >= trace.len() {
@@ -69,10 +68,10 @@ impl Only {
         Ok(Only::of(run, |id| id <= last && comes[id as usize]))
     }
 
-    /// Whatever names a key, a lock, a queue or a line of a cache.
+    /// The events that concern a key, lock, queue or cache line.
     ///
     /// # Errors
-    /// When nothing does.
+    /// If no event mentions `key`.
     pub fn key(run: &Run, key: &str) -> Result<Only, String> {
         let (trace, quoted) = (run.trace(), lightcone_base::json::quote(key));
         let all = 0..trace.len();
@@ -81,7 +80,7 @@ impl Only {
         if !about.contains(&true) {
             return Err(format!("nothing in this run is about {quoted}"));
         }
-        // What came of it at once, and how that arrived: an answer need not name what it answers.
+        // Add direct effects and their receipts, since a reply need not mention the key.
         let effect = |id: &RecordId| {
             let record = trace.record(*id);
             record.cause != NONE && record.kind != Kind::Receive && about[record.cause as usize]
@@ -94,14 +93,14 @@ impl Only {
         };
         let arrivals: Vec<RecordId> = all.clone().filter(arrival).collect();
         arrivals.into_iter().for_each(|id| about[id as usize] = true);
-        // What arrives has been sent.
+        // Add the send of each receipt.
         for id in all.clone().filter(|id| trace.record(*id).kind == Kind::Receive) {
             let sent = trace.record(id).cause;
             if about[id as usize] && sent != NONE {
                 about[sent as usize] = true;
             }
         }
-        // Whoever has to do with it may have been down meanwhile.
+        // Add crashes and pauses of the processes involved.
         let lanes = Only::of(run, |id| about[id as usize]).lanes;
         let changes = |id: &RecordId| {
             let record = trace.record(*id);
@@ -112,7 +111,6 @@ impl Only {
         Ok(Only::of(run, |id| about[id as usize]))
     }
 
-    /// Whether a record is left out.
     pub fn leaves_out(&self, id: RecordId) -> bool {
         !self.records.get(id as usize).copied().unwrap_or_default()
     }
@@ -130,8 +128,7 @@ impl Only {
     }
 }
 
-/// Keeps what led to a reply, back to what is kept already. A timer that ran out on the way came of nothing; its process had a part in
-/// the story before that.
+/// Keeps the chain of causes of a reply, back to a record that is already kept or has no cause, such as a timeout.
 fn lead_to(run: &Run, reply: RecordId, kept: &mut [bool]) {
     let trace = run.trace();
     let node = trace.record(reply).node;

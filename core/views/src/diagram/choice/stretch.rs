@@ -1,10 +1,9 @@
-//! A stretch of time that somebody has named, along an axis.
+//! Converts a time range to axis units.
 
 use super::super::{Axis, Index, LOGICAL_STEP};
 use lightcone_engine::Run;
 
-/// Where a stretch from one time to another, in microseconds, begins and ends in units of an axis. On the axes on which time has
-/// no length of its own, what happens at both ends is inside.
+/// A time range in axis units. On the logical axis it includes the events at both ends.
 pub fn stretch(run: &Run, index: &Index, axis: Axis, from_us: u64, to_us: u64) -> (f64, f64) {
     let until_us = run.scenario().until_us;
     let place = |us: u64| index.units_at(axis, run.trace(), us as f64);
@@ -40,7 +39,7 @@ mod tests {
                 let (from, to) = stretch(&run, &index, axis, from_us, to_us);
                 assert!(from < to, "{} {axis:?}: {from} {to}", lab.spec().id);
                 let ids: Vec<RecordId> = (trace.first_at(from_us)..trace.count_until(to_us)).collect();
-                // On the bent axis, what happens at the last instant may stand behind its beginning.
+                // The story axis spreads out the events of the last instant, so some may lie past `to`.
                 let inside = |id: &&RecordId| {
                     let at = index.units(axis, trace, **id);
                     at >= from && (at <= to || trace.record(**id).at_us == to_us)

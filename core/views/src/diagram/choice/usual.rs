@@ -1,32 +1,30 @@
-//! How a run is looked at when nobody has said how: the axis, and how long the run is along it.
+//! The default axis of a run, and the run's length on it.
 
 use super::super::{Axis, Index};
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 
-/// Most records of a run that are made to see how even it is.
+/// Maximum number of records to simulate for the decision.
 const RECORDS_MAX: u32 = 4_000;
-/// Where so large a part of the time is folded, one of so many, a run is uneven.
+/// A run is uneven if at least 1/5 of its time would be folded.
 const FOLDED: u64 = 5;
 
-/// A run that is longer than what has room, or can be read, by so little is shown as a whole.
+/// A run up to this factor longer than what fits is still shown in full.
 pub const WHOLE: f64 = 1.3;
-/// With more messages in sight than this a run is crowded in some places.
+/// A run with more visible messages than this counts as crowded.
 const CROWDED: u64 = 44;
 
-/// How a run is looked at.
+/// The default presentation of a run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Usual {
-    /// What the axis shows.
     pub axis: Axis,
-    /// The unit of the story: what a message takes as a rule, in microseconds.
+    /// The unit of the story axis: the mean message delay in µs.
     pub unit: f64,
-    /// Length of the run in units of the axis; none where it is too long to be made for that.
+    /// Length in axis units; `None` if the run is too long to simulate in advance.
     pub length: Option<f64>,
 }
 
-/// How a scenario's run is looked at: told as a story where busy instants lie between idle stretches or
-/// there is much to be seen, else in time.
+/// Chooses the story axis for bursty or crowded runs, and the time axis otherwise.
 pub fn usual(scenario: &Scenario) -> Usual {
     let until_us = scenario.until_us;
     let mut run = Run::new(scenario.clone());

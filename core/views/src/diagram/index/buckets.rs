@@ -1,9 +1,8 @@
-//! How many there are of something along an axis, counted in slots that grow wider as the axis grows.
+//! A histogram whose slots widen as the axis grows.
 
-/// Most slots: more than a screen has columns for.
+/// More slots than a screen has columns for.
 const SLOTS_MAX: usize = 1024;
 
-/// Counts along an axis.
 #[derive(Clone, Debug)]
 pub(in crate::diagram) struct Buckets {
     counts: Vec<u32>,
@@ -18,7 +17,7 @@ impl Default for Buckets {
 }
 
 impl Buckets {
-    /// Counts one more. Where the slots do not reach, neighbours are put together until they do.
+    /// Counts one item, merging neighbouring slots until `at` is in range.
     pub(in crate::diagram) fn add(&mut self, at: u64) {
         while at / self.width >= SLOTS_MAX as u64 {
             self.counts = self.counts.chunks(2).map(|pair| pair.iter().sum()).collect();
@@ -31,14 +30,14 @@ impl Buckets {
         self.counts[slot] += 1;
     }
 
-    /// Spreads the counts over so many columns that reach from 0 to an end.
+    /// Resamples the counts into `count` columns that cover `0..end`.
     pub(in crate::diagram) fn columns(&self, count: usize, end: f64) -> Vec<f32> {
         let mut columns = vec![0.0; count];
         let per_column = (end / count.max(1) as f64).max(1e-9);
         for (slot, &n) in self.counts.iter().enumerate().filter(|(_, n)| **n > 0) {
             let from = slot as f64 * self.width as f64 / per_column;
             let to = (slot as f64 + 1.0) * self.width as f64 / per_column;
-            // A slot that is narrower than a column counts there as a whole.
+            // Split the count evenly among the columns that the slot touches.
             let (first, last) = (from as usize, ((to - 1e-6).max(from) as usize).min(count.saturating_sub(1)));
             let share = n as f32 / (last.max(first) - first + 1) as f32;
             columns.iter_mut().take(last + 1).skip(first).for_each(|column| *column += share);

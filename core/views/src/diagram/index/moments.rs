@@ -1,6 +1,6 @@
-//! Moments of a run, made from its facts: faults and broken rules, what happens for the first time, who comes to lead.
+//! Key moments of a run: faults, violations, first occurrences and election results.
 //!
-//! They grow with the run, so that asking for them costs the same after a million records as after ten.
+//! They are collected incrementally, so a query does not get slower as the run grows.
 
 use super::super::words::event;
 use super::{Index, Phase};
@@ -10,19 +10,17 @@ use lightcone_trace::frame::Band;
 use lightcone_trace::{BandChange, Kind, NodeId, Record, RecordId};
 use std::collections::BTreeSet;
 
-/// Most moments: the list is read, and a run with more has them where it is looked at anyway.
+/// Keeps the list short enough to read.
 const MOMENTS_MAX: usize = 60;
-/// What is said of a moment gets no second half when it is this long already, in characters.
+/// Once a description has this many characters, only the main event is still appended.
 const WORDS_LONG: usize = 80;
 
-/// A moment of a run, which may be several things of one instant.
+/// One or more notable events at the same instant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
-    /// When, in microseconds.
     pub at_us: u64,
     /// The record that it is mainly about; `None` for the end of the instant.
     pub record: Option<RecordId>,
-    /// What, in a few words.
     pub words: String,
 }
 
@@ -31,11 +29,11 @@ pub struct Moment {
 enum What {
     /// A fault, the end of one, or a broken rule.
     Fault,
-    /// The first of something.
+    /// The first event of a kind.
     First(&'static str),
-    /// The first of what people look for.
+    /// The first time a milestone of the lab is reached.
     Milestone(&'static str),
-    /// The first time that the band of a process says this.
+    /// The first time a process's band shows this word.
     Says(NodeId, Band),
     /// The outcome of an election.
     Decided(Phase, Phases),
@@ -48,14 +46,13 @@ pub(super) struct Follower {
     faults: usize,
     firsts: BTreeSet<&'static str>,
     words: BTreeSet<(NodeId, &'static str)>,
-    /// The last vote, or whatever else tells who leads, between one change among those who count phases and the next.
+    /// The last vote between each two changes of a phase-related band.
     votes: Vec<RecordId>,
-    /// Whether there was such a change since.
+    /// Whether such a band has changed since the last vote.
     changed: bool,
 }
 
 impl Follower {
-    /// Takes in the next record.
     pub(super) fn take(&mut self, run: &Run, id: RecordId, record: &Record, is_routine: bool) {
         if let Some(word) = run.milestone(record)
             && self.firsts.insert(word)
@@ -64,7 +61,7 @@ impl Follower {
         }
         use Kind::{Crash, Heal, Partition, Pause, Restart, Resume, Violation};
         if matches!(record.kind, Crash | Restart | Pause | Resume | Partition | Heal | Violation) {
-            // The firsts are few by themselves.
+            // Only faults need a limit: there are few first occurrences.
             if self.faults < MOMENTS_MAX {
                 self.faults += 1;
                 self.all.push((id, What::Fault));
@@ -89,7 +86,7 @@ impl Follower {
         }
     }
 
-    /// Takes in that a band has changed. What the bands say from the beginning is no moment, nor what the phases tell.
+    /// Handles a band change. Initial bands and changes already covered by the phases are not moments.
     pub(super) fn take_band(&mut self, run: &Run, change: &BandChange) {
         let Some(band) = change.band else { return };
         let phases = run.scenario().lab.spec().phases.filter(|p| p.counts(band.word));
@@ -137,7 +134,7 @@ impl What {
             }
             What::First(noun) => {
                 let event = event(run, id);
-                // What it is called may say more than its sort: a prevote is not yet a vote.
+                // The label may be more exact than the kind: a prevote is not a vote.
                 let noun = event.split(' ').find(|word| word.ends_with(noun)).unwrap_or(noun);
                 format!("first {noun}: {event}")
             }
@@ -157,13 +154,13 @@ impl Index {
             // A leader that the run starts with is shown once all processes have started.
             return Some(here.record.max(run.trace().count_until(0).saturating_sub(1)));
         }
-        // Of the newest one it is the last vote so far.
+        // For the latest phase, use the last vote so far.
         let next = phases.get(phase + 1);
         if next.is_some_and(|next| next.number <= here.number) {
             return None;
         }
         let end_us = next.map_or(u64::MAX, |next| next.from_us);
-        // Whoever led before and fell has won once; and nobody stands in what a run begins with.
+        // No election took place in the initial phase, or in one that only lost its leader.
         let before = phase.checked_sub(1).map_or(0, |before| phases[before].number);
         if before >= here.number {
             return None;
@@ -173,7 +170,7 @@ impl Index {
         Some(self.moments.votes[last]).filter(|id| at_us(id) >= here.from_us)
     }
 
-    /// The moments of a run as far as it is known, in the order of time.
+    /// The known moments of a run, in chronological order.
     pub fn moments(&self, run: &Run) -> Vec<Moment> {
         let at_us = |id: RecordId| run.trace().record(id).at_us;
         let mut all: Vec<_> = self.moments.all.iter().copied().filter(|(id, _)| *id < run.trace().len()).collect();

@@ -4,21 +4,18 @@ use lightcone_tables::Phases;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{BandChange, NodeId, RecordId};
 
-/// A stretch of a run with one number and one leader, or none. It goes until the next one begins.
+/// A period with one number and at most one leader. It lasts until the next phase starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Phase {
-    /// When it begins, in microseconds.
     pub from_us: u64,
     /// The record that starts it, such as the vote that completes a majority.
     pub record: RecordId,
-    /// Its number: the highest that any process had until then.
+    /// The highest number that any process has had so far.
     pub number: u32,
-    /// Who leads in it.
     pub leader: Option<NodeId>,
 }
 
 impl Phase {
-    /// What it is, in words.
     pub fn text(&self, spec: &Phases, names: &[String]) -> String {
         match self.leader {
             Some(leader) => format!("{} {}, {} leads", spec.word, self.number, names[usize::from(leader)]),
@@ -27,7 +24,7 @@ impl Phase {
     }
 }
 
-/// Follows the bands of a run and divides it.
+/// Derives phases from band changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Follower {
     bands: Vec<Option<Band>>,
@@ -39,7 +36,6 @@ impl Follower {
         &self.all
     }
 
-    /// Takes in that a band has changed at a time.
     pub(super) fn take(&mut self, spec: &Phases, width: usize, change: &BandChange, at_us: u64) {
         self.bands.resize(width, None);
         self.bands[usize::from(change.node)] = change.band.filter(|band| spec.counts(band.word));
@@ -49,7 +45,7 @@ impl Follower {
         let leader = self.bands.iter().position(leads).map(|node| node as NodeId);
         let phase = Phase { from_us: at_us, record: change.record, number, leader };
         let is_same = |last: &Phase| (last.number, last.leader) == (number, leader);
-        // What lasted for no time was none.
+        // Drop a phase of zero length.
         if self.all.last().is_some_and(|last| last.from_us == at_us && !is_same(last)) {
             self.all.pop();
         }

@@ -1,35 +1,33 @@
-//! What only keeps a system going: heartbeats and their answers, keep-alives, the link layer. A story folds it into a rhythm.
+//! Detects routine traffic, which the diagram can fold into ticks: heartbeats, keep-alives, the link layer.
 //!
-//! What a lab calls quiet is routine; an answer is where what it answers is. A routine message matters nevertheless where it was
-//! lost and the next thing that happened at its receiver, beside routine, was that a timer ran out.
+//! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost routine message is
+//! still shown if its receiver's next input is a non-routine timeout.
 
 use super::super::sorts::{LINK_LAYER, sort_of_record};
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, NO_NODE, NONE, Record, RecordId};
 use std::collections::BTreeSet;
 
-/// The messages of a send: a multicast is one record of several, numbered one after the other.
+/// The messages of a send. Those of a multicast have consecutive ids.
 fn sent(record: &Record) -> impl Iterator<Item = MessageId> + use<> {
     (record.message..).take(usize::from(record.count))
 }
 
-/// Grows with a run.
+/// Which records and messages are routine.
 #[derive(Clone, Debug, Default)]
 pub(in crate::diagram) struct Routine {
-    /// For each record.
     records: Vec<bool>,
-    /// For each message.
     messages: Vec<bool>,
-    /// Those whose loss made a timer run out.
+    /// Routine messages whose loss caused a timeout.
     missed: BTreeSet<MessageId>,
-    /// For each process, whether what it took in last was routine.
+    /// Per process: whether its last input was routine.
     last_in: Vec<bool>,
-    /// For each process, the routine messages lost on the way to it since it took the last one in.
+    /// Per process: the routine messages to it that were lost since its last input.
     lost: Vec<Vec<MessageId>>,
 }
 
 impl Routine {
-    /// Takes in the next record; whether it is routine.
+    /// Classifies the next record and returns whether it is routine.
     pub(super) fn take(&mut self, run: &Run, record: &Record) -> bool {
         let is_routine = self.judge(run, record);
         self.records.push(is_routine);
@@ -49,7 +47,7 @@ impl Routine {
         }
     }
 
-    /// Notes which messages of a send are routine; whether all are.
+    /// Classifies the messages of a send and returns whether all are routine.
     fn judge_send(&mut self, run: &Run, send: &Record) -> bool {
         let spec = run.scenario().lab.spec();
         let answers = self.last_in.get(usize::from(send.node)).copied().unwrap_or_default();
@@ -83,17 +81,14 @@ impl Routine {
         }
     }
 
-    /// Whether a record only keeps the system going.
     pub(in crate::diagram) fn has(&self, id: RecordId) -> bool {
         self.records.get(id as usize).copied().unwrap_or_default()
     }
 
-    /// Whether a message does.
     pub(in crate::diagram) fn has_message(&self, message: MessageId) -> bool {
         self.messages.get(message as usize).copied().unwrap_or_default()
     }
 
-    /// Whether the loss of a routine message made a timer run out.
     pub(in crate::diagram) fn was_missed(&self, message: MessageId) -> bool {
         self.missed.contains(&message)
     }

@@ -1,73 +1,70 @@
-//! Time as a story tells it: what happens has room, and where nothing happens time is folded.
+//! The story axis, which spreads out events and compresses idle time.
 //!
-//! The unit is what a message takes as a rule, so the same run is told in the same way everywhere. A stretch in which nothing
-//! happens keeps its length up to two units; of a longer one the rest shrinks, to a third unit at most. Marks of one process
-//! stand apart by a part of a unit, also those of one instant. What only keeps a system going (heartbeats, keep-alives, the
-//! link layer) neither opens nor unfolds anything: it takes the place that its time has.
+//! Its unit is the mean message delay, so a run looks the same on every screen. An idle period keeps its length up to
+//! two units; the rest shrinks to at most one more. Marks of one process are a minimum distance apart, even at the same
+//! instant. Routine events are placed by their time and do not stretch the axis.
 //!
-//! The place of what has happened does not depend on what comes later, so the picture stands still while a run grows.
+//! A position never depends on later events, so the picture stays still while a run grows.
 
 use super::routine::Routine;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, NO_NODE, Record, RecordId};
 use std::collections::BTreeSet;
 
-/// An idle stretch keeps its length up to so many units.
+/// Units of idle time that are drawn to scale.
 const KEPT: f64 = 2.0;
-/// What is longer is folded into so many units more, at most.
+/// The rest of an idle period shrinks to at most this many units.
 const FOLDED: f64 = 1.0;
-/// How fast it comes near to that: half of it is reached so many units further.
+/// Units of idle time beyond `KEPT` that fill half of `FOLDED`.
 const HALF: f64 = 4.0;
-/// Only stretches of so many units, at least, bear a mark that says how long they are.
+/// Minimum idle time for a labelled gap, in units.
 const MARKED: f64 = 5.0;
-/// Least distance between two marks of a process, in units.
+/// Minimum distance between two marks of a process, in units.
 const APART: f64 = 0.4;
-/// So much of what is folded behind the last beat has a time, in units.
+/// Units of the fold after the last beat that map back to a time.
 const LAST: f64 = 0.99;
-/// Shortest and longest unit, in microseconds: a network without delay has one, too.
+/// Bounds of the unit, so that even a network without delay has one.
 const UNIT_US: (u64, u64) = (1_000, 1_000_000);
 
-/// Something that happened, by which time is measured.
+/// A non-routine event. Times are placed relative to the preceding beat.
 #[derive(Clone, Copy, Debug)]
 struct Beat {
     id: RecordId,
     at_us: u64,
     place: f64,
-    /// Whether the time after it keeps its length, however long it is idle.
+    /// Whether the idle time after it is drawn to scale.
     open: bool,
 }
 
-/// A stretch of time that is folded.
+/// A gap: an idle period that the axis compresses.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Fold {
-    /// Since when nothing happens, in microseconds.
     pub from_us: u64,
-    /// Until when.
     pub to_us: u64,
-    /// Where it begins on the axis.
+    /// Start, in axis units.
     pub from: f64,
-    /// Where it ends.
+    /// End, in axis units.
     pub to: f64,
-    /// Whether a person has opened it: then it has its true length.
+    /// Whether the user has expanded the gap to its true length.
     pub open: bool,
 }
 
-/// Grows with a run.
+/// Positions on the story axis, extended record by record.
 #[derive(Clone, Debug, Default)]
 pub(in crate::diagram) struct Story {
     unit: f64,
     places: Vec<f64>,
     beats: Vec<Beat>,
     folds: Vec<Fold>,
-    /// Where the last mark of each process stands.
+    /// Position of each process's last mark.
     last: Vec<f64>,
     routine: Routine,
-    /// Since when the stretches are idle that a person has opened, in microseconds.
+    /// Start times of the gaps that the user has expanded, in µs.
     opened: BTreeSet<u64>,
 }
 
 impl Story {
-    /// The same with a stretch opened or closed that is idle since some time, before anything is taken in.
+    /// Like `again`, with the gap at `from_us` toggled.
     pub(in crate::diagram) fn toggled(&self, from_us: u64) -> Story {
         let mut story = self.again();
         if !story.opened.remove(&from_us) {
@@ -76,12 +73,12 @@ impl Story {
         story
     }
 
-    /// The same before anything is taken in.
+    /// An empty axis that remembers the expanded gaps.
     pub(in crate::diagram) fn again(&self) -> Story {
         Story { opened: self.opened.clone(), ..Story::default() }
     }
 
-    /// Takes in the next record; what is not kept takes no room.
+    /// Places the next record. It takes up no space unless `kept`.
     pub(in crate::diagram) fn take(&mut self, run: &Run, id: RecordId, record: &Record, kept: bool) {
         if self.places.is_empty() {
             let unit_us = run.scenario().network.delay.mean_us().clamp(UNIT_US.0, UNIT_US.1);
@@ -92,7 +89,7 @@ impl Story {
         let measured = self.beats.last().map_or(record.at_us as f64, |beat| self.after(beat, record.at_us as f64));
         let mut place = measured.max(before);
         if !self.routine.take(run, record) && kept {
-            // A reply hovers over what it comes with.
+            // A reply is drawn above the event that produced it.
             if super::takes_step(record.kind) && record.kind != Kind::Reply && record.node != NO_NODE {
                 let last = &mut self.last[usize::from(record.node)];
                 place = place.max(*last + self.unit * APART);
@@ -105,13 +102,13 @@ impl Story {
         self.places.push(place);
     }
 
-    /// The gap between the last beat and a time with its place, if it is long enough to be marked.
+    /// The gap from the last beat to time `to_us` at position `to`, if it is long enough for a label.
     pub(super) fn fold_until(&self, to_us: u64, to: f64) -> Option<Fold> {
         let beat = self.beats.last().filter(|beat| to_us.saturating_sub(beat.at_us) as f64 >= MARKED * self.unit)?;
         Some(Fold { from_us: beat.at_us, to_us, from: beat.place + KEPT * self.unit, to, open: beat.open })
     }
 
-    /// Where a time after a beat stands, when nothing else has happened since.
+    /// Position of a time, assuming that nothing has happened since `beat`.
     fn after(&self, beat: &Beat, us: f64) -> f64 {
         let units = (us - beat.at_us as f64).max(0.0) / self.unit.max(1.0);
         if beat.open {
@@ -121,12 +118,11 @@ impl Story {
         beat.place + self.unit * (units.min(KEPT) + FOLDED * more / (more + HALF))
     }
 
-    /// What only keeps the system going.
     pub(in crate::diagram) fn routine(&self) -> &Routine {
         &self.routine
     }
 
-    /// The unit: what a message takes as a rule, in microseconds.
+    /// The mean message delay in µs.
     pub(in crate::diagram) fn unit(&self) -> f64 {
         self.unit.max(UNIT_US.0 as f64)
     }
@@ -135,7 +131,7 @@ impl Story {
         self.places.get(id as usize).or(self.places.last()).copied().unwrap_or(0.0)
     }
 
-    /// Where a time stands: an instant at which something happens at its first mark.
+    /// Position of a time. If events occur at that time, the position of the first.
     pub(in crate::diagram) fn place_at(&self, us: f64) -> f64 {
         let next = self.beats.partition_point(|beat| (beat.at_us as f64) < us);
         match (self.beats.get(next), next.checked_sub(1).map(|last| &self.beats[last])) {
@@ -145,7 +141,7 @@ impl Story {
         }
     }
 
-    /// Where a time stands that is behind a record and before whatever comes next.
+    /// Position of a time between record `id` and the next beat.
     pub(in crate::diagram) fn place_behind(&self, id: RecordId, us: f64) -> f64 {
         let next = self.beats.partition_point(|beat| beat.id <= id);
         match next.checked_sub(1).map(|last| &self.beats[last]) {
@@ -154,7 +150,7 @@ impl Story {
         }
     }
 
-    /// The time at a place.
+    /// The time at a position, in µs.
     pub(in crate::diagram) fn time_at(&self, place: f64) -> f64 {
         let next = self.beats.partition_point(|beat| beat.place <= place);
         let Some(last) = next.checked_sub(1).map(|last| &self.beats[last]) else { return place };
@@ -164,7 +160,7 @@ impl Story {
             return (last.at_us as f64 + units * self.unit).min(until);
         }
         let rest = (units - KEPT).max(0.0);
-        // What `after` folds, unfolded. Behind the last beat a place stands for no time any more when all is folded.
+        // The inverse of `after`. It diverges at the end of a fold, so clamp the input.
         let rest = rest.min(if until < f64::MAX { FOLDED - 1e-9 } else { LAST });
         let more = HALF * rest / (FOLDED - rest);
         (last.at_us as f64 + (units.min(KEPT) + more) * self.unit).min(until)
@@ -174,12 +170,12 @@ impl Story {
         self.places.partition_point(|known| *known <= place) as RecordId
     }
 
-    /// Where a run ends that is known up to a time.
+    /// Position of the end of a run that is known up to `end_us`.
     pub(in crate::diagram) fn end(&self, end_us: f64) -> f64 {
         self.place_at(end_us).max(self.places.last().copied().unwrap_or(0.0)) + self.unit * APART
     }
 
-    /// The folded stretches between two places.
+    /// The gaps between two positions.
     pub(in crate::diagram) fn folds(&self, from: f64, to: f64) -> &[Fold] {
         let first = self.folds.partition_point(|fold| fold.to < from);
         &self.folds[first..self.folds.partition_point(|fold| fold.from <= to).max(first)]

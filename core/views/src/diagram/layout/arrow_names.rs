@@ -1,4 +1,4 @@
-//! The names of messages: beside their arrows, along them, or further off with a hairline.
+//! Message labels: beside the arrow, along it, or further away with a leader line.
 
 use super::super::font;
 use super::super::marks::short_of;
@@ -8,35 +8,32 @@ use super::{Cone, Face, LABEL, Sheet};
 use lightcone_trace::RecordId;
 use std::collections::BTreeSet;
 
-/// Least distance of two lanes at which messages bear names, in pixels.
+/// Minimum lane spacing for message labels, in pixels.
 const GAP_LEAST: f32 = 14.0;
-/// With more messages than this in sight, a name stands along its arrow only where it has no room beside it: level texts leave more
-/// room to others.
+/// With more visible messages than this, horizontal labels are tried before slanted ones, which take more room.
 const SLANTED_MAX: usize = 24;
-/// An arrow that rises by so much of its length along the time, at most, bears its name along it; and by so many pixels at least:
-/// one that is level has it beside it.
+/// A slanted label needs an arrow with a slope of at most `FLAT` and a rise of at least `LEVEL` pixels.
 const FLAT: f32 = 0.75;
 const LEVEL: f32 = 6.0;
-/// So much of an arrow stays free of its name at both ends together, in pixels.
+/// Pixels that a slanted label leaves free at the two ends of its arrow, in total.
 const ENDS: f32 = 34.0;
-/// Lanes that stand nearer than so many heights of a text leave it room only in the middle between them.
+/// If lanes are closer than this many text heights, labels are centred between them.
 const NARROW: f32 = 3.2;
-/// With more messages than this in sight, names stand only beside their arrows: whoever wants to read zooms in.
+/// With more visible messages than this, only the first of `WAYS` is tried.
 const SEARCHED_MAX: usize = 150;
-/// How a name is written: whether right beside its arrow or further off with a hairline, and in how many lines.
+/// Whether a label is next to its arrow (or else has a leader line), and its number of lines.
 type Way = (bool, usize);
-/// The ways, each for what found no room by those before it.
+/// Placements in order of preference.
 const WAYS: [Way; 4] = [(true, 1), (true, 2), (false, 1), (false, 2)];
-/// Where along its arrow a name may stand.
+/// Candidate positions, as fractions of the arrow's length.
 const SHARES: [f32; 17] =
     [0.5, 0.44, 0.56, 0.38, 0.62, 0.33, 0.67, 0.28, 0.72, 0.23, 0.77, 0.18, 0.82, 0.14, 0.86, 0.1, 0.9];
-/// How far off its arrow a name may stand that has a hairline, in pixels.
+/// Candidate lengths of a leader line, in pixels.
 const OFFS: [f32; 9] = [14.0, 20.0, 28.0, 40.0, 54.0, 70.0, 90.0, 112.0, 140.0];
-/// How far from its name the hairline ends, in pixels.
+/// Gap between a leader line and its label, in pixels.
 const AIR: f32 = 3.0;
 
 impl Sheet<'_> {
-    /// Names the messages: beside their arrows, or where there is no room, further off with a hairline.
     pub(super) fn draw_arrow_labels(&mut self) {
         if self.gap < GAP_LEAST {
             return;
@@ -48,11 +45,11 @@ impl Sheet<'_> {
         let mut said: BTreeSet<(RecordId, &str)> = BTreeSet::new();
         let wanted: Vec<(&ArrowPlace, String)> =
             arrows.iter().filter_map(|arrow| Some((arrow, self.name_of(arrow)?))).collect();
-        // Several messages may leave in one event, and say different things.
+        // One event may send several messages with different labels.
         let sends: Vec<RecordId> = wanted.iter().map(|(arrow, _)| self.trace.message(arrow.message).send).collect();
         let last = if wanted.len() > SEARCHED_MAX { 1 } else { WAYS.len() };
         let slanted = if wanted.len() <= SLANTED_MAX { WAYS[0] } else { WAYS[2] };
-        // A multicast is one event: its label stands once.
+        // A multicast is labelled only once.
         for way in &WAYS[..last] {
             for ((arrow, name), send) in wanted.iter().zip(&sends) {
                 if !said.contains(&(*send, name)) && self.name_arrow(arrow, name, *way, *way == slanted) {
@@ -64,7 +61,7 @@ impl Sheet<'_> {
         self.scene.named = (named as u32, wanted.len() as u32);
     }
 
-    /// The name of a message in sight that is to bear it.
+    /// An arrow's label, or `None` if it should have none.
     fn name_of(&self, arrow: &ArrowPlace) -> Option<String> {
         if arrow.link || arrow.copy > 1 {
             return None;
@@ -79,7 +76,7 @@ impl Sheet<'_> {
         wanted.then(|| self.run.message_label(arrow.message)).filter(|name| !name.is_empty())
     }
 
-    /// Writes a message's name near its arrow or off it; whether there was room.
+    /// Labels an arrow and returns whether there was room.
     fn name_arrow(&mut self, arrow: &ArrowPlace, text: &str, (near, lines): Way, slanted: bool) -> bool {
         let ink = Self::word_ink(self.trace.message(arrow.message).from);
         if slanted && self.write_along(arrow, text, self.ground(text, LABEL), ink) {
@@ -99,7 +96,7 @@ impl Sheet<'_> {
         let line = if self.down { ((x, rect.y), (x, rect.y + rect.h)) } else { ((rect.x, y), (rect.x + rect.w, y)) };
         let half = LABEL.size * 0.6 * texts.len() as f32;
         self.scene.labels.push(LabelPlace { of: (arrow.message, arrow.copy), line, half });
-        // Lines begin, or end, where they are next to the arrow.
+        // Align the lines on the side that faces the arrow.
         let is_before = !self.down && lines > 1 && x < x_at(arrow, y);
         let face = if is_before { Face { anchor: Anchor::End, ..LABEL } } else { LABEL };
         for (i, text) in texts.into_iter().enumerate() {
@@ -118,7 +115,7 @@ impl Sheet<'_> {
     fn near_arrow(&mut self, arrow: &ArrowPlace, size: (f32, f32)) -> Option<Rect> {
         let sides = [(1.0, 5.0), (1.0, 9.0), (-1.0, 5.0), (-1.0, 9.0), (1.0, 14.0), (-1.0, 14.0)];
         let places = SHARES.into_iter().flat_map(|share| sides.map(|(side, off)| (share, side, off)));
-        // Beyond the lanes that it joins it would belong to another one.
+        // Outside the lanes that the arrow joins, the label would seem to belong to another arrow.
         let (top, bottom) = (arrow.from.1.min(arrow.to.1), arrow.from.1.max(arrow.to.1));
         let belongs = |rect: &Rect| {
             let middle = rect.y + rect.h / 2.0;
@@ -129,7 +126,7 @@ impl Sheet<'_> {
         self.room.place(places.filter(belongs))
     }
 
-    /// Writes a name along its arrow, where that is long and flat enough; whether it did.
+    /// Writes a slanted label if the arrow is long and flat enough, and returns whether it did.
     fn write_along(&mut self, arrow: &ArrowPlace, text: &str, (w, h): (f32, f32), ink: Ink) -> bool {
         let (dx, dy) = (arrow.to.0 - arrow.from.0, arrow.to.1 - arrow.from.1);
         let length = dx.hypot(dy).max(0.001);
@@ -164,18 +161,18 @@ impl Sheet<'_> {
         false
     }
 
-    /// A place further off, with a hairline that touches no mark and no text.
+    /// Takes a place further from the arrow and draws a leader line to it.
     fn off_arrow(&mut self, arrow: &ArrowPlace, size: (f32, f32)) -> Option<Rect> {
         let (rect, from, to) = self.clear_off(arrow, size)?;
         let ink = Self::word_ink(self.trace.message(arrow.message).from);
-        // Clear of the text: before a number it would be a minus.
+        // Leave a gap, or the line would look like a minus sign.
         let to = short_of(from, to, AIR);
         self.put(Shape::Line { from, to, width: 0.7, dash: None }, ink, 0.7);
         self.room.take(rect);
         Some(rect)
     }
 
-    /// Such a place, and where the hairline begins and ends.
+    /// A free place whose leader line avoids marks and texts, and the two ends of that line.
     fn clear_off(&self, arrow: &ArrowPlace, size: (f32, f32)) -> Option<(Rect, Point, Point)> {
         let (beside, between) = (beside(arrow, size), between(&self.scene.lanes, self.plot.y, self.gap));
         let (dx, dy) = (arrow.to.0 - arrow.from.0, arrow.to.1 - arrow.from.1);
@@ -193,7 +190,7 @@ impl Sheet<'_> {
     }
 }
 
-/// A name in two lines, about as long as each other; nothing if it is one word.
+/// Splits a label into two balanced lines; `None` for a single word.
 fn in_two_lines(text: &str) -> Option<Vec<String>> {
     let width = |text: &str| font::text_width(text, LABEL.size, LABEL.bold);
     let breaks = text.match_indices(' ').map(|(at, _)| (&text[..at], &text[at + 1..]));
@@ -202,7 +199,7 @@ fn in_two_lines(text: &str) -> Option<Vec<String>> {
     Some(vec![first.to_string(), second.to_string()])
 }
 
-/// Rectangles beside an arrow, touching it nowhere: by which share of it, on which side, and how far off.
+/// Returns a function from (fraction along the arrow, side, distance) to a rectangle beside the arrow.
 fn beside(arrow: &ArrowPlace, (w, h): (f32, f32)) -> impl Fn(f32, f32, f32) -> Rect + use<> {
     let (from, dx, dy) = (arrow.from, arrow.to.0 - arrow.from.0, arrow.to.1 - arrow.from.1);
     let length = (dx * dx + dy * dy).sqrt().max(0.001);
@@ -216,7 +213,7 @@ fn beside(arrow: &ArrowPlace, (w, h): (f32, f32)) -> impl Fn(f32, f32, f32) -> R
     }
 }
 
-/// Moves a place into the middle between two lanes, where they are so near that a text fits nowhere else.
+/// Returns a function that centres a rectangle between two lanes if they are too close for any other position.
 fn between(lanes: &[f32], top: f32, gap: f32) -> impl Fn(Rect) -> Rect {
     move |rect| {
         if gap > rect.h * NARROW {
@@ -228,7 +225,7 @@ fn between(lanes: &[f32], top: f32, gap: f32) -> impl Fn(Rect) -> Rect {
     }
 }
 
-/// Where an arrow is at a height.
+/// An arrow's x coordinate at `y`.
 fn x_at(arrow: &ArrowPlace, y: f32) -> f32 {
     let (from, to) = (arrow.from, arrow.to);
     if (to.1 - from.1).abs() < 1.0 { from.0 } else { from.0 + (to.0 - from.0) * (y - from.1) / (to.1 - from.1) }

@@ -1,4 +1,4 @@
-//! Messages: slanted lines from their true sending to their true end.
+//! Message arrows, from the send to the receipt or loss.
 
 use super::super::index::Arrow;
 use super::super::marks::{head, short_of};
@@ -11,11 +11,11 @@ use lightcone_trace::frame::FlightFrame;
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, RecordId};
 use std::collections::BTreeMap;
 
-/// How strongly an arrow is drawn that begins or ends on a collapsed lane.
+/// Opacity of an arrow that is routine or touches a collapsed lane.
 const FAINT: f32 = 0.35;
-/// How far before a lane the cross of a message stands at most, as a share of the distance of two lanes.
+/// Minimum distance between a lost message's cross and the receiver's lane, as a fraction of the lane spacing.
 const LOST_BEFORE: f32 = 0.2;
-/// How strongly one is drawn that neither begins nor ends in sight.
+/// Opacity of an arrow with both ends outside the view.
 const PASSES: f32 = 0.3;
 
 /// A message's line, ready to be drawn.
@@ -26,7 +26,7 @@ struct Line {
     alpha: f32,
     dash: Option<(f32, f32)>,
     lost: bool,
-    /// Where the receiver took it in, if it waited there because of a pause.
+    /// Where the receiver handled the message, if a pause delayed that.
     taken_in: Option<Point>,
     place: ArrowPlace,
 }
@@ -48,7 +48,7 @@ impl Sheet<'_> {
         for line in &lines {
             self.room.take_line(line.from, line.to, (line.place.message, line.place.copy));
         }
-        // What fades lies under what does not.
+        // Draw faded arrows first, below the others.
         for faded in [true, false] {
             for line in lines.iter().filter(|line| (line.alpha < 1.0) == faded) {
                 self.draw_line(line);
@@ -69,9 +69,9 @@ impl Sheet<'_> {
         let lost = end.kind == Kind::Drop;
         let from = self.place_of(arrow.origin);
         let receiver = if lost { self.receiver(arrow)? } else { end.node };
-        // Where its mark stands: beside the lane, maybe, where several things happen at once.
+        // The mark may be offset from its lane in a stack.
         let goal = if lost { self.lane(receiver) } else { self.place_of(arrow.end).1 };
-        // When the network brought it: a frame that was sent again has its own time, which nobody wrote down.
+        // The arrival time. For a retransmitted frame, only the time of its end is recorded.
         let due_us = if arrow.link { end.at_us } else { self.trace.message(arrow.message).due_us };
         let waited = !lost && arrow.copy == 1 && self.was_paused(receiver, due_us, end.at_us);
         let to = if waited {
@@ -79,7 +79,7 @@ impl Sheet<'_> {
         } else if lost {
             let flight = (due_us.max(send.at_us + 1) - send.at_us) as f32;
             let share = if arrow.link { 0.55 } else { (end.at_us - send.at_us) as f32 / flight };
-            // What was lost at the very end has its cross right before the lane, however far that is.
+            // A message lost on arrival gets its cross just before the lane, however long the arrow is.
             let most = (1.0 - self.gap * LOST_BEFORE / (goal - from.1).abs().max(1.0)).max(0.5);
             (self.x_of(arrow.end), from.1 + (goal - from.1) * share.clamp(0.1, most))
         } else {
@@ -113,18 +113,16 @@ impl Sheet<'_> {
         Some(Line { from, to, sender: send.node, alpha, dash, lost, taken_in, place })
     }
 
-    /// Whether something neither begins nor ends in sight.
+    /// Whether a range extends past both edges of the view.
     fn passes(&self, from: f32, to: f32) -> bool {
         from < self.plot.x && to > self.plot.x + self.plot.w
     }
 
-    /// Whether a message is wanted in the picture.
     fn shows(&self, link: bool, message: MessageId) -> bool {
         let hidden = &self.view.hidden;
         hidden.is_empty() || !hidden.contains(&sort_of_message(self.run, Some(message), link))
     }
 
-    /// Where something was on its way to.
     fn receiver(&self, arrow: &Arrow) -> Option<NodeId> {
         if arrow.message == NONE {
             self.run.link_peer(arrow.origin)
@@ -133,7 +131,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Whether a process was paused at a time, until another.
+    /// Whether a message that arrived at `from_us` had to wait for a paused process until `until_us`.
     fn was_paused(&self, node: NodeId, from_us: u64, until_us: u64) -> bool {
         let mut paused = false;
         for record in self.index.changes().iter().map(|&id| self.trace.record(id)) {
@@ -223,7 +221,7 @@ impl Sheet<'_> {
         self.room.take(Rect { x: x - r, y: y - r, w: 2.0 * r, h: 2.0 * r });
     }
 
-    /// One causal path between the two chosen events.
+    /// Highlights one causal path between the two selected events.
     pub(super) fn draw_path(&mut self) {
         let [Some(a), Some(b)] = self.view.chosen else { return };
         if !self.has_lane(a) || !self.has_lane(b) {
@@ -237,7 +235,7 @@ impl Sheet<'_> {
     }
 }
 
-/// Second copies are dashed, what the link layer adds is dotted.
+/// Duplicates are dashed, link-layer frames dotted.
 fn dashes(link: bool, copy: u16) -> Option<(f32, f32)> {
     if link { Some((1.5, 3.0)) } else { (copy > 1).then_some((6.0, 4.0)) }
 }

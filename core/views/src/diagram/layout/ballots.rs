@@ -7,9 +7,8 @@ use super::{Face, PLAIN, Sheet};
 use lightcone_trace::frame::Ballot;
 use lightcone_trace::{Kind, NodeId, Record, RecordId};
 
-/// The names in ballots.
 const NAME: Face = Face { size: 10.0, bold: true, anchor: Anchor::Start, ..PLAIN };
-/// Room for a hook or a cross before the name, and around both, in pixels.
+/// Width of the tick or cross, and the tag's padding, in pixels.
 const SIGN: f32 = 9.0;
 const AROUND: f32 = 3.0;
 /// How far the middle of a tag may be above and below its lane, as a share of the distance between lanes.
@@ -17,10 +16,10 @@ const AROUND: f32 = 3.0;
 const REACH: (f32, f32) = (0.4, 0.25);
 
 impl Sheet<'_> {
-    /// The ballots in sight, each as near to where it arrived as there is room.
+    /// Draws each visible vote as close to its receipt as possible.
     pub(super) fn draw_ballots(&mut self) {
         let all = self.drawn();
-        // What others say is news, and gets its room first; that who stands is for itself goes without saying.
+        // Received votes are placed first: they are more informative than the candidate's own.
         for kind in [Kind::Receive, Kind::Send] {
             for &(id, record) in all.iter().filter(|(_, record)| record.kind == kind) {
                 if let Some((voter, yes)) = self.ballot(&record).filter(|_| !self.is_ahead(id)) {
@@ -31,7 +30,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Whose vote a record brings, and whether it says yes. Who stands is for itself when it begins to ask.
+    /// The voter, and whether the vote is granted. A candidate votes for itself when it requests votes.
     fn ballot(&self, record: &Record) -> Option<(NodeId, bool)> {
         match (record.kind, self.run.ballot(record.message)?) {
             (Kind::Send, Ballot::Stands) => Some((record.node, true)),
@@ -60,7 +59,7 @@ impl Sheet<'_> {
         let ink = Self::word_ink(candidate);
         let nearest = (x.clamp(place.x, place.x + w), y.clamp(place.y, place.y + h));
         self.put(Shape::Line { from: (x, y), to: nearest, width: 1.2, dash: None }, ink, alpha);
-        // What has stepped back is outlined: pale letters on a pale ground could not be read.
+        // Faded tags are outlined, since pale text on a pale fill is unreadable.
         let filled = yes && alpha >= 1.0;
         let (ground, on) = if filled { (ink, Ink::Paper) } else { (Ink::Paper, ink) };
         self.put(Shape::Fill(place), ground, alpha);
@@ -69,7 +68,7 @@ impl Sheet<'_> {
             let points = vec![(x, y), (x + w, y), (x + w, y + h), (x, y + h)];
             self.put(Shape::Outline { points, width: 1.0 }, ink, alpha);
         }
-        // What follows is read from left to right, whichever way the time runs.
+        // The tag's content reads left to right in both orientations.
         let upright = if self.down { place.turned() } else { place };
         self.draw_hook_or_cross((upright.x + AROUND + 3.0, upright.y + upright.h / 2.0), yes, on, alpha);
         let words = Rect { x: upright.x + SIGN + AROUND, w: upright.w - SIGN - 2.0 * AROUND, ..upright };
@@ -120,7 +119,7 @@ mod tests {
                 _ => None,
             });
             let names: Vec<&str> = names.collect();
-            // Where time is even all of it is one instant: then a majority is to be read, and whoever comes later may find no room.
+            // On a linear axis the votes almost coincide. A majority must be visible; later votes may not fit.
             assert!(["S1", "S2", "S3"].iter().all(|name| names.contains(name)), "{names:?}");
         }
     }

@@ -1,4 +1,4 @@
-//! The state that matters in a lab, as a band along each lane: a colour and a word.
+//! Bands along the lanes, which show each process's state with a colour and a word.
 
 use super::super::scene::{Rect, Shape};
 use super::super::theme::{Ink, TONES};
@@ -23,7 +23,7 @@ impl Sheet<'_> {
         (self.gap * 0.085).clamp(2.0, 6.0)
     }
 
-    /// The bands, under everything that happens on their lanes.
+    /// Draws the bands. Call it before drawing events.
     pub(super) fn draw_bands(&mut self) {
         let end = self.plot.x + self.plot.w;
         let now = self.x_of_now().unwrap_or(f32::MAX);
@@ -48,7 +48,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Says what the bands mean, where there is room for a word.
+    /// Labels the bands that are long enough.
     pub(super) fn draw_band_words(&mut self) {
         for Stretch { node, from, to, band } in std::mem::take(&mut self.bands) {
             let text = band.text();
@@ -88,7 +88,7 @@ mod tests {
         let index = Index::of(&run);
         let first: Vec<BandChange> = changes(&run).into_iter().filter(|c| c.node == 0).collect();
         let at = |c: &BandChange| run.trace().record(c.record).at_us;
-        // P1 holds its message from its sending until everybody has acknowledged it.
+        // P1 holds its message until all processes have acknowledged it.
         let tone = |c: &BandChange| c.band.map(|b| b.tone);
         assert_eq!(first.iter().map(|c| (at(c), tone(c))).collect::<Vec<_>>(), [(10_000, Some(3)), (30_000, None)]);
         assert_eq!(index.band(0, first[0].record - 1), None);

@@ -1,4 +1,4 @@
-//! A line over the lanes: what lies before it is inside.
+//! A cut, drawn as a line across the lanes. Events before the line are inside the cut.
 
 use super::super::scene::{Point, Shape};
 use super::super::theme::Ink;
@@ -9,7 +9,7 @@ use lightcone_trace::{MessageId, NO_NODE, NodeId, RecordId};
 const HANDLE: f32 = 6.5;
 
 impl Sheet<'_> {
-    /// Whether a message runs backwards over the line.
+    /// Whether a message is received inside the cut but sent outside it.
     pub(super) fn runs_backwards(&self, message: MessageId) -> bool {
         self.view.cut.as_ref().is_some_and(|cut| cut.backwards.contains(&message))
     }
@@ -44,7 +44,7 @@ impl Sheet<'_> {
         self.scene.handles = places;
     }
 
-    /// Where the line crosses a lane: as near to where it is wanted as the events allow that it parts.
+    /// Where the cut crosses a lane: the requested position, clamped between the events that it separates.
     fn cut_place(&self, node: NodeId, (units, bound): (f64, RecordId)) -> f32 {
         let wanted = self.x(units);
         if self.is_dense() {

@@ -11,13 +11,13 @@ use lightcone_trace::causality::is_event;
 use lightcone_trace::{Kind, Record, RecordId};
 use std::rc::Rc;
 
-/// How far the ring of an event that somebody points at, or that breaks a rule, stands off its mark.
+/// Distance between a mark and its highlight ring.
 const RING: f32 = 9.5;
-/// The letters of the chosen events.
+/// Style of the letters "a" and "b" at the selected events.
 const LETTER: Face = Face { size: 14.0, bold: true, ..LABEL };
-/// How far off its event a letter may stand, in pixels from the mark.
+/// Candidate distances between a mark and its letter, in pixels.
 const LETTER_OFF: [f32; 4] = [6.0, 15.0, 24.0, 34.0];
-/// Most hits of a search that are drawn in the density picture.
+/// Maximum number of search hits drawn in a dense view.
 const HITS_MAX: usize = 400;
 
 impl Sheet<'_> {
@@ -37,7 +37,7 @@ impl Sheet<'_> {
         Rc::clone(&self.drawn)
     }
 
-    /// How far a ring around an event stands off its mark, where it has one that stays.
+    /// Room needed for an event's highlight ring; 0 if it has none.
     fn ring(&self, id: RecordId) -> f32 {
         if self.view.ringed.contains(&id) || self.view.lit.contains(&id) { RING } else { 0.0 }
     }
@@ -53,7 +53,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Finds places for the letters of the chosen events, before all other texts.
+    /// Places the letters of the selected events. They take priority over other labels.
     pub(super) fn place_letters(&mut self) {
         let [a, b] = self.view.chosen;
         for (id, letter) in [(a, "a"), (b, "b")] {
@@ -71,7 +71,7 @@ impl Sheet<'_> {
                 let sides = [x - w / 2.0, x + off * 0.7, x - off * 0.7 - w];
                 sides.into_iter().flat_map(move |x| [(x, y - off - h), (x, y + off)])
             });
-            // Nearer to another lane it would belong to that.
+            // A letter closer to another lane would seem to belong to that lane.
             let half = self.gap / 2.0;
             let near = places.filter(|(_, at)| (at + h / 2.0 - y).abs() <= half);
             let place = self.room.place(near.map(|(x, y)| Rect { x, y, w, h }));
@@ -81,7 +81,7 @@ impl Sheet<'_> {
 
     pub(super) fn draw_events(&mut self) {
         let all = self.drawn();
-        // What ticks is drawn last, and found first, where several share a place.
+        // Events that advance the clock are drawn on top and win hit tests.
         for ticking in [false, true] {
             for &(id, record) in all.iter().filter(|(_, r)| is_event(r) == ticking) {
                 self.draw_event(id, &record);
@@ -90,7 +90,7 @@ impl Sheet<'_> {
         self.scene.events.reverse();
     }
 
-    /// Only what changes a status, and what was searched for: for the density picture.
+    /// Draws only status changes and search hits, for a dense view.
     pub(super) fn draw_changes(&mut self) {
         for id in self.index.changes().to_vec() {
             let record = *self.trace.record(id);
@@ -151,7 +151,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Whether a clock is covered.
+    /// Whether a clock is hidden for a question.
     fn is_veiled(&self, id: RecordId) -> bool {
         self.view.veil.is_some_and(|from| id >= from)
     }
@@ -165,7 +165,7 @@ impl Sheet<'_> {
             ClockLabels::None => None,
             ClockLabels::Own => {
                 let (before, after) = self.run.own_clock(id)?;
-                // A receive that waits changes nothing, and would only say the same again.
+                // A held-back message leaves the clock unchanged, so do not repeat it.
                 let says = record.kind == Kind::Send || before != after;
                 says.then(|| clock::short(&after))
             }
@@ -183,7 +183,7 @@ impl Sheet<'_> {
         let has_clock = |r: &Record| is_event(r) || (own && r.kind == Kind::Deliver);
         let all: Vec<(RecordId, Record)> = self.drawn().iter().copied().filter(|(_, r)| has_clock(r)).collect();
         let comparable = self.run.scenario().lab.spec().own_clock.is_none();
-        // Whoever is chosen gets room first.
+        // Selected events are labelled first.
         let view = self.view;
         let important = |id: &RecordId| view.focus == Some(*id) || view.chosen.contains(&Some(*id));
         let (first, rest): (Vec<_>, Vec<_>) = all.into_iter().partition(|(id, _)| important(id));
@@ -193,7 +193,7 @@ impl Sheet<'_> {
             }
             let cone = self.cone(id);
             let Some(text) = self.clock_text(id, &record) else { continue };
-            // What the protocol itself believes, where that is not what has happened.
+            // The protocol's own clock, if it differs from the correct one.
             let wrong =
                 self.run.own_clock(id).map(|(_, own)| own).filter(|own| Some(own) != self.run.observed(id).as_ref());
             match wrong.filter(|_| comparable && !self.is_veiled(id) && self.view.labels != ClockLabels::Lamport) {
@@ -222,7 +222,7 @@ impl Sheet<'_> {
             (x - w / 2.0, above - 2.0 * self.r),
             (x - 2.0, above - 2.0 * self.r),
         ];
-        // A little further off, where nothing else is meant; but not on the lane.
+        // Fallback positions further away, but not on the lane.
         let lane = self.lane(self.trace.record(id).node);
         let further = [4.0, 10.0].into_iter().flat_map(|off| {
             let (left, right) = (x - r - off - w, x + r + off);

@@ -1,4 +1,4 @@
-//! What lies under the events: lanes, cuts, pauses, cones, density.
+//! The background: lanes, partitions, pauses, light cones and density.
 
 use super::super::index::is_drawn;
 use super::super::scene::{Anchor, Rect, Shape};
@@ -11,17 +11,17 @@ use lightcone_trace::{Act, Kind, NodeId, RecordId};
 /// Width of a column of the density picture, in pixels.
 const COLUMN_PX: f32 = 2.0;
 
-/// A word for a stretch, to be placed when it is known where the arrows are.
+/// A label for a period, placed after the arrows.
 pub(super) struct StatusLabel {
     from: f32,
     to: f32,
-    /// Where it may stand across the lanes, the best place first.
+    /// Candidate y coordinates, best first.
     heights: Vec<f32>,
     text: &'static str,
     ink: Ink,
 }
 
-/// A stretch of a lane in one status, in places along the axis.
+/// An x range in which a process keeps one status.
 struct Stretch {
     from: f32,
     to: f32,
@@ -30,7 +30,7 @@ struct Stretch {
 }
 
 impl Sheet<'_> {
-    /// Stretches of one lane, from changes of its status.
+    /// Splits a lane at its status changes.
     fn stretches(&self, node: NodeId) -> Vec<Stretch> {
         let mut stretches = Vec::new();
         let (mut from, mut status, mut since) = (self.x_of_time(0), Status::Up, 0);
@@ -99,7 +99,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Says what a stretch means, where no arrow crosses it.
+    /// Places the status labels where no arrow crosses them.
     pub(super) fn draw_status_labels(&mut self) {
         for label in std::mem::take(&mut self.status_labels) {
             let face = Face { bold: true, anchor: Anchor::Middle, ..PLAIN };
@@ -120,7 +120,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Hatches the ground between neighbouring lanes that a partition keeps apart.
+    /// Hatches the space between neighbouring lanes that a partition separates.
     pub(super) fn draw_partitions(&mut self) {
         let changes: Vec<RecordId> = self.index.changes().to_vec();
         let is_cut = |&&id: &&RecordId| matches!(self.trace.record(id).kind, Kind::Partition | Kind::Heal);
@@ -146,7 +146,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// The light cones of the event in focus, as washes along the lanes.
+    /// Shades the light cones of the event in focus.
     pub(super) fn draw_cones(&mut self) {
         let Some(focus) = self.view.focus.filter(|&f| self.has_lane(f)) else { return };
         if self.trace.record(focus).stamp == lightcone_trace::NONE {
@@ -196,14 +196,14 @@ impl Sheet<'_> {
         }
     }
 
-    /// Many events: each column says by its strength how many there are.
+    /// Draws a histogram of events on each lane.
     pub(super) fn draw_density(&mut self) {
         let lanes = self.scene.lanes.len();
         let columns = (self.plot.w / COLUMN_PX).ceil() as usize + 1;
         let mut counts = vec![0u32; lanes * columns];
         let thin: Vec<bool> = (0..lanes).map(|lane| self.is_collapsed(lane as NodeId)).collect();
         let (mut first, end) = self.visible;
-        // There may be a hundred thousand: each column is found once, and its records are only counted.
+        // There may be 100,000 records, so find each column's bounds instead of each record's position.
         for column in 0..columns {
             let right = self.view.from
                 + f64::from((column + 1) as f32 * COLUMN_PX / self.plot.w) * (self.view.to - self.view.from);

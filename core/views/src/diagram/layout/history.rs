@@ -1,7 +1,8 @@
-//! A history of operations as an interval chart: a row for each client, a bar from each call to its return, and on the bars the
-//! instants at which the operations took effect, numbered and joined in the order that was found.
+//! A history as an interval chart: one row per client and one bar from each call to its return. The linearization
+//! points are numbered and joined in the order found.
 //!
-//! Only the order of calls and returns counts for a verdict, so the axis has no even time: each bar is as long as its words need.
+//! Only the order of calls and returns affects the verdict, so the axis is not to scale: bars stretch to fit their
+//! labels.
 
 mod axis;
 mod rows;
@@ -18,45 +19,44 @@ use rows::{has_heirs, rows};
 pub use shown::shown_of_history;
 use std::collections::BTreeSet;
 
-/// Height of a row, and in it the baseline of the words and the bar, in pixels from its top.
+/// Row height, then the offsets of the label's baseline and of the bar within the row.
 const ROW_PX: f32 = 46.0;
 const WORDS_PX: f32 = 13.0;
 const BAR_TOP_PX: f32 = 18.0;
 const BAR_PX: f32 = 14.0;
-/// Height of the name of a key over its rows, of the line with times, of a line with faults, and of one that says where it breaks.
+/// Heights of the lines for a key heading, the times, a fault and the violation's label.
 const KEY_PX: f32 = 24.0;
 const TIMES_PX: f32 = 22.0;
 const FAULT_PX: f32 = 20.0;
 const BREAK_PX: f32 = 18.0;
-/// What stays free around everything, and between a name and its row.
+/// Outer margin, and the gap between a name and its row.
 const MARGIN_PX: f32 = 12.0;
 const GAP_PX: f32 = 12.0;
-/// Size of letters.
+/// Font sizes.
 const SIZE_PX: f32 = 12.0;
 const TICK_PX: f32 = 11.0;
-/// Longest name, as a share of the picture, and in pixels; so much it may always have.
+/// Names may take this fraction of the picture's width, clamped to the pixel limits below.
 const NAME_SHARE_MAX: f32 = 0.28;
 const NAME_WIDTH_MAX: f32 = 160.0;
 const NAME_WIDTH_MIN: f32 = 90.0;
-/// Longest words of an operation, in pixels.
+/// Maximum width of an operation's label, in pixels.
 const WORDS_WIDTH_MAX: f32 = 240.0;
-/// Radius of a numbered instant.
+/// Radius of a linearization point.
 const POINT_PX: f32 = 8.5;
-/// Least distance between two times.
+/// Minimum distance between two time labels.
 const TICK_DISTANCE_PX: f32 = 84.0;
-/// How far the bar of an operation that never returned goes on, dashed, at least.
+/// Room for the dashed tail of an operation that never returned.
 const TAIL_PX: f32 = 30.0;
-/// How plain what comes behind the break stays.
+/// Opacity of operations that the search did not reach.
 const PALE: f32 = 0.4;
 
-/// What is said of an operation by its bar.
+/// An operation's role in a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Sign {
-    /// Nothing.
     Plain,
-    /// It fits nowhere.
+    /// It fits nowhere in the order.
     Broken,
-    /// It is why another one fits nowhere.
+    /// It conflicts with a broken operation.
     Against,
 }
 
@@ -66,51 +66,50 @@ struct Bar {
     operation: usize,
     words: String,
     sign: Sign,
-    /// Whether it changes anything.
+    /// Filled bar: the operation is not read-only.
     full: bool,
-    /// Whether the search has come to it.
+    /// Whether the search reached it.
     reached: bool,
-    /// From its call to its return; or as far as its words go, where it never returned.
+    /// The bar runs from call to return, or to the end of its label if there is no return.
     from: f32,
     to: f32,
-    /// How far the dashes of an operation without return go.
+    /// End of the dashed tail, if the operation never returned.
     tail: Option<f32>,
     /// Top of its row.
     y: f32,
 }
 
-/// A chart, worked out once; parts of the picture are laid out as they are asked for.
+/// The geometry of a chart, computed once. Visible parts are laid out on demand.
 #[derive(Clone, Debug, Default)]
 pub struct HistoryMap {
     bars: Vec<Bar>,
-    /// Names at the left, with the tops of their rows; headings are bold.
+    /// Row labels: top, text, and whether it is a heading.
     names: Vec<(f32, String, bool)>,
-    /// For each order its instants: where, and the number.
+    /// Per order: the position and number of each point.
     orders: Vec<Vec<(Point, usize)>>,
-    /// Times of calls and returns.
+    /// Time labels: x and text.
     times: Vec<(f32, String)>,
-    /// Faults: from where to where, on which line, and what.
+    /// Start x, end x, line and label of each fault.
     faults: Vec<(f32, f32, usize, String)>,
-    /// Where the longest prefix that has an order ends, and what it is.
+    /// Position and label of the end of the longest valid prefix.
     breaks: Option<(f32, String)>,
-    /// Size of what scrolls.
+    /// Size of the scrolling area.
     width: f32,
     height: f32,
 }
 
-/// A part of the chart, and how it is looked at.
+/// The viewport and selection of a chart.
 #[derive(Clone, Copy, Debug)]
 pub struct HistoryLook {
-    /// What has been scrolled away at the left and at the top, in pixels.
+    /// Scroll offset in pixels.
     pub scroll: Point,
     /// Width and height in pixels.
     pub size: (f32, f32),
-    /// The chosen operation.
     pub chosen: Option<usize>,
 }
 
 impl HistoryMap {
-    /// Works out where everything stands: the operations of each judgement, one under the other.
+    /// Positions the operations, with one group of rows per judgement.
     pub fn new(history: &History, judgements: &[Judgement]) -> HistoryMap {
         let mut map = HistoryMap::default();
         for judgement in judgements {
@@ -119,7 +118,7 @@ impl HistoryMap {
             for &n in &judgement.operations {
                 let mut operation = history.operations[n].clone();
                 if judgements.len() > 1 {
-                    // It stands over the rows.
+                    // The heading already shows the key.
                     operation.key = None;
                 }
                 let by = if heirs { format!("{}: ", operation.process) } else { String::new() };
@@ -161,14 +160,14 @@ impl HistoryMap {
         map
     }
 
-    /// Height of what stands over the rows.
+    /// Height of the header above the rows.
     fn head(&self) -> f32 {
         let lines = self.faults.iter().map(|(_, _, line, _)| line + 1).max().unwrap_or(0);
         let times = if self.times.is_empty() { 0.0 } else { TIMES_PX };
         MARGIN_PX + times + lines as f32 * FAULT_PX + if self.breaks.is_some() { BREAK_PX } else { 0.0 }
     }
 
-    /// Where the rows begin at the left, in a picture of some width.
+    /// Left edge of the rows in a viewport of the given width.
     fn left(&self, width: f32) -> f32 {
         let room = (width * NAME_SHARE_MAX).clamp(NAME_WIDTH_MIN, NAME_WIDTH_MAX);
         let names = self.names.iter().filter(|(.., heading)| !heading);
@@ -176,12 +175,12 @@ impl HistoryMap {
         MARGIN_PX + wide.min(room) + GAP_PX
     }
 
-    /// Width and height of the whole chart, in pixels, where a part of it is so wide.
+    /// Size of the whole chart in pixels, for a viewport of the given width.
     pub fn extent(&self, width: f32) -> Point {
         (self.left(width) + self.width + MARGIN_PX, self.head() + self.height + MARGIN_PX)
     }
 
-    /// The bar of an operation with its words, in the picture.
+    /// Bounds of an operation's bar and label in the viewport.
     pub fn place(&self, look: &HistoryLook, operation: usize) -> Option<Rect> {
         let bar = self.bars.iter().find(|bar| bar.operation == operation)?;
         let (x, y) = self.origin(look);
@@ -204,7 +203,7 @@ impl HistoryMap {
         (self.left(look.size.0) - look.scroll.0, self.head() - look.scroll.1)
     }
 
-    /// Lays out a part.
+    /// Lays out the visible part.
     pub fn lay_out(&self, look: &HistoryLook) -> Scene {
         let (left, head) = (self.left(look.size.0), self.head());
         let plot = Rect { x: left, y: head, w: (look.size.0 - left).max(0.0), h: (look.size.1 - head).max(0.0) };
@@ -246,7 +245,7 @@ impl HistoryMap {
         scene
     }
 
-    /// Times, faults, rows with their names, and where it breaks.
+    /// Draws times, faults, rows, row labels and the violation line.
     fn ground(&self, scene: &mut Scene, look: &HistoryLook, plot: Rect) {
         let (x, y) = self.origin(look);
         let (right, bottom) = (plot.x + plot.w, (y + self.height).min(plot.y + plot.h));
@@ -305,10 +304,10 @@ impl HistoryMap {
             let line =
                 Shape::Line { from: (at, plot.y - BREAK_PX), to: (at, bottom), width: 1.6, dash: Some((5.0, 4.0)) };
             fix(scene, line, Ink::Bad, 1.0);
-            // At whichever side there is room.
+            // Put the label on the side that has room.
             let wide = text_width(words, SIZE_PX, true);
             let before = at - plot.x > wide + 8.0;
-            // A small picture has none on either side: then the words end with it.
+            // If neither has, align it with the right edge.
             let behind = (at + 6.0).min(look.size.0 - MARGIN_PX / 2.0 - wide).max(0.0);
             let (place, anchor) = if before { (at - 6.0, Anchor::End) } else { (behind, Anchor::Start) };
             fix(scene, text((place, plot.y - 6.0), SIZE_PX, true, anchor, words.clone()), Ink::Bad, 1.0);
@@ -340,7 +339,7 @@ impl Bar {
         }
     }
 
-    /// How much room its words take.
+    /// Width of the label, with padding.
     fn room(&self) -> f32 {
         text_width(&self.words, SIZE_PX, true) + 8.0
     }
@@ -366,7 +365,7 @@ impl Bar {
             put(scene, fill, ink, alpha * if bold { 0.25 } else { 0.4 }, part);
         }
         if let Some(tail) = self.tail {
-            // Nobody knows when it was over: the end is open.
+            // The operation never returned, so leave the bar open.
             put(scene, Shape::Fill(Rect { x: to - 1.5, y: top + 1.5, w: 3.0, h: BAR_PX - 3.0 }), Ink::Paper, 1.0, part);
             for edge in [top, top + BAR_PX] {
                 let line = Shape::Line { from: (to, edge), to: (x + tail, edge), width: 1.2, dash: Some((4.0, 4.0)) };
@@ -414,7 +413,7 @@ fn order(judgement: &Judgement, bars: &[Bar], axis: &Axis) -> Vec<(Point, usize)
     judgement.order.iter().enumerate().filter_map(point).collect()
 }
 
-/// Where the first order breaks, and what that means.
+/// Position and label of the first violation.
 fn broken_at(judgement: &Judgement, bars: &[Bar]) -> Option<(f32, String)> {
     if judgement.verdict != Verdict::No || judgement.consistency == Consistency::Sequential {
         return None;
@@ -424,7 +423,7 @@ fn broken_at(judgement: &Judgement, bars: &[Bar]) -> Option<(f32, String)> {
     Some((bar.to, format!("{} up to here", judgement.consistency.verdict())))
 }
 
-/// Times of calls, as many as have room.
+/// Labels for as many call times as fit.
 fn times(history: &History, bars: &[Bar]) -> Vec<(f32, String)> {
     let mut calls: Vec<(f32, u64)> =
         bars.iter().filter_map(|bar| Some((bar.from, history.operations[bar.operation].invoked.at_us?))).collect();
@@ -440,7 +439,7 @@ fn times(history: &History, bars: &[Bar]) -> Vec<(f32, String)> {
     calls.into_iter().map(|(x, at_us)| (x, format!("{} ms", millis_text(at_us)))).collect()
 }
 
-/// Faults on as few lines as they need.
+/// Packs the faults into as few lines as possible.
 fn faults(history: &History, axis: &Axis) -> Vec<(f32, f32, usize, String)> {
     let mut ends: Vec<f32> = Vec::new();
     let mut placed = Vec::new();
@@ -456,19 +455,19 @@ fn faults(history: &History, axis: &Axis) -> Vec<(f32, f32, usize, String)> {
     placed
 }
 
-/// Lays out a whole chart, as wide and as high as it is.
+/// Lays out a whole chart at its natural size.
 pub fn lay_out_history(history: &History, judgements: &[Judgement]) -> Scene {
     let map = HistoryMap::new(history, judgements);
     let size = map.extent(f32::MAX);
     map.lay_out(&HistoryLook { scroll: (0.0, 0.0), size, chosen: None })
 }
 
-/// Puts what scrolls.
+/// Adds a shape that is clipped to the scrolling area.
 fn put(scene: &mut Scene, shape: Shape, ink: Ink, alpha: f32, part: Option<Part>) {
     scene.items.push(Item { shape, ink, alpha, clipped: true, part });
 }
 
-/// Puts what stays, or is cut off by hand.
+/// Adds an unclipped shape.
 fn fix(scene: &mut Scene, shape: Shape, ink: Ink, alpha: f32) {
     scene.items.push(Item { shape, ink, alpha, clipped: false, part: None });
 }

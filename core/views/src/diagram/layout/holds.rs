@@ -7,7 +7,7 @@ use lightcone_base::json::millis_text;
 
 /// Height of a bar, in pixels.
 const BAR: f32 = 3.0;
-/// Most bars under one another: more would reach the next lane.
+/// Maximum number of stacked bars; more would reach the next lane.
 const LEVELS_MAX: usize = 4;
 /// Shortest bar worth drawing, in pixels.
 const SHORTEST: f32 = 3.0;
@@ -35,7 +35,7 @@ impl Sheet<'_> {
             let bar = self.draw_hold(&hold, from, to, level);
             bars.extend(bar.map(|bar| (hold, bar)));
         }
-        // When it is known where all bars are, none is written over.
+        // Label last, so that no label covers a bar.
         for (hold, bar) in bars {
             self.label_hold(&hold, &bar);
         }
@@ -99,7 +99,7 @@ mod tests {
             _ => None,
         });
         let found: Vec<&str> = texts.filter(says).collect();
-        // Everybody has it 10 ms after it left, and an acknowledgement from everybody 10 ms later.
+        // The message arrives after 10 ms, and all acknowledgements 10 ms later.
         assert!(found.contains(&"waits 20 ms") && found.contains(&"waits 10 ms"), "{found:?}");
     }
 }

@@ -1,5 +1,5 @@
-//! A log of another program as a space-time diagram: on the logical axis, since a log has no times that mean the same at every
-//! host. What happened in which order at a host is its lane; arrows are the messages that the clocks prove.
+//! An imported log as a space-time diagram. The axis is logical, since hosts share no clock. Each host has a lane;
+//! messages are inferred from the vector clocks.
 
 mod cut;
 mod steps;
@@ -16,76 +16,71 @@ use lightcone_imports::{Execution, Placed};
 use lightcone_trace::{Kind, NodeId};
 use steps::Steps;
 
-/// Distance of two steps in a whole picture, in pixels.
+/// Default distance between steps.
 pub const LOG_STEP_PX: f32 = 34.0;
-/// Distance of two lanes in it, in pixels.
+/// Default distance between lanes.
 pub const LOG_LANE_PX: f32 = 64.0;
 /// Distance of a collapsed lane from the next one, in pixels.
 const COLLAPSED_PX: f32 = 26.0;
-/// Radius of a mark, and what stays free around the plot, in pixels.
+/// Radius of a mark, and the margin around the plot.
 const MARK_PX: f32 = 5.0;
 const MARGIN_PX: f32 = 24.0;
 /// Room over the lanes for the numbers of steps, in pixels.
 const HEAD_PX: f32 = 34.0;
 /// Room between a name and its lane, in pixels.
 const GAP_PX: f32 = 16.0;
-/// Size of letters, in pixels.
+/// Font sizes.
 const NAME_PX: f32 = 13.0;
 const TICK_PX: f32 = 11.0;
-/// A number stands at every so manieth step, or more seldom where they would come closer than this, in pixels.
+/// Steps between ticks. A multiple is used if ticks would be closer than `TICK_DISTANCE_PX`.
 const TICK_STEPS: u32 = 5;
 const TICK_DISTANCE_PX: f32 = 60.0;
-/// Longest name that is written in full, in pixels, and as a share of the picture.
+/// Maximum width of a name, in pixels and as a fraction of the picture.
 const NAME_WIDTH_MAX: f32 = 220.0;
 const NAME_SHARE_MAX: f32 = 0.3;
-/// From this distance of two steps on, in pixels, events say what happened.
+/// Minimum step width at which events are labelled.
 const WORDS_FROM_PX: f32 = 84.0;
-/// Distance of two steps in a picture of a whole log that says what happened, and how wide it is at most, in pixels.
+/// Step width of a labelled export, and the maximum total width at which it is used.
 const WORDED_PX: f32 = 110.0;
 const WORDED_MAX_PX: f32 = 2_400.0;
-/// How plain what has nothing to do with the chosen event stays.
+/// Opacity of events concurrent with the selected one.
 const PALE: f32 = 0.25;
 
-/// Where the events of an execution stand, worked out once; parts of the picture are laid out as they are asked for.
+/// The geometry of an execution, computed once. Visible parts are laid out on demand.
 #[derive(Clone, Debug)]
 pub struct LogMap {
     placed: Vec<Placed>,
-    /// Numbers of events by their steps, and for each step where it begins among them.
+    /// Event indices sorted by step. `begins` has the offset of each step.
     by_step: Vec<u32>,
     begins: Vec<u32>,
-    /// What each event is.
     kinds: Vec<Kind>,
-    /// Whether arrows meet an event from over its lane alone: then there is room for words under it.
+    /// Per event: whether all its arrows are above the lane, which leaves room for a label below.
     under: Vec<bool>,
-    /// From which event to which, and whether the log has the sending itself.
+    /// Source event, target event, and whether the send itself was logged.
     arrows: Vec<(u32, u32, bool)>,
-    /// Where each step stands.
     axis: Steps,
 }
 
-/// A part of the picture, and how it is looked at.
+/// The viewport, zoom and selection of a log diagram.
 #[derive(Clone, Debug)]
 pub struct LogLook<'a> {
-    /// Distance of two steps, in pixels.
     pub step_px: f32,
-    /// Distance of two lanes, in pixels.
     pub lane_px: f32,
-    /// What has been scrolled away at the left and at the top, in pixels.
+    /// Scroll offset in pixels.
     pub scroll: Point,
     /// Width and height in pixels.
     pub size: (f32, f32),
-    /// Hosts whose lanes are collapsed, by their numbers.
+    /// Indices of the hosts whose lanes are collapsed.
     pub collapsed: &'a [u32],
-    /// The chosen event, whose light cones are shown, and the one that it is compared with.
+    /// The selected event, whose light cones are shown, and the event to compare it with.
     pub chosen: [Option<u32>; 2],
-    /// Events that were found, in the order of their numbers.
+    /// Search hits, sorted.
     pub found: &'a [u32],
-    /// A line over the lanes.
     pub cut: Option<&'a LogCut>,
 }
 
 impl LogMap {
-    /// Works out where everything stands.
+    /// Computes the steps and arrows of an execution.
     pub fn new(execution: &Execution) -> LogMap {
         let placed = execution.placed();
         let mut by_step: Vec<u32> = (0..placed.len() as u32).collect();
@@ -117,8 +112,8 @@ impl LogMap {
         LogMap { placed, by_step, begins, kinds, under, arrows, axis: Steps::even(steps) }
     }
 
-    /// Tells a story: stretches of steps in which no message is sent or received are folded, but for those that begin with the steps
-    /// that are named. Without a story all steps have the same room.
+    /// Sets the axis. `Some` folds runs of steps without messages, except those that start at the listed steps. `None`
+    /// spaces all steps evenly.
     pub fn tell(&mut self, story: Option<&[u32]>) {
         let Some(opened) = story else {
             self.axis = Steps::even(self.steps());
@@ -132,27 +127,27 @@ impl LogMap {
         self.axis = Steps::story(&busy, opened);
     }
 
-    /// The first step of the folded stretch in which an event lies, if it lies in one.
+    /// The first step of the fold that hides an event, if any.
     pub fn folded(&self, event: u32) -> Option<u32> {
         self.axis.fold_of(self.step(event)).map(|fold| fold.from)
     }
 
-    /// How many steps have room: all of them where nothing is folded.
+    /// Length of the axis in step widths.
     pub fn length(&self) -> f32 {
         self.axis.length()
     }
 
-    /// Where a step stands, counted in steps of the picture from its left.
+    /// Position of a step, in step widths from the left.
     pub fn place_of(&self, step: u32) -> f32 {
         self.axis.place(step)
     }
 
-    /// The first step that stands behind a place, counted in steps of the picture from its left.
+    /// The first step after a position, which is given in step widths.
     pub fn behind(&self, place: f32) -> u32 {
         self.axis.behind(place).min(self.steps())
     }
 
-    /// How many events have one of these steps.
+    /// Number of events in steps `from..=to`.
     fn count(&self, from: u32, to: u32) -> u32 {
         let begin = |step: u32| self.begins.get(step as usize).copied().unwrap_or(self.by_step.len() as u32);
         begin(to + 1) - begin(from)
@@ -168,12 +163,12 @@ impl LogMap {
         self.placed[event as usize].step
     }
 
-    /// The events of other hosts of which one is the first at its host to know.
+    /// The remote events that the host learns of at this event, each with whether it is the send itself.
     pub fn heard(&self, event: u32) -> &[(u32, bool)] {
         &self.placed[event as usize].heard
     }
 
-    /// Width and height of the whole picture, in pixels, where a part of it is so wide.
+    /// Size of the whole picture in pixels.
     pub fn extent(&self, execution: &Execution, look: &LogLook<'_>) -> (f32, f32) {
         let frame = Frame::new(execution, look);
         let width = frame.plot.x + self.length() * look.step_px + MARGIN_PX;
@@ -185,13 +180,13 @@ impl LogMap {
         Frame::new(execution, look).plot.x
     }
 
-    /// Where an event stands in the whole picture, in pixels.
+    /// Position of an event in the whole picture, in pixels.
     pub fn place(&self, execution: &Execution, look: &LogLook<'_>, event: u32) -> Point {
         let whole = LogLook { scroll: (0.0, 0.0), ..look.clone() };
         Frame::new(execution, &whole).at(self, execution, event)
     }
 
-    /// Lays out a part.
+    /// Lays out the visible part.
     pub fn lay_out(&self, execution: &Execution, look: &LogLook<'_>) -> Scene {
         let frame = Frame::new(execution, look);
         let mut scene = Scene {
@@ -202,7 +197,7 @@ impl LogMap {
             clip: Some(frame.clip),
             ..Scene::default()
         };
-        // Marks and lines may reach into the part from outside.
+        // Marks and lines may extend into the viewport from outside.
         let place = look.scroll.0 / look.step_px;
         let first = self.axis.behind(place).saturating_sub(2);
         let last = self.axis.behind(place + frame.plot.w / look.step_px + 3.0);
@@ -272,7 +267,7 @@ impl LogMap {
         }
     }
 
-    /// A message. Where the log lacks its sending, it comes from the last event before that, and is dashed.
+    /// Draws a message. If its send was not logged, the arrow is dashed and starts at the preceding event.
     fn arrow(
         &self,
         scene: &mut Scene,
@@ -316,7 +311,7 @@ impl LogMap {
     }
 }
 
-/// Lays out an execution as a whole: as wide as its longest chain of events, or as its story, and as high as it has hosts.
+/// Lays out a whole execution at its natural size. `story` folds steps without messages.
 pub fn lay_out_log(execution: &Execution, story: bool) -> Scene {
     let mut map = LogMap::new(execution);
     map.tell(story.then_some(&[]));
@@ -330,7 +325,7 @@ pub fn lay_out_log(execution: &Execution, story: bool) -> Scene {
         found: &[],
         cut: None,
     };
-    // A short one has room for what happened.
+    // A short log has room for event labels.
     if map.length() * WORDED_PX <= WORDED_MAX_PX {
         look.step_px = WORDED_PX;
     }
@@ -338,7 +333,7 @@ pub fn lay_out_log(execution: &Execution, story: bool) -> Scene {
     map.lay_out(execution, &look)
 }
 
-/// Where things stand on the screen.
+/// The screen geometry of one viewport.
 struct Frame<'a, 'b> {
     look: &'a LogLook<'b>,
     names: Vec<String>,
@@ -371,7 +366,7 @@ impl<'a, 'b> Frame<'a, 'b> {
         self.look.collapsed.contains(&host)
     }
 
-    /// Where a place is, counted in steps of the picture.
+    /// Converts step widths to an x coordinate.
     fn x(&self, place: f32) -> f32 {
         self.plot.x + (place - 0.5) * self.look.step_px - self.look.scroll.0
     }
@@ -380,7 +375,7 @@ impl<'a, 'b> Frame<'a, 'b> {
         (self.x(map.axis.place(map.step(event))), self.lanes[execution.events[event as usize].host as usize])
     }
 
-    /// The ink of an event, and how plain it is.
+    /// The colour and opacity of an event.
     fn tone(&self, execution: &Execution, event: u32) -> (Ink, f32) {
         let own = Ink::Process(tone(execution, event));
         match self.look.chosen[0] {
@@ -392,13 +387,13 @@ impl<'a, 'b> Frame<'a, 'b> {
         }
     }
 
-    /// A break of the axis for each idle stretch, which says how much it folds. Where the words about them stand.
+    /// Draws each fold with its number of events. Returns the x ranges of the labels.
     fn folds(&self, scene: &mut Scene, map: &LogMap) -> Vec<(f32, f32)> {
         let (top, bottom) = (self.clip.y, (self.clip.y + self.clip.h).min(self.plot.y + self.plot.h + 14.0));
         let mut taken: Vec<(f32, f32)> = Vec::new();
         for fold in map.axis.folds() {
             let place = map.axis.place(fold.from);
-            // What a person has opened has its length again, and a mark at its beginning to fold it.
+            // An expanded fold keeps a mark at its start, so that it can be collapsed again.
             let x = self.x(if fold.open { place - 0.5 } else { place });
             if x < self.plot.x || x > self.look.size.0 - MARGIN_PX * 0.5 {
                 continue;
@@ -420,7 +415,7 @@ impl<'a, 'b> Frame<'a, 'b> {
         taken
     }
 
-    /// Numbers of steps, lanes, and whose they are.
+    /// Draws step numbers, lanes and host names.
     fn ground(&self, scene: &mut Scene, execution: &Execution, map: &LogMap, steps: std::ops::RangeInclusive<u32>) {
         let end = (self.x(map.length()) + 0.5 * self.look.step_px).min(self.look.size.0).max(self.plot.x);
         let (top, bottom) = (self.clip.y, self.clip.y + self.clip.h);
@@ -459,19 +454,19 @@ fn tone(execution: &Execution, event: u32) -> u8 {
     (execution.events[event as usize].host % u32::from(TONES)) as u8
 }
 
-/// A text on one line, with its end left out where it is too long.
+/// Puts a text on one line and truncates it to `room` pixels with an ellipsis.
 pub(super) fn fitted(text: &str, size: f32, bold: bool, room: f32) -> String {
     let mut short: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     if text_width(&short, size, bold) <= room {
         return short;
     }
-    // A text may be as long as a file; no character is narrower than a tenth of its size.
+    // Cut huge texts first. No character is narrower than a tenth of the font size.
     short = short.chars().take((room / size * 10.0) as usize).collect();
     while text_width(&short, size, bold) > room - size && short.pop().is_some() {}
     short + "…"
 }
 
-/// Puts what scrolls: messages and events, with all that is at them.
+/// Adds a shape that is clipped to the scrolling area.
 fn put_clipped(scene: &mut Scene, shape: Shape, ink: Ink, alpha: f32, part: Option<Part>) {
     scene.items.push(Item { shape, ink, alpha, clipped: true, part });
 }

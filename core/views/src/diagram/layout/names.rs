@@ -7,16 +7,15 @@ use super::{Face, Sheet};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::Status;
 
-/// Size of a name.
+/// Font sizes for open and collapsed lanes.
 const SIZE: f32 = 13.0;
-/// Size of the name of a collapsed lane.
 const SIZE_THIN: f32 = 10.0;
-/// Height of the row of names, where time runs downwards.
+/// Height of the row of names when time runs downwards.
 const ROW: f32 = 38.0;
 /// Widest column of names, in pixels and as a share of the picture.
 const COLUMN_MAX: (f32, f32) = (170.0, 0.3);
 
-/// Room for the names before the time begins.
+/// Room for the names before the start of the axis.
 pub(super) fn head(names: &[String], view: &View) -> f32 {
     if view.orientation == Orientation::Down {
         return ROW;
@@ -27,7 +26,7 @@ pub(super) fn head(names: &[String], view: &View) -> f32 {
     (widest + beside).min(view.width * COLUMN_MAX.1).min(COLUMN_MAX.0)
 }
 
-/// As much of a text as there is room for.
+/// Truncates a text to `room` pixels; `None` if it already fits.
 fn shortened(text: &str, room: f32, size: f32) -> Option<String> {
     if font::text_width(text, size, true) <= room {
         return None;
@@ -67,7 +66,7 @@ impl Sheet<'_> {
         let is_short = short.is_some();
         let text = short.unwrap_or_else(|| name.clone());
         let (w, h) = self.ground(&text, face);
-        // A picture of what is seen has nobody who could.
+        // An exported picture is not interactive.
         let is_copy = self.view.seen_us.is_some() && self.view.now_us.is_none();
         let opens = self.view.millimetres.is_none() && !is_copy;
         let x = match (self.down, opens) {
@@ -77,7 +76,7 @@ impl Sheet<'_> {
         };
         let words = self.words(Rect { x, y: lane - h / 2.0, w, h }, text, face);
         let faint = thin || self.frame.processes[index].status == Status::Crashed;
-        // A lane that is silent has nothing to open, and on paper nobody opens any.
+        // A lane that is thin only because it is idle cannot be expanded.
         if opens && (!thin || self.view.collapsed.contains(&node)) {
             self.put_fixed(self.fold_arrow(x - 8.5, lane, size / SIZE, thin), Self::ink_of(node), 1.0);
         }
@@ -86,7 +85,7 @@ impl Sheet<'_> {
         self.scene.names.push(NamePlace { node, rect, shortened: is_short });
     }
 
-    /// Points down where a lane is open, and to the right where it is collapsed.
+    /// A triangle that points down if the lane is open, and right if it is collapsed.
     fn fold_arrow(&self, x: f32, y: f32, scale: f32, thin: bool) -> Shape {
         let (half, deep) = (4.6 * scale, 3.2 * scale);
         Shape::Polygon(if thin == self.down {

@@ -1,4 +1,4 @@
-//! What processes are asked for, beside the marks of the requests: where no message says it.
+//! Request labels, for labs in which no message shows what was requested.
 
 use super::super::scene::Rect;
 use super::{LABEL, Sheet};
@@ -6,7 +6,7 @@ use lightcone_tables::Value;
 use lightcone_trace::{Act, Kind, RecordId};
 
 impl Sheet<'_> {
-    /// The requests in sight, each with its first argument, over its mark.
+    /// Labels each visible request with its operation and first argument.
     pub(super) fn draw_request_words(&mut self) {
         if !self.run.scenario().lab.spec().diagram.label_requests {
             return;
@@ -17,7 +17,7 @@ impl Sheet<'_> {
             let (w, h) = self.ground(&text, LABEL);
             let (x, y) = self.place_of(id);
             let over = y - self.r * 2.0 - h;
-            // Over the mark that hovers there, or beside it.
+            // Above the request's mark, or beside it.
             let level = y - self.r * 2.0 - h / 2.0;
             let aside = self.r + 3.0;
             let places = [

@@ -1,4 +1,4 @@
-//! What only keeps a system going, folded: a light stroke on the lane for each mark, and no arrow. What matters comes out by itself.
+//! Draws routine events as light ticks without arrows. Routine messages that matter are unfolded automatically.
 
 use super::super::index::{Index, is_drawn};
 use super::super::scene::{EventPlace, Part, Shape};
@@ -7,13 +7,13 @@ use super::Sheet;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, Record, RecordId, Trace};
 
-/// Most records that are looked through for the ways by which an event knows of others.
+/// Maximum number of records that `news` searches.
 const LOOK_BACK: u32 = 4_000;
 /// Half the length of a stroke, in radii of a mark.
 const STROKE: f32 = 0.75;
 
-/// Lanes that are a thin line: those that a person has collapsed, and where all that will be in sight is known, those on which
-/// nothing but routine happens.
+/// Lanes drawn as a thin line: those the user collapsed and, once the whole visible range is known, those with only
+/// routine events.
 pub(super) fn thin_lanes(run: &Run, index: &Index, view: &View, visible: (RecordId, RecordId)) -> Vec<NodeId> {
     let mut thin = view.collapsed.clone();
     let trace = run.trace();
@@ -36,8 +36,7 @@ pub(super) fn thin_lanes(run: &Run, index: &Index, view: &View, visible: (Record
     thin
 }
 
-/// The routine messages by which the chosen events know last of each other process: each process's last event in the past of
-/// the chosen one, and the message that brought the news.
+/// The routine messages that brought the selected events their latest knowledge of each other process.
 pub(super) fn brought_out(trace: &Trace, index: &Index, view: &View) -> Vec<MessageId> {
     if !view.folded {
         return Vec::new();
@@ -48,7 +47,7 @@ pub(super) fn brought_out(trace: &Trace, index: &Index, view: &View) -> Vec<Mess
     all
 }
 
-/// The messages that brought an event the last news of each other process.
+/// The messages that brought an event its latest knowledge of each other process.
 fn news(trace: &Trace, event: RecordId) -> Vec<MessageId> {
     let node = trace.record(event).node;
     let mut known: Vec<Option<RecordId>> = vec![None; trace.width()];
@@ -72,21 +71,20 @@ fn news(trace: &Trace, event: RecordId) -> Vec<MessageId> {
 }
 
 impl Sheet<'_> {
-    /// Whether a routine message is shown as any other: it matters for what is chosen, or its loss had a consequence.
+    /// Whether a routine message is unfolded, because a selected event depends on it or its loss caused a timeout.
     pub(super) fn stands_out(&self, message: MessageId) -> bool {
         self.view.folded && (self.brought_out.contains(&message) || self.index.was_missed(message))
     }
 
-    /// Whether a message is folded.
     pub(super) fn is_folded_message(&self, message: MessageId) -> bool {
         self.view.folded && self.index.is_routine_message(message) && !self.stands_out(message)
     }
 
-    /// Whether a record is folded into the rhythm of its lane.
+    /// Whether a record is drawn as a tick instead of a mark.
     pub(super) fn is_folded(&self, id: RecordId, record: &Record) -> bool {
         let view = self.view;
         let pointed = |id| view.focus == Some(id) || view.chosen.contains(&Some(id));
-        // Whoever shows the link layer wants to see it.
+        // The link layer is only visible on request, so never fold it.
         let is_link =
             || matches!(record.kind, Kind::Link | Kind::Drop) && sort_of_record(self.run, record) == Some(LINK_LAYER);
         self.view.folded
@@ -98,12 +96,12 @@ impl Sheet<'_> {
             && !(record.message != NONE && self.stands_out(record.message))
     }
 
-    /// Whether a record has a mark of its own.
+    /// Whether a record gets a full mark.
     pub(super) fn stands(&self, id: RecordId, record: &Record) -> bool {
         !self.is_folded(id, record) && !self.index.leaves_out(id)
     }
 
-    /// The rhythm of each lane.
+    /// Draws the ticks of folded events.
     pub(super) fn draw_rhythm(&mut self) {
         if !self.view.folded {
             return;

@@ -8,15 +8,15 @@ use super::super::{Axis, Fold, LOGICAL_STEP};
 use super::{Face, PLAIN, Sheet, within};
 use lightcone_base::json::millis_text;
 
-/// Least distance between two ticks in pixels, with time to the right and downwards.
+/// Minimum distance between two ticks, with time to the right and downwards.
 const TICK_PX: [f32; 2] = [92.0, 46.0];
 /// Finest distance between ticks on the compressed axis, in microseconds.
 const TICK_US_MIN: f64 = 100.0;
-/// Most ticks that are tried for one step size.
+/// Maximum number of ticks tried for one step size.
 const TICKS_MAX: f64 = 2_000.0;
 /// Preferred smallest step between ticks, as a share of the time between two gaps.
 const TICK_FINE: f64 = 0.08;
-/// Least distance between two times, in pixels.
+/// Minimum distance between two time labels, in pixels.
 const TICK_AIR: f32 = 12.0;
 /// Distance between the labels and the plot, in pixels.
 const OFF_PLOT: f32 = 11.0;
@@ -115,7 +115,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// Draws up to `left` ticks between two times, the roundest first, with a step of at least `fine` times the stretch.
+    /// Draws up to `left` ticks in a time range, roundest first. The step is at least `fine` times the range.
     fn draw_ticks_in(
         &mut self,
         (first, last): (f64, f64),

@@ -1,56 +1,55 @@
-//! Marks that would lie on one another stand across their lane, each at its own instant.
+//! Stacks overlapping marks across their lane, without moving them in time.
 //!
-//! A mark takes the first level on which it touches no earlier one. A pile of marks that touch has its middle on the lane: the
-//! first on top, what comes later under it. What asks and what answers hovers over the pile. Where a pile would reach the next
-//! lane it is pressed together, and says how many there are.
+//! A mark takes the first level on which it touches no earlier one. Each pile is centred on the lane, with the first
+//! mark on top and requests and replies above it. A pile that would reach the next lane is compressed and shows a
+//! count.
 
 use super::super::scene::Rect;
 use super::super::theme::Ink;
 use super::{LABEL, Sheet};
 use lightcone_trace::{Kind, NodeId, RecordId};
 
-/// Least distance of two marks on one level, in radii.
+/// Minimum distance between two marks on one level, in radii.
 const APART: f32 = 2.2;
-/// Distance of two levels, in radii.
+/// Distance between levels, in radii.
 const LEVEL: f32 = 2.3;
-/// The same of what hovers.
+/// Distance between levels of requests and replies, in radii.
 const HOVER: f32 = 1.5;
-/// Most of the distance between two lanes that a pile takes.
+/// Maximum height of a pile, as a fraction of the lane spacing.
 const SHARE: f32 = 0.62;
-/// Levels nearer than this, in radii, hide marks: then the pile says how many it has.
+/// A pile shows a count if its levels are closer than this many radii.
 const PRESSED: f32 = 1.3;
 
-/// Least distance between two lanes at which a number beside a pile belongs to no other lane, in pixels.
+/// Minimum lane spacing for counts, in pixels. Below it, a count could be mistaken for another lane's.
 const COUNTED: f32 = 48.0;
 
-/// How far off their lanes marks stand.
+/// Offsets of marks from their lanes.
 #[derive(Debug, Default)]
 pub(super) struct Stacks {
     first: RecordId,
     offs: Vec<f32>,
-    /// Piles in which marks hide one another: where, on which lane, how high above it, and how many there are.
+    /// Compressed piles: x, lane, offset of the top, and number of marks.
     pressed: Vec<(f32, NodeId, f32, usize)>,
 }
 
 impl Stacks {
-    /// How far off its lane a record's mark stands; 0 for what is not in sight.
+    /// A mark's offset from its lane; 0 outside the view.
     pub(super) fn off(&self, id: RecordId) -> f32 {
         id.checked_sub(self.first).and_then(|i| self.offs.get(i as usize)).copied().unwrap_or(0.0)
     }
 }
 
-/// A mark on a lane.
 #[derive(Clone, Copy)]
 struct Mark {
     id: RecordId,
     x: f32,
 }
 
-/// Marks in the order of their places, each with its level.
+/// Marks sorted by x, each with its level.
 #[derive(Default)]
 struct Levels {
     marks: Vec<(Mark, usize)>,
-    /// Where the last mark of each level stands.
+    /// The x of the last mark on each level.
     last: Vec<f32>,
 }
 
@@ -64,7 +63,6 @@ impl Levels {
         self.marks.push((mark, level));
     }
 
-    /// The marks nearer than this to a place.
     fn near(&self, x: f32, apart: f32) -> impl Iterator<Item = &(Mark, usize)> {
         let first = self.marks.partition_point(|(mark, _)| mark.x <= x - apart);
         self.marks[first..].iter().take_while(move |(mark, _)| mark.x < x + apart)
@@ -75,20 +73,20 @@ impl Levels {
 #[derive(Default)]
 struct Pile {
     standing: Levels,
-    /// What asks and what answers.
+    /// Requests and replies.
     hovering: Levels,
-    /// Where the last one stands, once there is one.
+    /// The x of the last mark.
     end: Option<f32>,
 }
 
 impl Sheet<'_> {
-    /// Finds the places of all marks in sight.
+    /// Computes the offsets of all visible marks.
     pub(super) fn stack_marks(&mut self) {
         let (first, end) = self.visible;
         self.stacks = Stacks { first, offs: vec![0.0; (end - first) as usize], pressed: Vec::new() };
         let apart = self.r * APART;
         let mut piles: Vec<Pile> = (0..self.scene.lanes.len()).map(|_| Pile::default()).collect();
-        // A boot is the end of its lane, and in nobody's way.
+        // A boot mark only caps the lane and hides nothing.
         for &(id, record) in self.drawn().iter().filter(|(_, record)| record.kind != Kind::Boot) {
             let lane = usize::from(record.node);
             let x = self.x_of(id);
@@ -114,7 +112,7 @@ impl Sheet<'_> {
         for (mark, level) in marks {
             self.stacks.offs[(mark.id - self.stacks.first) as usize] = off(*level);
         }
-        // What hovers stands over the highest mark near it.
+        // Requests and replies go above the highest mark nearby.
         for (mark, level) in &pile.hovering.marks {
             let under = pile.standing.near(mark.x, self.r * APART);
             let top = under.map(|(_, level)| off(*level)).fold(0.0, f32::min);
@@ -129,7 +127,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// How many marks a pile has in which they hide one another.
+    /// Labels each compressed pile with its number of marks.
     pub(super) fn draw_counts(&mut self) {
         for (x, node, up, count) in std::mem::take(&mut self.stacks.pressed) {
             let text = format!("×{count}");

@@ -1,7 +1,7 @@
-//! A diagram that plays: a line runs along the time, what it has passed is there, and messages run along their arrows.
+//! Animated diagrams: a cursor sweeps along the axis and reveals shapes, while messages travel along their arrows.
 //!
-//! Everything follows from places: what stands at some part of the way appears when the line is there. So it plays on every axis,
-//! and a program that knows no animation shows the whole picture.
+//! Timing depends only on positions, so it works on every axis. A `part` is the cursor's progress from 0 to 1. Viewers
+//! without animation show the complete picture.
 
 use super::super::font::text_width;
 use super::super::scene::{Anchor, ArrowPlace, Item, Part, Point, Rect, Scene, Shape};
@@ -9,30 +9,29 @@ use super::super::theme::{Ink, Theme};
 use super::n;
 use std::fmt::Write;
 
-/// How long the whole picture stays before it begins again, in seconds.
+/// How long the complete picture is shown before the animation restarts.
 pub const REST_SECONDS: f32 = 2.0;
-/// Radius of a message under way.
+/// Radius of a message in transit.
 const DOT: f32 = 4.6;
-/// An arrow fainter than this belongs to what only keeps the system going: nothing runs along it.
+/// Arrows fainter than this are routine and get no moving dot.
 const FAINT: f32 = 0.4;
 
-/// When an item is there, as parts of the way.
+/// When an item appears, in terms of the cursor's progress.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Entrance {
     Always,
-    /// From this part on.
     At(f32),
-    /// It grows from the first to the second.
+    /// Grows from the first value to the second.
     Grows(f32, f32),
 }
 
-/// Which part of the way a point stands at.
+/// The progress at which the cursor reaches a point.
 fn part_of(scene: &Scene, p: Point) -> f32 {
     let (start, length) = scene.stretch();
     (scene.along(p).0 - start) / length.max(1.0)
 }
 
-/// The earliest of some points, and the latest.
+/// The minimum and maximum progress of some points.
 fn ends(scene: &Scene, points: &[Point]) -> (f32, f32) {
     let parts = points.iter().map(|p| part_of(scene, *p));
     parts.fold((f32::MAX, f32::MIN), |(first, last), part| (first.min(part), last.max(part)))
@@ -57,7 +56,7 @@ fn entrance(scene: &Scene, item: &Item) -> Entrance {
             return Entrance::At(ends(scene, points).1);
         }
         Shape::Disc { at, .. } | Shape::Ring { at, .. } => return Entrance::At(part_of(scene, *at)),
-        // A label stands with its middle at what it belongs to, or behind it.
+        // A label appears when the cursor reaches its centre.
         Shape::Text { at, size, bold, anchor, text, along, .. } => {
             let half = text_width(text, *size, *bold) / 2.0;
             let to_middle = match anchor {
@@ -72,14 +71,14 @@ fn entrance(scene: &Scene, item: &Item) -> Entrance {
     if last - first < 0.002 { Entrance::At(last) } else { Entrance::Grows(first.max(0.0), last.min(1.0)) }
 }
 
-/// A point of the way from one to another where the line has come to.
+/// Where the cursor crosses a line, clamped to its ends.
 fn between(scene: &Scene, from: Point, to: Point, part: f32) -> Point {
     let (a, b) = (part_of(scene, from), part_of(scene, to));
     let share = if b == a { 1.0 } else { ((part - a) / (b - a)).clamp(0.0, 1.0) };
     (from.0 + (to.0 - from.0) * share, from.1 + (to.1 - from.1) * share)
 }
 
-/// The messages that run along their arrows, each in the ink of its line.
+/// The arrows that get a moving dot, with their colours.
 fn running(scene: &Scene) -> impl Iterator<Item = (&ArrowPlace, Ink)> {
     scene.arrows.iter().enumerate().filter_map(|(i, arrow)| {
         let line = scene.items.iter().find(|item| {
@@ -89,7 +88,7 @@ fn running(scene: &Scene) -> impl Iterator<Item = (&ArrowPlace, Ink)> {
     })
 }
 
-/// The line that runs along the time, at a part of the way.
+/// The ends of the cursor line.
 fn now(scene: &Scene, part: f32) -> (Point, Point) {
     let (start, length) = scene.stretch();
     let x = start + length * part;
@@ -97,11 +96,11 @@ fn now(scene: &Scene, part: f32) -> (Point, Point) {
         let [a, b] = corners(&plot);
         (scene.along(a).1, scene.along(b).1)
     });
-    // Turning a point twice brings it back.
+    // `along` is its own inverse.
     (scene.along((x, top)), scene.along((x, bottom)))
 }
 
-/// The picture when the line has come to a part of its way, from 0 to 1.
+/// The still frame at a progress from 0 to 1.
 pub fn moment(scene: &Scene, part: f32) -> Scene {
     let mut items = Vec::with_capacity(scene.items.len());
     for item in &scene.items {
@@ -126,7 +125,7 @@ pub fn moment(scene: &Scene, part: f32) -> Scene {
     Scene { items, ..scene.clone() }
 }
 
-/// What there is of a line or a rectangle at a part of the way.
+/// Truncates a line or rectangle at the cursor.
 fn cut(scene: &Scene, item: &Item, part: f32) -> Item {
     let mut item = item.clone();
     match &mut item.shape {
@@ -148,10 +147,10 @@ fn cut(scene: &Scene, item: &Item, part: f32) -> Item {
     item
 }
 
-/// How a picture plays.
+/// Writes the SVG animations of a scene.
 pub(super) struct Film<'a> {
     scene: &'a Scene,
-    /// How long the line is on its way, in seconds.
+    /// Duration of one sweep.
     seconds: f32,
 }
 
@@ -160,7 +159,7 @@ impl<'a> Film<'a> {
         Film { scene, seconds }
     }
 
-    /// An attribute that changes: its values, and at which parts of the way.
+    /// An `<animate>` element for (progress, value) steps. `jumps` turns interpolation off.
     fn animate(&self, attribute: &str, steps: &[(f32, String)], jumps: bool) -> String {
         let all = self.seconds + REST_SECONDS;
         let time = |part: f32| (part.clamp(0.0, 1.0) * self.seconds / all * 10_000.0).round() / 10_000.0;
@@ -168,7 +167,7 @@ impl<'a> Film<'a> {
         let values: Vec<&str> = steps.iter().map(|(_, value)| value.as_str()).collect();
         let (times, values) = (times.join(";"), values.join(";"));
         let mode = if jumps { " calcMode=\"discrete\"" } else { "" };
-        // Between two values a time must be 1 at the end.
+        // With interpolation, the last key time must be 1.
         let (times, values) = match steps.last() {
             Some((_, last)) if !jumps => (format!("{times};1"), format!("{values};{last}")),
             _ => (times, values),
@@ -180,7 +179,7 @@ impl<'a> Film<'a> {
         )
     }
 
-    /// From nothing to the whole; the element begins at a place of the text.
+    /// Adds an entrance animation to the element that starts at `out[begin]`.
     pub(super) fn enter(&self, out: &mut String, begin: usize, item: &Item) {
         let moves = match entrance(self.scene, item) {
             Entrance::Always => return,
@@ -207,7 +206,7 @@ impl<'a> Film<'a> {
         };
         match &item.shape {
             Shape::Line { from, to, .. } => {
-                // What grows is its later end.
+                // The later end is the one that moves.
                 let later = part_of(self.scene, *from) <= part_of(self.scene, *to);
                 let end = |shape: &Shape| if let Shape::Line { to, .. } = shape { *to } else { (0.0, 0.0) };
                 let x = [0.0, first, last].map(|part| (part, n(end(&at(part.max(first))).0)));
@@ -220,7 +219,7 @@ impl<'a> Film<'a> {
         }
     }
 
-    /// What moves over the picture, and is not there where nothing moves.
+    /// The moving dots and the cursor, which are invisible without animation.
     pub(super) fn over(&self, theme: Theme) -> String {
         let mut out = String::new();
         for (arrow, ink) in running(self.scene) {

@@ -1,4 +1,4 @@
-//! The picture of an exercise: lanes, events in the order of happening, messages, and nothing of what is asked for.
+//! The picture of an exercise: lanes, events and messages, without the answers.
 
 use super::Pen;
 use super::place::Ground;
@@ -10,25 +10,25 @@ use crate::exercise::{Event, Exercise, Message};
 use lightcone_tables::ExerciseKind;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Radius of an event, and size of the letters beside it.
+/// Radius of an event, and font sizes.
 const MARK: f32 = 4.2;
 const LETTERS: f32 = 10.5;
 const NAME: f32 = 13.0;
-/// Dash and gap of what is no multicast.
+/// Dash pattern of messages other than multicasts.
 const DASH: (f32, f32) = (4.0, 3.0);
-/// Half the side of the ground of a number in its ring.
+/// Half the size of a circled number's bounding box.
 const NUMBER: f32 = 9.5;
-/// How a message is drawn that does not arrive: as if it took so many steps, and over this part of the distance of two lanes.
+/// An unfinished arrow slopes as if it took `OPEN_STEPS` steps, and covers `OPEN_PART` of the lane spacing.
 const OPEN_STEPS: f32 = 2.2;
 const OPEN_PART: f32 = 0.42;
-/// Least distance of an event from the arrows of others: nobody must take them for its own.
+/// Minimum distance between an event and unrelated arrows.
 const CLEAR: f32 = 10.0;
-/// How far an event may be moved for that, in steps: events never change their order.
+/// Shifts to try, in steps. All are below half a step, so events keep their order.
 const MOVES: [f32; 7] = [0.0, 0.12, -0.12, 0.24, -0.24, 0.36, -0.36];
-/// How often all events are looked at for it.
+/// Number of passes in `clear`.
 const ROUNDS: usize = 4;
 
-/// Letters for what the messages say, where that is too long to stand beside each arrow.
+/// Letters that abbreviate message labels, which would not fit beside the arrows.
 pub(super) fn legend(exercise: &Exercise) -> Vec<(char, String)> {
     let mut all: Vec<(char, String)> = Vec::new();
     if exercise.kind != ExerciseKind::States {
@@ -44,7 +44,7 @@ pub(super) fn legend(exercise: &Exercise) -> Vec<(char, String)> {
     all
 }
 
-/// Whether a message is no multicast where those are asked for.
+/// Whether this is a hold-back exercise and the message is not a multicast.
 fn is_aside(exercise: &Exercise, message: &Message) -> bool {
     exercise.kind == ExerciseKind::HoldBack && message.says.is_none()
 }
@@ -55,19 +55,19 @@ struct Figure<'a> {
     ground: Ground,
     places: BTreeMap<&'a str, Point>,
     lanes: BTreeMap<&'a str, f32>,
-    /// Distance of two events, and of two lanes.
+    /// Distance between events; `gap` is the distance between lanes.
     step: f32,
     gap: f32,
 }
 
-/// How far a point is from a line between two others.
+/// Distance from a point to a line segment.
 fn distance(p: Point, a: Point, b: Point) -> f32 {
     let (dx, dy) = (b.0 - a.0, b.1 - a.1);
     let part = (((p.0 - a.0) * dx + (p.1 - a.1) * dy) / (dx * dx + dy * dy).max(1.0)).clamp(0.0, 1.0);
     (p.0 - a.0 - part * dx).hypot(p.1 - a.1 - part * dy)
 }
 
-/// Moves events along their lanes until no message runs through an event that is not its own.
+/// Shifts events along their lanes so that no unrelated arrow runs through them.
 fn clear(exercise: &Exercise, places: &mut BTreeMap<&str, Point>, step: f32) {
     let names: Vec<&str> = places.keys().copied().collect();
     let number = |name: &str| names.iter().position(|known| *known == name);
@@ -105,7 +105,6 @@ fn clear(exercise: &Exercise, places: &mut BTreeMap<&str, Point>, step: f32) {
     places.values_mut().zip(points).for_each(|(place, point)| *place = point);
 }
 
-/// Draws it.
 pub(super) fn draw(exercise: &Exercise, pen: &mut Pen, ground: &Rect, legend: &[(char, String)]) {
     let widest = exercise.lanes.iter().map(|lane| text_width(&lane.process, NAME, true)).fold(0.0, f32::max);
     let left = ground.x + widest + 14.0;
@@ -141,7 +140,7 @@ impl Figure<'_> {
         }
     }
 
-    /// Draws all messages; which, from where and to where.
+    /// Draws the messages. Returns each arrow's message index, start and end.
     fn draw_arrows(&mut self) -> Vec<(usize, Point, Point)> {
         let (exercise, mut drawn, mut open) = (self.exercise, Vec::new(), BTreeSet::new());
         for (i, message) in exercise.messages.iter().enumerate() {
@@ -151,11 +150,11 @@ impl Figure<'_> {
                 self.draw_arrow(message, from, to);
                 drawn.push((i, from, to));
             }
-            // What comes later looks the same for all receivers on one side.
+            // Draw only one unfinished arrow per side, since they would look alike.
             let side = self.lanes.get(message.to.as_str()).map(|lane| (*lane < from.1, message.lost));
             let is_shown = message.received.is_empty() && open.insert((message.sent.as_str(), side));
             if let (true, Some(&lane)) = (is_shown, self.lanes.get(message.to.as_str())) {
-                // It ends before the next lane, where it might be taken for the message of an event there.
+                // Stop before the next lane, or the arrow would seem to end at an event there.
                 let across = lane - from.1;
                 let part = OPEN_PART * self.gap / across.abs().max(self.gap);
                 let to = (from.0 + self.step * OPEN_STEPS * part, from.1 + across * part);
@@ -169,7 +168,7 @@ impl Figure<'_> {
     fn draw_arrow(&mut self, message: &Message, from: Point, to: Point) {
         let dash = is_aside(self.exercise, message).then_some(DASH);
         if from.1 == to.1 {
-            // To oneself: a bow over the lane.
+            // A message to the sender itself is an arc above the lane.
             let high = |part: f32| from.1 - 22.0 * 4.0 * part * (1.0 - part);
             let points = (0..=8).map(|i| i as f32 / 8.0).map(|part| (from.0 + (to.0 - from.0) * part, high(part)));
             let points: Vec<Point> = points.collect();
@@ -210,7 +209,7 @@ impl Figure<'_> {
         }
     }
 
-    /// The numbers of the questions, where each is about one event.
+    /// Marks each event that has its own question with that question's number.
     fn draw_numbers(&mut self) {
         for (i, question) in self.exercise.questions.iter().enumerate() {
             let ([event], Some(number)) = (question.about.as_slice(), i.checked_add(1)) else { continue };
@@ -224,7 +223,7 @@ impl Figure<'_> {
         }
     }
 
-    /// What stands beside an event: its name, where questions speak of it by that, or what else must be known of it.
+    /// An event's label: its extra detail, or its id if questions refer to ids.
     fn name_of(&self, event: &Event) -> Option<String> {
         let by_name = |exercise: &Exercise| exercise.questions.iter().any(|question| question.about.len() > 1);
         event.says.clone().or_else(|| by_name(self.exercise).then(|| event.id.clone()))
@@ -253,7 +252,7 @@ impl Figure<'_> {
         for &(i, from, to) in ends {
             let message = &exercise.messages[i];
             let text = match (self.exercise.kind, &message.says) {
-                // What does not arrive breaks no cut, and tells nobody of a term.
+                // A message that does not arrive affects neither cuts nor terms.
                 (ExerciseKind::Cut | ExerciseKind::States, _) if message.received.is_empty() => continue,
                 (ExerciseKind::Cut, _) => message.id.clone(),
                 (ExerciseKind::HoldBack, Some(letter)) => letter.clone(),

@@ -1,12 +1,12 @@
-//! Where a short text of the picture stands: beside what it belongs to, and in the way of as little as possible.
+//! Places the labels of an exercise's picture with as little overlap as possible.
 
 use crate::diagram::scene::{Point, Rect};
 
-/// What it costs to lie on a text or a mark, and on a line. Each place later in the list costs one more.
+/// Costs of covering a text or mark, and a line. Each candidate also costs its index.
 const ON_TEXT: usize = 1_000;
 const ON_LINE: usize = 12;
 
-/// What ground there is from side to side, and what of it is taken.
+/// The horizontal bounds and the occupied areas.
 pub(super) struct Ground {
     sides: (f32, f32),
     whole: Vec<Rect>,
@@ -26,7 +26,7 @@ impl Ground {
         self.lines.push((from, to));
     }
 
-    /// Takes the best of some places, the first ones being the dearest. One that reaches over a side is moved inwards.
+    /// Takes the cheapest candidate, after moving each within the bounds.
     pub(super) fn best(&mut self, places: impl Iterator<Item = Rect>) -> Option<Rect> {
         let (left, right) = self.sides;
         let places = places.map(|rect| Rect { x: rect.x.min(right - rect.w).max(left), ..rect });

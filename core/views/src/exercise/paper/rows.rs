@@ -1,4 +1,4 @@
-//! The questions of a sheet: a number, what it is about, and room to write or boxes to tick.
+//! The questions of a sheet, with blanks or checkboxes.
 
 use super::{LEADING, MARGIN, PAGE, Pen, SMALL, TEXT, wide};
 use crate::diagram::scene::{Anchor, Point, Shape};
@@ -9,20 +9,20 @@ use lightcone_tables::ExerciseKind;
 
 /// Height of a question: room for handwriting.
 const ROW: f32 = 40.0;
-/// Distance of a question's number and its text, of two columns, and of what stands beside one another.
+/// Gaps between a question's number and its text, between columns, and between fields.
 const NUMBER: f32 = 26.0;
 const COLUMNS: f32 = 26.0;
 const APART: f32 = 6.0;
-/// Side of a box to tick.
+/// Size of a checkbox.
 const BOX: f32 = 11.0;
 
 /// A part of an answer.
 enum Field {
-    /// A word that is printed.
+    /// Fixed text.
     Word(String),
-    /// Room to write, and what belongs there.
+    /// Width and correct answer.
     Blank(f32, String),
-    /// A box, whether it has to be ticked, and what that says.
+    /// A checkbox: whether it is correct, and its label.
     Tick(bool, String),
 }
 
@@ -40,7 +40,7 @@ impl Field {
 pub(super) struct Row {
     head: String,
     fields: Vec<Field>,
-    /// Answers that are as right as the one that is filled in.
+    /// Other correct answers.
     also: String,
 }
 
@@ -50,7 +50,6 @@ impl Row {
     }
 }
 
-/// All questions of an exercise.
 pub(super) fn rows(exercise: &Exercise) -> Vec<Row> {
     exercise.questions.iter().map(|question| row(exercise, question)).collect()
 }
@@ -118,7 +117,7 @@ fn row(exercise: &Exercise, question: &Question) -> Row {
     }
 }
 
-/// How the questions stand: in how many columns, how far the fields are from the number, and whether below the heads.
+/// The layout of the questions. `below` puts the fields under their heading instead of beside it.
 struct Plan {
     columns: usize,
     width: f32,
@@ -142,7 +141,7 @@ fn plan(rows: &[Row]) -> Plan {
     }
 }
 
-/// The lines that say which other answers are right.
+/// The lines that list other correct answers.
 fn also(row: &Row, plan: &Plan, with_answers: bool) -> Vec<String> {
     if !with_answers || row.also.is_empty() {
         return Vec::new();
@@ -161,12 +160,11 @@ fn heights(rows: &[Row], plan: &Plan, with_answers: bool) -> Vec<f32> {
     (0..lines).map(line).collect()
 }
 
-/// Height of all questions.
 pub(super) fn height(rows: &[Row], with_answers: bool) -> f32 {
     heights(rows, &plan(rows), with_answers).iter().sum()
 }
 
-/// Draws all questions from a height on; where they end.
+/// Draws all questions and returns the bottom edge.
 pub(super) fn draw(rows: &[Row], pen: &mut Pen, top: f32, with_answers: bool) -> f32 {
     let plan = plan(rows);
     let heights = heights(rows, &plan, with_answers);

@@ -5,7 +5,7 @@ use crate::diagram::scene::{Anchor, Item, Scene, Shape};
 use crate::diagram::theme::Ink;
 use lightcone_engine::Run;
 
-/// Size of its letters, distance of its lines, and the room above the first and below the last of them, in pixels.
+/// Font size, line height and vertical padding, in pixels.
 const SIZE: f32 = 12.0;
 const LINE: f32 = 16.0;
 const ABOVE: f32 = 8.0;
@@ -13,23 +13,23 @@ const BELOW: f32 = 8.0;
 /// Room on both sides.
 const MARGIN: f32 = 10.0;
 
-/// What stands under a figure: the lab, the scenario's title, the seed, and where the run can be opened, if that is to be said.
+/// The caption of a run: lab, scenario title, seed and an optional link.
 pub fn words(run: &Run, link: Option<&str>) -> String {
     let scenario = run.scenario();
     let lab = scenario.lab.spec().title;
-    // Under its title alone everybody would take it for the run that is built in.
+    // The title alone would suggest the unmodified built-in scenario.
     let changed = if scenario.is_changed() { ", changed" } else { "" };
     let title = if scenario.title.is_empty() { String::new() } else { format!(" {}{changed}.", scenario.title) };
     let link = link.map(|link| format!(" {link}")).unwrap_or_default();
     format!("{lab}.{title} Seed {}.{link}", scenario.seed)
 }
 
-/// How much higher a picture of some width becomes by a caption, in pixels.
+/// The height that a caption adds, in pixels.
 pub fn height(width: f32, text: &str) -> f32 {
     ABOVE + LINE * lines(width, text).len() as f32 + BELOW
 }
 
-/// Puts a caption under a picture, which becomes as much higher as it needs.
+/// Adds a caption below a picture, increasing its height.
 pub fn add(scene: &mut Scene, text: &str) {
     let top = scene.height + ABOVE;
     for (i, text) in lines(scene.width, text).into_iter().enumerate() {
@@ -40,12 +40,11 @@ pub fn add(scene: &mut Scene, text: &str) {
     scene.height += height(scene.width, text);
 }
 
-/// The text of a caption in lines.
 fn lines(width: f32, text: &str) -> Vec<String> {
     broken(text, SIZE, width - 2.0 * MARGIN)
 }
 
-/// A text in lines that fit into so many pixels; a word that is too long by itself is broken.
+/// Wraps a text to `room` pixels, splitting words that are too long.
 pub(crate) fn broken(text: &str, size: f32, room: f32) -> Vec<String> {
     let fits = |line: &str| font::text_width(line, size, false) <= room;
     let mut lines = vec![String::new()];

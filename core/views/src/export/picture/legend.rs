@@ -1,4 +1,4 @@
-//! What the marks in a figure mean, in a row under it: only those that are in it.
+//! The legend of a figure, listing only the marks that appear in it.
 
 use crate::diagram::font::text_width;
 use crate::diagram::marks::mark;
@@ -8,23 +8,22 @@ use lightcone_engine::Run;
 use lightcone_trace::frame::Ballot;
 use lightcone_trace::{Kind, RecordId};
 
-/// Size of the words, radius of the marks, and distance of two rows, in pixels.
+/// Font size, mark radius and row height, in pixels.
 const SIZE: f32 = 11.0;
 const R: f32 = 4.6;
 const ROW: f32 = 17.0;
-/// Room on both sides, between a mark and its word, and behind the word.
+/// Side margin, gap between a mark and its label, and gap after the label.
 const MARGIN: f32 = 10.0;
 const APART: f32 = 11.0;
 const BEHIND: f32 = 16.0;
 
-/// What is explained behind the marks of events.
+/// Entries that follow those in `KINDS`.
 const ROUTINE: &str = "routine, such as heartbeats";
 const VOTE: &str = "a vote given";
 const REFUSED: &str = "a vote refused";
-/// What breaks a rule has a ring.
 const BROKEN: &str = "breaks the rule";
 
-/// The kinds of events with marks, in the order in which they are explained.
+/// Event kinds in legend order.
 const KINDS: [(Kind, &str); 12] = [
     (Kind::Request, "asked from outside"),
     (Kind::Reply, "answer"),
@@ -40,18 +39,18 @@ const KINDS: [(Kind, &str); 12] = [
     (Kind::Drop, "lost"),
 ];
 
-/// A sign around a point a little to the right of 0.
+/// A symbol centred on (`R`, 0).
 type Sign = Vec<(Shape, Option<Ink>)>;
 
-/// Puts the legend under a picture of a run, which becomes as much higher as it needs.
+/// Adds a legend below a picture, increasing its height.
 pub fn add(scene: &mut Scene, run: &Run) {
     let is = |id: RecordId, kind: Kind| run.trace().record(id).kind == kind;
     let seen = |kind: Kind| match kind {
-        // A message that is lost has no mark on a lane, but a cross at its end.
+        // A loss is a cross on an arrow, not a mark on a lane.
         Kind::Drop => scene.arrows.iter().filter_map(|arrow| arrow.end).any(|end| is(end, kind)),
         _ => scene.events.iter().any(|event| !event.folded && is(event.id, kind)),
     };
-    // Some marks hover over their lane.
+    // Requests and replies are normally drawn above the lane.
     let drop = |kind| if matches!(kind, Kind::Request | Kind::Reply) { R * 2.0 } else { 0.0 };
     let sign = |kind| if kind == Kind::Drop { lost((R, 0.0)) } else { mark(kind, (R, drop(kind)), R) };
     let kinds = KINDS.into_iter().filter(|(kind, _)| seen(*kind)).map(|(kind, words)| (sign(kind), words));
@@ -95,7 +94,7 @@ pub fn add(scene: &mut Scene, run: &Run) {
     scene.height = y + ROW * 0.7;
 }
 
-/// The end of a message that is lost.
+/// The symbol for a lost message.
 fn lost((x, y): Point) -> Sign {
     let d = R * 0.7;
     let line = |from, to, width, dash| Shape::Line { from, to, width, dash };
@@ -106,12 +105,12 @@ fn lost((x, y): Point) -> Sign {
     ]
 }
 
-/// What is folded into the rhythm of a lane.
+/// The symbol for a routine event.
 fn stroke() -> Sign {
     vec![(Shape::Line { from: (R, -R), to: (R, R), width: 1.4, dash: None }, Some(Ink::Muted))]
 }
 
-/// A ballot without a name.
+/// A vote tag without a name.
 fn vote(yes: bool) -> Sign {
     let path = |points: &[Point]| Shape::Path { points: points.iter().map(|(x, y)| (x + R, *y)).collect(), width: 1.5 };
     if yes {

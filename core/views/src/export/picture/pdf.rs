@@ -1,6 +1,6 @@
-//! A page of PDF, as large as the picture, whose text is text: the typeface is inside, and each character can be found again.
+//! PDF pages the size of their pictures, with embedded fonts and searchable text.
 //!
-//! The typeface is brought by whoever asks, so that this holds no files.
+//! The caller supplies the font files.
 
 use super::{HALO, HATCH_WIDTH, hatch, scale, share_before};
 use crate::diagram::font;
@@ -21,12 +21,12 @@ pub struct Faces<'a> {
     pub semibold: &'a [u8],
 }
 
-/// What to draw a circle with: four curves whose handles are this part of the radius long.
+/// Handle length for approximating a circle with four Bézier curves, as a fraction of the radius.
 const HANDLE: f32 = 0.552_285;
-/// Objects of a face: the font, its glyphs, its measures, its file, its characters, and which glyph each of them has.
+/// PDF objects per face: font, CID font, descriptor, font file, Unicode map and glyph map.
 const OBJECTS_A_FACE: i32 = 6;
 
-/// A face with the characters that a picture uses of it, numbered from 1.
+/// A font face with its used characters, numbered from 1.
 struct Face<'a> {
     bold: bool,
     file: &'a [u8],
@@ -42,23 +42,23 @@ impl Face<'_> {
         if self.bold { Name(b"LightconeSans-SemiBold") } else { Name(b"LightconeSans") }
     }
 
-    /// A text as codes of two bytes.
+    /// Encodes a text as two-byte codes.
     fn encode(&self, text: &str) -> Vec<u8> {
         text.chars().filter_map(|c| self.codes.get(&c)).flat_map(|code| code.to_be_bytes()).collect()
     }
 }
 
-/// Writes a scene as a document of one page.
+/// Writes a one-page document.
 pub fn write(scene: &Scene, theme: Theme, title: &str, faces: Faces) -> Vec<u8> {
     write_pages(std::slice::from_ref(scene), theme, title, faces)
 }
 
-/// Writes scenes as a document, a page for each.
+/// Writes one page per scene.
 pub fn write_pages(scenes: &[Scene], theme: Theme, title: &str, faces: Faces) -> Vec<u8> {
     let (catalog, pages, info, first) = (Ref::new(1), Ref::new(2), Ref::new(3), 4);
     let faces: Vec<(Face, i32)> =
         used(scenes, faces).into_iter().zip((first..).step_by(OBJECTS_A_FACE as usize)).collect();
-    // A page and its content, one behind the other.
+    // Each page takes two ids: its own and its content's.
     let first = first + OBJECTS_A_FACE * faces.len() as i32;
     let page_ids = (first..).step_by(2).take(scenes.len()).map(Ref::new);
     let mut pdf = Pdf::new();
@@ -77,7 +77,7 @@ pub fn write_pages(scenes: &[Scene], theme: Theme, title: &str, faces: Faces) ->
 fn write_page(pdf: &mut Pdf, (scene, theme): (&Scene, Theme), (pages, id): (Ref, Ref), faces: &[(Face, i32)]) {
     let (by, content_id) = (scale(scene), Ref::new(id.get() + 1));
     let mut page = pdf.page(id);
-    // In hundredths of a point, as in the other forms: a slide has 960 by 540.
+    // Round to hundredths of a point, as the other formats do, so that a slide is exactly 960 × 540.
     let points = |units: f32| (units * by * 100.0).round() / 100.0;
     page.media_box(pdf_writer::Rect::new(0.0, 0.0, points(scene.width), points(scene.height)));
     page.parent(pages).contents(content_id);
@@ -116,7 +116,7 @@ fn used<'a>(scenes: &[Scene], faces: Faces<'a>) -> Vec<Face<'a>> {
     found
 }
 
-/// The first character of a picture's texts that a face does not have: it is drawn as a box.
+/// The first character in a scene that the face lacks, and that would be drawn as a box.
 pub fn lacks(scene: &Scene, face: &[u8]) -> Option<char> {
     let face = ttf_parser::Face::parse(face, 0).ok()?;
     let texts = scene.items.iter().filter_map(|item| match &item.shape {
@@ -126,7 +126,7 @@ pub fn lacks(scene: &Scene, face: &[u8]) -> Option<char> {
     texts.flat_map(|text| text.chars()).find(|&c| !c.is_control() && face.glyph_index(c).is_none())
 }
 
-/// Puts a face into the file. A character that it does not have is drawn as the box for that, and can be found all the same.
+/// Embeds a face. Missing characters are drawn as boxes but remain searchable.
 fn embed(pdf: &mut Pdf, face: &Face, first: i32) {
     let [font_id, cid_id, descriptor_id, file_id, cmap_id, map_id] = [0, 1, 2, 3, 4, 5].map(|i| Ref::new(first + i));
     let system = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
@@ -154,11 +154,11 @@ fn embed(pdf: &mut Pdf, face: &Face, first: i32) {
     let mut cmap = UnicodeCmap::<u16>::new(Name(b"Lightcone"), system);
     face.codes.iter().for_each(|(c, code)| cmap.pair(*code, *c));
     pdf.cmap(cmap_id, &cmap.finish());
-    // Code 0 is no character.
+    // Code 0 is unused.
     let glyph = |c: char| read.as_ref().and_then(|read| read.glyph_index(c)).map_or(0, |glyph| glyph.0);
     let map: Vec<u8> =
         std::iter::once(0).chain(face.codes.keys().map(|&c| glyph(c))).flat_map(u16::to_be_bytes).collect();
-    // In hexadecimal, so that the file is text but for the typeface.
+    // Hex-encoded, so that the fonts are the only binary data in the file.
     let hex: String = map.iter().map(|byte| format!("{byte:02x}")).collect::<String>() + ">";
     pdf.stream(map_id, hex.as_bytes()).filter(Filter::AsciiHexDecode);
 }
@@ -200,7 +200,7 @@ struct Pen<'a> {
     content: Content,
     theme: Theme,
     faces: &'a [(Face<'a>, i32)],
-    /// The alpha that holds, in hundredths.
+    /// The current opacity, in hundredths.
     alpha: u8,
 }
 
@@ -228,7 +228,7 @@ impl Pen<'_> {
 
     fn end_clip(&mut self) {
         self.content.restore_state();
-        // What held before the clipping holds again; nobody remembers what that was.
+        // The restored opacity is unknown, so force the next item to set it.
         self.alpha = u8::MAX;
     }
 
@@ -324,10 +324,10 @@ impl Pen<'_> {
         let codes = face.encode(text);
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
         let back = font::text_width(text, *size, *bold) * share_before(*anchor);
-        // The page's y points down here, that of letters points up.
+        // The page's y axis points down here, but the glyphs' points up.
         let matrix = [dx, dy, dy, -dx, at.0 - back * dx, at.1 - back * dy];
         if *halo {
-            // The paper around the letters is no text a second time.
+            // Exclude the halo from search and copy.
             let mut mark = self.content.begin_marked_content_with_properties(Name(b"Span"));
             mark.properties().actual_text(TextStr(""));
             drop(mark);

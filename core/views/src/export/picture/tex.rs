@@ -1,7 +1,6 @@
-//! A document for LaTeX that draws a picture with TikZ, and needs nothing but the class `article` and the package `tikz`.
+//! A LaTeX document that draws a picture, using only the `article` class and `tikz`.
 //!
-//! TeX has other letters than the layout measured. So each text is told how much room it has, and is pressed together where it
-//! would take more: nothing is cut off, and nothing lies on anything else.
+//! TeX's fonts differ from the one the layout measured, so texts that would be too wide are condensed to fit.
 
 use super::{HALO, HATCH_WIDTH, degrees, hatch, scale, tex_text};
 use crate::diagram::font;
@@ -12,7 +11,7 @@ use crate::export::one_line;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// Fonts that are there in every size, texts with their room, the paper around them, and what cannot be written.
+/// Macros for scalable fonts, fitted text, halos and unsupported characters.
 const MACROS: &str = r"
 \DeclareFontFamily{OT1}{lightcone}{}
 \DeclareFontShape{OT1}{lightcone}{m}{n}{<-8.5>cmss8<8.5-9.5>cmss9<9.5-11>cmss10<11-15>cmss12<15->cmss17}{}
@@ -37,7 +36,7 @@ const MACROS: &str = r"
 \newcommand\lcunknown[1]{{\fontsize{5bp}{5bp}\selectfont U+#1}}
 ";
 
-/// Writes a scene as a document of one page that is as large as the picture.
+/// Writes a document with one page the size of the picture.
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
     let (w, h) = (n(scene.width * by), n(scene.height * by));
@@ -82,13 +81,13 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     out + "\\end{tikzpicture}%\n\\end{document}\n"
 }
 
-/// A colour as TeX has it.
+/// A colour in xcolor's `HTML` model.
 fn html(theme: Theme, ink: Ink) -> String {
     theme.hex(ink).trim_start_matches('#').to_uppercase()
 }
 
 struct Pen {
-    /// Points for a unit of the scene.
+    /// Points per scene unit.
     by: f32,
     theme: Theme,
 }
@@ -115,7 +114,7 @@ impl Pen {
         let alpha = if item.alpha < 0.995 { format!(",opacity={}", n(item.alpha)) } else { String::new() };
         let stroke = |width: f32| format!("{ink},line width={}bp{alpha}", self.n(width));
         match &item.shape {
-            // TeX cannot press together what has no height.
+            // TeX cannot resize a box of zero height.
             Shape::Text { text, .. } if text.chars().all(|c| c.is_whitespace() || c.is_control()) => String::new(),
             Shape::Line { from, to, width, dash } => {
                 let dash = dash.map_or(String::new(), |(on, off)| {

@@ -1,9 +1,9 @@
-//! Texts for LaTeX with the fonts that every installation has (OT1): ASCII only, whatever the text.
+//! Escapes text to ASCII LaTeX that works with the standard OT1 fonts.
 
 use crate::export::ends_line;
 use std::fmt::Write;
 
-/// Accents of OT1, the letters that have them, and the letters below.
+/// Accent command, accented letters, base letters.
 const ACCENTS: [(&str, &str, &str); 13] = [
     ("`", "ÀÈÌÒÙàèìòù", "AEIOUaeiou"),
     ("'", "ÁÉÍÓÚÝáéíóúýĆćĹĺŃńŔŕŚśŹź", "AEIOUYaeiouyCcLlNnRrSsZz"),
@@ -20,7 +20,7 @@ const ACCENTS: [(&str, &str, &str); 13] = [
     ("d", "ȘșȚț", "SsTt"),
 ];
 
-/// What a character is in LaTeX, where it is more than itself: special characters, marks between words, letters without an accent.
+/// LaTeX for special characters, punctuation and unaccented non-ASCII letters.
 const fn special(c: char) -> Option<&'static str> {
     Some(match c {
         '#' => r"\#",
@@ -38,7 +38,7 @@ const fn special(c: char) -> Option<&'static str> {
         '|' => r"\ensuremath{|}",
         '"' => "{''}",
         '`' => r"{\char18}",
-        // Of two of these in a row a font makes one.
+        // Braces prevent ligatures.
         '-' => "{-}",
         '\'' | '’' | '′' => "{'}",
         '″' => "{'}{'}",
@@ -75,7 +75,7 @@ const fn special(c: char) -> Option<&'static str> {
     })
 }
 
-/// Symbols that labels use, from the fonts for formulas.
+/// Symbols from the maths fonts.
 const fn symbol(c: char) -> Option<&'static str> {
     Some(match c {
         '−' => r"\ensuremath{-}",
@@ -120,13 +120,13 @@ const fn symbol(c: char) -> Option<&'static str> {
     })
 }
 
-/// A text for LaTeX. What these fonts cannot write is said by its number, `U+4E2D`.
+/// Escapes a text for LaTeX. Unsupported characters appear as code points: `U+4E2D`.
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match (c, special(c).or_else(|| symbol(c))) {
             (_, Some(known)) => out.push_str(known),
-            // A space at the beginning, or behind another one, would be none.
+            // TeX would drop a leading or repeated space.
             (' ', _) if out.is_empty() || out.ends_with([' ', '~']) => out.push('~'),
             (' '..='~', _) => out.push(c),
             (c, _) if ends_line(c) => out.push('~'),
@@ -175,7 +175,7 @@ mod tests {
     }
 
     proptest! {
-        /// Only ASCII, on one line, with braces that close, and nothing special that is not behind a backslash.
+        /// The output is one line of ASCII with balanced braces and no unescaped special characters.
         #[test]
         fn nothing_of_a_text_is_a_command(text in any::<String>()) {
             let tex = escape(&text);

@@ -1,7 +1,6 @@
-//! A document for Typst that draws a picture with what Typst has by itself (0.13 or newer).
+//! A Typst document (0.13 or newer) that draws a picture without any packages.
 //!
-//! As in TeX, other letters than those that were measured may stand in, so each text is told its room and is pressed together
-//! where it would take more.
+//! A fallback font may differ from the one the layout measured, so texts that would be too wide are condensed to fit.
 
 use super::{HALO, HATCH_WIDTH, degrees, hatch, scale, share_before};
 use crate::diagram::font;
@@ -11,7 +10,7 @@ use crate::diagram::theme::{Ink, Theme};
 use crate::export::{ends_line, one_line};
 use std::fmt::Write;
 
-/// A text at its place, on its baseline: of its width, `before` stands before the place.
+/// Places a text on its baseline. `before` is the fraction of its width left of the anchor.
 const WORDS: &str = r#"
 #let words(x, y, size, room, ink, body, before: 0, weight: 400, halo: none, turn: 0deg) = place(
   top + left,
@@ -42,7 +41,7 @@ const WORDS: &str = r#"
 )
 "#;
 
-/// Writes a scene as a document of one page that is as large as the picture.
+/// Writes a document with one page the size of the picture.
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
     let (w, h) = (n(scene.width * by), n(scene.height * by));
@@ -52,7 +51,7 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     out += "// Drawn by Lightcone. To put it into a text of yours, take everything but the lines that set the page.\n";
     let _ = writeln!(out, "#set document(title: {})", quote(title));
     let _ = writeln!(out, "#set page(width: {w}pt, height: {h}pt, margin: 0pt, fill: {paper})");
-    // Names of fonts that are not there are no fault: the next one stands in.
+    // Missing fonts are not an error: Typst uses the next one in the list.
     out += WORDS;
     let _ = writeln!(out, "\n#block(width: {w}pt, height: {h}pt, clip: true, fill: {paper}, {{");
     let clip = scene.clip.unwrap_or(Rect { x: 0.0, y: 0.0, w: scene.width, h: scene.height });
@@ -76,7 +75,7 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     out + "})\n"
 }
 
-/// A text as a string of Typst.
+/// Quotes a text as a Typst string.
 pub fn quote(text: &str) -> String {
     let mut out = String::from("\"");
     for c in text.chars() {
@@ -91,10 +90,10 @@ pub fn quote(text: &str) -> String {
 
 #[derive(Clone, Copy)]
 struct Pen {
-    /// Points for a unit of the scene.
+    /// Points per scene unit.
     by: f32,
     theme: Theme,
-    /// Where the ground on which it draws begins.
+    /// Top left corner of the enclosing block.
     origin: Point,
 }
 
@@ -116,7 +115,6 @@ impl Pen {
         format!("({}, {})", self.n(p.0 - self.origin.0), self.n(p.1 - self.origin.1))
     }
 
-    /// Something at a place.
     fn place(&self, p: Point, what: &str) -> String {
         format!("  place(dx: {}, dy: {}, {what})\n", self.n(p.0 - self.origin.0), self.n(p.1 - self.origin.1))
     }
@@ -197,7 +195,7 @@ mod tests {
     use proptest::prelude::*;
 
     proptest! {
-        /// A string ends at its end, and says what it was given but for control characters.
+        /// Quoting escapes all quotes and changes nothing but control characters.
         #[test]
         fn a_text_comes_out_of_its_string(text in any::<String>()) {
             let quoted = quote(&text);

@@ -1,27 +1,26 @@
-//! Where calls, returns and instants stand along a chart: in their order, and so far apart that all words have room.
+//! Positions calls, returns and linearization points in order, far enough apart for all labels.
 
 use super::{Bar, MARGIN_PX, POINT_PX, TAIL_PX};
 use lightcone_histories::{Consistency, History, Judgement};
 use std::collections::BTreeMap;
 
-/// Least distance between two calls or returns, in pixels.
+/// Minimum distance between two calls or returns.
 const STEP_PX: f32 = 10.0;
-/// Room for an instant.
+/// Room for a linearization point.
 const INSTANT_PX: f32 = 2.0 * POINT_PX + 3.0;
 
 /// A call or a return.
 struct End {
-    /// In the order of all of them.
+    /// Position in the history.
     place: usize,
-    /// Which bar.
     bar: usize,
     returns: bool,
 }
 
 pub(super) struct Axis {
-    /// Place and x of each call and return, in order.
+    /// History position and x of each call and return, in order.
     ends: Vec<(usize, f32)>,
-    /// From where to where each operation goes.
+    /// The x range of each operation.
     stretches: BTreeMap<usize, (f32, f32)>,
     /// Where each operation took effect.
     instants: BTreeMap<usize, f32>,
@@ -37,7 +36,7 @@ impl Axis {
             ends.extend(operation.returned.map(|mark| End { place: mark.place, bar, returns: true }));
         }
         ends.sort_by_key(|end| (end.place, end.returns));
-        // For each operation its call and its return, as numbers of these ends.
+        // Per operation: the indices of its call and return in `ends`.
         let mut spans: BTreeMap<usize, (usize, Option<usize>)> = BTreeMap::new();
         for (n, end) in ends.iter().enumerate() {
             let span = spans.entry(bars[end.bar].operation).or_insert((n, None));
@@ -80,7 +79,6 @@ impl Axis {
         Axis { ends, stretches, instants, width }
     }
 
-    /// From where to where an operation goes.
     pub(super) fn stretch(&self, operation: usize) -> (f32, f32) {
         self.stretches[&operation]
     }
@@ -90,7 +88,7 @@ impl Axis {
         self.instants.get(&operation).copied()
     }
 
-    /// Between the last call or return before a place and the next one.
+    /// The x halfway between the calls or returns on either side of a history position.
     pub(super) fn between(&self, place: usize) -> f32 {
         let next = self.ends.partition_point(|(other, _)| *other <= place);
         match (next.checked_sub(1).map(|n| self.ends[n].1), self.ends.get(next)) {
@@ -102,22 +100,22 @@ impl Axis {
     }
 }
 
-/// Behind which call or return each operation of an order took effect: as near to its middle as the order allows.
+/// Pairs each operation with the call or return after which it took effect, as near its middle as the order allows.
 fn slots(judgement: &Judgement, spans: &BTreeMap<usize, (usize, Option<usize>)>) -> Vec<(usize, usize)> {
     if judgement.consistency != Consistency::Linearizable {
         return Vec::new();
     }
     let known = judgement.order.iter().filter(|n| spans.contains_key(n));
     let mut slots: Vec<(usize, usize)> = Vec::new();
-    // Not before any call of those that stand earlier in the order...
+    // A point cannot precede the call of an earlier operation...
     for n in known {
         let earliest = slots.last().map_or(0, |(_, slot)| *slot).max(spans[n].0);
         slots.push((*n, earliest));
     }
-    // ...and not behind any return of those that stand later.
+    // ...or follow the return of a later one.
     let mut latest = usize::MAX;
     for (n, slot) in slots.iter_mut().rev() {
-        // Of what never returned, the earliest instant is as good as any.
+        // An operation that never returned takes its earliest slot.
         latest = latest.min(spans[n].1.map_or(*slot, |returned| returned - 1)).max(*slot);
         *slot = usize::midpoint(*slot, latest);
     }

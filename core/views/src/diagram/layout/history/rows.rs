@@ -1,16 +1,15 @@
-//! Which row each operation stands in.
+//! Assigns operations to rows.
 
 use super::{Bar, ROW_PX, TAIL_PX};
 use lightcone_histories::History;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// Least distance between two bars of a row, in pixels.
+/// Minimum distance between two bars of a row.
 const APART_PX: f32 = 8.0;
-/// With more processes than this, one that begins when another has given up takes over its row, as it did its work.
+/// With more processes than this, a new process reuses the row of one whose last operation never returned.
 const PROCESSES_MAX: usize = 8;
 
-/// A row while it fills.
 struct Row {
     processes: Vec<Rc<str>>,
     /// Where its last bar ends, and whether that operation never returned.
@@ -19,13 +18,13 @@ struct Row {
     bars: Vec<usize>,
 }
 
-/// Whether rows have several processes, one after the other.
+/// Whether processes reuse rows.
 pub(super) fn has_heirs(history: &History, operations: &[usize]) -> bool {
     let processes: BTreeSet<&str> = operations.iter().map(|n| &*history.operations[*n].process).collect();
     processes.len() > PROCESSES_MAX && operations.iter().any(|n| history.operations[*n].returned.is_none())
 }
 
-/// Puts the bars into rows, one for each process, and more where its operations overlap; names of the rows with their tops.
+/// Gives each process a row, or several if its operations overlap. Returns each row's label and top.
 pub(super) fn rows(history: &History, bars: &mut [Bar], width: f32) -> Vec<(String, f32)> {
     let operations: Vec<usize> = bars.iter().map(|bar| bar.operation).collect();
     let heirs = has_heirs(history, &operations);
@@ -48,7 +47,7 @@ pub(super) fn rows(history: &History, bars: &mut [Bar], width: f32) -> Vec<(Stri
         (row.end, row.open) = (bar.to, operation.returned.is_none());
         row.bars.push(n);
     }
-    // Names in the order in which people count, and several rows of one process together.
+    // Natural order (2 before 10), which also keeps a process's rows together.
     rows.sort_by_key(|row| (row.processes[0].len(), Rc::clone(&row.processes[0])));
     let mut named: Vec<(String, f32)> = Vec::new();
     for (place, row) in rows.iter().enumerate() {

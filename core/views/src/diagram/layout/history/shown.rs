@@ -1,12 +1,12 @@
-//! What of a long history is worth a picture.
+//! Chooses the part of a long history to draw.
 
 use lightcone_histories::{History, Judgement, Verdict};
 
-/// Operations that are shown behind the one that breaks an order.
+/// Number of operations shown after the violation.
 const BEHIND: usize = 6;
 
-/// The judgements with at most so many operations, and how many are left out: all where there are not more; else the part that says
-/// most against the history, and in it what led to the break.
+/// Trims the judgements to about `most` operations, and also returns the number omitted. A longer history is reduced to
+/// its worst part, around the violation.
 pub fn shown_of_history(history: &History, judgements: &[Judgement], most: usize) -> (Vec<Judgement>, usize) {
     let all: usize = judgements.iter().map(|judgement| judgement.operations.len()).sum();
     let Some(worst) = judgements.first().filter(|_| all > most) else { return (judgements.to_vec(), 0) };
@@ -18,7 +18,7 @@ pub fn shown_of_history(history: &History, judgements: &[Judgement], most: usize
     };
     worst.operations.truncate(end);
     let first = worst.operations.len().saturating_sub(most);
-    // What breaks it is there, however long ago it was asked for.
+    // Always keep the operations involved in the violation, however old.
     let kept = worst.operations.drain(..first).filter(|n| worst.breaks.contains(n) || worst.against.contains(n));
     let mut operations: Vec<usize> = kept.collect();
     operations.append(&mut worst.operations);

@@ -4,7 +4,7 @@ use crate::diagram::theme::Theme;
 use lightcone_base::random::Dice;
 use lightcone_histories::{Limits, Model, judge, read};
 
-/// Clients that write and read one register at the same time, mostly as they should; some never hear an answer.
+/// A mostly correct history of concurrent reads and writes of one register. Some operations never return.
 fn random(seed: u64) -> String {
     let mut dice = Dice::new(seed);
     let mut open: [Option<(u64, &str, u64)>; 4] = [None; 4];

@@ -1,44 +1,44 @@
-//! A line over the lanes of a log: what lies before it is inside.
+//! Cuts through an imported log.
 
 use super::super::super::scene::{Point, Scene, Shape};
 use super::super::super::theme::Ink;
 use super::{Frame, LogMap, put_clipped};
 use lightcone_imports::Execution;
 
-/// Radius of a handle, and of a mark beside which it stands, in pixels.
+/// Radius of a handle, and its distance from the nearest mark.
 const HANDLE_PX: f32 = 6.5;
 const BESIDE_PX: f32 = 12.0;
 
-/// A line over the lanes of a log.
+/// A cut, drawn as a line across the lanes. Events before the line are inside the cut.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogCut {
     /// For each host the first step that lies outside.
     outside: Vec<u32>,
 }
 
-/// What a line says: messages as their two events, the sending first.
+/// The messages that cross a cut, as (send, receive) events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogCutReport {
-    /// Received inside, but sent outside: with any the line is not consistent.
+    /// Received inside but sent outside. These make the cut inconsistent.
     pub backwards: Vec<(u32, u32)>,
-    /// Sent inside, and not received there.
+    /// Sent inside but received outside.
     pub in_flight: Vec<(u32, u32)>,
 }
 
 impl LogCut {
-    /// A straight line at a place, in steps of the picture from its left.
+    /// A straight cut at a position in step widths.
     pub fn straight(map: &LogMap, execution: &Execution, place: f32) -> LogCut {
         LogCut { outside: vec![map.axis.behind(place); execution.hosts.len()] }
     }
 
-    /// The line crosses one lane somewhere else.
+    /// Moves the cut on one host's lane.
     pub fn cross(&mut self, map: &LogMap, host: u32, place: f32) {
         if let Some(outside) = self.outside.get_mut(host as usize) {
             *outside = map.axis.behind(place);
         }
     }
 
-    /// The line crosses the lane of an event right behind it.
+    /// Moves the cut on an event's lane to just after that event.
     pub fn cross_behind(&mut self, map: &LogMap, execution: &Execution, event: u32) {
         if let Some(outside) = self.outside.get_mut(execution.events[event as usize].host as usize) {
             *outside = map.step(event) + 1;
@@ -55,7 +55,7 @@ impl LogCut {
         self.has(map, execution, to) && !self.has(map, execution, from)
     }
 
-    /// Which messages cross it.
+    /// Lists the messages that cross the cut.
     pub fn report(&self, map: &LogMap, execution: &Execution) -> LogCutReport {
         let mut report = LogCutReport::default();
         for &(from, to, _) in &map.arrows {
@@ -83,7 +83,7 @@ impl LogCut {
         scene.handles = places;
     }
 
-    /// Where it crosses a lane: right before the first step outside, as the events allow that it parts.
+    /// Where the cut crosses a lane: just before the first step outside, clamped between the events that it separates.
     fn place(&self, map: &LogMap, execution: &Execution, frame: &Frame<'_, '_>, scene: &Scene, host: usize) -> Point {
         let outside = self.outside[host];
         let own = scene.events.iter().filter(|event| execution.events[event.id as usize].host as usize == host);

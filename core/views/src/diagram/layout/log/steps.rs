@@ -1,10 +1,10 @@
-//! Where the steps of a log stand. On the story axis those are folded in which no message is sent or received.
+//! Positions of a log's steps. The story axis folds steps in which no message is sent or received.
 
 use std::iter::repeat_n;
 
-/// Fewest steps in a row that are folded.
+/// Minimum number of steps in a fold.
 const LEAST: usize = 4;
-/// How wide a folded stretch stays, in steps.
+/// Width of a fold, in steps.
 const WIDTH: f32 = 1.5;
 
 /// A stretch of steps in which no message is sent or received.
@@ -12,28 +12,27 @@ const WIDTH: f32 = 1.5;
 pub(super) struct Fold {
     /// Its first step, counted from 1.
     pub from: u32,
-    /// Its last one.
+    /// Its last step, inclusive.
     pub to: u32,
-    /// Whether a person has opened it: then its steps have their room.
+    /// Whether the user has expanded it.
     pub open: bool,
 }
 
-/// Where steps stand, counted in steps of the picture from its left.
+/// Positions of steps, in step widths from the left.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Steps {
-    /// The place of each step; of none where all have the same room.
+    /// Empty if the steps are evenly spaced.
     places: Vec<f32>,
     folds: Vec<Fold>,
     length: f32,
 }
 
 impl Steps {
-    /// So many steps with the same room each.
     pub(super) fn even(count: u32) -> Steps {
         Steps { length: count as f32, ..Steps::default() }
     }
 
-    /// Folds what is idle, but for the stretches that begin with these steps. Steps are counted from 1.
+    /// Folds runs of idle steps, except those that start at a step in `opened`. Steps count from 1.
     pub(super) fn story(busy: &[bool], opened: &[u32]) -> Steps {
         let mut steps = Steps { places: vec![0.0], ..Steps::default() };
         while steps.places.len() < busy.len() {
@@ -56,12 +55,11 @@ impl Steps {
         steps
     }
 
-    /// How many steps have room.
+    /// Length of the axis in step widths.
     pub(super) fn length(&self) -> f32 {
         self.length
     }
 
-    /// Where a step stands.
     pub(super) fn place(&self, step: u32) -> f32 {
         if self.places.is_empty() {
             return step as f32;
@@ -69,7 +67,7 @@ impl Steps {
         self.places.get(step as usize).copied().unwrap_or(self.length + 1.0)
     }
 
-    /// The first step that stands behind a place.
+    /// The first step after a position.
     pub(super) fn behind(&self, place: f32) -> u32 {
         if self.places.is_empty() {
             return place.max(0.0) as u32 + 1;
@@ -77,12 +75,11 @@ impl Steps {
         self.places.partition_point(|p| *p <= place) as u32
     }
 
-    /// The idle stretches, in their order.
     pub(super) fn folds(&self) -> &[Fold] {
         &self.folds
     }
 
-    /// The folded stretch that has a step.
+    /// The collapsed fold that contains a step.
     pub(super) fn fold_of(&self, step: u32) -> Option<Fold> {
         let n = self.folds.partition_point(|fold| fold.to < step);
         self.folds.get(n).copied().filter(|fold| fold.from <= step && !fold.open)

@@ -6,7 +6,7 @@ use crate::diagram::scene::{FoldPlace, Rect, Shape};
 use crate::diagram::theme::Ink;
 use lightcone_base::json::millis_text;
 
-/// Least distance between a gap's label and others in pixels, with time to the right and downwards.
+/// Minimum distance between a gap's label and others in pixels, with time to the right and downwards.
 const AIR: [f32; 2] = [7.0, 0.0];
 /// How far a label may move aside, as shares of its extent along the axis, with time to the right and downwards.
 const SHIFTS: [[f32; 5]; 2] = [[0.0, -0.25, 0.25, -0.5, 0.5], [0.0, -0.6, 0.6, -1.2, 1.2]];
