@@ -1,4 +1,4 @@
-//! A diagram that plays as a PNG with many pictures (APNG), for programs that know no animated SVG.
+//! Animated PNG (APNG), for viewers that do not support animated SVG.
 
 use crate::picture::{fonts, paint, unwritable};
 use crate::terminal::Failure;
@@ -7,13 +7,13 @@ use lightcone_core::views::diagram::svg::{self, REST_SECONDS};
 use lightcone_core::views::diagram::theme::Theme;
 use resvg::tiny_skia::Pixmap;
 
-/// Pictures of a second.
+/// Frames per second.
 const A_SECOND: u32 = 12;
 
 /// A part of a picture: left, top, width and height.
 type Part = (u32, u32, u32, u32);
 
-/// Writes it. Who knows no animation sees the whole picture.
+/// Writes the animation. Viewers without APNG support show the complete picture.
 pub(crate) fn write(scene: &Scene, theme: Theme, seconds: u32, scale: f32) -> Result<Vec<u8>, Failure> {
     let fonts = fonts(scene);
     let at = |part: f32| paint(&svg::write_plain(&svg::moment(scene, part), theme, ""), &fonts, scale);
@@ -35,7 +35,7 @@ pub(crate) fn write(scene: &Scene, theme: Theme, seconds: u32, scale: f32) -> Re
         let rest = if i == count { (REST_SECONDS * 1_000.0) as u16 } else { 0 };
         let mut write = || {
             writer.set_frame_delay(1_000 / A_SECOND as u16 + rest, 1_000)?;
-            // First to the corner: a part must lie inside at every moment.
+            // Reset the position first: the encoder checks the frame's bounds after every call.
             writer.reset_frame_position()?;
             writer.set_frame_dimension(part.2, part.3)?;
             writer.set_frame_position(part.0, part.1)?;
@@ -48,13 +48,13 @@ pub(crate) fn write(scene: &Scene, theme: Theme, seconds: u32, scale: f32) -> Re
     Ok(out)
 }
 
-/// A part of a picture as red, green and blue: the paper leaves nothing transparent.
+/// The RGB bytes of a region. The background is opaque, so no alpha is needed.
 fn pixels(picture: &Pixmap, (left, top, wide, high): Part) -> Vec<u8> {
     let line = |y: u32| &picture.pixels()[(y * picture.width() + left) as usize..][..wide as usize];
     (top..top + high).flat_map(line).flat_map(|pixel| [pixel.red(), pixel.green(), pixel.blue()]).collect()
 }
 
-/// The smallest part that holds all differences of two pictures of one size; one pixel where there is none.
+/// The bounding box of the differences between two frames, or one pixel if they are equal.
 fn changed(before: &Pixmap, now: &Pixmap) -> Part {
     let wide = now.width() as usize;
     let (mut left, mut right, mut top, mut bottom) = (u32::MAX, 0, u32::MAX, 0);

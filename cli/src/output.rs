@@ -12,8 +12,8 @@ pub(crate) fn is_stdout(path: &Path) -> bool {
     path.as_os_str() == STDOUT
 }
 
-/// A buffered file or standard output. Once the reader of a pipe has closed it, the rest is discarded: the command still
-/// writes its other files and exits with its usual status.
+/// A buffered file or standard output. If a pipe's reader closes it, the rest is discarded: the command still writes
+/// its other files and exits with its usual status.
 pub(crate) struct Sink {
     name: String,
     /// `None` after the pipe was closed.

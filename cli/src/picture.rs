@@ -1,4 +1,4 @@
-//! Scenes as files: SVG to PNG, and PDF, with the project's own typeface and no other.
+//! Writes scenes as files. PNG and PDF use the bundled font.
 
 use crate::output::{is_stdout, write_file};
 use crate::terminal::{Failure, unusable, warn};
@@ -13,18 +13,17 @@ use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::Arc;
 
-/// The forms of pictures.
 const PICTURES: [Form; 5] = [Form::Svg, Form::Png, Form::Pdf, Form::Tex, Form::Typst];
-/// Pixels of a PNG for each unit of a picture.
+/// PNG pixels per picture unit.
 const SCALE: f32 = 2.0;
 
 static REGULAR: &[u8] = include_bytes!("../../static/fonts/lightcone-sans-400.ttf");
 static SEMIBOLD: &[u8] = include_bytes!("../../static/fonts/lightcone-sans-600.ttf");
 
-/// The typeface, for a PDF that brings it along.
+/// The fonts to embed in a PDF.
 pub(crate) const FACES: Faces = Faces { regular: REGULAR, semibold: SEMIBOLD };
 
-/// Largest picture, in pixels a side: what common viewers still open.
+/// The largest width or height that common viewers can open.
 const SIDE_PX_MAX: f32 = 16_384.0;
 
 /// Writes an SVG as a PNG.
@@ -36,7 +35,7 @@ pub(crate) fn unwritable(why: &dyn std::fmt::Display) -> Failure {
     unusable(format!("the picture cannot be written: {why}"))
 }
 
-/// A PDF of a picture. Letters that the typeface lacks are boxes in it, and that is said.
+/// Writes a PDF, with a warning if the font lacks a character.
 pub(crate) fn pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
     if let Some(letter) = pdf::lacks(scene, REGULAR) {
         warn(format!(
@@ -46,7 +45,7 @@ pub(crate) fn pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
     pdf::write(scene, theme, title, FACES)
 }
 
-/// The typeface. Letters that it lacks and a picture has come from those of the system, as far as it has them.
+/// The bundled font, plus the system's fonts if the scene needs characters that it lacks.
 pub(crate) fn fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
     let mut fonts = usvg::fontdb::Database::new();
     fonts.load_font_data(REGULAR.to_vec());
@@ -54,7 +53,7 @@ pub(crate) fn fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
     if pdf::lacks(scene, REGULAR).is_some() {
         let own: Vec<usvg::fontdb::ID> = fonts.faces().map(|face| face.id).collect();
         fonts.load_system_fonts();
-        // The first face that has a letter is taken, however it looks: only upright ones of the usual weight remain.
+        // Fallback takes the first face that has the character, whatever its style, so keep only regular faces.
         let is_plain = |face: &usvg::fontdb::FaceInfo| {
             face.style == usvg::fontdb::Style::Normal && face.weight == usvg::fontdb::Weight::NORMAL
         };
@@ -65,7 +64,7 @@ pub(crate) fn fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
     Arc::new(fonts)
 }
 
-/// Paints an SVG.
+/// Rasterises an SVG.
 pub(crate) fn paint(svg: &str, fonts: &Arc<usvg::fontdb::Database>, scale: f32) -> Result<tiny_skia::Pixmap, Failure> {
     let options =
         usvg::Options { fontdb: Arc::clone(fonts), font_family: "Lightcone Sans".into(), ..usvg::Options::default() };
@@ -77,13 +76,12 @@ pub(crate) fn paint(svg: &str, fonts: &Arc<usvg::fontdb::Database>, scale: f32) 
     }
     let mut pixmap =
         tiny_skia::Pixmap::new(w.ceil() as u32, h.ceil() as u32).ok_or_else(|| unusable("the picture has no size"))?;
-    // To the last pixel, which would else be half transparent.
+    // Stretch to whole pixels, or the last row and column would be partly transparent.
     let fill = (pixmap.width() as f32 / tree.size().width(), pixmap.height() as f32 / tree.size().height());
     resvg::render(&tree, tiny_skia::Transform::from_scale(fill.0, fill.1), &mut pixmap.as_mut());
     Ok(pixmap)
 }
 
-/// The help for `--format`.
 pub(crate) const FORMAT_HELP: &str = "File format [default: the file's extension, or svg for -]";
 
 // The `--format` option of the commands that write only pictures. A doc comment would end up in their help.
@@ -115,7 +113,7 @@ pub(crate) fn form_of(out: &Path, chosen: Option<Form>, allowed: &[Form]) -> Res
     })
 }
 
-/// Writes a picture that is not of a run; its SVG is written by whoever knows what is in it.
+/// Writes a picture other than a run's diagram. The caller supplies its SVG.
 pub(crate) fn save(
     out: &Path,
     form: Form,

@@ -56,7 +56,6 @@ pub(crate) fn one_of<T: Shareable, const N: usize>(
     Parser { expected: format!("one of {}", words.join(", ")), words: words.to_vec(), parse }
 }
 
-/// A colour theme.
 pub(crate) fn theme() -> impl TypedValueParser<Value = Theme> {
     one_of(["light", "dark", "print"], [Theme::Light, Theme::Dark, Theme::Print])
 }

@@ -11,7 +11,7 @@ const CRASH: &str = r#"{"format":"lightcone/1","lab":"vector-clocks","seed":5,"a
     {"at_ms":1,"act":{"request":{"node":"P1","op":"multicast","args":{"message":{"a":[1,2]}}}}},
     {"at_ms":2,"act":{"crash":{"node":"P2"}}}],"until_ms":100}"#;
 
-/// What came of a call with something on standard input.
+/// Runs the program with `input` on standard input.
 fn lightcone(args: &[&str], input: &str) -> Output {
     let mut child = Command::new(env!("CARGO_BIN_EXE_lightcone"))
         .args(args)
@@ -20,7 +20,7 @@ fn lightcone(args: &[&str], input: &str) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program starts");
-    // A program that refuses its arguments does not read on: that is no failure of ours.
+    // The write may fail if the program rejects its arguments and exits.
     let _ = child.stdin.take().expect("a pipe").write_all(input.as_bytes());
     child.wait_with_output().expect("the program ends")
 }
@@ -41,7 +41,7 @@ fn json(output: &Output) -> Value {
     serde_json::from_str(&said(output)).unwrap_or_else(|e| panic!("{e}: {}", said(output)))
 }
 
-/// A path for a file of one test, in the folder that cargo keeps for that.
+/// A path in cargo's temporary folder for tests.
 fn scratch(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name)
 }
@@ -72,7 +72,7 @@ fn labs_are_listed_as_json_with_everything_about_them() {
             let rules = lab["rules"].as_array().expect("a list");
             assert!(rules.iter().any(|r| r["rule"] == switch["rule"]), "a switch offends one of the rules");
             assert!(matches!(switch["kind"].as_str(), Some("safety" | "liveness")));
-            // A safety switch's scenario, run as it stands, violates the rule.
+            // A safety switch's scenario violates the rule without further options.
             if switch["kind"] == "safety" {
                 let run = lightcone(&["run", "-"], &switch["scenario"].to_string());
                 assert_eq!(status(&run), 1, "{}", switch["switch"]);
@@ -199,13 +199,13 @@ fn unusable_input_has_status_two_one_clear_sentence_and_no_output() {
         let output = lightcone(args, input);
         assert_eq!(status(&output), 2, "{args:?}");
         assert_eq!(said(&output), "", "{args:?}: data only goes to standard output");
-        // "-" is told as what it is: any of the two names will do.
+        // Errors may call standard input by either name.
         let told = complaint(&output).replace("lightcone: -:", "lightcone: standard input:");
         assert!(told.contains(expected), "{args:?}: {told}");
     }
 }
 
-/// A disk that is full, as Linux offers one.
+/// Uses Linux's `/dev/full` as a full disk.
 #[test]
 #[cfg(target_os = "linux")]
 fn a_result_that_cannot_be_written_is_said_and_is_no_success() {

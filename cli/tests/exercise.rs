@@ -1,4 +1,4 @@
-//! `lightcone exercise`: exercises as data, and plain words where something is wrong.
+//! `lightcone exercise`: JSON, sheets and error messages.
 
 mod common;
 
@@ -28,7 +28,7 @@ fn an_exercise_is_printed_as_data_and_follows_from_its_seed() {
 fn a_run_of_a_file_is_asked_about_instead_of_a_random_one() {
     let built_in = data(&["--run", "vector-clocks/textbook", "--json"]);
     assert_eq!(built_in["scenario"]["title"], "The textbook example");
-    // The scenario in the data is a file, and makes the same exercise.
+    // The embedded scenario is a valid file and produces the same exercise.
     let path = file("exercise-run.json", &built_in["scenario"].to_string());
     assert_eq!(data(&["vector-clocks", "--run", &path, "--json"]), built_in);
 }
@@ -75,7 +75,7 @@ fn a_sheet_has_room_for_the_answers_and_another_one_has_them() {
         assert!(sheet.contains(text) && answers.contains(text), "{text}");
     }
     assert!(!sheet.contains(">leader</text>") && answers.contains(">leader</text>"));
-    // Who opens the file finds no run in it, and so no answers.
+    // An embedded scenario would give away the answers.
     assert!(!sheet.contains("lightcone-scenario"));
 }
 

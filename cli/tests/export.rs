@@ -1,4 +1,4 @@
-//! Every form that `render` writes, and what other programs make of it, where they are on the machine.
+//! Every format that `render` writes, checked with external programs if they are installed.
 
 use lightcone_core::labs::{LABS, parse};
 use lightcone_core::tables::ExerciseKind;
@@ -15,7 +15,7 @@ const FACES: Faces = Faces {
     semibold: include_bytes!("../../static/fonts/lightcone-sans-600.ttf"),
 };
 
-/// What people type, where a label shows it.
+/// A scenario with special characters in its labels.
 const TYPED: &str = r##"{"format":"lightcone/1","lab":"vector-clocks","title":"a_1 50% & #$ {x} ~^ \\ \" ; <b> é ∥ → 中 ** // -- end §¶©€ßœłı¡¿«»‹›†−½³°µ✓ĂčŐșïķ",
     "acts":[{"at_ms":1,"act":{"request":{"node":"P1","op":"multicast","args":{"message":"_%&#${}~^\\\";<b>é∥→中"}}}},
             {"at_ms":40,"act":{"request":{"node":"P2","op":"multicast","args":{"message":"end; ** // \"\" $$x$$"}}}}],
@@ -25,7 +25,7 @@ fn file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join(name)
 }
 
-/// Writes a scenario in some form, and says where.
+/// Renders a scenario and returns the file's path.
 fn render(scenario: &str, name: &str, form: Form, more: &[&str]) -> PathBuf {
     let path = file(&format!("{name}.{}", form.ending()));
     let mut command = Command::new(env!("CARGO_BIN_EXE_lightcone"));
@@ -34,7 +34,7 @@ fn render(scenario: &str, name: &str, form: Form, more: &[&str]) -> PathBuf {
     path
 }
 
-/// One scenario of each lab, and one with whatever people type, each with a name for files.
+/// One scenario per lab, plus `TYPED`, each with a file name.
 fn scenarios() -> Vec<(String, String)> {
     let typed = file("typed.json");
     std::fs::write(&typed, TYPED).expect("it can be written");
@@ -45,7 +45,7 @@ fn scenarios() -> Vec<(String, String)> {
     of_labs.chain([(typed.to_string_lossy().into_owned(), "typed".into())]).collect()
 }
 
-/// A sheet of each kind of exercise and the one with its answers, in some form.
+/// A sheet and an answer key for each kind of exercise.
 fn sheets(form: Form) -> Vec<(PathBuf, String)> {
     let mut all = Vec::new();
     for kind in ExerciseKind::ALL {
@@ -60,8 +60,8 @@ fn sheets(form: Form) -> Vec<(PathBuf, String)> {
     all
 }
 
-/// What another program shall draw: a figure of each scenario with its caption, and the sheets. Each form has files of its own, since
-/// tests run side by side and both TeX and Typst make a PDF beside what they read.
+/// Input for external programs: a captioned figure per scenario, and the sheets. File names include the format, because
+/// tests run in parallel and both TeX and Typst write a PDF next to their input.
 fn papers(form: Form) -> Vec<(PathBuf, String)> {
     let figure = |(scenario, name): (String, String)| {
         let file = format!("{}-{name}", form.ending());
@@ -70,7 +70,7 @@ fn papers(form: Form) -> Vec<(PathBuf, String)> {
     scenarios().into_iter().map(figure).chain(sheets(form)).collect()
 }
 
-/// Whether a program is here; says a word where it is not.
+/// Whether a program is installed. Prints a note if not.
 fn is_here(program: &str, args: &[&str]) -> bool {
     let here = Command::new(program).args(args).output().is_ok_and(|output| output.status.success());
     if !here {
@@ -138,7 +138,7 @@ fn what_is_chosen_holds_for_every_form() {
     }
 }
 
-/// All texts of a page, without spaces: where a word ends is the reader's guess.
+/// The text of a PDF without whitespace, since `pdftotext` can only guess word boundaries.
 fn read_pdf(path: &Path) -> String {
     succeeds(Command::new("pdftotext").args(["-enc", "UTF-8", "-raw"]).arg(path).arg("-")).split_whitespace().collect()
 }
@@ -164,7 +164,7 @@ fn every_label_is_found_in_a_pdf() {
             let inside = |p: (f32, f32)| scene.clip.is_none_or(|clip| clip.holds(p));
             for item in &scene.items {
                 let Shape::Text { text, at, .. } = &item.shape else { continue };
-                // What begins outside of what is shown is cut.
+                // Text anchored outside the plot may be clipped.
                 let text: String = text.split_whitespace().collect();
                 assert!(found.contains(&text) || item.clipped && !inside(*at), "{name}: {text:?} is not in {found}");
             }
@@ -224,6 +224,6 @@ fn plantuml_draws_it() {
     let all = scenarios().into_iter();
     let files: Vec<PathBuf> =
         all.map(|(scenario, name)| render(&scenario, &format!("puml-{name}"), Form::PlantUml, &[])).collect();
-    // One start of a virtual machine for all of them; it fails where one has an error.
+    // Start the JVM only once. It fails if any file has an error.
     succeeds(Command::new("plantuml").args(["-failfast2", "-tsvg"]).args(&files));
 }

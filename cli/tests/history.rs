@@ -7,7 +7,7 @@ use common::{complaint, file, lightcone, said};
 /// The history of a built-in scenario.
 fn history_of(scenario: &str) -> String {
     let path = file(&format!("{}.jsonl", scenario.replace('/', "-")), "");
-    // A scenario that breaks a rule says so with its status.
+    // Ignore the exit status, which is 1 if the scenario violates a rule.
     lightcone(&["run", scenario, "--history", &path]);
     path
 }
@@ -43,7 +43,7 @@ fn histories_of_the_labs_are_judged() {
         ("causal-kv/concurrent", "kv", "causal", "causally consistent", 0),
         ("causal-kv/broken-no-context", "kv", "causal", "not causally consistent", 1),
         ("causal-kv/session", "kv", "sequential", "sequentially consistent", 0),
-        // What is read first was in memory from the beginning.
+        // The first reads return the initial contents of memory.
         ("mesi/all-states", "kv", "linearizable", "linearizable", 0),
         ("mesi/start-contents", "kv", "linearizable", "linearizable", 0),
         ("mesi/broken-no-flush", "kv", "linearizable", "not linearizable", 1),

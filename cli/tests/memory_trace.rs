@@ -1,4 +1,4 @@
-//! `lightcone memory-trace`: counters with known values, mistakes by their line, and a trace without an end.
+//! `lightcone memory-trace`: known counter values, errors with line numbers, and very long traces.
 
 use serde_json::{Value, json};
 use std::io::Write;
@@ -17,10 +17,10 @@ fn start(args: &[&str]) -> Child {
         .expect("the program starts")
 }
 
-/// What came of a trace on standard input, or in a file of its own.
+/// Runs the command with `trace` on standard input.
 fn traced(args: &[&str], trace: &[u8]) -> Output {
     let mut child = start(args);
-    // A program that refuses its arguments does not read on: that is no failure of ours.
+    // The write may fail if the program rejects its arguments and exits.
     let _ = child.stdin.take().expect("a pipe").write_all(trace);
     child.wait_with_output().expect("the program ends")
 }
@@ -36,7 +36,7 @@ fn every_counter_of_a_small_trace_is_what_the_table_says() {
     let output = traced(&small("-"), trace.as_bytes());
     assert_eq!(output.status.code(), Some(0));
     let told: Value = serde_json::from_slice(&output.stdout).expect("JSON");
-    // CPU 0: reads 0 (E), writes (M without a word), is snooped by a read (flush, M→S) and by an upgrade (→ I), writes
+    // CPU 0: reads 0 (E), writes (M, no bus traffic), is snooped by a read (flush, M→S) and by an upgrade (→I), writes
     // again (BusRdX, from CPU 1), reads 80 and 100 from memory; the latter evicts the modified line 0.
     let first = json!({"reads": 3, "rm": 3, "writes": 2, "wm": 1, "wb": 2, "c2c": 1, "mem": 5, "interv": 1, "inv": 1,
         "flush": 1, "rdx": 1, "upgr": 0});
@@ -142,7 +142,7 @@ fn the_forms_of_teaching_simulators_give_the_same_counters() {
     ] {
         assert_eq!(counters(&traced(&[&small("-")[..], more].concat(), trace.as_bytes())), all, "{trace}");
     }
-    // A file for each processor, an access of each in turn: 0, 1, 0, 1, 0, and then what is left of the longer one.
+    // One file per processor, interleaved round-robin, followed by the rest of the longer one.
     let folder = std::path::PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
     let file = |name: &str, text: &str| {
         let path = folder.join(name);
@@ -202,7 +202,7 @@ fn a_table_has_a_row_for_each_access() {
          8,P0 reads 0x3000,E,I,BusRd,memory,\n\
          9,P1 reads 0x3000,S,S,BusRd,P0,\n"
     );
-    // What had to go first, and was modified.
+    // A modified line is written back when it is evicted.
     let args =
         ["-", "--cpus", "1", "--size", "64", "--ways", "1", "--line", "64", "--protocol", "moesi", "--table", table];
     counters(&traced(&args, b"w 0\nr 40\n"));
@@ -210,7 +210,7 @@ fn a_table_has_a_row_for_each_access() {
     assert!(told.ends_with("2,P0 reads 0x40,E,WriteBack BusRd,memory,0x0 goes from M\n"), "{told}");
 }
 
-/// Resident memory of a process in bytes, where the system tells.
+/// Resident memory of a process in bytes, if `/proc` is available.
 fn resident(child: &Child) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{}/statm", child.id())).ok()?;
     Some(status.split_whitespace().nth(1)?.parse::<u64>().ok()? * 4096)

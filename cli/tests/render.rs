@@ -1,4 +1,4 @@
-//! `lightcone render`: files of the right form, with the right content, and plain words where something is wrong.
+//! `lightcone render`: formats, content and error messages.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -81,7 +81,7 @@ fn a_figure_has_the_size_of_a_column_a_page_or_a_slide() {
         let svg = String::from_utf8(render("p.svg", &["--preset", preset])).expect("text");
         assert!(svg.contains(wide) && svg.contains(">m4</text>") && svg.contains(">P1</text>"), "{preset}");
     }
-    // 300 pixels an inch, unless somebody says something else.
+    // Presets default to 300 dpi.
     let png = png_width(&render("p.png", &["--preset", "column"]));
     assert!((1_003..=1_006).contains(&png), "{png} pixels for 85 mm");
     let story = String::from_utf8(render("q.svg", &["--story-of", "request 7", "--preset", "page"])).expect("text");
@@ -119,7 +119,7 @@ fn a_png_has_the_size_asked_for_and_is_not_blank() {
 
 #[test]
 fn a_png_is_painted_to_its_last_pixel() {
-    // Its sides are no whole numbers of pixels.
+    // This preset has a fractional size in pixels.
     let png = render("l.png", &["--preset", "page"]);
     let mut reader = png::Decoder::new(std::io::Cursor::new(png)).read_info().expect("a PNG");
     let mut pixels = vec![0; reader.output_buffer_size().expect("it has a size")];
@@ -155,7 +155,7 @@ fn a_picture_plays_as_an_svg_and_as_a_png_with_many_pictures() {
     assert!(svg.contains("<animate attributeName=\"cx\"") && svg.contains("dur=\"8s\" repeatCount=\"indefinite\""));
     assert!(lightcone_core::views::diagram::svg::scenario_in(&svg).is_some());
     let png = render("film.png", &["--play", "2", "--width", "500"]);
-    // Each piece: length, name, content, check.
+    // Each chunk has a length, a type, data and a checksum.
     let (mut at, mut pieces) = (8, Vec::new());
     while at < png.len() {
         let length = u32::from_be_bytes(png[at..at + 4].try_into().expect("four bytes")) as usize;

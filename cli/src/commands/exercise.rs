@@ -15,7 +15,7 @@ use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::pdf;
 use std::path::{Path, PathBuf};
 
-/// Most sheets of one file.
+/// Maximum number of sheets per file.
 const SHEETS_MAX: u64 = 1_000;
 
 #[derive(clap::Args)]
@@ -78,7 +78,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes sheets: a page for each in a PDF, one in the other forms.
+/// Writes the sheets. Only PDF supports more than one.
 fn draw(exercises: &[Exercise], with_answers: bool, out: &Path, options: &Options) -> Result<(), Failure> {
     let (form, theme) = (options.format.of(out)?, options.theme);
     let title = exercises.first().map_or("", Exercise::title);
@@ -89,7 +89,7 @@ fn draw(exercises: &[Exercise], with_answers: bool, out: &Path, options: &Option
     }
 }
 
-/// The exercise that is asked for: about a run of a file, or a random one.
+/// Builds an exercise from the given scenario, or else from a random run.
 fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let lab = options.lab.as_deref().map(|name| {
         find(name).ok_or_else(|| {

@@ -16,15 +16,12 @@ use lightcone_core::engine::explore::orders;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Most runs of one search.
+/// Upper limits of the options.
 const RUNS_MAX: u64 = 100_000_000;
-/// Most threads.
 const JOBS_MAX: u64 = 256;
-/// Most parts of one search.
 const SHARDS_MAX: u64 = 1_000_000;
-/// Most events of one order.
+/// In events per order.
 const DEPTH_MAX: u64 = 10_000;
-/// Longest search, in hours.
 const HOURS_MAX: u64 = 10_000;
 
 #[derive(clap::Args)]

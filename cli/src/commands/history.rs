@@ -16,9 +16,9 @@ use lightcone_core::views::export::history::Operations;
 use lightcone_core::views::export::picture::add_caption;
 use std::path::{Path, PathBuf};
 
-/// Most states that one may ask for: the number of an entry has 32 bits.
+/// Upper limit of `--states`, since entry indices have 32 bits.
 const STATES_MAX: u64 = 1_000_000_000;
-/// Most operations in a picture: a longer one is cut to what matters.
+/// Maximum number of operations in a picture.
 const SHOWN_MAX: usize = 120;
 
 #[derive(clap::Args)]
@@ -88,7 +88,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
 }
 
-/// Reads a history: one of any notation, or that of a scenario's run. The model is the one that fits, if none is asked for.
+/// Reads a history from a file or a built-in scenario's run. Guesses the model if none is given.
 fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure> {
     let (text, faults) = if builtin(name)?.is_some() {
         let run = run(scenario(name)?);
@@ -115,7 +115,7 @@ fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure
     Ok((found, history))
 }
 
-/// Draws the operations with what was found.
+/// Draws the operations and the verdict.
 fn draw(history: &History, judgements: &[Judgement], out: &Path, options: &Options) -> Result<(), Failure> {
     let (name, form, theme) = (&options.file, options.format.of(out)?, options.theme);
     let (shown, left_out) = shown_of_history(history, judgements, SHOWN_MAX);

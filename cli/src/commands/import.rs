@@ -15,9 +15,9 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 use std::{process, thread};
 
-/// Most remarks of one sort about one execution: who has a thousand has one reason for them.
+/// Maximum number of warnings per kind and execution. Further ones usually have the same cause.
 const REMARKS_MAX: usize = 20;
-/// So long may somebody's own expression work.
+/// Time limit for a user's regular expression.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 #[derive(clap::Args)]
@@ -80,7 +80,6 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     stream.print(&(lines.join("\n") + "\n"))
 }
 
-/// Draws an execution.
 fn draw(execution: &Execution, name: &str, out: &Path, options: &Options) -> Result<(), Failure> {
     let title = match execution.label.as_str() {
         "" => file_name(name),
@@ -100,7 +99,7 @@ fn belong(count: usize) -> String {
     }
 }
 
-/// Lets somebody's own expression work. One that tries the same ways again and again may have no end: then this program does.
+/// Runs `work`, and exits the program on timeout: a user's expression may backtrack indefinitely.
 fn in_time<T>(work: impl FnOnce() -> T) -> T {
     let (done, waits) = mpsc::channel::<()>();
     thread::spawn(move || {
@@ -128,7 +127,7 @@ fn log(name: &str, options: &Options) -> Result<Log, Failure> {
     Ok(log)
 }
 
-/// Finds the events with the expression that was given, the one in the log's first line, or the form that fits.
+/// Parses with `--parser`, the expression in the log's first line, or a detected format.
 fn parse(name: &str, text: &str, options: &Options) -> Result<Log, Failure> {
     let regex = |what: &str, source: &str| Regex::new(source).map_err(|e| unusable(format!("{what}: {e}")));
     let mut delimiter = options.delimiter.as_deref().map(|source| regex("--delimiter", source)).transpose()?;
@@ -155,7 +154,7 @@ fn line(execution: &Execution) -> String {
     o.end()
 }
 
-/// Says what is missing in an execution and what cannot be.
+/// Warns about missing events and impossible clocks.
 fn tell(name: &str, number: usize, of: usize, execution: &Execution) {
     let which = match (of, execution.label.as_str()) {
         (1, _) => String::new(),

@@ -14,7 +14,6 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-/// Most processors: more are on no bus.
 const CPUS_MAX: u64 = 64;
 
 /// The values of `--protocol`.
@@ -96,7 +95,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     if caches.served == 0 {
         let what = "this trace is empty: it has no accesses";
-        // A filter in a pipeline may well let nothing through.
+        // Empty input is normal in a pipeline with a filter.
         if files[0].as_os_str() != "-" {
             return Err(unusable(format!("{}: {what}", files[0].display())));
         }
@@ -162,7 +161,7 @@ impl Source {
         Ok(Source { name, file, trace: TraceFile::new(reader), ended: false })
     }
 
-    /// Hands the accesses of the next piece over. False at the end.
+    /// Calls `each` for every access in the next piece. Returns false at the end.
     fn more(&mut self, each: impl FnMut(Access)) -> Result<bool, Failure> {
         let Source { name, file, trace, ended } = self;
         if *ended {
@@ -182,7 +181,7 @@ impl Source {
     }
 }
 
-/// Files of one processor each: they take turns, an access each, and who is at the end of his file is left out.
+/// Interleaves one file per processor round-robin, skipping those that have ended.
 fn take_turns(files: &[PathBuf], reader: TraceReader, caches: &mut Caches) -> Result<(), Failure> {
     let mut sources = Vec::new();
     for (processor, file) in files.iter().enumerate() {

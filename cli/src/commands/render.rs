@@ -18,14 +18,13 @@ use lightcone_core::views::export::picture::{add_caption, add_legend, caption_he
 use lightcone_core::views::export::{Form, Source, chosen};
 use std::path::PathBuf;
 
-/// Width of a picture when nobody says, in pixels.
+/// In pixels.
 const WIDTH_DEFAULT: f32 = 1200.0;
 
-/// Pixels of a PNG for each unit of a picture when nobody says, and of one for paper: 300 of them an inch.
+/// PNG pixels per picture unit: the default, and 300 dpi for print.
 const SCALE_DEFAULT: f32 = 2.0;
 const PAPER_SCALE: f32 = 300.0 / 96.0;
 
-/// Longest time in which a picture plays, in seconds.
 const PLAY_SECONDS_MAX: u64 = 120;
 
 const WRONG_STRETCH: &str = "--from-ms must be before --to-ms";
@@ -149,7 +148,7 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
     }
     let caption = options.caption.then(|| caption_words(run, None));
     if let (Some(text), Some(Preset::Slide)) = (&caption, options.preset) {
-        // A slide stays as high as it is.
+        // A slide has a fixed height.
         view.height -= caption_height(view.width, text);
     }
     if is_dense(run, index, &view) {
@@ -160,7 +159,7 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
     }
     let mut scene = lay_out(run, index, &view, &run.frame());
     if let Some(text) = caption {
-        // A slide is told about, and has no room.
+        // A slide has no room for a legend, and the speaker can explain it.
         if options.preset != Some(Preset::Slide) {
             add_legend(&mut scene, run);
         }
@@ -169,7 +168,7 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
     Ok(scene)
 }
 
-/// Only what matters: the causal past of an event (`333`), what came of a request (`request 12`), what is about a key (`key x`).
+/// Parses `--story-of`: an event id (`333`), `request 12` or `key x`.
 fn only(run: &Run, what: &str) -> Result<Only, String> {
     let event = |text: &str| {
         let id = text.trim().parse::<u32>();
@@ -184,10 +183,10 @@ fn only(run: &Run, what: &str) -> Result<Only, String> {
     }
 }
 
-/// A stretch of a run, in units of the axis.
+/// The requested range, in axis units.
 fn stretch(run: &Run, index: &Index, axis: Axis, options: &Options) -> Result<(f64, f64), Failure> {
     let until_us = run.scenario().until_us;
-    // A run that ends as it begins has a picture, too.
+    // Even a run of zero length gets a picture.
     let (from_us, to_us) = (options.from_us.unwrap_or(0), options.to_us.unwrap_or(until_us.max(1)));
     if options.from_us.is_some() && options.to_us.is_none() && from_us >= until_us {
         return Err(unusable(format!("--from-ms: the run ends at {} ms", millis_text(until_us))));
@@ -198,7 +197,7 @@ fn stretch(run: &Run, index: &Index, axis: Axis, options: &Options) -> Result<(f
     Ok(diagram::stretch(run, index, axis, from_us, to_us))
 }
 
-/// All of it, or the stretch that was asked for, as long as was asked for.
+/// The view without a preset: the requested range at the requested width.
 fn whole(run: &Run, index: &Index, axis: Axis, options: &Options) -> Result<View, Failure> {
     let (from, to) = stretch(run, index, axis, options)?;
     let margin = if axis == Axis::Logical { 0.0 } else { (to - from) * 0.02 };

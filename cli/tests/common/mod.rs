@@ -1,32 +1,30 @@
-//! What several tests share: a call of the program, a file for it, and what it says.
+//! Shared helpers: run the program, create its files and read its output.
 #![allow(dead_code, reason = "each test takes what it needs")]
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-/// What came of a call.
+/// Runs the program.
 pub(crate) fn lightcone(args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_lightcone")).args(args).output().expect("the program starts")
 }
 
-/// Writes a file among those of the tests: its path.
+/// Writes a temporary file and returns its path.
 pub(crate) fn file(name: &str, text: &str) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, text).expect("it can be written");
     path.to_str().expect("a path").into()
 }
 
-/// What went to standard output.
 pub(crate) fn said(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).expect("text")
 }
 
-/// What went to standard error.
 pub(crate) fn complaint(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("text")
 }
 
-/// Data beside the project, as the tests of core find it.
+/// The path of a file in the external test data, located as in the core tests.
 pub(crate) fn shared_data(file: &str) -> PathBuf {
     let beside = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
     std::env::var_os("LIGHTCONE_DATA").map_or_else(beside, PathBuf::from).join(file)

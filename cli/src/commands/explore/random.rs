@@ -1,5 +1,5 @@
-//! The random search: tries runs in the order of their numbers, a batch at a time. It reports the failing run with the lowest
-//! number, however many threads there are.
+//! The random search: tries runs in numerical order, in batches. It reports the failing run with the lowest number,
+//! however many threads there are.
 
 use super::Options;
 use super::clock::Clock;

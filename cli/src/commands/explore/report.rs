@@ -1,4 +1,4 @@
-//! What a search leaves behind: its report, and its state to go on from.
+//! The files that a search writes: its report, and its state for resuming.
 
 use crate::input;
 use crate::terminal::{Failure, wrong};
@@ -10,14 +10,14 @@ use lightcone_core::scenario::Scenario;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// The value of `format` of a state.
+/// The `format` of a state file.
 const STATE: &str = "lightcone-search/1";
-/// The value of `format` of a report.
+/// The `format` of a random search's report.
 const REPORT: &str = "lightcone-explore/1";
-/// The value of `format` of a report on all orders.
+/// The `format` of a systematic search's report.
 const ORDERS: &str = "lightcone-orders/1";
 
-/// All that a search follows from.
+/// The inputs that determine a search.
 #[derive(Clone, Copy)]
 pub(super) struct Whole<'a> {
     pub(super) base: &'a Scenario,
@@ -25,7 +25,7 @@ pub(super) struct Whole<'a> {
 }
 
 impl Whole<'_> {
-    /// The limits as they are written into reports and states: one search has one text.
+    /// The limits as JSON. Reports and states are matched by comparing this text.
     fn limits(&self) -> String {
         let Limits { faults, most, watched, condition } = self.limits;
         let mut o = JsonObject::new();
@@ -37,7 +37,7 @@ impl Whole<'_> {
     }
 }
 
-/// The result as it is printed, with the smallest scenario that shows what was found.
+/// The result to print, including the smallest failing scenario.
 pub(super) fn printed(mut result: JsonObject, bad: Option<&Scenario>) -> String {
     if let Some(scenario) = bad {
         result.raw("bad", &scenario.to_json_line());
@@ -52,7 +52,7 @@ pub(super) fn violation(found: &Found) -> String {
     v.end()
 }
 
-/// What shrinking came to: sizes before and after, and what each pass did.
+/// The result of minimising: sizes before and after, and what each pass did.
 pub(super) fn shrunk(small: &Small) -> String {
     let mut o = JsonObject::new();
     o.int("runs", small.runs).text("rule", small.violation.rule).text("explain", &small.violation.explain);
@@ -86,20 +86,20 @@ fn read_features(doc: &Doc<'_>) -> Result<Coverage, InputError> {
     doc.list()?.into_iter().map(one).collect()
 }
 
-/// The report that machines read: the result, with the scenario that was searched, the bad one, and all that was seen.
+/// The report file: the result, the searched scenario, the failing one and the coverage.
 pub(super) fn report(mut result: JsonObject, whole: Whole<'_>, coverage: &Coverage, bad: Option<&Scenario>) -> String {
     result.text("format", REPORT).raw("scenario", &whole.base.to_json_line()).raw("limits", &whole.limits());
     result.raw("bad", &bad.map_or("null".to_string(), Scenario::to_json_line));
     format!("{}\n", result.list("features", features(coverage)).end())
 }
 
-/// The report on all orders of a run.
+/// The report file of a systematic search.
 pub(super) fn of_orders(mut result: JsonObject, base: &Scenario, bad: Option<&Scenario>) -> String {
     result.text("format", ORDERS).raw("scenario", &base.to_json_line());
     format!("{}\n", result.raw("bad", &bad.map_or("null".to_string(), Scenario::to_json_line)).end())
 }
 
-/// The state of a search, to go on from.
+/// The state file for `--resume`.
 pub(super) fn state(search: &Search, whole: Whole<'_>, shard: (u64, u64), tried: u64) -> String {
     let mut o = JsonObject::new();
     o.text("format", STATE).raw("scenario", &whole.base.to_json_line()).raw("limits", &whole.limits());
@@ -109,7 +109,7 @@ pub(super) fn state(search: &Search, whole: Whole<'_>, shard: (u64, u64), tried:
     format!("{}\n", o.end())
 }
 
-/// Reads a state for the same search.
+/// Reads a state file, which must belong to the same search. Also returns the number of runs tried.
 pub(super) fn resume(path: &Path, whole: Whole<'_>, shard: (u64, u64)) -> Result<(Search, u64), Failure> {
     let text = input::text(path)?;
     read_state(&text, whole, shard).map_err(|e| wrong(path, e))
@@ -143,7 +143,7 @@ fn read_state(text: &str, whole: Whole<'_>, shard: (u64, u64)) -> Result<(Search
     Ok((Search::at(whole.base.clone(), next, seen, kept), tried))
 }
 
-/// One report of several: runs add up, what was seen is put together, and the first bad run is the one that counts.
+/// Merges reports, keeping the failing run with the lowest number. Also returns whether there is one.
 pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
     let (mut runs, mut seen) = (0_u64, Coverage::default());
     let mut first: Option<(u64, String, String, String)> = None;
@@ -185,7 +185,7 @@ struct Part {
     seen: Coverage,
     /// The scenario and the limits.
     searched: (String, String),
-    /// Number of the bad run, its violation, what shrinking came to, and its scenario.
+    /// The failing run's number, violation, minimisation result and scenario.
     bad: Option<(u64, String, String, String)>,
 }
 

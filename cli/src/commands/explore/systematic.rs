@@ -12,22 +12,22 @@ use lightcone_core::engine::explore::orders::{Next, Orders, Seen};
 use lightcone_core::scenario::Scenario;
 use std::path::Path;
 
-/// Most states of one run: they take 16 to 32 bytes each.
+/// Limit per run. A state takes 16 to 32 bytes.
 const STATES_MAX: u64 = 30_000_000;
 /// Steps between two checks of the clock.
 const STEPS_PER_CHECK: u64 = 4_096;
 
-/// What all orders of some runs came to.
+/// Totals over all runs so far.
 #[derive(Default)]
 struct Tried {
     runs: u64,
-    /// Runs of which every order was tried to its end.
+    /// Runs that were explored exhaustively.
     whole: u64,
     seen: Seen,
     found: Option<Found>,
 }
 
-/// Tries all orders of a scenario's acts; of one without acts, those of a few random requests, for one seed after the other.
+/// Tries all orders of a scenario's acts. If it has none, uses a few random requests for each successive seed.
 pub(super) fn explore(options: &Options, whole: Whole<'_>, depth: usize, stream: ResultStream) -> Result<(), Failure> {
     let Whole { base, limits } = whole;
     if limits.condition.is_some() {

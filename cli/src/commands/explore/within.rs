@@ -1,4 +1,4 @@
-//! What a search looks for and which faults there may be, from the command line.
+//! The options for what a search looks for and which faults it may inject.
 
 use crate::terminal::{Failure, did_you_mean, unusable};
 use crate::values::number;
@@ -42,7 +42,7 @@ impl LimitOptions {
     }
 }
 
-/// Names with commas between them; none at all where it says `none`.
+/// Parses a comma-separated list of names, or `none`.
 fn names<T>(
     option: &str,
     what: &str,

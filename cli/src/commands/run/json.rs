@@ -72,7 +72,7 @@ fn state(run: &Run) -> String {
         }
         o.raw(&process.name, &p.end());
     }
-    // Copies and frames that are sent again carry the same message.
+    // Duplicates and retransmissions share their message's id.
     let in_flight: BTreeSet<u32> = frame.in_flight.iter().filter_map(|f| f.message).collect();
     o.raw("in_flight", &list(in_flight.iter().map(u32::to_string)));
     if let Some(groups) = &frame.network.groups {
