@@ -1,21 +1,18 @@
-//! The glossary, from Markdown to what the page fetches. `docs/guides.md` has the format.
+//! Converts the glossary from Markdown to JSON. `docs/guides.md` describes the format.
 
 use crate::{Wrong, folder, wrong};
 use lightcone_core::base::json::{JsonObject, list, quote};
 use lightcone_core::labs;
 use lightcone_core::views::glossary::{Entry, Glossary};
 
-/// The name of its file, without the ending: it stands among the guides and is none.
+/// The file stem of the glossary, which shares a folder with the guides.
 pub const GLOSSARY: &str = "glossary";
-/// Most words of an entry's sentence: it is read beside a diagram.
+/// A definition must be short enough to read beside a diagram.
 const WORDS_MAX: usize = 45;
-/// What Markdown would make something of. A text is plain, so that nobody has to take marks out of it again.
+/// Markdown syntax, which is not allowed because definitions are shown as plain text.
 const MARKS: [char; 5] = ['*', '`', '[', '<', '_'];
 
-/// Reads the glossary, and gives what the page fetches.
-///
-/// # Errors
-/// File, line, and one sentence.
+/// Builds the JSON that the page fetches. Errors name the file and line.
 pub fn build_glossary() -> Result<String, String> {
     let name = format!("{GLOSSARY}.md");
     let source = std::fs::read_to_string(folder().join(&name)).map_err(|e| format!("guides/{name}: {e}"))?;
@@ -25,10 +22,7 @@ pub fn build_glossary() -> Result<String, String> {
     Ok(json)
 }
 
-/// Reads the Markdown of a glossary.
-///
-/// # Errors
-/// The line, and one sentence.
+/// Parses the Markdown of a glossary.
 pub fn read(source: &str) -> Result<Glossary, Wrong> {
     let (mut glossary, mut group) = (Glossary::default(), None);
     let lines: Vec<&str> = source.lines().collect();
@@ -54,7 +48,7 @@ pub fn read(source: &str) -> Result<Glossary, Wrong> {
     if glossary.entries.is_empty() { wrong(lines.len().max(1), "there is no entry") } else { Ok(glossary) }
 }
 
-/// Reads `**term** (also: a, b; labs: x, y): One sentence.`; what is in parentheses may be left out.
+/// Parses `**term** (also: a, b; labs: x, y): One sentence.` The parentheses are optional.
 fn entry(item: &str, group: &str) -> Result<Entry, String> {
     const FORM: &str = "an entry is - **term** (also: …; labs: …): One sentence.";
     let (term, rest) = item.strip_prefix("**").and_then(|rest| rest.split_once("**")).ok_or(FORM)?;
@@ -86,7 +80,7 @@ fn entry(item: &str, group: &str) -> Result<Entry, String> {
     Ok(Entry { term: term.into(), also, labs: of, text: text.trim().into(), group: group.into() })
 }
 
-/// Whether a text is one sentence of plain words, and not a long one.
+/// Checks that a text is one short sentence without markup.
 fn is_sentence(text: &str) -> Result<(), String> {
     let words = text.split_whitespace().count();
     if words > WORDS_MAX {
@@ -95,7 +89,7 @@ fn is_sentence(text: &str) -> Result<(), String> {
     if let Some(mark) = text.chars().find(|c| MARKS.contains(c)) {
         return Err(format!("the text is plain, without {mark}"));
     }
-    // A dot that a capital follows ends a sentence; so names are written without “et al.” before one.
+    // A full stop before a capital counts as the end of a sentence, so avoid "et al." there.
     let ends: Vec<usize> = text.match_indices(['.', '?', '!']).map(|(i, _)| i + 1).collect();
     let inside = ends.iter().any(|end| {
         let mut rest = text[*end..].chars();
@@ -108,7 +102,7 @@ fn is_sentence(text: &str) -> Result<(), String> {
     }
 }
 
-/// Whether each spelling of an entry means this alone, in each lab.
+/// Checks that no spelling of an entry is already defined for one of its labs.
 fn is_new(glossary: &Glossary, entry: &Entry) -> Result<(), String> {
     let mut own: Vec<&str> = Vec::new();
     for spelling in entry.spellings() {

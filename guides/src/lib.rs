@@ -1,4 +1,4 @@
-//! Guides, from Markdown to what the page fetches. `docs/guides.md` has the format.
+//! Converts guides from Markdown to JSON. `docs/guides.md` describes the format.
 
 pub mod glossary;
 pub mod logs;
@@ -14,15 +14,12 @@ use lightcone_core::views::guide::{Condition, Guide, Move, Query};
 use std::path::{Path, PathBuf};
 use text::{block, inline};
 
-/// The folder of the guides, one file for each lab, and of the glossary.
+/// The folder with the guides and the glossary.
 pub fn folder() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Lab and path of every guide.
-///
-/// # Errors
-/// When the folder cannot be read.
+/// The lab and path of every guide.
 pub fn files() -> Result<Vec<(String, PathBuf)>, String> {
     let folder = folder();
     let entries = std::fs::read_dir(&folder).map_err(|e| format!("cannot read {}: {e}", folder.display()))?;
@@ -37,10 +34,7 @@ pub fn files() -> Result<Vec<(String, PathBuf)>, String> {
     Ok(found)
 }
 
-/// Reads a guide, holds it against the simulator, and gives what the page fetches.
-///
-/// # Errors
-/// File, line, and one sentence.
+/// Parses a guide, checks it against the simulator and returns its JSON. Errors name the file and line.
 pub fn build(lab: &str, path: &Path) -> Result<String, String> {
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let source = std::fs::read_to_string(path).map_err(|e| format!("guides/{name}: {e}"))?;
@@ -52,12 +46,11 @@ pub fn build(lab: &str, path: &Path) -> Result<String, String> {
     Ok(json)
 }
 
-/// What is wrong, and in which line.
+/// An error in a Markdown file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wrong {
     /// Counted from 1.
     pub line: usize,
-    /// One sentence.
     pub what: String,
 }
 
@@ -65,15 +58,14 @@ fn wrong<T>(line: usize, what: impl Into<String>) -> Result<T, Wrong> {
     Err(Wrong { line, what: what.into() })
 }
 
-/// A guide as it is written.
+/// A parsed guide, not yet checked against the simulator.
 #[derive(Debug, Default)]
 pub struct Draft {
     head: Vec<(String, String)>,
-    /// Its steps.
     pub steps: Vec<DraftStep>,
 }
 
-/// A step as it is written.
+/// A step of a [`Draft`].
 #[derive(Debug, Default)]
 pub struct DraftStep {
     /// The line of its heading.
@@ -85,16 +77,13 @@ pub struct DraftStep {
     check: Option<JsonObject>,
 }
 
-/// A fenced block that the guide itself reads: its word, its first line, and its lines.
+/// A fenced block of instructions: its tag, line number and content.
 type Fence<'a> = (&'a str, usize, Vec<&'a str>);
 
 const FENCES: [&str; 4] = ["do", "scenario", "ask", "check"];
 
 impl Draft {
-    /// Reads the Markdown of a guide.
-    ///
-    /// # Errors
-    /// The line, and one sentence.
+    /// Parses the Markdown of a guide.
     pub fn read(source: &str) -> Result<Draft, Wrong> {
         let lines: Vec<&str> = source.lines().collect();
         let mut draft = Draft::default();
@@ -115,7 +104,7 @@ impl Draft {
                     return wrong(number, "a block belongs to a step, which begins with a heading ##");
                 };
                 step.fence((word, number, lines[at..at + end].to_vec()))?;
-                // Lines that were taken out leave as many empty ones, so that the text's lines still count.
+                // Replace the block with blank lines to keep line numbers correct.
                 text.extend(std::iter::repeat_n("", end + 2));
                 at += end + 1;
             } else {
@@ -134,7 +123,7 @@ impl Draft {
         }
     }
 
-    /// Reads `title: …` and `says: …` between two lines `---`; gives the place of the line after them.
+    /// Parses the front matter and returns the index of the line after it.
     fn read_head(&mut self, lines: &[&str]) -> Result<usize, Wrong> {
         if lines.first() != Some(&"---") {
             return wrong(1, "a guide begins with --- and a title");
@@ -154,7 +143,7 @@ impl Draft {
         Ok(end + 2)
     }
 
-    /// The text of the last step is complete.
+    /// Renders the collected text into the last step.
     fn close(&mut self, text: &mut Vec<&str>) -> Result<(), Wrong> {
         if let Some(step) = self.steps.last_mut() {
             step.html = block(&text.join("\n"), step.line)?;
@@ -163,7 +152,7 @@ impl Draft {
         Ok(())
     }
 
-    /// As the page fetches it.
+    /// The JSON that the page fetches.
     pub fn json(&self) -> String {
         let mut o = JsonObject::new();
         for (key, value) in &self.head {
@@ -210,7 +199,7 @@ impl DraftStep {
     }
 }
 
-/// Lines `key: value`, longer values going on in lines that begin with spaces; with the line of each.
+/// Parses `key: value` lines into (line number, key, value). Indented lines continue a value.
 fn pairs(first: usize, lines: &[&str]) -> Result<Vec<(usize, String, String)>, Wrong> {
     let mut found: Vec<(usize, String, String)> = Vec::new();
     for (i, line) in lines.iter().enumerate() {

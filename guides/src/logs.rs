@@ -1,9 +1,9 @@
-//! The help about logs of one's own programs: `docs/logs.md` as a page of its own.
+//! Builds `docs/logs.md`, the help on logging your own programs, as a standalone page.
 
 use pulldown_cmark::{Options, Parser, html};
 use std::path::PathBuf;
 
-/// Where it stands in the site, in the folder of the guides.
+/// The page's file name in the site's `guides` folder.
 pub const LOGS: &str = "logs.html";
 
 const HEAD: &str = r##"<!DOCTYPE html>
@@ -26,19 +26,13 @@ td:first-child { min-width: 12ch; overflow-wrap: normal; }
 <p><a href="../">← Lightcone</a></p>
 "##;
 
-/// The document.
-///
-/// # Errors
-/// When it cannot be read.
+/// Reads the Markdown source.
 pub fn source() -> Result<String, String> {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/logs.md");
     std::fs::read_to_string(&path).map_err(|e| format!("docs/logs.md: {e}"))
 }
 
-/// The page.
-///
-/// # Errors
-/// When the document cannot be read.
+/// Renders the HTML page.
 pub fn build_logs() -> Result<String, String> {
     let mut page = HEAD.to_string();
     html::push_html(&mut page, Parser::new_ext(&source()?, Options::ENABLE_TABLES));

@@ -1,7 +1,7 @@
-//! Writes every guide and the glossary as JSON into the folder `guides` of the site that is being built.
+//! Writes the guides and the glossary as JSON into the site's `guides` folder.
 //!
-//! Trunk runs this before it builds the page, and says in `TRUNK_STAGING_DIR` where the site comes to be. What
-//! is wrong stops the build with its file and line.
+//! Trunk runs this before it builds the page, with the site's folder in `TRUNK_STAGING_DIR`. An error stops the build
+//! and names the file and line.
 
 use lightcone_guides::logs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! A guide gone through without a person: every scenario opened, every event found, every question answered.
+//! A dry run of a guide: loads every scenario, finds every event and answers every question.
 
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
@@ -8,22 +8,21 @@ use lightcone_core::trace::frame::Panel;
 use lightcone_core::views::guide::{Answer, CLUSTER, Guide, Move, Place, Step, whole};
 use std::iter;
 
-/// Fewest questions of a guide: it is no text to be read, but something to think with.
+/// Minimum number of questions, so that every guide is interactive.
 const ASKS_MIN: usize = 2;
 
-/// The page of the rehearsal.
+/// The simulated state of the page.
 struct Stage {
-    /// The lab of the guide; a tour has none and names one with each scenario.
+    /// `None` for a tour, which names a lab with each scenario.
     lab: Option<&'static dyn Lab>,
     run: Option<Run>,
     chosen: [Option<RecordId>; 2],
 }
 
-/// Goes through a guide from its first step to its last; gives the answer of each step that asks. A guide that bears no lab's name
-/// is a tour.
+/// Runs all steps and returns the answer to each step's question. A guide not named after a lab is a tour.
 ///
 /// # Errors
-/// The step, counted from 0, and one sentence.
+/// The index of the failing step and a message.
 pub fn rehearse(name: &str, guide: &Guide) -> Result<Vec<Option<Answer>>, (usize, String)> {
     let mut stage = Stage { lab: labs::find(name), run: None, chosen: [None, None] };
     if guide.steps.iter().filter(|s| s.ask.is_some()).count() < ASKS_MIN {
@@ -131,7 +130,7 @@ impl Stage {
         for one in &check.show {
             self.play(one)?;
         }
-        // What was set going may need the rest of the run.
+        // The effect may only show later in the run.
         let all = whole(self.run()?);
         if !check.until.holds(&all, self.chosen) {
             return Err(format!("what is shown does not do what is waited for: {:?}", check.until));

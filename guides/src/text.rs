@@ -4,7 +4,7 @@ use crate::{Wrong, wrong};
 use lightcone_core::views::guide::{EventRef, PANELS};
 use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
-/// The text of a step. `line` is the line of its heading.
+/// Renders the text of a step. `line` is the line of its heading.
 pub(crate) fn block(markdown: &str, line: usize) -> Result<String, Wrong> {
     let mut out = Vec::new();
     for (event, range) in Parser::new_ext(markdown, Options::empty()).into_offset_iter() {
@@ -16,7 +16,7 @@ pub(crate) fn block(markdown: &str, line: usize) -> Result<String, Wrong> {
     Ok(html.trim().to_string())
 }
 
-/// A sentence or two without a paragraph around them.
+/// Renders one paragraph without its `<p>` tags.
 pub(crate) fn inline(markdown: &str, line: usize) -> Result<String, Wrong> {
     let html = block(markdown, line - 1)?;
     let inner = html.strip_prefix("<p>").and_then(|h| h.strip_suffix("</p>"));
@@ -26,7 +26,7 @@ pub(crate) fn inline(markdown: &str, line: usize) -> Result<String, Wrong> {
     }
 }
 
-/// What may stand in a guide; links become buttons that show what they speak of.
+/// Rejects unsupported Markdown, and turns links into buttons that highlight their targets.
 fn allowed(event: Event<'_>, line: usize) -> Result<Event<'_>, Wrong> {
     Ok(match event {
         Event::Start(Tag::Link { dest_url, .. }) => Event::InlineHtml(link(&dest_url, line)?),

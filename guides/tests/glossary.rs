@@ -1,4 +1,4 @@
-//! The glossary holds against what the labs really say: no word of the field without an entry, no entry without its word.
+//! Checks the glossary against the labs' texts: every term has an entry, and every entry is used.
 
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
@@ -12,10 +12,10 @@ use lightcone_guides::{build_glossary, files};
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// How many moments of each scenario are looked at.
+/// Number of cursor positions sampled per scenario.
 const MOMENTS: u32 = 8;
 
-/// Words that look like terms, or that a lab declares, and need no entry: the lab, the word, and why.
+/// Words that need no entry: (lab, word, reason).
 const ALLOWED: &[(&str, &str, &str)] = &[
     ("vector-clocks", "message", "what the whole lab sends"),
     ("total-order", "plain message", "a message that nobody orders"),
@@ -40,12 +40,12 @@ const ALLOWED: &[(&str, &str, &str)] = &[
     ("mesi", "L", "a letter of somebody's name, in a value"),
 ];
 
-/// What a lab says.
+/// All texts that a lab shows.
 #[derive(Default)]
 struct Words {
-    /// Texts in which words that look like terms are looked for: labels, names of facts, titles, heads, names of operations.
+    /// Texts to scan for terms: labels, field names, titles, table headings, operation names.
     labels: BTreeSet<String>,
-    /// Words that the lab declares: roles, states along the lanes, sorts of messages.
+    /// Words that the lab declares: roles, band states, message kinds.
     declared: BTreeSet<String>,
     /// Texts that explain: rules, switches, settings, what to watch for, why something happened, the guide.
     texts: BTreeSet<String>,
@@ -70,7 +70,7 @@ impl Words {
 
     fn records(&mut self, run: &Run) {
         for id in 0..run.trace().len() {
-            // What a person asks for has the person's own words in it, and their operations are in the tables.
+            // Requests contain user input, and their operation names are collected from the tables.
             let asked = matches!(run.act_of(id), Some(Act::Request(_) | Act::Workload(_)));
             if !asked {
                 self.labels.insert(without_numbers(&run.label(id)));
@@ -143,13 +143,13 @@ impl Words {
     }
 }
 
-/// Numbers make thousands of labels out of one; no term has a digit in it.
+/// Replaces digits with 0, to merge labels that differ only in numbers. No term contains a digit.
 fn without_numbers(text: &str) -> String {
     text.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect()
 }
 
-/// Words that look like terms: capitals alone (`DIFF`, and in a lab with states of one letter also `M`), or a capital behind a
-/// small letter (`commitIndex`). What has a digit or a line `_` in it is a name, and what is quoted is data.
+/// Words in capitals (`DIFF`, `M`) or camel case (`commitIndex`). Skips quoted data, and names with a digit or an
+/// underscore.
 fn term_like(text: &str) -> Vec<&str> {
     let plain = text.split('"').step_by(2);
     let words = plain.flat_map(|part| part.split(|c: char| !c.is_alphanumeric() && c != '_'));
@@ -165,7 +165,7 @@ fn glossary() -> Glossary {
     Glossary::parse(&build_glossary().expect("a glossary")).expect("what is built is read")
 }
 
-/// What stands between quotation marks in the page's own source: buttons, titles, sentences.
+/// Collects the string literals in the page's source.
 fn page(folder: &Path, texts: &mut Vec<String>) {
     for path in std::fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path()) {
         if path.is_dir() {
@@ -242,7 +242,7 @@ fn every_entry_is_about_a_word_that_is_there() {
     assert!(dead.is_empty(), "guides/glossary.md\n{}", dead.join("\n"));
 }
 
-/// The line and the words of what is wrong with a glossary.
+/// The line and message of a glossary's error.
 fn wrong(body: &str) -> (usize, String) {
     let e = read(&format!("# Glossary\n\nWords.\n\n{body}")).expect_err(body);
     (e.line, e.what)

@@ -1,4 +1,4 @@
-//! Every guide is built and gone through; what is wrong in one is named with its line.
+//! Builds and rehearses every guide, and checks that errors name their line.
 
 use lightcone_core::views::guide::Guide;
 use lightcone_guides::{Draft, build, files, rehearse};
@@ -27,7 +27,7 @@ fn every_guide_can_be_gone_through_and_answers_its_own_questions() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The line and the words of what is wrong with a guide.
+/// The line and message of a guide's error.
 fn wrong(body: &str) -> (usize, String) {
     let text = format!("---\ntitle: T\nsays: S\n---\n\n{body}");
     let e = Draft::read(&text).expect_err(body);

@@ -1,10 +1,10 @@
-//! The programs of the help about logs: each is run where its language is there, and what it prints is read.
+//! Runs each example in `docs/logs.md` whose language is installed, and imports its output.
 
 use lightcone_core::imports::{Form, read_known};
 use std::path::Path;
 use std::process::Command;
 
-/// The blocks of a language, one after the other.
+/// The concatenated code blocks of a language.
 fn program(language: &str) -> String {
     let text = lightcone_guides::logs::source().expect("the document");
     let begin = format!("```{language}\n");
@@ -23,7 +23,7 @@ fn output(program: &str, args: &[&str], folder: &Path) -> Option<String> {
     Some(String::from_utf8(made.stdout).expect("text"))
 }
 
-/// Runs a program, if its language is there, and reads its log.
+/// Runs an example if its language is installed, and checks its log.
 fn prints_a_log(language: &str, file: &str, steps: &[(&str, &[&str])]) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("logs-{language}"));
     std::fs::create_dir_all(&folder).expect("a folder");
