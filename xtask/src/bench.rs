@@ -7,7 +7,6 @@ use crate::tools::{browser, node};
 use std::path::Path;
 use std::process::ExitCode;
 
-/// Runs the command.
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.first() {
         return Err(Failure::Usage(format!("bench does not know `{arg}`")));

@@ -3,7 +3,6 @@
 use std::fmt;
 use std::ops::AddAssign;
 
-/// How many tests passed, failed and were left out.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Count {
     pub(crate) passed: u64,
@@ -47,7 +46,7 @@ pub(crate) fn libtest(line: &str) -> Option<Count> {
 
 /// Reads the `stats` at the end of Playwright's JSON report.
 pub(crate) fn playwright(json: &str) -> Option<Count> {
-    // The last one: a test's own output earlier in the report may contain anything.
+    // Use the last match, since test output earlier in the report may contain anything.
     let stats = &json[json.rfind("\"stats\"")?..];
     let of = |key: &str| -> Option<u64> {
         let (_, rest) = stats.split_once(&format!("\"{key}\":"))?;
@@ -55,7 +54,7 @@ pub(crate) fn playwright(json: &str) -> Option<Count> {
         let end = rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len());
         rest[..end].parse().ok()
     };
-    // Flaky ones passed at the second try, which only CI gives them; Playwright lists them by name.
+    // Flaky tests passed on a retry, which only CI allows. Playwright lists them by name.
     Some(Count { passed: of("expected")? + of("flaky")?, failed: of("unexpected")?, skipped: of("skipped")? })
 }
 

@@ -8,11 +8,11 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
-/// The npm package that holds wasm-opt, and its version.
+/// The version of the npm package with wasm-opt, and the minimum version accepted from PATH.
 const BINARYEN: (&str, u32) = ("132.0.0", 132);
 
-/// What rustc's wasm target uses; without them wasm-opt rejects the file. Not --all-features: it
-/// would rewrite imports into types that browsers reject.
+/// The features of rustc's wasm target, without which wasm-opt rejects the file. `--all-features` would rewrite imports
+/// into types that browsers reject.
 const FEATURES: [&str; 8] = [
     "--enable-bulk-memory",
     "--enable-bulk-memory-opt",
@@ -24,11 +24,10 @@ const FEATURES: [&str; 8] = [
     "--enable-sign-ext",
 ];
 
-/// Measured on a page of 4000 lines: -Oz makes 9% less gzip than -O2 or -O3, and the simulator runs as fast with
-/// it as with -O2 and -O3, since rustc has already inlined what counts.
+/// Measured on a page of 4000 lines: -Oz is 9% smaller after gzip than -O2 or -O3. The simulator is just as fast, since
+/// rustc has already inlined the hot paths.
 const LEVEL: &str = "-Oz";
 
-/// Runs the command.
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.first() {
         return Err(Failure::Usage(format!("dist does not know `{arg}`")));
@@ -54,7 +53,7 @@ pub(crate) fn build(root: &Path, kind: Kind, site: &Path) -> Result<(), String> 
         .build(site)
 }
 
-/// Lets trunk build the page, as somebody does who works with it.
+/// Builds the page with trunk instead of `Packer`.
 pub(crate) fn build_by_trunk(root: &Path, trunk: &Path, site: &Path) -> Result<(), String> {
     let bindgen = tools::wasm_bindgen(root)?;
     let folders = bindgen.parent().map(PathBuf::from).into_iter();
@@ -64,14 +63,14 @@ pub(crate) fn build_by_trunk(root: &Path, trunk: &Path, site: &Path) -> Result<(
     build.env("PATH", path).env("TRUNK_SKIP_VERSION_CHECK", "true");
     // The convention is NO_COLOR=1; trunk 0.21 understands only `true` and stops otherwise.
     build.env_remove("NO_COLOR");
-    // The same flags: nothing is compiled again.
+    // Use the same flags to avoid recompiling.
     if let Some(flags) = rust_flags(root) {
         build.env("CARGO_ENCODED_RUSTFLAGS", flags);
     }
     run_command(&mut build)
 }
 
-/// Panic messages name source files: flags that keep the builder's own folders out of them. None where somebody has flags already.
+/// Flags that keep local paths out of panic messages. `None` if the user has set their own flags.
 fn rust_flags(root: &Path) -> Option<OsString> {
     if ["RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"].iter().any(|name| std::env::var_os(name).is_some()) {
         return None;
@@ -91,7 +90,7 @@ fn rust_flags(root: &Path) -> Option<OsString> {
     Some(flags)
 }
 
-/// Makes a wasm file smaller where wasm-opt can be had.
+/// Shrinks a wasm file if wasm-opt is available.
 fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
     let Some(mut wasm_opt) = wasm_opt(root)? else {
         println!("The site is larger than it need be: there is no wasm-opt on PATH, and no Node to get it with.");
@@ -103,7 +102,7 @@ fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
     std::fs::rename(&smaller, wasm).map_err(|e| format!("cannot replace {}: {e}", wasm.display()))
 }
 
-/// What starts wasm-opt: from PATH, else from the npm package in the tool cache.
+/// The wasm-opt command, from PATH or else from the npm package in the tool cache.
 fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
     if let Some(found) = on_path("wasm-opt") {
         let printed = output(&mut command(root, &found, &["--version"]));
@@ -138,7 +137,7 @@ fn binaryen_version(printed: &str) -> Option<u32> {
     printed.strip_prefix("wasm-opt version ")?.split_whitespace().next()?.parse().ok()
 }
 
-/// The site must work under any sub-path, so its page may name no path from the server's root.
+/// Rejects absolute paths, since the site must work under any sub-path.
 fn check_paths(site: &Path) -> Result<(), String> {
     let page =
         std::fs::read_to_string(site.join("index.html")).map_err(|e| format!("cannot read dist/index.html: {e}"))?;
@@ -148,7 +147,7 @@ fn check_paths(site: &Path) -> Result<(), String> {
     }
 }
 
-/// The first text in quotes that starts with one slash.
+/// The first quoted string that starts with a slash.
 fn absolute_path(page: &str) -> Option<&str> {
     ['"', '\''].into_iter().find_map(|quote| {
         page.match_indices(quote).find_map(|(at, _)| {

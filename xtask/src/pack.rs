@@ -1,12 +1,11 @@
-//! The page, put together as `index.html` says: it asks for its parts by links with `data-trunk`, and what trunk makes of them is made
-//! here too. So nobody has to build trunk first, which takes longer than all of the page.
+//! Assembles the site from the `data-trunk` links in `index.html`, as trunk would. This avoids building trunk, which
+//! takes longer than building the page.
 
 use crate::process::{cargo, cargo_beside, command, run};
 use crate::seal::fingerprint;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// What a link asks for starts with this.
 const MARK: &str = "<link data-trunk ";
 
 const GUIDES_FAILED: &str = "the guides could not be written";
@@ -14,26 +13,26 @@ const GUIDES_FAILED: &str = "the guides could not be written";
 /// How the page is built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// Soon there after a change.
+    /// Fast to rebuild.
     Dev,
-    /// As users get it.
+    /// Optimised for users.
     Release,
 }
 
-/// A folder in which a page is put together.
+/// The settings for building the site.
 pub(crate) struct Packer<'a> {
     pub(crate) root: &'a Path,
     /// Finds the program wasm-bindgen, or builds it.
     pub(crate) bindgen: &'a (dyn Fn() -> Result<PathBuf, String> + Sync),
     pub(crate) kind: Kind,
-    /// Flags for the compiler, as `CARGO_ENCODED_RUSTFLAGS` has them.
+    /// The value for `CARGO_ENCODED_RUSTFLAGS`.
     pub(crate) flags: Option<std::ffi::OsString>,
-    /// Makes a wasm file smaller in place, before it gets its name.
+    /// Shrinks a wasm file in place, before it is hashed.
     pub(crate) shrink: &'a dyn Fn(&Path) -> Result<(), String>,
 }
 
 impl Packer<'_> {
-    /// Builds everything and puts the site where it shall be, all at once.
+    /// Builds into a temporary folder, then replaces `site` with it.
     pub(crate) fn build(&self, site: &Path) -> Result<(), String> {
         let fresh = site.with_extension("new");
         remove(&fresh)?;
@@ -56,7 +55,7 @@ impl Packer<'_> {
         std::fs::rename(&fresh, site).map_err(|e| cannot("make", site, &e))
     }
 
-    /// Makes one part; what stands in its link's place.
+    /// Builds one asset and returns the HTML that replaces its link.
     fn part(&self, link: &Link<'_>, site: &Path) -> Result<String, String> {
         let href = link.get("href")?;
         let source = self.root.join(href);
@@ -78,7 +77,7 @@ impl Packer<'_> {
         }
     }
 
-    /// The program: wasm and the JavaScript that starts it, both named by what is in them.
+    /// Builds the wasm file and its JavaScript loader, with a content hash in their names.
     fn program(&self, link: &Link<'_>, site: &Path) -> Result<String, String> {
         let bin = link.get("data-bin")?;
         let profile = match self.kind {
@@ -92,7 +91,7 @@ impl Packer<'_> {
         if let Some(flags) = &self.flags {
             build.env("CARGO_ENCODED_RUSTFLAGS", flags);
         }
-        // Where wasm-bindgen is missing, it is built beside the page.
+        // If wasm-bindgen is missing, build it in parallel.
         let bindgen = std::thread::scope(|scope| {
             let bindgen = scope.spawn(self.bindgen);
             run(&mut build)?;
@@ -140,7 +139,7 @@ impl<'a> Link<'a> {
     }
 }
 
-/// The page with something else in the place of each link for trunk.
+/// Replaces each `data-trunk` link with the result of `part`.
 fn replace_links(text: &str, mut part: impl FnMut(&Link<'_>) -> Result<String, String>) -> Result<String, String> {
     let (mut page, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once(MARK) {
@@ -159,7 +158,7 @@ fn replace_links(text: &str, mut part: impl FnMut(&Link<'_>) -> Result<String, S
     Ok(page)
 }
 
-/// Puts a file into the site under a name that changes with what is in it, so that browsers may keep it for ever.
+/// Writes a file with a content hash in its name, so that browsers can cache it indefinitely.
 fn named(site: &Path, source: &Path, bytes: &[u8]) -> Result<String, String> {
     let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
     let name = format!("{}-{}.{}", part(source.file_stem()), fingerprint(&[bytes]), part(source.extension()));

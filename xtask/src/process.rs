@@ -1,14 +1,14 @@
-//! Starting other programs, and what can go wrong.
+//! Runs other programs and reports their failures.
 
 use std::ffi::{OsStr, OsString};
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Why a command ended without success.
+/// Why a command failed.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// The command line makes no sense: exit status 2.
+    /// Invalid arguments: exit status 2.
     Usage(String),
     /// The work itself failed: exit status 1.
     Work(String),
@@ -32,14 +32,13 @@ pub(crate) fn cargo(root: &Path, args: &[&str]) -> Command {
     let program = std::env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo"));
     let mut cargo = command(root, program, args);
     if std::env::var_os("CI").is_some() {
-        // Nothing is built a second time there: what would make that quicker takes time and room.
+        // CI never rebuilds, so incremental compilation would only cost time and disk space.
         cargo.env("CARGO_INCREMENTAL", "0");
     }
     cargo
 }
 
-/// A cargo that works beside another one that takes longer: where the system has `nice`, it takes what the other leaves over. So all cores
-/// are busy to the end.
+/// A low-priority cargo (if `nice` exists), which uses the cores that a longer build leaves idle.
 pub(crate) fn cargo_beside(root: &Path, args: &[&str]) -> Command {
     let cargo = cargo(root, args);
     let Some(nice) = on_path("nice").filter(|_| cfg!(unix)) else { return cargo };
@@ -49,7 +48,7 @@ pub(crate) fn cargo_beside(root: &Path, args: &[&str]) -> Command {
     beside
 }
 
-/// How a command looks when typed: the program's name and its arguments.
+/// Formats a command as it would be typed.
 pub(crate) fn shown(command: &Command) -> String {
     let program = Path::new(command.get_program());
     let mut text = program.file_stem().unwrap_or(program.as_os_str()).to_string_lossy().into_owned();
@@ -71,14 +70,14 @@ pub(crate) fn run(command: &mut Command) -> Result<(), String> {
     if status.success() { Ok(()) } else { Err(format!("`{}` failed ({status})", shown(command))) }
 }
 
-/// Like [`run`], and hands over every line of the standard output too.
+/// Like [`run`], but also passes each line of standard output to `each`.
 pub(crate) fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Result<(), String> {
     println!("$ {}", shown(command));
     let mut child = command.stdout(Stdio::piped()).spawn().map_err(|e| cannot_start(command, &e))?;
     if let Some(stdout) = child.stdout.take() {
         let mut reader = BufReader::new(stdout);
         let mut bytes = Vec::new();
-        // Bytes and not `lines()`: a test may print what is not UTF-8.
+        // Not `lines()`, since a test may print invalid UTF-8.
         while matches!(reader.read_until(b'\n', &mut bytes), Ok(n) if n > 0) {
             let line = String::from_utf8_lossy(&bytes);
             print!("{line}");
@@ -90,13 +89,13 @@ pub(crate) fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Re
     if status.success() { Ok(()) } else { Err(format!("`{}` failed ({status})", shown(command))) }
 }
 
-/// The standard output of a command that must succeed quietly, else nothing.
+/// Runs a command silently and returns its standard output if it succeeds.
 pub(crate) fn output(command: &mut Command) -> Option<String> {
     let out = command.stderr(Stdio::null()).output().ok()?;
     out.status.success().then(|| String::from_utf8_lossy(&out.stdout).into_owned())
 }
 
-/// The first of the folders on PATH that holds a program of this name.
+/// Finds a program on PATH.
 pub(crate) fn on_path(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path)

@@ -1,21 +1,21 @@
-//! What a finished site gets last, since it follows from all the rest: the page's content security policy with the hashes of its own
-//! scripts, and the list of files that a browser keeps, so that a page once opened works without a network.
+//! The last build step, which depends on all other files: adds the content security policy with the hashes of inline
+//! scripts, and the list of files to cache for offline use.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
 use std::path::Path;
 
-/// What the service worker reads: the files to keep, and a name that changes with any of them.
+/// The service worker's list of files to cache, with a hash of their contents.
 const LIST: &str = "files.js";
-/// The service worker itself; browsers ask for it again and again, and it keeps nothing of itself.
+/// The service worker, which must not cache itself because browsers fetch it to check for updates.
 const WORKER: &str = "keep.js";
-/// Starts the service worker, once the page has nothing better to do.
+/// Registers the service worker once the page is idle.
 const START: &str = "<script src=\"./offline.js\" defer></script>";
-/// Before this the page has no script.
+/// The policy is inserted before this tag, which precedes all scripts.
 const BEFORE: &str = "<meta name=\"viewport\"";
 
-/// Twelve letters that follow from what is in the parts.
+/// A content hash of twelve hex digits.
 pub(crate) fn fingerprint(parts: &[&[u8]]) -> String {
     let mut hash = Sha256::new();
     for part in parts {
@@ -25,7 +25,7 @@ pub(crate) fn fingerprint(parts: &[&[u8]]) -> String {
     hash.finalize().iter().take(6).map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Seals a site.
+/// Adds the policy and offline support to a built site.
 pub(crate) fn seal(site: &Path) -> Result<(), String> {
     let file = site.join("index.html");
     let page = std::fs::read_to_string(&file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
@@ -40,8 +40,8 @@ pub(crate) fn seal(site: &Path) -> Result<(), String> {
         .map_err(|e| format!("cannot write into {}: {e}", site.display()))
 }
 
-/// Nothing from other hosts, no script but files of the site and those in the page itself. Places and colours that follow from a run
-/// are styles of their elements, so styles are free.
+/// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because positions and colours are
+/// computed from the run.
 fn policy(page: &str) -> String {
     let own: Vec<String> =
         scripts(page).map(|text| format!("'sha256-{}'", STANDARD.encode(Sha256::digest(text.as_bytes())))).collect();
@@ -52,7 +52,7 @@ fn policy(page: &str) -> String {
     )
 }
 
-/// The texts of scripts that stand in the page.
+/// The source of each inline script.
 fn scripts(page: &str) -> impl Iterator<Item = &str> {
     page.split("<script").skip(1).filter_map(|piece| {
         let (attributes, rest) = piece.split_once('>')?;

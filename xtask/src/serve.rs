@@ -16,7 +16,7 @@ const PORT: u16 = 8080;
 
 /// How many ports after the wanted one are tried.
 const TRIES: u16 = 100;
-/// How often the files are looked at.
+/// How often to check for changed files.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 #[derive(Debug, PartialEq, Eq)]
@@ -48,11 +48,10 @@ fn parse(args: &[String]) -> Result<Options, String> {
     Ok(options)
 }
 
-/// Runs the command.
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     let options = parse(args).map_err(Failure::Usage)?;
     let kind = if options.release { Kind::Release } else { Kind::Dev };
-    // Not dist/: what `dist` has made stays there.
+    // Do not overwrite the output of `cargo xtask dist`.
     let site = root.join("target").join("serve");
     let watched = watched(&std::fs::read_to_string(root.join("Trunk.toml")).unwrap_or_default());
     let mut seen = newest(root, &watched);
@@ -89,7 +88,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     }
 }
 
-/// What the page is made of: the list in the text of Trunk.toml, which trunk watches too.
+/// The `watch` list in the text of Trunk.toml.
 fn watched(trunk: &str) -> Vec<String> {
     let list = trunk.lines().find_map(|line| line.strip_prefix("watch = ["));
     list.unwrap_or_default().split('"').skip(1).step_by(2).map(String::from).collect()
@@ -108,7 +107,7 @@ fn newest(root: &Path, watched: &[String]) -> (Option<SystemTime>, usize) {
     found
 }
 
-/// Opens the page in the browser that the system likes best.
+/// Opens the page in the default browser.
 fn open(root: &Path, address: &str) {
     let mut opener = match std::env::consts::OS {
         "macos" => command(root, "open", &[address]),
@@ -123,7 +122,7 @@ fn open(root: &Path, address: &str) {
 
 fn is_free(port: u16) -> bool {
     let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-    // Binding alone is not enough: some systems allow it beside a server on all addresses.
+    // Binding is not enough: some systems allow it even if another server listens on all addresses.
     let answered = TcpStream::connect_timeout(&address, Duration::from_millis(200)).is_ok();
     !answered && TcpListener::bind(address).is_ok()
 }

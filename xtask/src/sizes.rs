@@ -1,4 +1,4 @@
-//! How large the site is: as it is, and as servers send it; and the files that servers send so.
+//! Precompresses the site's files and reports their sizes.
 
 use crate::process::{command, output};
 use crate::tools::node;
@@ -34,7 +34,7 @@ pub(crate) fn files(folder: &Path) -> Result<Vec<PathBuf>, String> {
     Ok(found)
 }
 
-/// The names of a site's files, without what follows from their content: `style-1a2b….css` is `style.css`.
+/// A site's file names without content hashes: `style-1a2b….css` counts as `style.css`.
 pub(crate) fn kinds(site: &Path) -> Result<BTreeSet<String>, String> {
     let name = |file: &PathBuf| {
         let name = file.strip_prefix(site).unwrap_or(file).to_string_lossy().replace('\\', "/");
@@ -49,8 +49,7 @@ pub(crate) fn kinds(site: &Path) -> Result<BTreeSet<String>, String> {
     Ok(files(site)?.iter().map(name).collect())
 }
 
-/// Puts `x.gz` and `x.br` beside each file x that gets smaller by it, for servers that send such files, and prints a table of all sizes
-/// in bytes.
+/// Writes `.gz` and `.br` versions of each file that compresses well, and prints a table of sizes in bytes.
 pub(crate) fn compress(root: &Path, site: &Path) -> Result<(), String> {
     let files = files(site)?;
     let packed = if node::present(root) { packed(root, &files) } else { None };

@@ -1,4 +1,4 @@
-//! What the page's build needs beyond cargo: the wasm target and wasm-bindgen. Below it what else is fetched when it is missing.
+//! Finds or installs the wasm target and wasm-bindgen. The submodules do the same for other tools.
 
 pub(crate) mod browser;
 pub(crate) mod debian;
@@ -10,10 +10,10 @@ use crate::process::{cargo, cargo_beside, command, on_path, output, run};
 use std::path::{Path, PathBuf};
 
 const TARGET: &str = "wasm32-unknown-unknown";
-/// A version of three numbers.
+/// Major, minor and patch.
 pub(crate) type Version = (u32, u32, u32);
 
-/// Adds the wasm target where it is missing.
+/// Adds the wasm target if it is missing.
 pub(crate) fn wasm_target(root: &Path) -> Result<(), String> {
     let libraries = output(&mut command(root, "rustc", &["--print", "target-libdir", "--target", TARGET]));
     if libraries.is_some_and(|folder| Path::new(folder.trim()).is_dir()) {
@@ -28,7 +28,7 @@ pub(crate) fn wasm_target(root: &Path) -> Result<(), String> {
     run(&mut command(root, "rustup", &["target", "add", TARGET]))
 }
 
-/// Adds the parts of the toolchain that checks need where they are missing.
+/// Adds a rustup component if its cargo subcommand is missing.
 pub(crate) fn component(root: &Path, subcommand: &str, component: &str) -> Result<(), String> {
     if output(&mut cargo(root, &[subcommand, "--version"])).is_some() {
         return Ok(());
@@ -36,7 +36,7 @@ pub(crate) fn component(root: &Path, subcommand: &str, component: &str) -> Resul
     run(&mut command(root, "rustup", &["component", "add", component]))
 }
 
-/// The program wasm-bindgen in exactly the version of the library: found, or built now.
+/// Finds or builds the wasm-bindgen program that exactly matches the library's version.
 pub(crate) fn wasm_bindgen(root: &Path) -> Result<PathBuf, String> {
     let lock = std::fs::read_to_string(root.join("Cargo.lock")).map_err(|e| format!("cannot read Cargo.lock: {e}"))?;
     let version = locked_version(&lock, "wasm-bindgen").ok_or("Cargo.lock names no version of wasm-bindgen")?;
@@ -64,7 +64,7 @@ pub(crate) fn wasm_bindgen(root: &Path) -> Result<PathBuf, String> {
     }
 }
 
-/// Builds the part of wasm-bindgen that the page needs. Not optimised: it works for seconds, and the compiler would for minutes.
+/// Builds the minimal wasm-bindgen in debug mode: optimising would take minutes to save seconds.
 fn build_bindgen(root: &Path, to: &Path) -> Result<(), String> {
     let folder = to.to_string_lossy();
     let mut build =
@@ -75,7 +75,7 @@ fn build_bindgen(root: &Path, to: &Path) -> Result<(), String> {
     Ok(())
 }
 
-/// Trunk, where it is on PATH: the chores do without it, but it must go on to build the page.
+/// Trunk, if it is on PATH. xtask does not need it, but tests that it can still build the page.
 pub(crate) fn trunk() -> Option<PathBuf> {
     on_path("trunk")
 }

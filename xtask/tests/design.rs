@@ -1,5 +1,5 @@
-//! The colours: enough contrast in every theme, and tones that stay apart for those who see fewer colours.
-//! `docs/design-checks.md` says the same in words; its figures are held against what is computed here.
+//! Checks that colours have enough contrast in every theme and stay distinct for colour-blind users, and that the
+//! figures in `docs/design-checks.md` are current.
 
 use lightcone_core::engine::run;
 use lightcone_core::labs::{self, LABS};
@@ -9,18 +9,18 @@ use lightcone_core::views::diagram::{Index, View, lay_out};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// Least contrast of text (WCAG 2.2, 1.4.3) and of marks that mean something (1.4.11).
+/// Minimum contrast of text (WCAG 2.2, 1.4.3) and of meaningful marks (1.4.11).
 const TEXT: f64 = 4.5;
 const MARK: f64 = 3.0;
-/// Least distance of two tones, in CIELAB: about four times what can just be told apart.
+/// Minimum CIELAB distance between two tones: about four just-noticeable differences.
 const APART: f64 = 10.0;
-/// Pairs nearer than this are named in the document, with what doubles them.
+/// The document must list pairs closer than this, with the other cue that tells them apart.
 const NEAR: f64 = 20.0;
 const THEMES: [(&str, Theme); 3] = [("light", Theme::Light), ("dark", Theme::Dark), ("print", Theme::Print)];
 
 type Rgb = [f64; 3];
 
-/// Linear light of a colour such as `#0072b2`.
+/// Converts a colour such as `#0072b2` to linear RGB.
 fn linear(hex: &str) -> Rgb {
     [1, 3, 5].map(|i| {
         let v = f64::from(u8::from_str_radix(&hex[i..i + 2], 16).expect("a colour has six hexadecimal digits")) / 255.0;
@@ -43,7 +43,7 @@ fn read(path: &str) -> String {
     std::fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()))
 }
 
-/// The custom properties with a colour, of the light theme and of the dark one.
+/// The CSS colour variables of the light and dark themes.
 fn properties() -> [BTreeMap<String, String>; 2] {
     let text = read("static/style.css") + &read("static/cluster.css");
     ["\n:root {", "\n:root[data-theme=\"dark\"] {"].map(|head| {
@@ -92,7 +92,7 @@ fn whatever_is_written_in_a_diagram_is_written_in_an_ink_for_text() {
         for item in lay_out(&run, &index, &view, &run.frame()).items {
             match item.shape {
                 Shape::Fill(_) => ground = item.ink,
-                // Letters may be left out of a ground: then that has to stand out.
+                // For text in the background colour, the fill behind it must have the contrast.
                 Shape::Text { .. } => _ = inks.insert(if item.ink == Ink::Paper { ground } else { item.ink }),
                 _ => {}
             }
@@ -107,7 +107,7 @@ fn whatever_is_written_in_a_diagram_is_written_in_an_ink_for_text() {
     }
 }
 
-/// Colours of the page and what they stand on.
+/// Each foreground colour with its backgrounds.
 const ON: [(&str, &[&str]); 8] = [
     ("text", &["paper", "ground", "accent-soft", "bad-soft", "zone", "zone-other"]),
     ("muted", &["paper", "ground", "accent-soft"]),
@@ -153,8 +153,8 @@ fn the_page_and_the_diagram_have_the_same_tones() {
     }
 }
 
-/// What is left of linear light: Machado, Oliveira and Fernandes 2009, "A physiologically-based model for simulation of
-/// color vision deficiency", severity 1.0.
+/// Simulation matrices for linear RGB, from Machado, Oliveira and Fernandes 2009, "A physiologically-based model for
+/// simulation of color vision deficiency", severity 1.0.
 const SEEN: [(&str, [Rgb; 3]); 4] = [
     ("all colours", [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]]),
     (
@@ -171,7 +171,7 @@ const SEEN: [(&str, [Rgb; 3]); 4] = [
     ),
 ];
 
-/// CIELAB under D65 of linear light.
+/// Converts linear RGB to CIELAB (D65).
 fn lab([r, g, b]: Rgb) -> Rgb {
     let x = 0.412_456_4 * r + 0.357_576_1 * g + 0.180_437_5 * b;
     let y = 0.212_672_9 * r + 0.715_152_2 * g + 0.072_175_0 * b;
@@ -221,7 +221,7 @@ fn what_is_computed_agrees_with_known_values() {
     assert!((contrast("#ffffff", "#767676") - 4.54).abs() < 0.01, "the grey that just passes");
     let [l, a, b] = lab(linear("#ffffff"));
     assert!((l - 100.0).abs() < 0.01 && a.abs() < 0.05 && b.abs() < 0.05);
-    // Red and green of the same lightness are far apart, and nearer for somebody without the middle cones.
+    // Red and green of equal lightness are much closer with deuteranopia.
     let far = |i: usize| distance("#d00000", "#008000", &SEEN[i].1);
     assert!(far(2) < 0.5 * far(0), "{} and {}", far(2), far(0));
 }
@@ -247,8 +247,8 @@ fn the_outline_has_the_colours_of_the_page() {
     }
 }
 
-/// `:has` on the page makes a browser look through all of it after every change: that took half of the time of a step. What a part of
-/// the page depends on is said by a class instead. On paper nothing changes.
+/// `:has` makes the browser rescan the page after every change, which took half the time of a step. Use a class
+/// instead. Print styles are exempt, since a printed page does not change.
 #[test]
 fn no_style_looks_for_what_is_inside() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../static");

@@ -1,5 +1,5 @@
-//! The part of the `wasm-bindgen` program that a page needs: it writes the JavaScript beside a wasm file. The arguments are those of
-//! the real program, so trunk can call it as well; the real one also runs tests and web servers, which takes long to build.
+//! A minimal `wasm-bindgen` program that only generates a page's JavaScript bindings. It takes the real program's
+//! arguments, so trunk can call it too. The real one also has a test runner and a web server, and is slow to build.
 
 use std::process::ExitCode;
 use wasm_bindgen_cli_support::Bindgen;

@@ -1,4 +1,4 @@
-//! A small static web server for the page while one works on it. Whoever asks for `/.build` hears when there is a newer page.
+//! A static development server. Browsers long-poll `/.build` to learn of rebuilds.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
@@ -6,10 +6,10 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
-/// How long a browser waits for a newer page before it asks again.
+/// Timeout of a long poll.
 const WAIT: Duration = Duration::from_secs(20);
 
-/// Loads a page again when it was built again. A page that says `lightconeServed` is not kept by the browser for times without a network.
+/// Reloads the page after a rebuild. `lightconeServed` turns off offline caching.
 const RELOAD: &str = "\
 window.lightconeServed = true;
 (function wait(n) {
@@ -18,18 +18,18 @@ window.lightconeServed = true;
   }, function () { setTimeout(wait, 1000, n); });
 })('');";
 
-/// How often the page was built.
+/// A rebuild counter that can be waited on.
 #[derive(Default)]
 pub(crate) struct Builds(Mutex<u32>, Condvar);
 
 impl Builds {
-    /// There is a newer page.
+    /// Records a rebuild and wakes the waiting browsers.
     pub(crate) fn count(&self) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) += 1;
         self.1.notify_all();
     }
 
-    /// The number of builds, once it is not `known` any more or a while has passed.
+    /// Waits up to `WAIT` for the count to differ from `known`, and returns it.
     fn after(&self, known: &str) -> u32 {
         let count = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let same = |count: &mut u32| count.to_string() == known;
@@ -37,12 +37,12 @@ impl Builds {
     }
 }
 
-/// Answers for ever.
+/// Serves requests forever.
 pub(crate) fn answer(listener: &TcpListener, site: &Path, builds: &Arc<Builds>) {
     for stream in listener.incoming().flatten() {
         let (site, builds) = (site.to_path_buf(), Arc::clone(builds));
         std::thread::spawn(move || {
-            // Who goes away in the midst of an answer wants none.
+            // Ignore clients that disconnect mid-response.
             let _ = talk(&stream, &site, &builds);
         });
     }
@@ -91,7 +91,7 @@ fn talk(stream: &TcpStream, site: &Path, builds: &Builds) -> std::io::Result<()>
     stream.flush()
 }
 
-/// The file behind a path of an address; nothing outside the site.
+/// The file for a URL path; `None` if it would be outside the site.
 fn file(site: &Path, path: &str) -> Option<PathBuf> {
     let inside = Path::new(path.trim_start_matches('/'));
     if !inside.components().all(|part| matches!(part, Component::Normal(_))) {
@@ -101,7 +101,7 @@ fn file(site: &Path, path: &str) -> Option<PathBuf> {
     Some(if file.is_dir() { file.join("index.html") } else { file })
 }
 
-/// The type of a file by its ending. Browsers compile wasm while it arrives only when its type is right.
+/// The media type of a file. Streaming compilation of wasm requires the correct one.
 fn kind(file: &Path) -> &'static str {
     match file.extension().and_then(|e| e.to_str()).unwrap_or_default() {
         "html" => "text/html; charset=utf-8",

@@ -4,10 +4,10 @@ use super::debian;
 use crate::process::on_path;
 use std::path::{Path, PathBuf};
 
-/// The one without windows: the tests take two thirds of the time in it.
+/// The preferred browser: tests take a third less time in it.
 const SHELL: &str = "chromium-headless-shell";
 
-/// The others, the likeliest first.
+/// Other browsers, the most likely first.
 const NAMES: [&str; 9] = [
     "chromium",
     "chromium-browser",
@@ -22,8 +22,8 @@ const NAMES: [&str; 9] = [
 
 type Variables<'a> = &'a dyn Fn(&str) -> Option<PathBuf>;
 
-/// A Chromium, Chrome or Edge: named by LIGHTCONE_CHROMIUM, else the one without windows (as root on Debian installed now), else one that is
-/// installed, else Playwright's own, else (as root on Debian) installed now.
+/// Finds a Chromium, Chrome or Edge. Tries `LIGHTCONE_CHROMIUM`, the headless shell, an installed browser, Playwright's
+/// own, then Debian's chromium. As root on Debian, missing packages are installed.
 pub(crate) fn find(root: &Path) -> Result<PathBuf, String> {
     let vars = |name: &str| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from);
     if let Some(named) = vars("LIGHTCONE_CHROMIUM") {
@@ -117,8 +117,7 @@ fn playwright_registry(os: &str, vars: Variables) -> Option<PathBuf> {
     base.map(|folder| folder.join("ms-playwright"))
 }
 
-/// The browser's program in a folder such as `chromium-1200`: its place differs from system to
-/// system and from version to version.
+/// The executable in a folder such as `chromium-1200`. Its location varies by system and version.
 fn program_in(folder: &Path) -> Option<PathBuf> {
     let inside = std::fs::read_dir(folder).ok()?.flatten().map(|e| e.path());
     inside.filter(|path| path.is_dir()).find_map(|path| {
@@ -137,13 +136,13 @@ fn program_in(folder: &Path) -> Option<PathBuf> {
     })
 }
 
-/// A browser of Debian's, where it may be installed. Older releases do not have all of them.
+/// Tries to install a browser with apt. Older Debian releases lack some packages.
 fn from_apt(root: &Path, package: &str) -> Option<PathBuf> {
     debian::apt(root, &format!("Installing Debian's {package} for the tests."), &[package]);
     on_path(package)
 }
 
-/// The other engines that the smoke tests run in: installed where they may be. Where one is missing its tests say so and are skipped.
+/// Tries to install Firefox and WebKit. The smoke tests skip any engine that is missing.
 pub(crate) fn other_engines(root: &Path) {
     let engines: [(&str, &[&str]); 3] =
         [("firefox-esr", &["firefox-esr"]), ("WebKitWebDriver", &["webkit2gtk-driver"]), ("Xvfb", &["xvfb"])];

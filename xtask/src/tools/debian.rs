@@ -1,4 +1,4 @@
-//! Packages of Debian: installed only where it surprises nobody, as root, which is what a build machine looks like.
+//! Installs Debian packages, but only as root, which usually means a build machine.
 
 use crate::process::{command, on_path, output};
 use std::path::Path;
@@ -7,14 +7,14 @@ use std::sync::{Mutex, PoisonError};
 /// One install at a time: apt refuses a second one.
 static ONE: Mutex<()> = Mutex::new(());
 
-/// Programs that read what ours writes, and the packages that have them. Tests say a word where one is missing.
+/// Programs that check our exports, with their packages. Tests print a note if one is missing.
 const READERS: [(&str, &[&str]); 3] = [
     ("pdftotext", &["poppler-utils"]),
     ("pdflatex", &["texlive-latex-base", "texlive-pictures"]),
     ("plantuml", &["plantuml"]),
 ];
 
-/// Installs packages, and says why.
+/// Prints `why` and installs packages. Does nothing unless run as root on Debian.
 pub(crate) fn apt(root: &Path, why: &str, packages: &[&str]) {
     let Some(apt) = on_path("apt-get").filter(|_| Path::new("/etc/debian_version").is_file()) else { return };
     if output(&mut command(root, "id", &["-u"])).is_none_or(|user| user.trim() != "0") {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-/// An interrupted install leaves a folder behind; after this long nobody can be working in it.
+/// The age at which the folder of an unfinished install counts as abandoned.
 const STALE: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The folder that holds the tools: LIGHTCONE_TOOLS, else `lightcone` in the user's cache folder.
@@ -14,7 +14,7 @@ pub(crate) fn cache_folder() -> Result<PathBuf, String> {
 
 fn cache_folder_from(os: &str, var: impl Fn(&str) -> Option<PathBuf>) -> Option<PathBuf> {
     if let Some(named) = var("LIGHTCONE_TOOLS") {
-        // Children run in other folders, so a relative one would mean several places.
+        // Child processes have other working directories, so the path must be absolute.
         return std::path::absolute(named).ok();
     }
     let base = match os {
@@ -27,8 +27,8 @@ fn cache_folder_from(os: &str, var: impl Fn(&str) -> Option<PathBuf>) -> Option<
     base.map(|folder| folder.join("lightcone"))
 }
 
-/// Fills `<cache>/<name>` through `fill`, which gets a folder of its own that takes the final name
-/// only when all of it is there: an interrupted install is never mistaken for a finished one.
+/// Runs `fill` on a temporary folder, then renames it to `<cache>/<name>`, so that an interrupted install never looks
+/// finished.
 pub(crate) fn install(name: &str, fill: impl FnOnce(&Path) -> Result<(), String>) -> Result<PathBuf, String> {
     let cache = cache_folder()?;
     let target = cache.join(name);
@@ -42,7 +42,7 @@ pub(crate) fn install(name: &str, fill: impl FnOnce(&Path) -> Result<(), String>
         let _ = std::fs::remove_dir_all(&partial);
         return Err(e);
     }
-    // What is there already did not work, or nobody would have called.
+    // Any existing install is broken, or the caller would have used it.
     let _ = std::fs::remove_dir_all(&target);
     std::fs::rename(&partial, &target).map_err(|e| error(&target, e))?;
     Ok(target)

@@ -8,22 +8,22 @@ use std::process::Command;
 /// The oldest Node that Playwright runs on.
 const OLDEST: u32 = 20;
 
-/// Whether a Node that is new enough is there.
+/// Whether a recent enough Node is installed.
 pub(crate) fn present(root: &Path) -> bool {
     let version = output(&mut command(root, "node", &["--version"]));
     version.and_then(|text| version_in(&text)).is_some_and(|v| v.0 >= OLDEST)
 }
 
-/// npm with these arguments. No download of a browser: tests use one that is installed.
+/// An npm command that does not download a browser, since tests use an installed one.
 pub(crate) fn npm(folder: &Path, args: &[&str]) -> Command {
-    // On Windows npm is a batch file, which is found only by its whole name.
+    // On Windows, npm is a batch file and needs its extension.
     let name = if cfg!(windows) { "npm.cmd" } else { "npm" };
     let mut npm = command(folder, name, args);
     npm.env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1");
     npm
 }
 
-/// The folder of the browser tests, with its packages installed as its lock file says.
+/// Installs the locked npm packages if needed, and returns the folder of the browser tests.
 pub(crate) fn packages(root: &Path) -> Result<PathBuf, String> {
     if !present(root) {
         return Err(format!(
@@ -33,7 +33,7 @@ pub(crate) fn packages(root: &Path) -> Result<PathBuf, String> {
     let folder = root.join("e2e");
     let lock = std::fs::read(folder.join("package-lock.json"))
         .map_err(|e| format!("cannot read e2e/package-lock.json: {e}"))?;
-    // A copy of the lock file, written last: packages are there exactly when it matches.
+    // A copy of the lock file, written last, marks a complete install.
     let stamp = folder.join("node_modules").join(".lightcone-lock.json");
     if std::fs::read(&stamp).is_ok_and(|done| done == lock) {
         return Ok(folder);
@@ -53,7 +53,7 @@ pub(crate) fn playwright(folder: &Path, args: &[&str]) -> Command {
     node
 }
 
-/// The compiler's check of the tests' types.
+/// The command that type-checks the tests.
 pub(crate) fn type_check(folder: &Path) -> Command {
     let mut node = command(folder, "node", &[]);
     node.arg(folder.join("node_modules/typescript/bin/tsc"));

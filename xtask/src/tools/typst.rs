@@ -1,5 +1,5 @@
-//! Typst, which draws what ours writes for it: from the index of Python's packages it comes in seconds, where cargo would build it for
-//! many minutes. A test says a word where it is missing.
+//! Typst, for testing the Typst export. Its Python package installs in seconds, whereas cargo would take many minutes.
+//! Tests print a note if it is missing.
 
 use super::install;
 use crate::process::{command, on_path, output};
@@ -13,7 +13,7 @@ fn folder() -> Option<PathBuf> {
     install::cache_folder().ok().map(|cache| cache.join(PACKAGE))
 }
 
-/// Puts it into the tool cache, where there is a Python to run it and no program of that name.
+/// Installs the package into the tool cache, if Python is on PATH and `typst` is not.
 pub(crate) fn fetch(root: &Path) {
     if on_path("typst").is_some() || on_path("python3").is_none() || folder().is_none_or(|folder| folder.is_dir()) {
         return;
@@ -28,7 +28,7 @@ pub(crate) fn fetch(root: &Path) {
     }
 }
 
-/// Lets a command's Python find it, beside whatever it found before.
+/// Prepends the package to a command's `PYTHONPATH`.
 pub(crate) fn offer(to: &mut Command) {
     let own = std::env::var_os("PYTHONPATH").unwrap_or_default();
     let all = folder().into_iter().chain(std::env::split_paths(&own).filter(|path| !path.as_os_str().is_empty()));

@@ -1,4 +1,4 @@
-//! What documents say and a test can check.
+//! Checks documents against the repository.
 
 use crate::sources::root;
 

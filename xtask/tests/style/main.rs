@@ -1,5 +1,4 @@
-//! The style that the project keeps: sizes that one can read, parts that know only what is below them, and documents that say
-//! what is there.
+//! Project conventions: size limits, layering and accurate documentation.
 
 mod documents;
 mod layers;

@@ -1,15 +1,14 @@
-//! Sizes that one can read.
+//! Size limits for files, components and folders.
 //!
-//! A file that must be longer says why in a line with the word `style:`, one with a larger component in a line with
-//! `large component:`.
+//! To exempt a file, give the reason in a line containing `style:`. For a component, use `large component:`.
 
 use crate::sources::{ALL, code, excused, sources};
 use std::collections::BTreeMap;
 
-/// Most lines of a file, tests at its end not counted: about what one reads in one sitting.
+/// Excludes the test module. About as much as one can read in a sitting.
 const FILE_LINES_MAX: usize = 600;
 
-/// Most lines of a part of the page: its function, or all that one file has of a type with a state.
+/// Counts a function component, or all blocks of a struct component within one file.
 const COMPONENT_LINES_MAX: usize = 150;
 
 #[test]
@@ -27,7 +26,7 @@ fn files_are_short_enough_to_read() {
     assert!(long.is_empty(), "a longer one says why in a line with \"style:\"\n{}", long.join("\n"));
 }
 
-/// Name and number of lines of each component in a file: of a function, or of all blocks of a type.
+/// The name and line count of each component in a file.
 fn components(text: &str) -> Vec<(String, usize)> {
     let mut found: Vec<(String, usize)> = Vec::new();
     let mut typed = found.clone();
@@ -75,7 +74,7 @@ fn components_are_found_and_measured() {
     assert_eq!(components(text), [("Row".to_string(), 3), ("Big".to_string(), 7)]);
 }
 
-/// Most files that one folder has beside its subfolders and tests: a list that one can take in at a glance.
+/// Excludes subfolders and tests. Keeps a folder easy to scan.
 const FOLDER_FILES_MAX: usize = 14;
 
 #[test]

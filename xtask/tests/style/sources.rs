@@ -1,8 +1,8 @@
-//! What files the project has, and their code.
+//! Lists and reads the project's source files.
 
 use std::path::{Path, PathBuf};
 
-/// Where the sources of all members stand.
+/// The source folders of all workspace members.
 pub(crate) const ALL: [&str; 6] = ["core", "cli/src", "web/src", "guides/src", "xtask/src", "docs/example-lab/src"];
 
 /// The project's folder.
@@ -35,12 +35,12 @@ pub(crate) fn sources(folders: &[&str]) -> Vec<(String, String)> {
     files
 }
 
-/// Whether a file says why it is longer.
+/// Whether a file is exempt from the length limit.
 pub(crate) fn excused(text: &str) -> bool {
     text.lines().any(|line| line.contains("style:"))
 }
 
-/// The code of a file that is not test code, without comments, line by line.
+/// The numbered lines before the test module, with comments removed.
 pub(crate) fn code(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let tests = text.lines().position(|l| l.trim_start() == "mod tests {").unwrap_or(usize::MAX);
     text.lines().enumerate().take_while(move |(i, _)| *i < tests).map(|(i, line)| {
