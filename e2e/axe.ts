@@ -1,4 +1,4 @@
-// What axe, the checker of accessibility, has against a page.
+// Accessibility checks with axe.
 import type { Page } from '@playwright/test';
 import axe from 'axe-core';
 import { expect } from './fixtures.ts';
@@ -7,12 +7,12 @@ import { frames } from './helpers.ts';
 declare global {
   interface Window {
     axe: typeof axe;
-    /** The parts whose contrast axe has measured, as they looked then. */
+    /** The HTML of the parts whose contrast has already been checked. */
     measured?: Set<string>;
   }
 }
 
-/** What breaks a rule, contrast aside. Only that is wanted: naming all that is right as well takes three times as long. */
+/** Violations of all rules except contrast. Listing the passes too would take three times as long. */
 async function broken(page: Page, part?: string): Promise<string[]> {
   const found = await page.evaluate(async (selector) => {
     const options = { resultTypes: ['violations' as const], rules: { 'color-contrast': { enabled: false } } };
@@ -21,12 +21,12 @@ async function broken(page: Page, part?: string): Promise<string[]> {
   return found.map(told);
 }
 
-/** What is hard to read. No other rule takes nearly as long, so what looks as it did when it was measured is not measured again. */
+/** Contrast violations. This is by far the slowest rule, so unchanged parts are skipped. */
 async function faint(page: Page, part?: string): Promise<string[]> {
   const found = await page.evaluate(async (selector) => {
     const hasText = (e: Element) => [...e.childNodes].some((n) => n.nodeType === Node.TEXT_NODE && n.textContent!.trim() !== '');
     const parts = (e: Element): Element[] => (e.matches('body, main, div:not(.card)') && !hasText(e) ? [...e.children].flatMap(parts) : [e]);
-    // Colours come from around it as well.
+    // Ancestors affect colours too.
     const around = (e: Element | null): string => (e ? around(e.parentElement) + (e.cloneNode(false) as Element).outerHTML : `${innerWidth}`);
     const measured = (window.measured ??= new Set());
     const include = [...document.querySelectorAll(selector ?? 'body')].flatMap(parts).filter((e) => {
@@ -43,18 +43,18 @@ function told(violation: axe.Result): string {
   return `${violation.id}: ${violation.nodes.map((n) => `${n.target.join(' ')} ${n.failureSummary ?? ''}`).join(' | ')}`;
 }
 
-/** Everything has its colour: one on its way to another has neither's contrast. */
+/** Finishes CSS transitions, since intermediate colours have the wrong contrast. */
 async function atRest(page: Page): Promise<void> {
   await frames(page);
   await page.evaluate(() => document.getAnimations().forEach((a) => a instanceof CSSTransition && a.finish()));
 }
 
-/** axe finds nothing in the page or in a part of it, in both themes: another theme changes nothing but colours. */
+/** Expects no violations in the page or a part of it. The dark theme only needs the contrast check. */
 export async function clean(page: Page, where: string, part?: string): Promise<void> {
   await atRest(page);
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   const found = [...(await broken(page, part)), ...(await faint(page, part))];
-  /** Shows a theme, and says which one was there. */
+  /** Sets the theme and returns the previous one. */
   const themed = (theme: string | undefined) =>
     page.evaluate((name) => {
       const before = document.documentElement.dataset['theme'];

@@ -1,11 +1,11 @@
-// The command-line program. Cargo says where it has put it, so that a target folder elsewhere is no trouble; when it is up to date
-// that takes a fraction of a second.
+// Builds and runs the command-line program. Its path comes from cargo, so any target folder works. If the build is up
+// to date, this takes a fraction of a second.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '..');
 
-/** The program with every assertion, or as users have it. LIGHTCONE_CLI names one that is there already. */
+/** Returns the path of a debug or release build. LIGHTCONE_CLI overrides the debug build. */
 export function buildCli(release = false): string {
   if (process.env.LIGHTCONE_CLI && !release) return process.env.LIGHTCONE_CLI;
   const args = ['build', '-p', 'lightcone', '--message-format=json-render-diagnostics'];
@@ -23,7 +23,7 @@ export function buildCli(release = false): string {
   throw new Error('cargo built no program called lightcone');
 }
 
-/** What a program wrote. A violated rule is status 1 and no failure here. */
+/** Returns a program's standard output. Status 1 (a violated rule) is not an error. */
 export function run(program: string, args: string[], input?: string): string {
   const done = spawnSync(program, args, { input, maxBuffer: 1 << 28, cwd: ROOT });
   if (done.error) throw done.error;

@@ -1,8 +1,9 @@
-// What every test starts from: import `test` and `expect` from here and not from Playwright.
+// Shared fixtures. Import `test` and `expect` from here, not from Playwright.
 //
-// - `page.goto('./')` opens the built page; each worker has a server of its own.
-// - A test fails when the page asks another host for anything, logs an error or throws. A test that
-//   provokes an error on purpose says which: `test.use({ expectedErrors: [/no such lab/] })`.
+// `page.goto('./')` opens the built page; each worker has its own server.
+//
+// A test fails if the page contacts another host, logs an error or throws. Declare intended errors with
+// `test.use({ expectedErrors: [/no such lab/] })`.
 import { test as base, expect, type ConsoleMessage, type Request, type WebError } from '@playwright/test';
 import { join } from 'node:path';
 import { buildCli } from './cli.ts';
@@ -24,7 +25,7 @@ interface Options {
 }
 
 interface Guards {
-  /** Watches every page of the test. */
+  /** Fails the test on page errors and on requests to other hosts. */
   guard: void;
 }
 
@@ -33,7 +34,7 @@ interface PerWorker {
   site: Site;
   /** The command-line program, built when a test first asks for it. */
   cli: string;
-  /** Windows that were used before. */
+  /** The pool of reusable windows. */
   shelf: Shelf;
 }
 
@@ -47,7 +48,7 @@ export const test = base.extend<Options & Guards, PerWorker>({
     { scope: 'worker' },
   ],
 
-  // A fresh clone has neither build yet, which takes a minute.
+  // The first build in a fresh clone is slow.
   cli: [async ({}, use) => use(buildCli()), { scope: 'worker', timeout: 900_000 }],
 
   baseURL: async ({ site }, use) => {

@@ -1,11 +1,11 @@
-// What people do with a mouse, with keys alone and with a finger, and what is seen of it: the words of the tables of actions.
+// Building blocks for the action tables: mouse, keyboard and touch gestures, and their visible effects.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from './fixtures.ts';
 import { type Panel, type Point, drag as dragOn, frames, header, isSmall, load, place, start, tabOf, trace } from './helpers.ts';
 
 export type Do = (page: Page) => Promise<unknown>;
 
-/** One thing to do, and what is to be seen after it: a text, a pattern, or only something else than before. */
+/** One gesture per input method. `then` is the expected result; without it, any change will do. */
 export interface Step {
   mouse: Do;
   keys: Do;
@@ -15,26 +15,26 @@ export interface Step {
 
 export interface Action {
   name: string;
-  /** What changes on the screen, in words. */
+  /** A description of the expected change. */
   changes: string;
-  /** The stage. */
+  /** Sets up the starting state. */
   from: Do;
-  /** What is to be seen. */
+  /** Reads the state that the steps should change. */
   seen: (page: Page) => Promise<string>;
   steps: Step[];
-  /** Puts back what does not belong to the run. */
+  /** Restores state that loading a new run does not reset. */
   after?: Do;
 }
 
-/** Which of the ways is being walked. */
+/** An input method. */
 export type Way = 'mouse' | 'keys' | 'touch';
 
-// ---------------------------------------------------------------------------------------------- how it is done
+// ---- Gestures
 
 export const TABBABLE =
   'a[href], button:not(:disabled), input:not(:disabled), select:not(:disabled), textarea, summary, [tabindex]:not([tabindex="-1"])';
 
-/** Goes to an element with Tab or Shift+Tab, whichever is shorter, as somebody without a mouse does. */
+/** Focuses an element using only Tab or Shift+Tab. */
 export async function reach(page: Page, target: Locator): Promise<void> {
   await expect(target).toHaveCount(1);
   for (let tries = 0; tries < 12; tries++) {
@@ -45,7 +45,7 @@ export async function reach(page: Page, target: Locator): Promise<void> {
       const goal = all.indexOf(wanted);
       if (goal < 0) throw new Error(`no Tab leads to ${wanted.outerHTML.slice(0, 120)}`);
       const here = document.activeElement;
-      // Where nothing has the focus the first Tab goes to the first element.
+      // If nothing has focus, the first Tab goes to the first element.
       if (here === null || here === document.body) return goal + 1;
       const index = all.indexOf(here);
       if (index >= 0) return goal - index;
@@ -65,7 +65,7 @@ export const tap = (target: (page: Page) => Locator): Do => (page) => target(pag
 export const key = (...keys: string[]): Do => async (page) => {
   for (const one of keys) await page.keyboard.press(one);
 };
-/** Tab to it, then a key on it. */
+/** Tabs to an element and presses keys. */
 export const keyOn = (target: (page: Page) => Locator, ...keys: string[]): Do => async (page) => {
   await reach(page, target(page));
   for (const one of keys) await page.keyboard.press(one);
@@ -73,7 +73,7 @@ export const keyOn = (target: (page: Page) => Locator, ...keys: string[]): Do =>
 export const all = (...deeds: Do[]): Do => async (page) => {
   for (const deed of deeds) await deed(page);
 };
-/** A click and Enter and a tap on the same thing. */
+/** Activates an element by click, Enter or tap. */
 export const press = (target: (page: Page) => Locator, then?: string | RegExp): Step => ({
   mouse: click(target),
   keys: keyOn(target, 'Enter'),
@@ -81,10 +81,10 @@ export const press = (target: (page: Page) => Locator, then?: string | RegExp): 
   ...(then === undefined ? {} : { then }),
 });
 
-/** A button of the header, where it is an entry of a menu. */
+/** Taps a header button, which is a menu entry on small screens. */
 export const inHeader = (name: string, entry = name): Do => async (page) => (await header(page, name, entry)).tap();
 
-/** A tab of the panels, where there are tabs. */
+/** The tab of a panel. */
 export const panel = (name: Panel) => (page: Page) => tabOf(page, name);
 export const inPanel = (name: Panel, target: (page: Page) => Locator, then?: string | RegExp): Step => {
   const step = press(target, then);
@@ -96,7 +96,7 @@ export const inPanel = (name: Panel, target: (page: Page) => Locator, then?: str
   };
 };
 
-/** An entry of an open menu, by the arrow keys. */
+/** Selects an entry of an open menu with the arrow keys. */
 export const walkTo = (entry: RegExp): Do => async (page) => {
   const item = page.getByRole('menuitem', { name: entry });
   await expect(item).toBeVisible();
@@ -117,7 +117,7 @@ export const clickEvent = (kind: string, which = 0): Do => async (page) => {
   await page.mouse.move(3, 3);
 };
 
-/** A name beside the diagram. */
+/** The position of a lane's name. */
 export async function nameAt(page: Page, lane: number): Promise<{ x: number; y: number }> {
   const box = (await page.locator('#diagram').boundingBox())!;
   return { x: box.x + 26, y: (await eventAt(page, 'boot', lane)).y };
@@ -125,7 +125,7 @@ export async function nameAt(page: Page, lane: number): Promise<{ x: number; y: 
 
 export const drag = (from: Point, to: Point): Do => (page) => dragOn(page, from, to);
 
-/** A finger that stays. */
+/** Touches and holds until a menu opens. */
 export const longPress = (spot: (page: Page) => Promise<{ x: number; y: number }>): Do => async (page) => {
   const client = await page.context().newCDPSession(page);
   await client.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [await spot(page)] });
@@ -144,7 +144,7 @@ export const rightClick = (target: (page: Page) => Locator): Do => async (page) 
   await page.mouse.click(x, y, { button: 'right' });
 };
 
-// ------------------------------------------------------------------------------------------------ where it begins
+// ---- Starting states
 
 export const SMALL = { format: 'lightcone/1', lab: 'vector-clocks', title: 'A stage' };
 export const send = (atMs: number, node: string, to: string) => ({
@@ -165,7 +165,7 @@ export const TOTAL = {
   until_ms: 60,
 };
 
-/** A run of a few messages at a time. */
+/** Loads a scenario and runs it until `untilMs`, or to its end. */
 export const stage = (untilMs?: number, scenario: unknown = TALK): Do => async (page) => {
   await load(page, scenario);
   await page.evaluate((until) => window.lightcone.run(until), untilMs);
@@ -173,12 +173,12 @@ export const stage = (untilMs?: number, scenario: unknown = TALK): Do => async (
 };
 export const atEnd = stage();
 export const atHalf = stage(60);
-/** One message on its way, far from its end. */
+/** One message in transit, long before it arrives. */
 export const flying: Do = async (page) => {
   await stage(0, { ...SMALL, network: { delay_ms: 600 }, acts: [send(10, 'P1', 'P3')], until_ms: 1000 })(page);
   await page.evaluate(() => window.lightcone.run(240));
   await frames(page);
-  // Where panels are tabs, the cluster is in one.
+  // On small screens the cluster is in a tab.
   if (isSmall(page)) await page.locator('.tab[data-tab="lab"]').tap();
   await expect(page.locator('#cluster .token')).toHaveCount(1);
 };
@@ -193,7 +193,7 @@ export const branched: Do = async (page) => {
 };
 export const then = (from: Do, more: Do): Do => all(from, more);
 
-// --------------------------------------------------------------------------------------------------- what is seen
+// ---- Observations
 
 export const textOf = (selector: string) => async (page: Page) => (await page.locator(selector).allTextContents()).join(' | ');
 export const attribute = (target: (page: Page) => Locator, name: string) => async (page: Page) =>
@@ -204,7 +204,7 @@ export const address = (page: Page) => page.evaluate(() => decodeURIComponent(lo
 export const tokens = (page: Page) =>
   page.locator('#cluster .token').evaluateAll((list) => list.map((e) => e.getAttribute('aria-label')).join(' | '));
 export const faults = textOf('.faults .status');
-/** Whether the time moves by itself. */
+/** Whether the run is playing. */
 export const moving = async (page: Page) => {
   const before = await shownTime(page);
   await frames(page);
@@ -212,7 +212,7 @@ export const moving = async (page: Page) => {
   await frames(page);
   return (await shownTime(page)) === before ? 'stands still' : 'moves';
 };
-/** The processes from above to below, by where their first events stand. */
+/** The process names in lane order, from top to bottom. */
 export const lanes = async (page: Page) => {
   const boots = (await trace(page)).filter((r) => r.kind === 'boot');
   const placed = await Promise.all(boots.map(async (r) => ({ name: r.node, y: (await place(page, r.id)).y })));
@@ -224,14 +224,14 @@ export const both = (...parts: ((page: Page) => Promise<string>)[]) => async (pa
   return list.join(' / ');
 };
 
-// ------------------------------------------------------------------------------------------ parts of the page
+// ---- Parts of the page
 
 export const viewMenu = at('.toolbar .menu:has(.switches) > summary');
 export const inView = (inside: (page: Page) => Locator, on = 'Enter'): Pick<Step, 'mouse' | 'keys'> => ({
   mouse: all(click(viewMenu), click(inside), key('Escape')),
   keys: all(keyOn(viewMenu, 'Enter'), keyOn(inside, on), key('Escape')),
 });
-/** A button over the diagram that a small screen has in the view's menu. */
+/** Presses a toolbar button, which is in the View menu on small screens. */
 export const overDiagram = (name: string, then: RegExp): Step => ({
   ...press(named(name), then),
   touch: all(tap(viewMenu), tap(named(name)), key('Escape')),
@@ -248,14 +248,14 @@ export const onToken = (entry: RegExp, then?: string | RegExp): Step => ({
   touch: all(longPress(middle(at('#cluster .token path'))), (page) => page.getByRole('menuitem', { name: entry }).tap()),
   ...(then === undefined ? {} : { then }),
 });
-/** The menu of the lane of P2, at the name's right, where nothing else is. */
+/** Picks an entry from the context menu of P2's lane. */
 export const onLane = (entry: RegExp, then: string | RegExp): Step => ({
   mouse: all(async (page) => {
     const { x, y } = await nameAt(page, 1);
     await page.mouse.click(x, y, { button: 'right' });
   }, pickItem(entry)),
   keys: all(keyOn(at('#diagram')), async (page) => {
-    // The keys may be at a lane already: then they go on from there.
+    // A lane may already have keyboard focus, so step until P2 is announced.
     const says = page.locator('.card.diagram .sr[role="status"]').first();
     for (let i = 0; i < 6; i++) {
       await page.keyboard.press('ArrowDown');
@@ -269,11 +269,11 @@ export const onLane = (entry: RegExp, then: string | RegExp): Step => ({
 export const scenarioChooser = (page: Page) => page.getByLabel('Scenario', { exact: true });
 export const link: Pick<Step, 'then'> = { then: /link/i };
 
-// ---------------------------------------------------------------------------------------------- the walk
+// ---- Running the tables
 
 export const exactly = (text: string) => new RegExp(`^${text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`);
 
-/** Does one thing, and looks at what has become of it. */
+/** Performs an action and checks the result of each step. */
 export async function carryOut(page: Page, way: Way, action: Action): Promise<void> {
   await action.from(page);
   for (const step of action.steps) {
@@ -287,7 +287,7 @@ export async function carryOut(page: Page, way: Way, action: Action): Promise<vo
   await action.after?.(page);
 }
 
-/** One page for all of them; what does not work is told of all of them at once. */
+/** Runs all actions in one page and reports all failures together. */
 export async function walk(page: Page, way: Way, list: Action[]): Promise<void> {
   await start(page);
   const wrong: string[] = [];

@@ -1,9 +1,9 @@
-// What several specs do: open a page at a scenario, read the canvas, drag sliders.
+// Shared helpers: open a scenario, read the canvas, drag sliders.
 import type { CDPSession, Download, Locator, Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect } from './fixtures.ts';
 
-/** A record of the trace; docs/design has every field, tests need these. */
+/** The fields of a trace record that tests use. */
 export interface TraceRecord {
   id: number;
   at_us: number;
@@ -61,7 +61,7 @@ declare global {
   }
 }
 
-/** Below this width the panels are tabs. */
+/** Whether the page uses the small-screen layout, in which panels are tabs. */
 export function isSmall(page: Page): boolean {
   return (page.viewportSize()?.width ?? 0) <= 900;
 }
@@ -76,15 +76,15 @@ export async function ready(page: Page): Promise<void> {
   await page.waitForFunction(() => window.lightcone?.ready.then(() => !!document.querySelector('.page')));
 }
 
-/** Stands still at the beginning. A run that breaks a rule stops by itself, so nothing may wait for the button that pauses it. */
+/** Pauses at the start of the run. Avoids the Pause button, which disappears when a violation stops playback. */
 export async function halt(page: Page): Promise<void> {
   await page.keyboard.press('Home');
-  // The clock may say so before the key was heard.
+  // The clock may already show zero before the key is handled.
   await frames(page);
   await expect(clock(page)).toHaveText('0.000 ms');
 }
 
-/** Opens a built-in scenario, standing still at its beginning. */
+/** Opens a built-in scenario, paused at its start. */
 export async function still(page: Page, scenario = 'textbook'): Promise<void> {
   await start(page, `#lab=vector-clocks&scenario=${scenario}`);
   await halt(page);
@@ -99,7 +99,7 @@ export async function atEnd(page: Page, scenario = 'textbook'): Promise<void> {
   await frames(page);
 }
 
-/** Goes to the end with a key, and waits until the page is there: what takes long is made in slices, and `hash` and `trace` know of so much. */
+/** Presses End and waits. Long runs are simulated in slices, so `hash` and `trace` are incomplete until then. */
 export async function toEnd(page: Page): Promise<void> {
   await page.keyboard.press('End');
   const until = await page.evaluate(() => Number(window.lightcone.scenario()['until_ms']));
@@ -125,7 +125,7 @@ export async function load(page: Page, scenario: unknown): Promise<void> {
   await frames(page);
 }
 
-/** Two frames: what was asked for is painted. */
+/** Waits two frames, so that pending changes are painted. */
 export async function frames(page: Page): Promise<void> {
   await page.evaluate(
     () => new Promise<void>((done) => requestAnimationFrame(() => requestAnimationFrame(() => done()))),
@@ -134,18 +134,18 @@ export async function frames(page: Page): Promise<void> {
 
 export type Panel = 'act' | 'network' | 'rules' | 'lab' | 'inspect' | 'events' | 'metrics' | 'branches' | 'acts' | 'explore' | 'memory';
 
-/** What brings a panel to the front: on a wide screen what one does stands in a column of its own, and what one reads in another. */
+/** The visible tab of a panel. Wide screens have two sets of tabs. */
 export function tabOf(page: Page, name: Panel): Locator {
   return page.locator(`.tab[data-tab="${name}"], .side-tab[data-side="${name}"]`).filter({ visible: true });
 }
 
-/** Brings a panel to the front, where it is not there anyhow. */
+/** Brings a panel to the front, if it has a tab. */
 export async function tab(page: Page, name: Panel): Promise<void> {
   const button = tabOf(page, name);
   if ((await button.count()) === 0) return;
   await button.click();
   if (!isSmall(page)) return;
-  // There the panel comes up from below the diagram. What tests point at next is mostly in the diagram.
+  // Small screens scroll down to the panel. Wait for that and scroll back, since most tests use the diagram next.
   const isUp = () => {
     const end = document.documentElement.scrollHeight - innerHeight;
     return scrollY >= end - 1 || document.querySelector('.tabs')!.getBoundingClientRect().top <= innerHeight * 0.51;
@@ -191,17 +191,16 @@ export async function records(page: Page, kind: string): Promise<TraceRecord[]> 
   return (await trace(page)).filter((r) => r.kind === kind);
 }
 
-/** The field of the console. */
+/** The console's input field. */
 export const consoleLine = (page: Page) => page.getByRole('combobox', { name: 'Command line' });
 
-/** Where an event stands on the screen. */
+/** The screen position of an event. */
 export async function place(page: Page, id: number): Promise<{ x: number; y: number }> {
   const at = await page.evaluate((event) => window.lightcone.locate(event), id);
   if (at === null) throw new Error(`event ${id} is not on the screen`);
   return at;
 }
 
-/** A rectangle of the screen. */
 export interface Area {
   x: number;
   y: number;
@@ -209,7 +208,7 @@ export interface Area {
   h: number;
 }
 
-/** A fingerprint of the canvas, or of a part of it: equal exactly when the pixels are. */
+/** A hash of the canvas's pixels, or of an area of it. */
 export async function picture(page: Page, area?: Area): Promise<string> {
   return page.evaluate((part) => {
     const canvas = document.querySelector<HTMLCanvasElement>('#diagram')!;
@@ -248,7 +247,7 @@ export async function inkIn(page: Page, colour: string, area?: Area, tolerance =
   );
 }
 
-/** Mean distance of an area from the paper: how strongly it is drawn. */
+/** An area's mean colour difference from the background. */
 export async function strength(page: Page, area: Area): Promise<number> {
   return page.evaluate((part) => {
     const canvas = document.querySelector<HTMLCanvasElement>('#diagram')!;
@@ -266,7 +265,7 @@ export async function strength(page: Page, area: Area): Promise<number> {
   }, area);
 }
 
-/** The share of a straight line on which a colour is found: 1 where an arrow is drawn along it. */
+/** The fraction of a line that has a colour: 1 if an arrow runs along it. */
 export async function inkAlong(
   page: Page,
   from: { x: number; y: number },
@@ -285,7 +284,7 @@ export async function inkAlong(
 /** Colours of the diagram's light theme. */
 export const LIGHT = { accent: '#2353d9', bad: '#c1271d', processes: ['#0072b2', '#d55e00', '#00825f'] } as const;
 
-/** Where the line that says "now" stands: the middle of the marker above it. */
+/** The x coordinate of the cursor, found by the marker above it. */
 export async function nowX(page: Page): Promise<number> {
   return page.evaluate(() => {
     const canvas = document.querySelector<HTMLCanvasElement>('#diagram')!;
@@ -301,25 +300,25 @@ export async function nowX(page: Page): Promise<number> {
   });
 }
 
-/** A place on the page, in pixels. */
+/** A position on the page, in pixels. */
 export interface Point {
   x: number;
   y: number;
 }
 
-/** The ring on a lane where the cursor stands: lines to other lanes begin there. */
+/** The centre of a lane's drag handle at the cursor. */
 export async function ring(page: Page, lane: number): Promise<Point> {
   await expect(page.locator('.hand').nth(lane)).toBeVisible();
   const box = (await page.locator('.hand').nth(lane).boundingBox())!;
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }
 
-/** A finger, as the browser sees one. */
+/** Dispatches a touch event. */
 export async function touch(session: CDPSession, type: 'touchStart' | 'touchMove' | 'touchEnd', at?: Point): Promise<void> {
   await session.send('Input.dispatchTouchEvent', { type, touchPoints: at ? [at] : [] });
 }
 
-/** Drags from one point to another, with a finger on a screen to touch, else with the mouse; `during` looks while it is held. */
+/** Drags by touch on small screens, otherwise by mouse. `during` runs before the release. */
 export async function drag(page: Page, from: Point, to: Point, during?: () => Promise<void>): Promise<void> {
   const step = (i: number): Point => ({ x: from.x + ((to.x - from.x) * i) / 6, y: from.y + ((to.y - from.y) * i) / 6 });
   if (isSmall(page)) {
@@ -327,7 +326,7 @@ export async function drag(page: Page, from: Point, to: Point, during?: () => Pr
     await touch(session, 'touchStart', from);
     for (let i = 1; i <= 6; i++) await touch(session, 'touchMove', step(i));
     await during?.();
-    // It rests before it is lifted: a browser takes a tap that comes while something glides on for a wish to stop it.
+    // Pause before lifting, or the browser starts a fling and uses the next tap to stop it.
     for (let i = 0; i < 3; i++) {
       await frames(page);
       await touch(session, 'touchMove', to);
@@ -344,7 +343,7 @@ export async function drag(page: Page, from: Point, to: Point, during?: () => Pr
   await frames(page);
 }
 
-/** Drags a slider's thumb to a share of its track, as a mouse does. */
+/** Drags a slider's thumb to a fraction of its track with the mouse. */
 export async function dragSlider(page: Page, slider: Locator, share: number): Promise<void> {
   await slider.scrollIntoViewIfNeeded();
   const box = (await slider.boundingBox())!;
@@ -362,12 +361,12 @@ export async function dragSlider(page: Page, slider: Locator, share: number): Pr
   await page.mouse.up();
 }
 
-/** Text of a file that the page offered. */
+/** The text of a download. */
 export async function text(download: Download): Promise<string> {
   return (await readFile(await download.path())).toString('utf8');
 }
 
-/** Clicks an entry of the File menu and takes the file. */
+/** Clicks an entry of the File menu and returns the download. */
 export async function save(page: Page, entry: string): Promise<Download> {
   await page.locator('.actions > .menu summary').click();
   const [download] = await Promise.all([
@@ -386,7 +385,7 @@ export async function openFile(page: Page, name: string, content: string | Buffe
   });
 }
 
-/** Fills in the form of an operation and asks for it. */
+/** Fills in and submits an operation's form. */
 export async function ask(page: Page, operation: string, fields: Record<string, string> = {}): Promise<void> {
   await tab(page, 'act');
   const card = page.locator('.card.act');

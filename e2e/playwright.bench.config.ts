@@ -1,4 +1,4 @@
-// Measurements, not tests: `cargo xtask bench` runs them on the page as users get it.
+// Benchmarks, which `cargo xtask bench` runs on the release build.
 import { defineConfig } from '@playwright/test';
 import base from './playwright.config.ts';
 
@@ -7,7 +7,7 @@ export default defineConfig({
   testDir: 'bench',
   testMatch: '*.bench.ts',
   timeout: 300_000,
-  // One at a time: two would measure each other.
+  // Parallel benchmarks would slow each other down.
   workers: 1,
   fullyParallel: false,
   reporter: 'list',

@@ -1,8 +1,8 @@
-// Pages that serve one test after the other. To open a window, start its process and translate the program costs the browser more
-// than most tests do; a test that leaves nothing behind but what is kept for a reload needs none of its own.
+// A pool of browser windows. Opening a window and compiling the wasm takes longer than most tests, so a window is
+// reused if a test has changed nothing but its storage.
 import type { Browser, BrowserContext, Page } from '@playwright/test';
 
-/** What stays when a page is left: whoever calls one of these has had the window for itself. */
+/** Methods whose effects survive navigation. Calling one prevents reuse. */
 const LASTING = {
   page: ['addInitScript', 'emulateMedia', 'exposeBinding', 'exposeFunction', 'on', 'once', 'route', 'setExtraHTTPHeaders'],
   context: ['addCookies', 'addInitScript', 'exposeBinding', 'exposeFunction', 'grantPermissions', 'newPage', 'route', 'setOffline'],
@@ -12,15 +12,15 @@ const LASTING = {
 interface Kept {
   context: BrowserContext;
   page: Page;
-  /** Whether something was done to it that a new address does not undo. */
+  /** Whether one of the `LASTING` methods was called. */
   isSpent: boolean;
 }
 
-/** The windows of a worker, by how they were opened. */
+/** A worker's idle windows, keyed by their options. */
 export class Shelf {
   readonly #kept = new Map<string, Kept>();
 
-  /** A window in which nothing has happened, as far as the page can tell. `options`: what is special about it. */
+  /** Returns a clean window with these options. `null` always opens a new one. */
   async take(browser: Browser, options: object | null): Promise<Kept> {
     const key = JSON.stringify(options);
     const kept = this.#kept.get(key);
@@ -28,7 +28,7 @@ export class Shelf {
     return kept ?? open(browser);
   }
 
-  /** Puts a window back, or closes it where the next test could tell that it was used. */
+  /** Returns a window to the pool, or closes it if it cannot be reset. */
   async give(kept: Kept, options: object, isFine: boolean): Promise<void> {
     const isAlone = kept.context.pages().length === 1 && !kept.page.isClosed();
     if (isFine && isAlone && !kept.isSpent && (await forgets(kept.page))) this.#kept.set(JSON.stringify(options), kept);
@@ -36,12 +36,12 @@ export class Shelf {
   }
 }
 
-/** Leaves the page without a trace; false where it is another one, or can do nothing any more. */
+/** Clears storage and leaves the page. Returns false if storage is not accessible. */
 async function forgets(page: Page): Promise<boolean> {
   const cleared = await page
     .evaluate(() => {
       for (const storage of [localStorage, sessionStorage]) storage.clear();
-      // When it is left, the page writes down what it shows.
+      // The page would save its state again on unload.
       Storage.prototype.setItem = () => {};
     })
     .then(() => true, () => false);

@@ -1,5 +1,4 @@
-// A static web server for the built page, at a free port and below a path, as on a server that is
-// not ours: it proves that the site has only relative paths.
+// Serves the built page on a free port and under a sub-path, which proves that the site uses only relative paths.
 import { createServer, type Server } from 'node:http';
 import { readFile, stat } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
@@ -8,7 +7,7 @@ import { extname, join, resolve, sep } from 'node:path';
 /** The path below which the page is served. */
 export const BASE = '/some/sub/path/';
 
-// Browsers compile wasm while it arrives only when its type is right.
+// Streaming compilation of wasm requires the correct media type.
 const TYPES: Record<string, string> = {
   '.css': 'text/css; charset=utf-8',
   '.html': 'text/html; charset=utf-8',
@@ -28,9 +27,8 @@ const TYPES: Record<string, string> = {
 
 /** A running server. */
 export interface Site {
-  /** The page's address, with a slash at its end. */
+  /** Ends with a slash. */
   url: string;
-  /** Ends the server. */
   close(): Promise<void>;
 }
 
@@ -43,7 +41,7 @@ async function fileFor(folder: string, path: string): Promise<string | undefined
   return file;
 }
 
-/** How a host differs from the plain one. */
+/** Quirks of real hosts to imitate. */
 export interface Host {
   /** Redirects `index.html` to its folder, as Cloudflare Pages does. */
   redirectsIndex?: boolean;
@@ -59,7 +57,7 @@ export async function serve(folder: string, host: Host = {}): Promise<Site> {
   const server: Server = createServer(async (request, response) => {
     try {
       const path = decodeURIComponent(new URL(request.url ?? '/', 'http://localhost').pathname);
-      // Asked for by the browser, not by the page, where the page names no icon.
+      // Browsers request this if a page declares no icon.
       if (path === '/favicon.ico') {
         response.writeHead(204).end();
         return;

@@ -1,4 +1,4 @@
-// Questions of guides, answered here once more: from the trace alone, without the program's own reader of them.
+// Answers the guides' questions from the trace, independently of the app's own implementation.
 import type { Page } from '@playwright/test';
 import type { TraceRecord } from './helpers.ts';
 
@@ -16,7 +16,7 @@ export interface Guide {
   steps: GuideStep[];
 }
 
-/** The whole run of the scenario that a page shows, worked out in a page of its own. */
+/** Runs the scenario of `page` to its end in `other`. */
 export async function wholeTrace(page: Page, other: Page): Promise<{ trace: TraceRecord[]; names: string[] }> {
   const scenario = await page.evaluate(() => window.lightcone.scenario());
   return other.evaluate((s) => {
@@ -26,7 +26,7 @@ export async function wholeTrace(page: Page, other: Page): Promise<{ trace: Trac
   }, scenario);
 }
 
-/** All events that some words fit. */
+/** All events that match a reference, and the index of the one it means. */
 function fitting(trace: TraceRecord[], words: string): { all: TraceRecord[]; nth: number } {
   const tokens = words.match(/"[^"]*"|\S+/g) ?? [];
   const kind = tokens.shift();
@@ -65,7 +65,7 @@ function relation(a: TraceRecord, b: TraceRecord): string {
   return less ? before : more ? after : 'a ∥ b';
 }
 
-/** What is to be typed or chosen: a text for each field, or the beginning of a choice's text. */
+/** The correct input: one text per field, or the start of a choice's text. */
 export function answer(query: string, trace: TraceRecord[]): string[] {
   const [word, rest] = [query.split(' ')[0], query.slice(query.indexOf(' ') + 1)];
   switch (word) {
@@ -87,7 +87,7 @@ export function answer(query: string, trace: TraceRecord[]): string[] {
     case 'exists':
       return [fitting(trace, rest).all.length > 0 ? 'yes' : 'no'];
     case 'value': {
-      // A label may have the word in it, too: the first one counts.
+      // Use the first " of ", since a label may contain one too.
       const cut = rest.indexOf(' of ');
       let value: unknown = find(trace, rest.slice(cut + 4)).data;
       for (const key of rest.slice(0, cut).split('.')) value = (value as Record<string, unknown>)[key];

@@ -1,5 +1,5 @@
-// What a first visit waits for: the skeleton of the page, the first frame of the running program, and the bytes for it.
-// Prints figures; asserts nothing, since a busy machine is no reason for a failure.
+// Measures a first visit: time to the page skeleton, time to the first frame, and download size. There are no
+// assertions, since timings vary with machine load.
 import { brotliCompressSync } from 'node:zlib';
 import { test } from '../fixtures.ts';
 
@@ -14,7 +14,7 @@ test('a first visit', async ({ browser, baseURL }) => {
   const [skeleton, frame, answers]: [number[], number[], number[]] = [[], [], []];
   let bodies = new Map<string, Promise<Buffer>>();
   for (let visit = 0; visit < VISITS; visit++) {
-    // A context of its own has an empty cache.
+    // A new context has an empty cache.
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     const page = await context.newPage();
     await page.addInitScript(() => {
@@ -37,7 +37,7 @@ test('a first visit', async ({ browser, baseURL }) => {
     }));
     skeleton.push(seen.skeleton);
     frame.push(seen.frame);
-    // How long the page then takes for a wish.
+    // The response time to the first command.
     answers.push(
       await page.evaluate(async () => {
         const from = performance.now();

@@ -1,9 +1,9 @@
-// How long a log of one's own takes from the choice of its file to the drawn diagram, and to move it.
-// Prints figures beside what was aimed at; asserts nothing, since a busy machine is no reason for a failure.
+// Measures opening and panning an imported log. Prints results beside their targets. There are no assertions, since
+// timings vary with machine load.
 import { test } from '../fixtures.ts';
 import { start } from '../helpers.ts';
 
-/** Rounds of the measurement; the fastest counts, because whatever disturbs only slows down. */
+/** The fastest round counts, since noise only adds time. */
 const ROUNDS = 5;
 
 /** A log of five hosts that send each other messages, as GoVector writes it. */
@@ -23,7 +23,7 @@ function log(events: number): string {
   return lines.join('\n') + '\n';
 }
 
-/** Drops a file on the page and waits until its diagram is drawn. Milliseconds. */
+/** Drops a file on the page and returns the milliseconds until its diagram is drawn. */
 async function opened(text: string): Promise<number> {
   const files = new DataTransfer();
   files.items.add(new File([text], 'own.log'));

@@ -1,6 +1,5 @@
-// A long run with the overview and the cluster in sight: what a frame costs while one drags and pans, what the tab
-// takes of memory, and whether playing stays as fast as it was. Prints figures beside what was aimed at; asserts
-// nothing, since a busy machine is no reason for a failure.
+// Measures a long run with the overview and cluster visible: frame times, memory, and whether playback slows down.
+// Prints results beside their targets. There are no assertions, since timings vary with machine load.
 import type { CDPSession, Page } from '@playwright/test';
 import { test } from '../fixtures.ts';
 import { frames, start, tab } from '../helpers.ts';
@@ -29,7 +28,7 @@ function say(what: string, value: string, aim = ''): void {
   console.log(`${what.padEnd(58)} ${value.padStart(22)}${aim && `   (aim: ${aim})`}`);
 }
 
-/** Median and 95 % of the time that scripts took in a frame. */
+/** Prints the median and 95th percentile of script time per frame. */
 function sayFrames(what: string, spent: number[]): void {
   say(what, `${share(spent, 0.5).toFixed(1)} / ${share(spent, 0.95).toFixed(1)} ms`, 'at most 8 / 16 ms');
 }
@@ -39,7 +38,7 @@ async function metric(client: CDPSession, name: string): Promise<number> {
   return metrics.find((m) => m.name === name)?.value ?? 0;
 }
 
-/** Does something in each of many frames; the time that scripts took in each, in milliseconds. */
+/** Calls `each` repeatedly and returns the script time of each call, in milliseconds. */
 async function spent(page: Page, client: CDPSession, times: number, each: (i: number) => Promise<void>): Promise<number[]> {
   const list: number[] = [];
   for (let i = 0; i < times; i++) {
@@ -51,7 +50,7 @@ async function spent(page: Page, client: CDPSession, times: number, each: (i: nu
   return list;
 }
 
-/** The same while the page moves by itself: as many frames as there are between two looks, and their mean. */
+/** Samples the mean script time per frame during playback, `looks` times. */
 async function spentPlaying(page: Page, client: CDPSession, looks: number): Promise<number[]> {
   await page.evaluate(() => {
     const counter = { frames: 0 };
@@ -73,7 +72,7 @@ async function spentPlaying(page: Page, client: CDPSession, looks: number): Prom
   return list;
 }
 
-/** What the tab holds: JavaScript's heap, and the memory of the simulator beside it. */
+/** The tab's memory: the JavaScript heap plus wasm memory. */
 async function memory(page: Page, client: CDPSession): Promise<string> {
   await client.send('HeapProfiler.collectGarbage');
   const { usedSize, embedderHeapUsedSize = 0, backingStorageSize = 0 } = (await client.send('Runtime.getHeapUsage')) as {
@@ -83,12 +82,12 @@ async function memory(page: Page, client: CDPSession): Promise<string> {
   };
   const wasm = await page.evaluate(() => (window as unknown as { simulator: { buffer: ArrayBuffer } }).simulator.buffer.byteLength);
   const mb = (bytes: number) => (bytes / 1e6).toFixed(0);
-  // The simulator's memory is among what the heap holds elsewhere.
+  // The backing storage already includes the wasm memory.
   const rest = Math.max(0, backingStorageSize - wasm);
   return `${mb(usedSize + embedderHeapUsedSize + rest + wasm)} MB (wasm ${mb(wasm)})`;
 }
 
-/** Keeps hold of the simulator's memory as it is made. */
+/** Exposes the wasm memory as `window.simulator`. */
 async function watchMemory(page: Page): Promise<void> {
   await page.addInitScript(() => {
     const keep = (result: WebAssembly.Instance) => {
@@ -196,7 +195,7 @@ test('ten minutes of simulated time, played', async ({ page }) => {
   await start(page);
   const minute = 60_000;
   await page.evaluate(async (scenario) => window.lightcone.load(scenario), { ...talk(300_000, 6), until_ms: 10 * minute });
-  // As fast as it goes.
+  // Maximum playback speed.
   for (let i = 0; i < 12; i++) await page.keyboard.press('>');
   const client = await page.context().newCDPSession(page);
   await client.send('Performance.enable');

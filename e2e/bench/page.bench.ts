@@ -1,5 +1,5 @@
-// How fast the page is. Prints figures beside what was aimed at; asserts nothing, since a busy machine
-// is no reason for a failure.
+// Measures opening, seeking and panning. Prints results beside their targets. There are no assertions, since timings
+// vary with machine load.
 import type { Page } from '@playwright/test';
 import { buildCli, run } from '../cli.ts';
 import { test } from '../fixtures.ts';
@@ -30,10 +30,10 @@ function say(what: string, ms: number, target?: number): void {
   console.log(`${what.padEnd(58)} ${ms.toFixed(1).padStart(9)} ms${aim}`);
 }
 
-/** Runs something in each of many frames and measures the time that scripts took in each. */
+/** Calls `each` repeatedly and returns the script time of each call, in milliseconds. */
 async function scriptPerFrame(page: Page, times: number, each: (i: number) => Promise<void>): Promise<number[]> {
   await page.evaluate(() => {
-    // Handlers run before the frame's callbacks, which paint; both are work.
+    // Both event handlers and painting count as script time.
     const list: number[] = [];
     Object.assign(window, { spent: list });
   });
@@ -62,7 +62,7 @@ for (const [events, target] of [
     const program = buildCli(true);
     const scenario = long(events);
     await start(page);
-    // Opening, and the first frame that shows all of it.
+    // From loading to the first frame of the complete run.
     const opened = await page.evaluate(async (s) => {
       const from = performance.now();
       window.lightcone.load(s);
@@ -89,7 +89,7 @@ for (const [events, target] of [
     });
     console.log(`the same trace: ${hash.value === summary.trace_hash}`);
     say('the hash in wasm', hash.ms);
-    // Anywhere in the run, as a drag of the slider asks for it.
+    // Jumps across the run, as when the slider is dragged.
     const jumps = await page.evaluate(async () => {
       const slider = document.querySelector<HTMLInputElement>('#scrubber')!;
       const out: number[] = [];
@@ -105,13 +105,13 @@ for (const [events, target] of [
     });
     say('a jump of the slider until it is painted, median', median(jumps), 16);
     say('  the longest', Math.max(...jumps));
-    // Everything in sight: lanes show density.
+    // Zoomed out fully, the lanes show density.
     await page.keyboard.press('0');
     const box = (await page.locator('#diagram').boundingBox())!;
     await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
     const wide = await scriptPerFrame(page, 15, async (i) => page.mouse.wheel(i % 2 ? 40 : -40, 0));
     say('a frame of panning over all of it, script, median', median(wide));
-    // About a thousand events in sight.
+    // Zoom in to about a thousand events.
     await page.evaluate((count) => window.lightcone.seek(count), Math.floor(opened.records / 2));
     const span = (1_000 / opened.records) * 1;
     let share = 1;

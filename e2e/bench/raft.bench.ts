@@ -1,14 +1,14 @@
-// How fast Raft runs in the page, with trace, checks and time travel on: as `core/benches/raft.rs` measures it natively.
-// Prints figures beside what was aimed at; asserts nothing, since a busy machine is no reason for a failure.
+// Measures Raft in the page with tracing, checks and time travel on, as `core/benches/raft.rs` does natively. Prints
+// results beside their targets. There are no assertions, since timings vary with machine load.
 //
-// RaftScope (github.com/ongardie/raftscope), the page that most people know, runs beside it where LIGHTCONE_RAFTSCOPE names a folder with its files:
-// its own model and its own history, in the same browser, without its pictures.
+// If LIGHTCONE_RAFTSCOPE names a folder with RaftScope (github.com/ongardie/raftscope), its model and history are
+// measured in the same browser for comparison, without rendering.
 import { join } from 'node:path';
 import type { BrowserContext } from '@playwright/test';
 import { test } from '../fixtures.ts';
 import { start } from '../helpers.ts';
 
-/** Rounds of the measurement; the fastest counts, because whatever disturbs only slows down. */
+/** The fastest round counts, since noise only adds time. */
 const ROUNDS = 3;
 
 function scenario(seconds: number): Record<string, unknown> {
@@ -26,7 +26,7 @@ function scenario(seconds: number): Record<string, unknown> {
   };
 }
 
-/** What RaftScope's scripts leave in a page. */
+/** RaftScope's global variables. */
 interface RaftScope {
   raft: {
     server(id: number, peers: number[]): { state: string };
@@ -45,7 +45,10 @@ interface RaftScope {
   };
 }
 
-/** Simulated seconds a second of RaftScope, five servers and 20 requests a second, in the last of 20 simulated seconds. A step is a millisecond. */
+/**
+ * RaftScope's simulated seconds per second, measured in the 20th simulated second, with five servers, 20 requests per
+ * second and steps of 1 ms.
+ */
 async function raftScope(context: BrowserContext, folder: string): Promise<number> {
   const page = await context.newPage();
   for (const file of ['jquery/jquery.min.js', 'util.js', 'state.js', 'raft.js']) await page.addScriptTag({ path: join(folder, file) });
@@ -54,7 +57,7 @@ async function raftScope(context: BrowserContext, folder: string): Promise<numbe
     const ids = [1, 2, 3, 4, 5];
     const servers = ids.map((id) => raft.server(id, ids.filter((other) => other !== id)));
     const state = makeState({ servers, messages: [] });
-    // As in its own page.
+    // The same updater as on RaftScope's own page.
     state.updater = () => {
       raft.update(state.current);
       const { time } = state.current;

@@ -1,5 +1,5 @@
-// The two engines that Playwright drives only in builds of its own: Debian's Firefox, by WebDriver BiDi, and WebKitGTK's
-// MiniBrowser, by WebDriver. Both do here what a person does: open a page, click, press keys, touch.
+// Drivers for Debian's Firefox (WebDriver BiDi) and WebKitGTK's MiniBrowser (WebDriver). Playwright only supports its
+// own builds of these engines.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,14 +11,14 @@ export interface Engine {
   open(url: string): Promise<void>;
   /** Runs a function in the page; what it returns must be JSON, or a promise of it. */
   run<T, A extends unknown[]>(call: (...args: A) => T | Promise<T>, ...args: A): Promise<T>;
-  /** A click of the mouse, or a tap, at a place of the page. */
+  /** Clicks or taps at a point. */
   click(x: number, y: number, finger?: boolean): Promise<void>;
   /** One key, as `KeyboardEvent.key` names it. */
   press(key: string): Promise<void>;
   close(): Promise<void>;
 }
 
-/** A key's name and what WebDriver calls it. */
+/** WebDriver's codes for special keys. */
 const KEYS: Record<string, string> = { Home: '\uE011', End: '\uE010', ArrowRight: '\uE014', Escape: '\uE00C', Enter: '\uE007' };
 
 function found(names: string[]): string | undefined {
@@ -26,7 +26,7 @@ function found(names: string[]): string | undefined {
   return names.flatMap((name) => (name.startsWith('/') ? [name] : folders.map((f) => join(f, name)))).find(existsSync);
 }
 
-/** The program of an engine, or nothing where it is not installed. */
+/** The executable of an engine, if it is installed. */
 export function program(engine: string): string | undefined {
   if (engine === 'firefox') return found(['firefox-esr', 'firefox']);
   return process.platform === 'linux' && miniBrowser() ? found(['WebKitWebDriver']) : undefined;
@@ -59,7 +59,7 @@ async function firefox(): Promise<Engine> {
   };
 }
 
-/** Waits until something answers, for a minute at the most. */
+/** Polls for up to a minute until `ask` returns a value. */
 async function until<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
   for (let end = Date.now() + 60_000; Date.now() < end; ) {
     const answer = await ask().catch(() => undefined);
@@ -69,7 +69,7 @@ async function until<T>(what: string, ask: () => Promise<T | undefined>): Promis
   throw new Error(`${what} did not start`);
 }
 
-/** A screen that nobody sees, where there is none; its number is its own. */
+/** The current X display, or else a new virtual one with a free number. */
 async function screen(): Promise<{ name: string; server?: ChildProcess }> {
   if (process.env.DISPLAY) return { name: process.env.DISPLAY };
   const server = spawn('Xvfb', ['-displayfd', '3', '-screen', '0', '1600x1200x24', '-nolisten', 'tcp'], {
@@ -87,10 +87,10 @@ async function webkit(): Promise<Engine> {
   const home = mkdtempSync(join(tmpdir(), 'lightcone-webkit-'));
   const port = 20_000 + (process.pid % 20_000);
   const env = { ...process.env, DISPLAY: name, GDK_BACKEND: 'x11', HOME: home, XDG_RUNTIME_DIR: home };
-  // WebKit's compositor, a thread of the page's process, now and then crashes in Mesa's OpenGL for machines without a graphics card,
-  // and the page's process with it: the picture is put together without OpenGL.
+  // Without a GPU, WebKit's compositor occasionally crashes in Mesa and takes the page's process with it, so turn off
+  // OpenGL compositing.
   Object.assign(env, { LIBGL_ALWAYS_SOFTWARE: '1', WEBKIT_DISABLE_COMPOSITING_MODE: '1' });
-  // As root WebKit cannot shut its own processes in.
+  // WebKit's sandbox does not work as root.
   if (process.getuid?.() === 0) Object.assign(env, { WEBKIT_DISABLE_SANDBOX_THIS_IS_DANGEROUS: '1' });
   const driver = spawn(program('webkit')!, [`--port=${port}`, '--host=127.0.0.1'], { env, stdio: 'ignore' });
   const ask = async (method: string, path: string, body?: unknown): Promise<unknown> => {
@@ -112,13 +112,13 @@ async function webkit(): Promise<Engine> {
   return {
     open: async (url) => {
       await session('POST', '/url', { url });
-      // On a busy machine the driver may answer while the page before is still there, and what is asked of that one is lost with it.
+      // On a busy machine the driver may return before the old page is gone, and scripts sent to that page are lost.
       const place = async () => String(await session('POST', '/execute/sync', { script: 'return location.href', args: [] }));
       const bare = (address: string) => address.split('#')[0];
       await until(url, async () => (bare(await place()) === bare(url) ? true : undefined));
     },
     run: async (call, ...args) => {
-      // The last argument is WebDriver's own: what is done when there is an answer.
+      // WebDriver passes its completion callback as the last argument.
       const script = `const done = arguments[arguments.length - 1], given = [...arguments].slice(0, -1);
         Promise.resolve().then(() => (${call})(...given)).then((v) => done({ v }), (e) => done({ e: String(e) }));`;
       const answer = (await session('POST', '/execute/async', { script, args })) as { v?: unknown; e?: string };

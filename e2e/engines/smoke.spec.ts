@@ -1,5 +1,4 @@
-// What everybody needs, in the engines of Firefox and Safari: the other tests run in Chromium alone. Each engine has one page, which
-// these steps share.
+// Smoke tests in Firefox and WebKit; all other tests run only in Chromium. The tests share one page per engine.
 import { test as base, expect } from '@playwright/test';
 import { buildCli, run as runCli } from '../cli.ts';
 import { SITE_FOLDER } from '../fixtures.ts';
@@ -37,7 +36,7 @@ test.beforeEach(({}, info) => {
   test.skip(program(info.project.name) === undefined, `${info.project.name} is not installed`);
 });
 
-/** Opens the page anew, and waits for the simulator. */
+/** Loads a fresh page and waits for the simulator. */
 async function open(engine: Engine, site: Site, hash: string): Promise<void> {
   await engine.open('about:blank');
   await engine.open(site.url + hash);
@@ -46,7 +45,7 @@ async function open(engine: Engine, site: Site, hash: string): Promise<void> {
     .toBe(true);
 }
 
-/** Where the first visible element stands that has this selector and, if it is given, this name or text. */
+/** The centre of the first clickable element that matches `selector` and, if given, has `name` as its label or text. */
 function find(selector: string, name: string | null): Place | null {
   for (const e of document.querySelectorAll<HTMLElement>(selector)) {
     const called = [e.getAttribute('aria-label'), e.textContent?.trim()];
@@ -54,7 +53,7 @@ function find(selector: string, name: string | null): Place | null {
     e.scrollIntoView({ block: 'center' });
     const box = e.getBoundingClientRect();
     const at = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-    // Whatever lies over it would take the click.
+    // An element on top would intercept the click.
     if (box.width > 0 && box.height > 0 && e.contains(document.elementFromPoint(at.x, at.y))) return at;
   }
   return null;
@@ -85,7 +84,7 @@ test('every lab plays to its end with the trace of the command line', async ({ e
 
 test('a person plays, acts, steps by key, and touches an event', async ({ engine, site }) => {
   await open(engine, site, '#lab=vector-clocks&scenario=textbook');
-  // It plays by itself at first.
+  // Playback starts automatically.
   await expect.poll(() => engine.run(() => window.lightcone.frame().at_us)).toBeGreaterThan(0);
   await engine.press('Home');
   await expect.poll(() => text(engine, '.now b')).toBe('0.000 ms');
@@ -136,7 +135,7 @@ test('a figure is saved, and a link opens the same run', async ({ engine, site }
     return { hash: window.lightcone.hash(), crashes: window.lightcone.trace().filter((r) => r.kind === 'crash').length };
   });
   expect(seen.crashes).toBe(1);
-  // The address follows a moment later, unless one asks for a link.
+  // The URL updates with a delay, but the share button updates it at once.
   await click(engine, 'button.share');
   await expect.poll(() => text(engine, '.notice')).toMatch(/link/i);
   const link = await engine.run(() => location.hash);
