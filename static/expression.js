@@ -1,8 +1,8 @@
-// Finds the events of a log with an expression, apart from the page: so one that never ends can be stopped.
+// Matches a user's regular expression against a log. Runs in a worker, so that endless backtracking can be stopped.
 self.onmessage = ({ data: { text, parser, delimiter, groups } }) => {
   const none = [4294967295, 4294967295];
   try {
-    // Of each part: from, to, where its name stands, and how many matches it has.
+    // Five numbers per part: start, end, start and end of its name, and number of matches.
     const parts = [], rows = [];
     let from = 0, name = none;
     const part = (to) => {

@@ -1,12 +1,12 @@
-// The service worker: caches every file of the site, so that a page opened once works offline. A new version is cached beside the
-// old one and used when no tab is open or the user asks for it. Each tab keeps getting the files of the version that it started with.
+// The service worker: caches the whole site for offline use. A new version is cached beside the old one, and takes over
+// when no tab is open or the user asks for it. Each tab keeps the version that it started with.
 importScripts('./files.js');
 
 const { scope } = self.registration;
 const PREFIX = `lightcone ${scope} `;
 const CACHE = PREFIX + self.VERSION;
-// Holds `{ active, tabs }`: the cache of the active version, and by client id those of the tabs that were open before it.
-// A variable would not do, because the browser stops idle workers.
+// Holds `{ active, tabs }`: the cache name of the active version, and that of each older tab by client id. A variable
+// would not do, because the browser stops idle workers.
 const STATE = `lightcone-tabs ${scope}`;
 
 const versions = async () => (await caches.keys()).filter((name) => name.startsWith(PREFIX));
@@ -34,7 +34,7 @@ async function answer({ request, clientId }) {
   const address = request.url.split(/[?#]/)[0];
   const file = address === scope ? `${scope}index.html` : address;
   const own = request.mode === 'navigate' ? CACHE : ((await readState()).tabs[clientId] ?? CACHE);
-  // A tab's worker is a client of its own. It asks for files with a hash in their names, which only the right version has.
+  // A tab's worker has its own client id, so search all versions. It requests hashed names, which are unambiguous.
   for (const cacheName of [own, ...(await versions())]) {
     const cached = await caches.match(file, { cacheName });
     // Some hosts redirect /index.html to /, and browsers refuse a redirected response to a navigation.

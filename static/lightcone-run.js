@@ -3,14 +3,14 @@
 //   <script src="lightcone/lightcone-run.js"></script>
 //   <lightcone-run lab="vector-clocks" scenario="concurrent" at-ms="60"></lightcone-run>
 //
-// docs/embedding.md lists the attributes and the events. The element makes an iframe and reads what that says; it asks no other
-// host for anything, and the iframe says nothing to anybody but this page.
+// docs/embedding.md lists the attributes and events. The element creates an iframe and re-dispatches its messages.
+// It contacts no other host, and the iframe posts messages only to this page.
 (function () {
   'use strict';
 
   if (!window.customElements || customElements.get('lightcone-run')) return;
 
-  // The folder of this file is that of the page.
+  // The app is in the same folder as this script.
   var folder = document.currentScript && document.currentScript.src
     ? new URL('./', document.currentScript.src).href
     : document.baseURI;
@@ -38,7 +38,7 @@
       else this.show();
     }
 
-    /** The address that the attributes ask for; null where it is none that a browser can show. */
+    /** The iframe's URL, or null if it is not a valid HTTP(S) URL. */
     address() {
       var href = this.getAttribute('href');
       var page;
@@ -47,7 +47,7 @@
       } catch (e) {
         return null;
       }
-      // A link of another sort, such as javascript:, would run in this very page.
+      // Other schemes, such as javascript:, could run code in the host page.
       if (page.protocol !== 'http:' && page.protocol !== 'https:') return null;
       if (!href) {
         var lab = this.getAttribute('lab');
@@ -61,13 +61,13 @@
       var theme = this.getAttribute('theme');
       if (at) asked.push('at-ms=' + encodeURIComponent(at));
       if (theme) asked.push('theme=' + encodeURIComponent(theme));
-      // To whom it may speak: to this page alone. A page from a file has no origin that could be named.
+      // The iframe may post messages only to this origin. A file: page has none, so it needs '*'.
       asked.push('tell=' + encodeURIComponent(location.origin === 'null' ? '*' : location.origin));
       page.search = '?' + asked.join('&');
       return page;
     }
 
-    /** Shows what the attributes ask for, from the beginning. */
+    /** Rebuilds the iframe from the attributes. */
     show() {
       var root = this.shadowRoot || this.attachShadow({ mode: 'open' });
       var page = this.address();
@@ -90,7 +90,7 @@
 
     hear(e) {
       var said = e.data;
-      // Other frames may speak to this page as well.
+      // Ignore messages from other frames.
       if (!this.frame || e.source !== this.frame.contentWindow || e.origin !== this.origin) return;
       if (!said || typeof said !== 'object' || KINDS.indexOf(said.lightcone) < 0) return;
       var detail = Object.assign({}, said);

@@ -1,7 +1,7 @@
-// Has the browser keep the site for times without a network, once the page has nothing better to do, and says when there is a newer one.
+// Registers the service worker once the page is idle, and tells the user about new versions.
 (function () {
   'use strict';
-  // In a frame the page around it decides; and a page that one works on must never be an old one.
+  // Skip embedded pages, and the development server, whose pages must never be stale.
   if (!('serviceWorker' in navigator) || window.lightconeServed || window.top !== window) return;
 
   function tell(registration) {
@@ -15,7 +15,7 @@
     now.onclick = function () {
       // Another tab may have activated the new version already.
       if (!registration.waiting) return location.reload();
-      // The page keeps its run by itself, and comes back to it.
+      // The page restores its run after the reload.
       navigator.serviceWorker.addEventListener('controllerchange', function () { location.reload(); });
       registration.waiting.postMessage('now');
     };
@@ -28,7 +28,7 @@
 
   function watch(registration) {
     if (!registration) return;
-    // Without a controller this is the first version that the browser keeps.
+    // Without a controller, this is the first install rather than an update.
     if (registration.waiting && navigator.serviceWorker.controller) tell(registration);
     var follow = function () {
       var fresh = registration.installing;
@@ -43,8 +43,8 @@
   }
 
   function begin() {
-    // Where it is refused, as in a private window, the page works all the same.
-    // The version is in files.js, which the HTTP cache could otherwise hide for a day.
+    // Registration may fail, as in a private window; the page still works. The version is in files.js, which the HTTP
+    // cache could otherwise hide for a day.
     navigator.serviceWorker.register('./keep.js', { updateViaCache: 'none' }).then(watch, function () {});
   }
 

@@ -1,6 +1,6 @@
-// Starts the page's own program once more, in the background, for one long piece of work.
+// Runs a second instance of the app in a worker, for one long job.
 self.onmessage = async ({ data }) => {
-  // What is said while the program is still on its way is kept for it.
+  // Keep the latest message that arrives while the app is loading.
   self.onmessage = (later) => { self.lightconeTold = later.data; };
   self.lightconeJob = data.job;
   try {
