@@ -1,34 +1,33 @@
-//! A client's side of a request: one thing at a time under a number of its own, whom to ask, and whom to ask instead.
+//! The client side of a request: a job queue with serial numbers, and the choice of server.
 //!
-//! Asking again, giving up and the words on the wire are the lab's: they are where protocols differ.
+//! Retries, giving up and message formats differ between protocols, so each lab implements them.
 
 use super::cast::Servers;
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::VecDeque;
 
-/// Pointers that are followed before a client takes a breath: servers may point to each other.
+/// Maximum number of consecutive redirects before the client waits. Servers may redirect to each other.
 const POINTERS_MAX: u32 = 3;
 
-/// What a client is asked for, in order, with the request's record. One thing is open at a time.
+/// A client's waiting jobs, each with the record of its request. Jobs run one at a time, in order.
 #[derive(Clone, Debug)]
 pub struct Jobs<J> {
     waiting: VecDeque<(RecordId, J)>,
-    /// Number of the last question. It names it for ever, so it is on disk before the question leaves.
+    /// Serial number of the last request. It must never be reused, so persist it before sending the request.
     pub serial: u32,
 }
 
 impl<J> Jobs<J> {
-    /// Nothing to do; `serial` is the last number that was used, as the disk knows it.
+    /// An empty queue. `serial` is the last serial number used, as read from disk.
     pub fn new(serial: u32) -> Jobs<J> {
         Jobs { waiting: VecDeque::new(), serial }
     }
 
-    /// One more thing to do.
     pub fn push(&mut self, request: RecordId, job: J) {
         self.waiting.push_back((request, job));
     }
 
-    /// The next one, while nothing is open.
+    /// Takes the next job, unless one is still `open`.
     pub fn next<O>(&mut self, open: Option<&O>) -> Option<(RecordId, J)> {
         if open.is_some() { None } else { self.waiting.pop_front() }
     }
@@ -38,56 +37,52 @@ impl<J> Jobs<J> {
         self.waiting.drain(..)
     }
 
-    /// A number for the next question.
+    /// Allocates the next serial number.
     pub fn number(&mut self) -> u32 {
         self.serial += 1;
         self.serial
     }
 
-    /// How many wait.
     pub fn len(&self) -> usize {
         self.waiting.len()
     }
 
-    /// Whether nothing waits.
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
 }
 
-/// Whom a client takes for the one to ask.
+/// The server to which a client sends its requests.
 #[derive(Clone, Copy, Debug)]
 pub struct Target {
-    /// The server.
     pub server: NodeId,
-    /// Something came since it was last asked.
+    /// True if the server has replied since the last request.
     answered: bool,
-    /// Pointers followed in a row.
+    /// Number of consecutive redirects followed.
     pointers: u32,
 }
 
 impl Target {
-    /// Asks this one first.
     pub fn new(server: NodeId) -> Target {
         Target { server, answered: true, pointers: 0 }
     }
 
-    /// A question has left.
+    /// Records that a request was sent.
     pub fn asked(&mut self) {
         self.answered = false;
     }
 
-    /// Something came that shows that it is the right one to ask.
+    /// Records that the server replied, so the next retry stays with it.
     pub fn heard(&mut self) {
         self.answered = true;
     }
 
-    /// A new question: pointers count anew.
+    /// Resets the redirect count for a new request.
     pub fn afresh(&mut self) {
         self.pointers = 0;
     }
 
-    /// Time to ask again: somebody else, if nothing came.
+    /// Prepares a retry: moves to the next server if this one has not replied.
     pub fn again(&mut self, servers: Servers) {
         if !self.answered {
             self.turn_away(servers);
@@ -95,13 +90,14 @@ impl Target {
         self.afresh();
     }
 
-    /// Nobody answers there: the next one.
+    /// Moves to the next server.
     pub fn turn_away(&mut self, servers: Servers) {
         self.server = servers.next(self.server);
         self.afresh();
     }
 
-    /// It says that it is not the right one, and maybe who is. True when that one may be asked at once.
+    /// Follows a redirect, or moves to the next server if `to` is `None`. Returns true if the client may resend at
+    /// once.
     pub fn redirect(&mut self, to: Option<NodeId>, servers: Servers) -> bool {
         match to {
             Some(server) if server != self.server => {

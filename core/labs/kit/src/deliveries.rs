@@ -1,11 +1,12 @@
-//! Checks of labs in which messages of an application are delivered. The projection is the lab's own
-//! [`Story::item_sent`] and [`Story::item_delivered`]: a message is known by its origin and its number there, from 1 on.
+//! Checks for labs that deliver application messages.
+//!
+//! [`Story::item_sent`] and [`Story::item_delivered`] identify each message by its origin and a sequence number from 1.
 
 use super::numbers::Numbers;
 use lightcone_protocol::{Broken, Check, Context, Story, Watch};
 use lightcone_trace::{Kind, NodeId, Record, RecordId};
 
-/// How a lab calls the message that a record delivers, in a sentence.
+/// Names the message that a record delivers, for use in a sentence.
 pub type Called<P> = fn(&Watch<'_, P>, &Record) -> String;
 
 /// The message that a record sends.
@@ -18,28 +19,26 @@ pub fn delivered<P: Story>(watch: &Watch<'_, P>, record: &Record) -> Option<(Nod
     (record.kind == Kind::Deliver).then(|| P::item_delivered(watch.history.note(record)?))?
 }
 
-/// Sets of messages: of each process, the numbers of each origin.
+/// A set of messages for each process, indexed by process and then by origin.
 #[derive(Clone, Debug)]
 pub struct Known(Vec<Vec<Numbers>>);
 
 impl Known {
-    /// Nobody knows anything.
     pub fn new(processes: usize) -> Known {
         Known(vec![vec![Numbers::default(); processes]; processes])
     }
 
-    /// Whether a process knows a message.
     pub fn has(&self, node: NodeId, (origin, number): (NodeId, u64)) -> bool {
         self.0[usize::from(node)][usize::from(origin)].has(number)
     }
 
-    /// A process comes to know one; false when it knew it.
+    /// Adds a message to a process's set. Returns false if it was already there.
     pub fn add(&mut self, node: NodeId, (origin, number): (NodeId, u64)) -> bool {
         self.0[usize::from(node)][usize::from(origin)].insert(number)
     }
 }
 
-/// Nobody delivers a message twice, or one that nobody has sent.
+/// Checks that no process delivers a message twice, or a message that was never sent.
 #[derive(Clone, Debug)]
 pub struct Once<P: Story> {
     sent: Vec<Numbers>,
@@ -48,7 +47,6 @@ pub struct Once<P: Story> {
 }
 
 impl<P: Story> Once<P> {
-    /// Nothing was sent yet.
     pub fn new(ctx: &Context<P>, called: Called<P>) -> Once<P> {
         let n = ctx.processes();
         Once { sent: vec![Numbers::default(); n], delivered: Known::new(n), called }
@@ -62,7 +60,7 @@ impl<P: Story> Check<P> for Once<P> {
             return None;
         }
         let item @ (origin, number) = delivered(watch, record)?;
-        // A process alone has nobody to send to.
+        // In a group of one, a process delivers its own messages without sending them.
         let unknown = !self.sent[usize::from(origin)].has(number) && origin != record.node;
         if self.delivered.add(record.node, item) && !unknown {
             return None;
@@ -80,7 +78,7 @@ impl<P: Story> Check<P> for Once<P> {
     }
 }
 
-/// Messages of one origin are delivered in the order in which it sent them, none skipped.
+/// Checks that each sender's messages are delivered in FIFO order, without gaps.
 #[derive(Clone, Debug)]
 pub struct SenderOrder<P: Story> {
     /// The highest number delivered, by receiver and then by origin.
@@ -89,7 +87,6 @@ pub struct SenderOrder<P: Story> {
 }
 
 impl<P: Story> SenderOrder<P> {
-    /// Nothing was delivered yet.
     pub fn new(ctx: &Context<P>, called: fn(&Context<P>, NodeId, u64) -> String) -> SenderOrder<P> {
         SenderOrder { last: vec![vec![0; ctx.processes()]; ctx.processes()], called }
     }

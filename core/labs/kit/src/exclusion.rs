@@ -3,29 +3,27 @@
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
 
-/// Somebody who holds something.
+/// The holder of a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Holder {
-    /// Who.
     pub who: NodeId,
-    /// With others who share it.
     pub shared: bool,
-    /// Number of the command that asked for it, in the holder's own count.
+    /// The holder's serial number of the command that requested the lock.
     pub serial: u32,
-    /// Since this record.
+    /// The record of the grant.
     pub since: RecordId,
 }
 
 /// What is wrong with a grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wrong {
-    /// Somebody else holds it, and one of the two does not share.
+    /// The grant conflicts with this holder: at least one of the two is exclusive.
     Clash(Holder),
-    /// The token is not higher than this one, which was given before.
+    /// The new token is not higher than this previous one.
     Token(u32),
 }
 
-/// Who holds what, seen from outside.
+/// An observer's record of who holds which lock.
 #[derive(Clone, Debug)]
 pub struct Exclusion<K: Ord> {
     holders: BTreeMap<K, Vec<Holder>>,
@@ -39,7 +37,7 @@ impl<K: Ord> Default for Exclusion<K> {
 }
 
 impl<K: Ord> Exclusion<K> {
-    /// Somebody is given something, in the place of what he had of it before. Tokens rise over all grants.
+    /// Records a grant, replacing the holder's previous hold on `what`. Tokens must increase across all locks.
     pub fn grant(&mut self, what: K, holder: Holder, token: u32) -> Option<Wrong> {
         let holders = self.holders.entry(what).or_default();
         holders.retain(|h| h.who != holder.who);
@@ -49,7 +47,7 @@ impl<K: Ord> Exclusion<K> {
         clash.map(Wrong::Clash).or_else(|| (token <= last).then_some(Wrong::Token(last)))
     }
 
-    /// Ends what somebody holds of something, where that was asked for by one of his commands up to this one.
+    /// Releases `who`'s hold on `what` if command `until` or an earlier one took it.
     pub fn release(&mut self, what: &K, who: NodeId, until: u32) {
         let Some(holders) = self.holders.get_mut(what) else { return };
         holders.retain(|h| h.who != who || h.serial > until);

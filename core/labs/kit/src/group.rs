@@ -1,4 +1,4 @@
-//! A group of equals, `P1` to `Pn`: what the labs without servers and clients have in common.
+//! Shared code for labs whose processes are peers, `P1` to `Pn`.
 
 use super::cast;
 use lightcone_base::json::{Doc, InputError, Payload};
@@ -7,13 +7,13 @@ use lightcone_tables::{Operation, Param, Takes, Values};
 use lightcone_trace::NodeId;
 use std::sync::Arc;
 
-/// Most processes: one letter each in the figures of textbooks, and a picture that can still be read.
+/// Maximum group size: one letter per process, as in textbook figures, and few enough for a readable diagram.
 pub const PROCESSES_MAX: u64 = 26;
 
-/// Highest clock at the start: an exercise's numbers, and far from the end of the counters.
+/// Maximum initial clock value: enough for exercises, and far from overflow.
 const CLOCK_MAX: u64 = 1_000_000;
 
-/// The set-up of a group, and its clocks at the start.
+/// The parameters for group size and initial clocks. `clocks` is the help text of the second.
 pub const fn setup(clocks: &'static str) -> [Param; 2] {
     [
         Param::int("processes", 1..=PROCESSES_MAX, "3", "Number of processes."),
@@ -21,12 +21,10 @@ pub const fn setup(clocks: &'static str) -> [Param; 2] {
     ]
 }
 
-/// How many processes the settings ask for.
 pub fn size(given: Values<'_>) -> usize {
     given.count("processes")
 }
 
-/// The processes.
 pub fn processes(size: usize) -> Vec<ProcessInfo> {
     cast::numbered("P", "process", size).collect()
 }
@@ -34,8 +32,8 @@ pub fn processes(size: usize) -> Vec<ProcessInfo> {
 /// A clock with a component for each process.
 pub type Vector = Arc<[u32]>;
 
-/// The vectors at the start, such as `{"P1": [2, 0, 0]}`; zero where nothing is said. Nobody may know of more events of a
-/// process than that process itself.
+/// Parses initial vector clocks such as `{"P1": [2, 0, 0]}`; the default is zero. Fails if one process knows of more
+/// events of another than that process has counted.
 pub fn vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, Misfit> {
     let read = |payload: &Payload| -> Result<Vec<Vector>, InputError> {
         let mut all = vec![vec![0; size]; size];
@@ -64,7 +62,7 @@ pub fn vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, Misfit> {
     read(&given.json("clocks")).map_err(|e| Misfit::inside("clocks", e))
 }
 
-/// The scalar clocks at the start, such as `{"P1": 4}`; zero where nothing is said.
+/// Parses initial scalar clocks such as `{"P1": 4}`; the default is zero.
 pub fn counters(given: Values<'_>, size: usize) -> Result<Vec<u32>, Misfit> {
     let read = |payload: &Payload| -> Result<Vec<u32>, InputError> {
         let mut object = Doc::parse(payload.json())?.object()?;
@@ -80,12 +78,12 @@ pub fn counters(given: Values<'_>, size: usize) -> Result<Vec<u32>, Misfit> {
     read(&given.json("clocks")).map_err(|e| Misfit::inside("clocks", e))
 }
 
-/// The operation of an event that concerns nobody else.
+/// The operation that causes a local event.
 pub const fn local(says: &'static str) -> Operation {
     Operation { name: "local", at: &[], args: &[], says }
 }
 
-/// One send to everybody else, of whom there must be one.
+/// Sends a message to all other processes as one event. Panics if there are none.
 pub fn to_others<P: Protocol>(
     ctx: &Context<P>,
     me: NodeId,
@@ -98,7 +96,7 @@ pub fn to_others<P: Protocol>(
     to_all_of(others[0], &others[1..], message, note, write, out);
 }
 
-/// One send to some, of whom there is a first.
+/// Sends a message to `first` and `rest` as one event.
 pub fn to_all_of<P: Protocol>(
     first: NodeId,
     rest: &[NodeId],
@@ -113,7 +111,7 @@ pub fn to_all_of<P: Protocol>(
     }
 }
 
-/// Whom an argument `to` names: `[]` is everybody else; each at most once.
+/// Parses the `to` argument, a list of distinct process names. `[]` means all other processes.
 pub fn receivers<P: Protocol>(ctx: &Context<P>, me: NodeId, to: &Payload) -> Result<Vec<NodeId>, Misfit> {
     let read = || -> Result<Vec<NodeId>, InputError> {
         let doc = Doc::parse(to.json())?;

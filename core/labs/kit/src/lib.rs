@@ -1,7 +1,7 @@
-//! What labs have in common: the cast of a run, a client's side of a request, words, and checks over a small projection.
+//! Building blocks for labs: process names, the client side of a request, text helpers and generic checks.
 //!
-//! A lab takes what makes it shorter and leaves the rest. Nothing here knows a lab: what a check needs of one is handed in
-//! as a function. `docs/adding-a-lab.md` says when to reach for which.
+//! All parts are optional. None depends on a particular lab: checks take the lab-specific parts as functions.
+//! `docs/adding-a-lab.md` explains when to use each part.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 pub mod cast;

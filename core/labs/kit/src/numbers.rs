@@ -2,21 +2,20 @@
 
 use std::collections::BTreeSet;
 
-/// A set of numbers from 1 on.
+/// A set of positive integers.
 #[derive(Clone, Debug, Default)]
 pub struct Numbers {
-    /// All up to here are in it.
+    /// The set contains all of `1..=all_to`.
     all_to: u64,
     above: BTreeSet<u64>,
 }
 
 impl Numbers {
-    /// Whether a number is in it.
     pub fn has(&self, number: u64) -> bool {
         number <= self.all_to || self.above.contains(&number)
     }
 
-    /// Puts a number in; false when it was there.
+    /// Adds a number. Returns false if it was already there.
     pub fn insert(&mut self, number: u64) -> bool {
         if number <= self.all_to || !self.above.insert(number) {
             return false;

@@ -1,25 +1,25 @@
-//! A sequence that all go through alike: what one has at a place, all have there.
+//! A check that all processes produce the same sequence of values.
 
 use lightcone_base::log::Log;
 use lightcone_protocol::{Broken, Check, Protocol, Watch};
 use lightcone_trace::{NodeId, Record, RecordId};
 use std::collections::BTreeMap;
 
-/// A place in a sequence.
+/// A position in a sequence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// The next one of its process, counted from outside.
+    /// The process's next position, as counted by the check.
     Next,
-    /// This one, from 0 on.
+    /// An explicit position, from 0.
     At(usize),
 }
 
-/// The place of a record, and the value there; none where it is about something else.
+/// Extracts a position and its value from a record; `None` for unrelated records.
 pub type Placed<P, T> = fn(&Watch<'_, P>, &Record) -> Option<(Place, T)>;
-/// Says that two processes have different values at one place: the first one there, and the one that differs.
+/// Describes a mismatch, given the position, the first process with its value, and the process that disagrees.
 pub type Differ<P, T> = fn(&Watch<'_, P>, usize, (NodeId, &T), (NodeId, &T)) -> String;
 
-/// Who was first at a place.
+/// The first value seen at a position.
 #[derive(Clone, Debug)]
 struct First<T> {
     record: RecordId,
@@ -27,18 +27,17 @@ struct First<T> {
     value: T,
 }
 
-/// All agree on a prefix: no two values at one place.
+/// Checks that no two processes have different values at the same position.
 #[derive(Clone, Debug)]
 pub struct SamePrefix<P: Protocol, T> {
     first: Log<First<T>>,
-    /// How many of its places each process has filled that were not given.
+    /// Next implicit position of each process.
     filled: BTreeMap<NodeId, usize>,
     placed: Placed<P, T>,
     differ: Differ<P, T>,
 }
 
 impl<P: Protocol, T> SamePrefix<P, T> {
-    /// Nobody has got anywhere yet.
     pub fn new(placed: Placed<P, T>, differ: Differ<P, T>) -> SamePrefix<P, T> {
         SamePrefix { first: Log::default(), filled: BTreeMap::new(), placed, differ }
     }

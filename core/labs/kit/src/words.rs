@@ -1,26 +1,26 @@
-//! Words that several labs say alike.
+//! Text helpers shared by several labs.
 
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_base::words as base;
 use lightcone_protocol::{Context, Protocol};
 use lightcone_trace::NodeId;
 
-/// Longest text of a message as its label in the diagram, in characters: the inspector has the whole.
+/// Maximum length of a message's label in the diagram. The inspector shows the full text.
 const MESSAGE_CHARS_MAX: usize = 24;
 /// Longest name or value within a label, in characters.
 const NAME_CHARS_MAX: usize = 16;
 
-/// What a message says, as its label.
+/// Shortens a message's text for its label.
 pub fn message(text: &str) -> String {
     base::shorten(text, MESSAGE_CHARS_MAX)
 }
 
-/// A name or a value within a label.
+/// Shortens a name or value for use in a label.
 pub fn shorten(text: &str) -> String {
     base::shorten(text, NAME_CHARS_MAX)
 }
 
-/// A user's text within a sentence.
+/// Quotes a user's text for use in a sentence.
 pub fn quoted(text: &str) -> String {
     format!("\"{text}\"")
 }
@@ -57,7 +57,7 @@ impl Quoting {
     }
 }
 
-/// A vector as an object, for `data`: the first processes by their names, each with its number.
+/// A vector as a JSON object keyed by process name, for `data`.
 pub fn vector<P: Protocol>(ctx: &Context<P>, vector: &[u32]) -> String {
     let mut o = JsonObject::new();
     for (name, value) in ctx.names.iter().zip(vector) {
