@@ -1,5 +1,4 @@
-//! Golden dialogues: what the processes of a run say to each other, a line for each record that is worth one, is held
-//! against a file beside the lab.
+//! Golden tests: a run is rendered as a dialogue, one line per relevant record, and compared with a file in the lab.
 
 use lightcone_engine::Run;
 use serde_json::Value;
@@ -9,7 +8,7 @@ pub fn hold(lab_folder: &str, name: &str, dialogue: &str) {
     expect_test::expect_file![format!("{lab_folder}/src/golden/{name}.txt")].assert_eq(dialogue);
 }
 
-/// A record as a dialogue reads it; what it does not have is empty.
+/// A parsed trace record. Missing fields are empty.
 #[derive(Clone)]
 pub struct Line {
     pub id: u64,
@@ -18,9 +17,8 @@ pub struct Line {
     pub peer: String,
     pub label: String,
     pub data: Value,
-    /// The messages that it sends.
     pub messages: Vec<Value>,
-    /// All of the record.
+    /// The complete record.
     pub whole: Value,
 }
 
@@ -39,19 +37,19 @@ impl Line {
         }
     }
 
-    /// To whom it sends: `P1,P2`.
+    /// The recipients, such as `P1,P2`.
     pub fn to(&self) -> String {
         self.messages.iter().map(|m| word(&m["to"])).collect::<Vec<_>>().join(",")
     }
 
-    /// What it sends: labels that follow one another and are the same stand once.
+    /// The labels of the messages sent, without consecutive duplicates.
     pub fn sent(&self) -> String {
         let mut labels: Vec<String> = self.messages.iter().map(|m| word(&m["label"])).collect();
         labels.dedup();
         labels.join(" / ")
     }
 
-    /// What all labs say alike: nothing of boots, requests and the frames of links.
+    /// The default text for this record; `None` for boots, requests and link frames.
     pub fn usual(&self) -> Option<String> {
         let Line { kind, node, peer, label, data, .. } = self;
         Some(match kind.as_str() {
@@ -68,23 +66,23 @@ impl Line {
     }
 }
 
-/// A text of a value; empty where there is none.
+/// The value as a string; empty if it is not a string.
 pub fn word(value: &Value) -> String {
     value.as_str().unwrap_or_default().to_string()
 }
 
-/// The items of a list; none where there is none.
+/// The items of an array; empty if the value is not an array.
 pub fn list(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-/// A vector that `data` has by the names of processes: `(1,0,2)`.
+/// Formats a vector keyed by process name as `(1,0,2)`.
 pub fn vector(run: &Run, vector: &Value) -> String {
     let parts: Vec<String> = run.names().iter().map(|name| vector[name].to_string()).collect();
     format!("({})", parts.join(","))
 }
 
-/// The dialogue of a run: its time in milliseconds, and what there is to say of a record.
+/// Renders a run with one line for each record that `say` describes, prefixed by the time in milliseconds.
 pub fn dialogue(run: &Run, mut say: impl FnMut(&Line) -> Option<String>) -> String {
     let mut text = String::new();
     for id in 0..run.trace().len() {
