@@ -1,11 +1,11 @@
-//! The one rule of vector clocks.
+//! The correctness check for vector clocks.
 
 use super::VectorClocks;
 use lightcone_base::clock::text;
 use lightcone_protocol::{Broken, Check, Watch};
 use lightcone_trace::{Kind, Record, RecordId};
 
-/// The protocol's clock equals the simulator's stamp, counted from where the clocks start, at every send, receive and local event.
+/// At every send, receive and local event, the process's clock equals the simulator's, offset by the initial clocks.
 #[derive(Clone, Debug)]
 pub(super) struct ClockMatchesCausality;
 

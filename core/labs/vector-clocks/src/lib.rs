@@ -1,15 +1,13 @@
 //! Vector clocks (Fidge 1988; Mattern 1989).
 //!
-//! Each of n processes keeps a vector of n counters. Process i counts its own events in component i:
-//! every local event, every send and every receive raises it by one. A message carries the sender's
-//! vector; the receiver takes the component-wise maximum of it and its own before its own rise. Then for
-//! any two events a and b: a happened before b exactly when V(a) < V(b).
+//! Each of n processes keeps a vector of n counters. Process i increments component i at every local event, send and
+//! receive. A message carries the sender's vector. The receiver first takes the component-wise maximum of the two
+//! vectors, then increments its own component. Event a happened before event b if and only if V(a) < V(b).
 //!
-//! The counters may start elsewhere than at zero, as in an exercise that begins in the middle. A process may send to itself: that
-//! is a send and a receive like any other.
+//! Clocks may start above zero, for exercises that begin mid-run. A message from a process to itself is an ordinary
+//! send and receive.
 //!
-//! The vector is on disk and is written in the same instant in which the event takes place, so that a
-//! crash between two events never loses or invents one.
+//! The vector is written to disk atomically with each event, so it stays accurate across crashes.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
@@ -34,7 +32,7 @@ use lightcone_trace::{Kind, NodeId};
 use std::convert::Infallible;
 use std::sync::Arc;
 
-/// The lab.
+/// The vector clock protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct VectorClocks;
 
@@ -46,17 +44,17 @@ fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::jso
     lightcone_scenario::Scenario::parse(text, &[&LAB])
 }
 
-/// Settings.
+/// The lab's settings.
 #[derive(Clone, Debug)]
 pub struct Setup {
     processes: usize,
-    /// The clocks at the start.
+    /// Initial clock of each process.
     clocks: Vec<Vector>,
     no_merge: bool,
     no_tick_on_receive: bool,
 }
 
-/// A message: what it says, and the sender's clock.
+/// A payload with the sender's clock.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Message {
     payload: Payload,
@@ -70,14 +68,12 @@ pub struct Step {
     pub(crate) after: Vector,
 }
 
-/// What a process is asked for.
+/// A user's request to a process.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// An event that concerns nobody else.
     Local,
-    /// A message to one process.
     Send(NodeId, Payload),
-    /// A message to several processes: one event.
+    /// Sends to several processes as one event.
     Multicast(Vec<NodeId>, Payload),
 }
 
@@ -139,14 +135,14 @@ static SPEC: LabSpec = LabSpec {
 };
 
 impl VectorClocks {
-    /// Own component plus one.
+    /// Increments the process's own component.
     fn tick(me: NodeId, clock: &[u32]) -> Vector {
         let mut next = clock.to_vec();
         next[usize::from(me)] += 1;
         next.into()
     }
 
-    /// Maximum with the message's clock, then own component plus one.
+    /// Merges the message's clock, then increments the process's own component.
     fn take_in(setup: &Setup, me: NodeId, clock: &[u32], message: &[u32]) -> Vector {
         let mut next = clock.to_vec();
         if !setup.no_merge {
@@ -234,7 +230,7 @@ impl Protocol for VectorClocks {
     }
 }
 
-/// Whoever has an event in its past knows what that process knew at the start.
+/// Offsets the simulator's stamp by the merged initial clocks of `node` and of all processes in the event's past.
 fn offset_stamp(ctx: &Context<VectorClocks>, node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
     let known = stamp.iter().enumerate().filter(|(j, count)| **count > 0 || *j == usize::from(node));
     let known: Vec<&Vector> = known.map(|(j, _)| &ctx.setup.clocks[j]).collect();
@@ -342,7 +338,7 @@ fn multicast(to: &[NodeId], payload: &Payload, step: Step, out: &mut Out<VectorC
     let message = Message { payload: payload.clone(), vector: Arc::clone(&after) };
     match to.split_first() {
         Some((first, rest)) => group::to_all_of(*first, rest, message, step, Some(after), out),
-        // Alone, a multicast reaches nobody: it is an event all the same.
+        // A multicast without recipients still counts as an event.
         None => out.local(step, Some(after)),
     }
 }

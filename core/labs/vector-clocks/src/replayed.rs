@@ -1,16 +1,16 @@
-//! A log of somebody's own program as a scenario: its events and messages in the same order, so that one can break them.
+//! Converts a user's log into a scenario with the same events and messages, so that the user can inject faults.
 
 use lightcone_base::json::{JsonObject, millis_text, quote};
 use lightcone_imports::{Clocks, Execution};
 use lightcone_kit::group::PROCESSES_MAX;
 
-/// Most events that become acts: what one can still follow, and a file that one can still read.
+/// Maximum number of events converted to acts. Keeps the run and its file readable.
 const EVENTS_MAX: usize = 300;
-/// From one step of the log to the next, in microseconds.
+/// Simulated time between two steps of the log.
 const EVERY_US: u64 = 10_000;
-/// An event that both receives and sends is two here: the second comes so much later, in microseconds.
+/// An event that both receives and sends is split in two. This is the delay before the send.
 const SPLIT_US: u64 = 2_000;
-/// Longest text of a message, in characters: it stands beside its arrow.
+/// Maximum length of a message's text, which must fit beside its arrow.
 const TEXT_CHARS: usize = 40;
 
 /// The scenario as JSON.

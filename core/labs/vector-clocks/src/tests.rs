@@ -1,7 +1,6 @@
-//! Dialogues: each test is a scenario and what its processes then say to each other, one behaviour each.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then
-//! changes was to be checked by hand, against the two rules at the head of the lab.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the rules in the crate documentation.
 
 use super::VectorClocks;
 use lightcone_base::random::{Purpose, draw, in_range};
@@ -25,7 +24,7 @@ fn dialogue(run: &Run) -> String {
     })
 }
 
-/// Runs acts, each `at_ms act` on a line, and holds the dialogue against `golden/NAME.txt`.
+/// Runs `(time, act)` pairs and compares the dialogue with `golden/NAME.txt`.
 fn golden(name: &str, head: &str, acts: &[(&str, &str)]) {
     let acts: Vec<String> = acts.iter().map(|(when, act)| format!("{{{when},\"act\":{act}}}")).collect();
     let text = format!(
@@ -40,7 +39,7 @@ fn hold(name: &str, said: &str) {
     golden::hold(env!("CARGO_MANIFEST_DIR"), name, said);
 }
 
-/// The time of an act, and an act, in the forms of the scenario.
+/// The JSON field for an act's time.
 fn at(ms: &str) -> String {
     format!("\"at_ms\":{ms}")
 }
@@ -63,7 +62,7 @@ fn on(act: &str, node: &str) -> String {
     format!("{{\"{act}\":{{\"node\":\"{node}\"}}}}")
 }
 
-/// Three processes and links of exactly 10 ms, unless something else is said.
+/// The default setup: three processes and links of exactly 10 ms.
 const PLAIN: &str = r#""setup":{"processes":3},"network":{"delay_ms":10}"#;
 
 macro_rules! acts {
@@ -224,7 +223,7 @@ fn every_built_in_scenario_does_what_it_is_there_for() {
         assert!(kinds(&run, "receive") > 0, "{}: something arrives", builtin.id);
         if broken.is_empty() {
             assert_eq!(run.violations(), [], "{}", builtin.id);
-            // In "crash" a process that is down is asked for an event, to show what comes of it.
+            // The "crash" scenario deliberately sends a request to a crashed process.
             let refused = usize::from(builtin.id == "crash");
             assert_eq!(kinds(&run, "refused"), refused, "{}", builtin.id);
         }
