@@ -1,30 +1,29 @@
-//! The replicated account: what makes the order matter.
+//! The replicated account, which shows why order matters.
 //!
-//! Adding 100.00 and adding one per cent do not commute. Copies that apply the same changes in different
-//! orders end with different balances.
+//! Adding 100.00 and adding one per cent do not commute. Replicas that apply the same changes in different orders end
+//! with different balances.
 
 use borsh::BorshSerialize;
 use lightcone_base::json::{Doc, Payload};
 
-/// What is in the account at first, in cents: 1000.00.
+/// The initial balance in cents: 1000.00.
 pub(super) const BALANCE_AT_FIRST: i64 = 100_000;
 
-/// Most that a balance can be, up or down, in cents: beyond it the account stays where it is. It is the
-/// largest whole number that every reader of JSON keeps exactly. All copies stop at the same place.
+/// Balances saturate at plus or minus this many cents: the largest integer that all JSON parsers read exactly.
 pub(super) const BALANCE_MAX: i64 = (1 << 53) - 1;
 
-/// Most that one message may add or take away, in cents: ten thousand million, far above any example.
+/// Maximum amount that one message may add or subtract, in cents. Far more than any example needs.
 pub(super) const ADD_MAX: i64 = 1_000_000_000_000;
 
-/// Most per cent that one message may add; as many may be taken away as there are, a hundred.
+/// Maximum percentage that one message may add. The minimum is -100.
 pub(super) const PERCENT_MAX: i64 = 10_000;
 
 /// What a message does to the account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Change {
-    /// Adds so many cents.
+    /// Adds an amount in cents.
     Add(i64),
-    /// Adds so many per cent of the balance, rounded down to whole cents.
+    /// Adds a percentage of the balance, rounded down to whole cents.
     Percent(i64),
 }
 
@@ -39,8 +38,7 @@ pub(super) fn after(balance: i64, change: Option<Change>) -> i64 {
     new.clamp(-max, max) as i64
 }
 
-/// What a payload does to the account: `{"add":100}` and `{"mul_percent":1}` with a number are for it,
-/// anything else is for people.
+/// Parses a payload such as `{"add":100}` or `{"mul_percent":1}`. Other payloads do not affect the account.
 pub(super) fn change(payload: &Payload) -> Result<Option<Change>, String> {
     let Ok(mut object) = Doc::parse(payload.json()).and_then(|doc| doc.object()) else { return Ok(None) };
     let keys = object.keys();
@@ -62,7 +60,7 @@ pub(super) fn change(payload: &Payload) -> Result<Option<Change>, String> {
     }
 }
 
-/// A payload for a made-up request: mostly a change whose order matters.
+/// A random payload, usually an account change whose order matters.
 pub(super) fn made_up(bits: u64) -> Payload {
     let (kind, size) = (bits % 8, (bits >> 8) % 9 + 1);
     let json = match kind {
@@ -73,7 +71,7 @@ pub(super) fn made_up(bits: u64) -> Payload {
     Payload::from_json(&json).expect("this is JSON")
 }
 
-/// A whole number, also a negative one, from its JSON text.
+/// Parses a signed integer from JSON text.
 fn whole(text: &str) -> Option<i64> {
     let (sign, digits) = match text.strip_prefix('-') {
         Some(digits) => (-1, digits),
@@ -83,13 +81,13 @@ fn whole(text: &str) -> Option<i64> {
     Some(sign * size as i64)
 }
 
-/// Cents as people write them: `1010.00`.
+/// Formats cents as `1010.00`.
 pub(super) fn text(cents: i64) -> String {
     let (sign, size) = (if cents < 0 { "-" } else { "" }, cents.unsigned_abs());
     format!("{sign}{}.{:02}", size / 100, size % 100)
 }
 
-/// A change in a few characters: `+1.00`, `+1 %`.
+/// Formats a change as `+1.00` or `+1 %`.
 pub(super) fn short(change: Change) -> String {
     let plus = |n: i64| if n < 0 { "" } else { "+" };
     match change {

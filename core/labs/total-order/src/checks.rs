@@ -1,4 +1,4 @@
-//! The rules of total order, watched from outside: from the notes of `send` and `deliver` records alone.
+//! Checks for total order, based on the `send` and `deliver` records.
 
 use super::notes::{self, Note};
 use super::{Desk, Multicast, TotalOrder, account};
@@ -9,7 +9,7 @@ use lightcone_protocol::{Broken, Check, Context, Guard, Seen, Watch};
 use lightcone_trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// All rules, in the order of the table.
+/// All checks, in the order of the rule table.
 pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<Guard<TotalOrder>> {
     vec![
         Guard::of("total-order", SamePrefix::new(message_there, other_message)),
@@ -26,7 +26,7 @@ pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<Guard<TotalOrder>> {
     ]
 }
 
-/// The message of a `deliver` record, and the balance behind it.
+/// The message of a `deliver` record and the resulting balance.
 fn delivery<'a>(watch: &Watch<'a, TotalOrder>, record: &Record) -> Option<(&'a Multicast, i64)> {
     if record.kind != Kind::Deliver {
         return None;
@@ -37,7 +37,7 @@ fn delivery<'a>(watch: &Watch<'a, TotalOrder>, record: &Record) -> Option<(&'a M
     }
 }
 
-/// What one process delivers as its k-th message, every process delivers as its k-th message.
+/// Extracts the delivered message, to check that the k-th delivery is the same at every process.
 fn message_there(watch: &Watch<'_, TotalOrder>, record: &Record) -> Option<(Place, (NodeId, u32))> {
     let (message, _) = delivery(watch, record)?;
     Some((Place::Next, (message.origin, message.seq)))
@@ -56,7 +56,7 @@ fn other_message(
     format!("delivery {} at {here} is {}, at {there} it was {}.", k + 1, name(is), name(was))
 }
 
-/// After the same number of deliveries all copies of the account hold the same balance.
+/// Extracts the balance, to check that all replicas agree after the same number of deliveries.
 fn balance_there(watch: &Watch<'_, TotalOrder>, record: &Record) -> Option<(Place, i64)> {
     delivery(watch, record).map(|(_, balance)| (Place::Next, balance))
 }
@@ -72,10 +72,10 @@ fn other_balance(
     format!("After delivery {} the account holds {mine} at {here}, but {theirs} at {there}.", k + 1)
 }
 
-/// After settling, every message was delivered by every process and no queue holds anything.
+/// Once the run has settled, every process has delivered every message and all queues are empty.
 #[derive(Clone, Debug)]
 struct Stuck {
-    /// Multicasts that are not delivered everywhere: the record of their sending, and who lacks them.
+    /// Pending multicasts, each with its send record and the processes that have yet to deliver it.
     open: BTreeMap<(NodeId, u32), (RecordId, BTreeSet<NodeId>)>,
 }
 

@@ -1,29 +1,27 @@
 //! Totally ordered multicast (Lamport 1978; Tanenbaum & van Steen, "Totally ordered multicasting").
 //!
-//! Every process hands the same messages to its application in the same order, so that copies of an account
-//! stay equal. There is no leader. The order is that of Lamport's clocks:
+//! Every process delivers the same messages in the same order, so replicas of an account stay equal. There is no
+//! leader; Lamport clocks define the order:
 //!
-//! 1. A clock C counts events: it rises by one at every local event and every send; at a receive it becomes
-//!    max(C, timestamp) + 1. A message carries the clock of its send as its timestamp.
-//! 2. Messages are ordered by (timestamp, process): smaller first, and of equal ones that of the smaller
-//!    process. Each receiver puts a message into its *hold-back queue* in that order.
-//! 3. It multicasts an *acknowledgement*, whose timestamp is necessarily above the message's.
-//! 4. The head of the queue is delivered when nothing that belongs before it can come any more: when something with
-//!    its timestamp T or a larger one has arrived from every process. Whoever has acknowledged it has sent such a
-//!    thing, so this comes at the latest "when everybody has acknowledged it". The sender's own message stands for its
-//!    acknowledgement.
+//! 1. A process increments its clock C at every local event and send. A receive sets C to max(C, timestamp) + 1. A
+//!    message's timestamp is the sender's clock at the send.
+//! 2. Each receiver puts the message into its *hold-back queue*, sorted by (timestamp, sender) in ascending order.
+//! 3. The receiver multicasts an *acknowledgement*, whose timestamp is necessarily higher than the message's.
+//! 4. The head of the queue, with timestamp T, is delivered once every other process has been heard from with a
+//!    timestamp of at least T. This happens at the latest when all have acknowledged it. The message itself counts as
+//!    its sender's acknowledgement.
 //!
-//! Why step 4 is safe: links keep order, and no process uses a timestamp twice. Once something at T has arrived from a
-//! process, whatever still comes from it is later than T. (Lamport says "later than T"; one at T itself with a smaller
-//! process's number is as good: it stands before the head, or was delivered.) A link on which an acknowledgement
-//! overtakes an earlier message breaks exactly this, hence the reliable FIFO links below.
+//! Step 4 is safe because links are FIFO and no process reuses a timestamp: after a message with timestamp T, all
+//! further messages from that process are later than T. (Lamport requires "later than T". Exactly T is enough: if that
+//! message sorts before the head, it is already queued or delivered.) The argument fails if an acknowledgement can
+//! overtake an earlier message, so the lab uses reliable FIFO links.
 //!
-//! A plain message to one process (`send`) raises clocks and counts as something heard; nobody orders it.
+//! A point-to-point message (`send`) advances clocks and counts for step 4, but is not ordered itself.
 //!
-//! Clock, queue, what was heard and what was delivered are on disk, each written in the same instant as the
-//! record that tells of it. So a crash is a long pause that loses arrivals, and the link sends those again. A
-//! crash in the middle of a step can leave one acknowledgement owed and some heads undelivered: both follow
-//! from what is on disk, and starting again makes up for them.
+//! The clock, the queue, the latest timestamps received and the deliveries are written to disk atomically with each
+//! event. A crash therefore acts like a long pause, after which the links retransmit lost messages. A crash in mid-step
+//! can leave one acknowledgement unsent and some messages undelivered. On restart, the process detects both from its
+//! disk and completes them.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod account;
@@ -50,10 +48,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::sync::Arc;
 
-/// So many of the newest deliveries are kept to be shown; the order of all of them is for the checks.
+/// Number of recent deliveries kept for display. The checks track the full order.
 const RECENT_MAX: usize = 32;
 
-/// The lab.
+/// The totally ordered multicast protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct TotalOrder;
 
@@ -65,11 +63,11 @@ fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::jso
     lightcone_scenario::Scenario::parse(text, &[&LAB])
 }
 
-/// Settings.
+/// The lab's settings.
 #[derive(Clone, Debug)]
 pub struct Setup {
     processes: usize,
-    /// The clocks at the start.
+    /// Initial clock of each process.
     clocks: Vec<u32>,
     raw_links: bool,
     no_acks: bool,
@@ -77,7 +75,7 @@ pub struct Setup {
     deliver_on_receive: bool,
 }
 
-/// A multicast: who sent it, its number among that sender's, what it says and when it was sent.
+/// An application message, identified by its origin and that process's sequence number.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Multicast {
     origin: NodeId,
@@ -88,101 +86,95 @@ pub struct Multicast {
     change: Option<Change>,
 }
 
-/// What travels.
+/// A message between processes.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Message {
-    /// Something for the application.
     Multicast(Arc<Multicast>),
-    /// A message to one process that nobody orders.
+    /// A point-to-point message, outside the total order.
     Plain {
-        /// What it says.
         payload: Payload,
         /// The sender's clock.
         timestamp: u32,
     },
-    /// "I have put this message into my queue." It is for everybody, not for the sender alone.
+    /// Announces to all processes that the multicast `(origin, seq)` was queued.
     Ack {
-        /// Whose message.
         origin: NodeId,
-        /// Its number.
         seq: u32,
         /// The acknowledger's clock.
         timestamp: u32,
     },
 }
 
-/// A place in the hold-back queue: the timestamp, and what decides between equal ones.
+/// The sort key of the hold-back queue: a timestamp and a tie-breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Place {
     timestamp: u32,
     tie: u32,
 }
 
-/// What is on a process's disk.
+/// A process's persistent state.
 #[derive(Clone, Debug)]
 pub struct Durable {
     /// Lamport's clock.
     clock: u32,
-    /// Own multicasts so far.
+    /// Number of multicasts sent.
     sent: u32,
-    /// Acknowledgements multicast so far.
+    /// Number of acknowledgements multicast.
     acknowledged: u32,
     /// The largest timestamp that has arrived from each process.
     heard: Vec<u32>,
     /// The hold-back queue.
     queue: BTreeMap<Place, Arc<Multicast>>,
-    /// How many messages were ever put into it.
+    /// Total number of messages ever queued.
     queued: u32,
-    /// The message that was put into the queue and is not acknowledged yet.
+    /// A queued message that this process has yet to acknowledge.
     owed: Option<Arc<Multicast>>,
     /// Number of deliveries.
     delivered: u32,
-    /// The newest of them, oldest first.
+    /// Origin and sequence number of the latest deliveries, oldest first.
     recent: VecDeque<(NodeId, u32)>,
-    /// The account, in cents.
+    /// In cents.
     balance: i64,
-    /// The balance as text, once a delivered message has used the account. Cached because the lane asks at every record.
+    /// The balance as text, once a delivery has changed the account. Cached because the lane reads it at every record.
     balance_text: Option<Tag>,
 }
 
-/// A change of what is on disk.
+/// An update to the persistent state.
 #[derive(Clone, Debug)]
 pub enum Write {
-    /// An event that only counts.
+    /// Sets the clock.
     Tick(u32),
-    /// An own multicast, now in the own queue.
+    /// Queues the process's own multicast.
     Multicast(Place, Arc<Multicast>),
-    /// A message that has arrived; it is owed an acknowledgement.
+    /// Queues a received multicast: new clock, sort key, message, and whether to acknowledge it.
     Hold(u32, Place, Arc<Multicast>, bool),
-    /// An acknowledgement that has arrived: clock, from whom, its timestamp.
+    /// Records a received acknowledgement or point-to-point message: new clock, sender, timestamp.
     Hear(u32, NodeId, u32),
-    /// The acknowledgement that was owed has left.
+    /// Marks the pending acknowledgement as sent and sets the clock.
     Acknowledge(u32),
-    /// The head is delivered; the balance behind it.
+    /// Removes the delivered message from the queue and sets the balance.
     Deliver(Place, i64),
 }
 
-/// What a process is asked for.
+/// A user's request to a process.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// An event that concerns nobody else.
     Local,
-    /// A message to all, itself included.
+    /// Sends to all processes, including the sender.
     Multicast(Payload, Option<Change>),
-    /// A plain message to one process.
     Send(NodeId, Payload),
 }
 
 /// Messages to deliver now, in order.
 type Ready = Vec<(Place, Arc<Multicast>)>;
 
-/// What a process has before it when it looks for something to deliver: its disk, and what the input adds.
+/// The state that decides what can be delivered: the disk plus the current input, which is not written yet.
 #[derive(Debug)]
 struct Desk<'a> {
     durable: &'a Durable,
-    /// Something has just arrived from this process with this timestamp.
+    /// Sender and timestamp of the message just received.
     arrived: Option<(NodeId, u32)>,
-    /// This was just put into the queue.
+    /// The multicast being queued in this step.
     fresh: Option<(Place, Arc<Multicast>)>,
 }
 
@@ -195,7 +187,7 @@ impl Desk<'_> {
         }
     }
 
-    /// The processes that the delivery of a message waits for.
+    /// The processes that must still be heard from before `message` can be delivered.
     fn missing(&self, ctx: &Context<TotalOrder>, me: NodeId, message: &Multicast) -> Vec<NodeId> {
         if ctx.setup.no_acks || ctx.setup.deliver_on_receive {
             return Vec::new();
@@ -204,7 +196,7 @@ impl Desk<'_> {
         (0..ctx.processes() as NodeId).filter(silent).collect()
     }
 
-    /// The messages to deliver now, in order, and the head that then remains with whom it waits for.
+    /// Returns the deliverable messages in order, and the first blocked message, if any.
     fn look(&self, ctx: &Context<TotalOrder>, me: NodeId) -> (Ready, Option<Head>) {
         let mut queue = self.durable.queue.iter().map(|(place, message)| (*place, message)).peekable();
         let mut fresh = self.fresh.as_ref().map(|(place, message)| (*place, message));
@@ -213,7 +205,7 @@ impl Desk<'_> {
             if let (Some((first, _)), Some((new, _))) = (queue.peek(), &fresh)
                 && first == new
             {
-                // A duplicate on raw links: it takes the place of the one that stands there.
+                // Raw links can duplicate a message. The duplicate replaces the queued copy.
                 queue.next();
             }
             let from_queue = match (queue.peek(), &fresh) {
@@ -230,7 +222,7 @@ impl Desk<'_> {
         }
     }
 
-    /// What was heard of each process: what a delivery rests on.
+    /// The highest timestamp received from each process, used to explain a delivery.
     fn heard_all(&self, ctx: &Context<TotalOrder>) -> Arc<[u32]> {
         (0..ctx.processes() as NodeId).map(|q| self.heard(q)).collect()
     }
@@ -244,7 +236,7 @@ impl TotalOrder {
         Place { timestamp, tie: if by_arrival { durable.queued } else { u32::from(message.origin) } }
     }
 
-    /// An own multicast: one event, in the own queue in the same instant.
+    /// Sends a multicast and queues it locally, as one event.
     fn multicast(
         ctx: &Context<Self>,
         me: NodeId,
@@ -259,7 +251,7 @@ impl TotalOrder {
         let write = Some(Write::Multicast(place, Arc::clone(&message)));
         let note = Note::Multicast { before, after, message: Arc::clone(&message) };
         if ctx.processes() == 1 {
-            // Alone, a multicast reaches nobody else: it is an event all the same.
+            // A multicast without recipients still counts as an event.
             out.local(note, write);
         } else {
             group::to_others(ctx, me, Message::Multicast(Arc::clone(&message)), note, write, out);
@@ -269,7 +261,7 @@ impl TotalOrder {
         Self::deliver(ctx, &desk, ready, after, out);
     }
 
-    /// A message arrives: it goes into the queue, and is owed an acknowledgement.
+    /// Queues and acknowledges a received multicast, then delivers any messages that are ready.
     fn take_in(ctx: &Context<Self>, me: NodeId, durable: &Durable, message: &Arc<Multicast>, out: &mut Out<Self>) {
         assert!(durable.owed.is_none(), "a step that acknowledges comes before the next input");
         let (before, after) = (durable.clock, durable.clock.max(message.timestamp) + 1);
@@ -288,7 +280,7 @@ impl TotalOrder {
         Self::deliver(ctx, &desk, ready, clock, out);
     }
 
-    /// Multicasts the acknowledgement of a message; the clock behind it.
+    /// Multicasts an acknowledgement and returns the new clock.
     fn acknowledge(ctx: &Context<Self>, me: NodeId, clock: u32, message: &Multicast, out: &mut Out<Self>) -> u32 {
         let (before, after) = (clock, clock + 1);
         let ack = Message::Ack { origin: message.origin, seq: message.seq, timestamp: after };
@@ -296,7 +288,7 @@ impl TotalOrder {
         after
     }
 
-    /// An acknowledgement arrives: something with its timestamp was heard.
+    /// Records the sender and timestamp of a received message, then delivers any messages that are ready.
     fn hear(ctx: &Context<Self>, me: NodeId, durable: &Durable, arrived: (NodeId, u32), out: &mut Out<Self>) {
         let (before, after) = (durable.clock, durable.clock.max(arrived.1) + 1);
         let desk = Desk { durable, arrived: Some(arrived), fresh: None };
@@ -306,7 +298,7 @@ impl TotalOrder {
         Self::deliver(ctx, &desk, ready, after, out);
     }
 
-    /// Hands up what the queue lets go: from the head on, as long as nobody is missing.
+    /// Delivers the `ready` messages in order and applies them to the account.
     fn deliver(ctx: &Context<Self>, desk: &Desk<'_>, ready: Ready, clock: u32, out: &mut Out<Self>) {
         if ready.is_empty() {
             return;

@@ -1,4 +1,4 @@
-//! What the protocol says about its events: `data`, labels, and why things turned out as they did.
+//! Notes on events, and the labels, `data` and explanations derived from them.
 
 use super::{Message, Multicast, TotalOrder, account};
 use borsh::BorshSerialize;
@@ -13,30 +13,49 @@ use std::sync::Arc;
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Head {
     pub(super) message: Arc<Multicast>,
-    /// From these nothing with its timestamp or a larger one has arrived.
+    /// Processes not yet heard from with at least this message's timestamp.
     pub(super) missing: Vec<NodeId>,
 }
 
-/// What is said about an event; clocks before and after it everywhere.
+/// Details of an event. `before` and `after` are clock values.
 #[derive(Clone, Debug, BorshSerialize)]
 #[allow(missing_docs, reason = "the names are those of the trace format")]
 pub enum Note {
-    /// An event that concerns nobody else.
-    Local { before: u32, after: u32 },
-    /// A multicast leaves.
-    Multicast { before: u32, after: u32, message: Arc<Multicast> },
-    /// An acknowledgement leaves.
-    Ack { before: u32, after: u32 },
-    /// A plain message leaves.
-    Plain { before: u32, after: u32 },
-    /// Something arrives; the head that then still waits, if one does.
-    Receive { before: u32, after: u32, head: Option<Arc<Head>> },
-    /// A message is handed up: as which one, the balance behind it, and what had been heard from each process.
-    Deliver { clock: u32, position: u32, balance: i64, message: Arc<Multicast>, heard: Arc<[u32]> },
+    Local {
+        before: u32,
+        after: u32,
+    },
+    Multicast {
+        before: u32,
+        after: u32,
+        message: Arc<Multicast>,
+    },
+    Ack {
+        before: u32,
+        after: u32,
+    },
+    Plain {
+        before: u32,
+        after: u32,
+    },
+    /// `head` is the first message that is still blocked afterwards.
+    Receive {
+        before: u32,
+        after: u32,
+        head: Option<Arc<Head>>,
+    },
+    /// `position` counts from 1, `balance` is the new balance, and `heard` is the highest timestamp from each process.
+    Deliver {
+        clock: u32,
+        position: u32,
+        balance: i64,
+        message: Arc<Multicast>,
+        heard: Arc<[u32]>,
+    },
 }
 
 impl Note {
-    /// The clock before and after; a delivery leaves it alone.
+    /// The clock before and after the event. A delivery does not change it.
     pub(super) fn clock(&self) -> (&u32, &u32) {
         match self {
             Note::Local { before, after }
@@ -49,7 +68,7 @@ impl Note {
     }
 }
 
-/// A multicast's name: `P1#2` is the second one of P1.
+/// A multicast's name: `P1#2` is P1's second multicast.
 pub(super) fn name(ctx: &Context<TotalOrder>, origin: NodeId, seq: u32) -> String {
     format!("{}#{seq}", ctx.name(origin))
 }
@@ -85,13 +104,13 @@ pub(super) fn message(ctx: &Context<TotalOrder>, message: &Message, data: &mut J
     }
 }
 
-/// A note's fields; a label where it has a better one than its kind's.
+/// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
 pub(super) fn describe(ctx: &Context<TotalOrder>, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
     let (before, after, label) = match note {
         Note::Local { before, after } => (before, after, Some("local event".into())),
         Note::Ack { before, after } | Note::Plain { before, after } => (before, after, None),
         Note::Multicast { before, after, message } => {
-            // A `send` record has these from its message; alone, a multicast is a local event.
+            // A `send` record gets these fields from its message. In a group of one, there is no message.
             let alone = kind == Kind::Local;
             if alone {
                 write_multicast(ctx, message, data);
@@ -119,7 +138,7 @@ const LAMPORT: &str = "Lamport 1978, \"Ordering the Events Totally\"";
 const CLOCK: &str = "Lamport 1978, rules IR1 and IR2";
 const TANENBAUM: &str = "Tanenbaum & van Steen, \"Totally ordered multicasting\"";
 
-/// Why an event turned out as it did.
+/// Explains an event and cites the source.
 pub(super) fn why(ctx: &Context<TotalOrder>, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let me = ctx.name(node);
     Some(match note {
@@ -209,5 +228,5 @@ fn delivered(ctx: &Context<TotalOrder>, node: NodeId, position: u32, message: &M
     format!("{name} at {place} is the head of {me}'s queue. {basis}. {safe} It is delivery {position}.")
 }
 
-/// Longest part of a payload in a label in the diagram, in characters: the inspector has the whole.
+/// Maximum length of a payload in a diagram label. The inspector shows the full payload.
 const LABEL_CHARS_MAX: usize = 20;

@@ -1,7 +1,6 @@
-//! Dialogues: each test is a scenario and what its processes then say to each other, one behaviour each.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then
-//! changes was to be checked by hand, against the four steps at the head of the lab.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the steps in the crate documentation.
 
 use super::TotalOrder;
 use lightcone_engine::{Run, run};
@@ -44,7 +43,7 @@ fn scenario(head: &str, acts: &[String]) -> Scenario {
     ))
 }
 
-/// Runs a scenario and holds the dialogue against `golden/NAME.txt`.
+/// Runs a scenario and compares the dialogue with `golden/NAME.txt`.
 fn play(name: &str, head: &str, acts: &[String]) -> Run {
     let run = run(scenario(head, acts));
     let said = dialogue(&run);
@@ -80,7 +79,7 @@ fn link(from: &str, to: &str, rest: &str) -> String {
 /// Three processes and links of exactly 10 ms.
 const PLAIN: &str = r#""setup":{"processes":3},"network":{"delay_ms":10}"#;
 
-/// The same with a switch.
+/// Like `PLAIN`, with one switch turned on.
 fn broken(switch: &str) -> String {
     format!("\"setup\":{{\"processes\":3,\"broken\":[\"{switch}\"]}},\"network\":{{\"delay_ms\":10}}")
 }

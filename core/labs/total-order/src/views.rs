@@ -1,4 +1,4 @@
-//! What is to be seen: queues with whom their heads wait for, deliveries side by side, accounts.
+//! Panels: hold-back queues, deliveries and account balances.
 
 use super::{Desk, Durable, Head, TotalOrder, account, notes};
 use lightcone_kit::words::names;
@@ -6,10 +6,10 @@ use lightcone_protocol::{Context, Seen};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Band, Cell, Field, Mark, Panel};
 
-/// Most messages of a queue that are listed; the rest is counted.
+/// Maximum number of messages listed per queue. The rest are shown as a count.
 const LISTED_MAX: usize = 24;
 
-/// The head of a process's queue and whom it waits for; nobody in the middle of a step that delivers it.
+/// The head of a process's queue. `missing` is empty if the current step is about to deliver it.
 fn head(ctx: &Context<TotalOrder>, me: NodeId, durable: &Durable) -> Option<Head> {
     let message = durable.queue.values().next()?;
     let missing = Desk { durable, arrived: None, fresh: None }.missing(ctx, me, message);
@@ -20,7 +20,7 @@ fn is_down(seen: &Seen<'_, TotalOrder>) -> bool {
     seen.state.is_none()
 }
 
-/// The head of a list: a process, and whether it is down.
+/// A list's title: the process name, marked if the process is down.
 fn title(ctx: &Context<TotalOrder>, me: usize, seen: &Seen<'_, TotalOrder>) -> String {
     format!("{}{}", ctx.names[me], if is_down(seen) { " (down)" } else { "" })
 }
@@ -87,7 +87,7 @@ fn waits_for(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>], missing: 
     Cell::marked(format!("waits for {}", names.join(", ")), Mark::Missing)
 }
 
-/// What a process delivered as its k-th message, where that is among its newest.
+/// The message delivered at `position` (from 0), if it is still in `recent`.
 fn nth(durable: &Durable, position: usize) -> Option<(NodeId, u32)> {
     let skipped = durable.delivered as usize - durable.recent.len();
     position.checked_sub(skipped).and_then(|i| durable.recent.get(i)).copied()
