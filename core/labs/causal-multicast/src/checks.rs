@@ -1,5 +1,5 @@
-//! The rules, watched from outside: by what each process had sent and delivered, never by the protocol's own
-//! vectors. A multicast is known by its origin and its number.
+//! Checks for causal multicast. They track sends and deliveries themselves instead of trusting the protocol's vectors.
+//! A multicast is identified by its origin and sequence number.
 
 use super::words::{all_lacking, name_of, short};
 use super::{About, CausalMulticast, Letter, missing};
@@ -50,11 +50,11 @@ struct One {
     seq: u32,
     letter: Arc<Letter>,
     send: RecordId,
-    /// What its sender had sent and delivered since its last multicast: a part of the sender's past.
+    /// Index range in the sender's `pasts` log: what it sent and delivered since its previous multicast.
     past: (u32, u32),
 }
 
-/// Everything that was sent, by origin; the numbers of each rise.
+/// All multicasts sent, by origin, in ascending order of sequence number.
 #[derive(Clone, Debug)]
 struct Sent(Vec<Log<One>>);
 
@@ -70,31 +70,30 @@ impl Sent {
     }
 }
 
-/// Nobody delivers a multicast before everything that its sender had sent or delivered when it sent it.
+/// A multicast is delivered only after all multicasts that its sender had previously sent or delivered.
 ///
-/// It is enough to ask for what is new since the sender's last multicast: that one is among it, and was held to
-/// the same when it was delivered. Once something was delivered too early this no longer holds, but then the
-/// rule is broken already.
+/// It is enough to check the sender's previous multicast and the deliveries since then. Older dependencies were checked
+/// when that multicast was delivered. The induction fails only after the rule has already been violated.
 #[derive(Clone, Debug)]
 struct CausalOrder {
     sent: Sent,
     delivered: Known,
     /// What each process has sent and delivered, in order.
     pasts: Vec<Log<(NodeId, u32)>>,
-    /// Of each process, the newest multicast of each origin that it has sent or delivered.
+    /// The highest sequence number sent or delivered, by process and then by origin.
     newest: Vec<Vec<u32>>,
-    /// The same of its sender for each message to one process, and the record that sent it.
+    /// For each point-to-point message: the sender's row of `newest` at the time, and the send record.
     private: BTreeMap<(NodeId, u32), (Vec<u32>, RecordId)>,
 }
 
 impl CausalOrder {
-    /// A process takes note of a multicast.
+    /// Records that a process has sent or delivered a multicast.
     fn note(&mut self, me: NodeId, letter: &Letter) {
         let newest = &mut self.newest[usize::from(me)][usize::from(letter.origin)];
         *newest = letter.seq().max(*newest);
     }
 
-    /// A message to one process is handed up: the same is asked of it, though it is in nobody's past itself.
+    /// Checks the delivery of a point-to-point message. It has dependencies, but is never a dependency itself.
     fn private(&self, ctx: &Context<CausalMulticast>, id: RecordId, me: NodeId, letter: &Letter) -> Option<Broken> {
         let (known, send) = self.private.get(&(letter.origin, letter.private?))?;
         let have = &self.newest[usize::from(me)];
@@ -169,7 +168,7 @@ impl Check<CausalMulticast> for CausalOrder {
     }
 }
 
-/// In the end everybody has delivered everything, and no buffer holds anything.
+/// Once the run has settled, every process has delivered every multicast and all buffers are empty.
 #[derive(Clone, Debug)]
 struct Stuck {
     sent: Sent,
@@ -177,7 +176,7 @@ struct Stuck {
 }
 
 impl Stuck {
-    /// The earliest multicast that somebody has not delivered, and who.
+    /// The earliest multicast not delivered everywhere, as (process missing it, origin, multicast).
     fn earliest(&self) -> Option<(NodeId, NodeId, &One)> {
         let all = 0..self.sent.0.len() as NodeId;
         let lacks = all.clone().flat_map(|me| {
@@ -190,7 +189,7 @@ impl Stuck {
         lacks.min_by_key(|(me, _, one)| (one.send, *me))
     }
 
-    /// For what a message in a buffer waits, and whether that can come at all.
+    /// Describes what a buffered message is waiting for, and whether that was ever sent.
     fn waits(&self, ctx: &Context<CausalMulticast>, vector: &[u32], letter: &Letter) -> String {
         let lacks = missing(vector, letter);
         let Some(first) = lacks.first() else { return "nobody looks at it again, though nothing is missing".into() };

@@ -1,27 +1,26 @@
-//! Causally ordered multicast (Birman, Schiper and Stephenson 1991, "Lightweight causal and atomic group
-//! multicast", §5.1: the CBCAST protocol for one group).
+//! Causally ordered multicast (Birman, Schiper and Stephenson 1991, "Lightweight causal and atomic group multicast",
+//! §5.1: the CBCAST protocol for one group).
 //!
-//! Every process keeps a vector V with one counter for each process, which counts *multicasts* and nothing
-//! else. V\[k\] at process j says how many multicasts of k it has delivered.
+//! Every process keeps a vector V that counts only *multicasts*: `V[k]` is the number it has delivered from process k.
 //!
-//! 1. To multicast m, process i raises V\[i\] by one and sends m with the vector: its timestamp Vm. It delivers
-//!    m to itself at once.
-//! 2. When m from i arrives at j, j delays it until `Vm[i] = Vj[i] + 1` (m is the next one from i) and
-//!    `Vm[k] ≤ Vj[k]` for every other k (j has delivered whatever i had delivered when it sent m).
-//! 3. When m is delivered, Vj becomes the component-wise maximum of Vj and Vm, and the buffer of delayed
-//!    messages is tried again until nothing moves.
+//! 1. To multicast m, process i increments `V[i]` and sends m with V as its timestamp Vm. It delivers m to itself
+//!    immediately.
+//! 2. When m from i arrives at j, j delays it until `Vm[i] = Vj[i] + 1` (m is the next multicast from i) and
+//!    `Vm[k] ≤ Vj[k]` for every other k (j has delivered everything that i had delivered when it sent m).
+//! 3. When j delivers m, Vj becomes the component-wise maximum of Vj and Vm. Then j rescans its buffer until no more
+//!    messages can be delivered.
 //!
-//! So a reply never comes before its question. Multicasts that know nothing of each other are delivered in any
-//! order: causal is less than total.
+//! A reply is therefore never delivered before its question. Concurrent multicasts may be delivered in any order:
+//! causal order is weaker than total order.
 //!
-//! A message to one process (`send`) is not counted: its timestamp is its sender's V, and its receiver holds it until it has
-//! delivered all that its sender had. What is caused by it alone is not ordered by it: that takes a matrix.
+//! A point-to-point message (`send`) carries the sender's V but does not increment it. The receiver delays it until it
+//! has delivered everything that the sender had. Dependencies on such messages are not tracked; that would need a
+//! matrix clock.
 //!
-//! V, the buffer and what was delivered are on disk and change in the same instant as the record that tells of
-//! it. What a crash cancels is owed, and asked for again at the next start: a multicast that was sent but not
-//! yet delivered at home, and messages in the buffer whose turn has come. The links are the reliable ones: what
-//! a crash or a cut loses is sent again. Ticking V at receives or local events, as a vector clock does, would
-//! make others wait for multicasts that never were: one of the switches does it.
+//! V, the buffer and the deliveries are written to disk atomically with each event. After a crash, a process delivers
+//! its own interrupted multicast and any buffered messages that are ready. Links are reliable: they retransmit messages
+//! lost to crashes and partitions. Incrementing V at receives or local events, as a vector clock does, would make other
+//! processes wait for multicasts that do not exist. Two switches demonstrate this.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
@@ -45,7 +44,7 @@ use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::sync::Arc;
 
-/// The lab.
+/// The causal multicast protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct CausalMulticast;
 
@@ -57,11 +56,11 @@ fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::jso
     lightcone_scenario::Scenario::parse(text, &[&LAB])
 }
 
-/// Settings.
+/// The lab's settings.
 #[derive(Clone, Debug)]
 pub struct Setup {
     processes: usize,
-    /// V at the start.
+    /// Initial V of each process.
     clocks: Vec<Vector>,
     raw_links: bool,
     no_buffer: bool,
@@ -71,24 +70,24 @@ pub struct Setup {
     deliver_before_disk: bool,
 }
 
-/// A multicast, or a message to one process: what travels, and what stands in buffers and delivery orders.
+/// A multicast or a point-to-point message.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Letter {
     origin: NodeId,
     payload: Payload,
-    /// Vm: how many multicasts of each process come before it, itself included.
+    /// Vm: the number of multicasts from each process that precede this message. A multicast also counts itself.
     timestamp: Vector,
-    /// To one process: its number among its sender's own of that sort. It is not counted in V.
+    /// The sender's sequence number for a point-to-point message, which V does not count. `None` for a multicast.
     private: Option<u32>,
 }
 
 impl Letter {
-    /// It is the so-manieth multicast of its origin.
+    /// The multicast's sequence number at its origin.
     fn seq(&self) -> u32 {
         self.timestamp[usize::from(self.origin)]
     }
 
-    /// A multicast, as checks and charts know it.
+    /// The id that checks and charts use for a multicast; `None` for a point-to-point message.
     fn item(&self) -> Option<(NodeId, u64)> {
         self.private.is_none().then(|| (self.origin, self.seq().into()))
     }
@@ -99,46 +98,44 @@ impl Letter {
     }
 }
 
-/// What is on a process's disk.
+/// A process's persistent state.
 #[derive(Clone, Debug)]
 pub struct Disk {
-    /// V: how many multicasts of each process were delivered here; at home, how many were sent.
+    /// V: the number of multicasts delivered from each process. The process's own component counts multicasts sent.
     vector: Vector,
-    /// Messages taken in and not delivered yet, in the order of their arrival; and whether each had to wait.
+    /// Undelivered messages in order of arrival, each with a flag that is true if it had to wait.
     buffer: Vec<(Arc<Letter>, bool)>,
-    /// The own multicast that was sent and is still to be delivered at home, if a crash came between.
+    /// A multicast that this process has sent but not yet delivered to itself. Needed after a crash between the two.
     owed: Option<Arc<Letter>>,
     delivered: Log<Arc<Letter>>,
-    /// Own messages to one process so far, and those of others that were taken in.
+    /// Number of point-to-point messages sent.
     sent_private: u32,
     known_private: BTreeSet<(NodeId, u32)>,
     /// How many messages had to wait.
     held: u64,
 }
 
-/// A change on disk.
+/// An update to the persistent state.
 #[derive(Clone, Debug)]
 pub enum Write {
-    /// A multicast left, and is owed to its own process.
+    /// A multicast was sent. Its local delivery is pending.
     Sent(Arc<Letter>),
-    /// A message to one process left.
+    /// The point-to-point message with this number was sent.
     SentPrivate(u32),
-    /// A message was taken into the buffer; whether it has to wait.
+    /// A message was buffered. The flag is true if it has to wait.
     TakenIn(Arc<Letter>, bool),
-    /// A message was handed up, and V is now this.
+    /// A message was delivered. Holds the new V.
     Delivered(Arc<Letter>, Vector),
-    /// Broken on purpose: V counts something that is no multicast.
+    /// Broken on purpose: V counts an event other than a multicast. May also buffer a message, like `TakenIn`.
     Ticked(Vector, Option<(Arc<Letter>, bool)>),
 }
 
-/// What a process is asked for.
+/// A user's request to a process.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// An event that concerns nobody else.
     Local,
-    /// A message to all, the sender included.
+    /// Sends to all processes, including the sender.
     Multicast(Payload),
-    /// A message to one process.
     Send(NodeId, Payload),
 }
 
@@ -150,14 +147,11 @@ struct Missing {
     needs: u32,
 }
 
-/// What becomes of a message on its arrival.
+/// What happens to a message when it arrives.
 #[derive(Clone, Debug, BorshSerialize)]
 enum Fate {
-    /// It is delivered at once.
     Ready,
-    /// It waits in the buffer.
     Held(Vec<Missing>),
-    /// It was there before.
     Duplicate,
 }
 
@@ -165,7 +159,6 @@ enum Fate {
 enum About {
     Local,
     Sent,
-    /// A message to one process leaves.
     SentPrivate,
     Received(Arc<Letter>, Fate),
     Delivered(Arc<Letter>, How),
@@ -174,11 +167,11 @@ enum About {
 /// How a delivery came about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 enum How {
-    /// In the step of its arrival or, at home, of its sending.
+    /// In the step that received it or, at the sender, in the step that sent it.
     AtOnce,
     /// After a wait in the buffer.
     Waited,
-    /// At home, after a crash that fell between its sending and its delivery.
+    /// At the sender, after a crash between the send and the local delivery.
     Owed,
     /// Broken on purpose: a second time.
     Again,
@@ -200,7 +193,7 @@ struct Turn {
     after: Vector,
 }
 
-/// What V lacks before a message may be delivered (§5.1, step 2); nothing, when it may be.
+/// The components of V that are too low to deliver a message (§5.1, step 2). Empty if it is deliverable.
 fn missing(vector: &[u32], letter: &Letter) -> Vec<Missing> {
     let needed = |(k, &count): (usize, &u32)| {
         let before_it = u32::from(letter.private.is_none() && k == usize::from(letter.origin));
@@ -209,8 +202,8 @@ fn missing(vector: &[u32], letter: &Letter) -> Vec<Missing> {
     letter.timestamp.iter().enumerate().map(needed).filter(|m| m.has < m.needs).collect()
 }
 
-/// Goes through the buffer in the order of arrival, again and again until nothing moves: what can be delivered,
-/// in its order. V moves along.
+/// Scans the buffer in order of arrival until no more messages are deliverable. Returns the deliveries in order and
+/// advances `vector` accordingly.
 fn turns(setup: &Setup, vector: &mut Vector, mut waiting: Vec<(Arc<Letter>, bool)>) -> Vec<Turn> {
     let mut turns = Vec::new();
     loop {
@@ -240,13 +233,13 @@ fn tick(me: NodeId, vector: &[u32]) -> Vector {
 }
 
 impl CausalMulticast {
-    /// §5.1, step 1: count the multicast, send it with the vector, deliver it at home.
+    /// §5.1, step 1: counts the multicast, sends it with the vector and delivers it locally.
     fn multicast(ctx: &Context<Self>, me: NodeId, disk: &Disk, payload: &Payload, out: &mut Out<Self>) {
         let (before, after) = (Arc::clone(&disk.vector), tick(me, &disk.vector));
         let letter =
             Arc::new(Letter { origin: me, payload: payload.clone(), timestamp: Arc::clone(&after), private: None });
         if ctx.processes() == 1 {
-            // Alone, nothing is sent: it is counted when it is delivered.
+            // In a group of one there is no send, so the delivery increments V.
             return Self::hand_up(Turn { letter, how: How::AtOnce, before, after }, out);
         }
         let note = Note { before, after: Arc::clone(&after), about: About::Sent };
@@ -254,7 +247,7 @@ impl CausalMulticast {
         Self::hand_up(Turn { letter, how: How::AtOnce, before: Arc::clone(&after), after }, out);
     }
 
-    /// A message to one process: not counted, and it says what its sender had delivered.
+    /// Sends a point-to-point message. It carries V but does not increment it.
     fn send(me: NodeId, disk: &Disk, to: NodeId, payload: &Payload, out: &mut Out<Self>) {
         let (vector, number) = (Arc::clone(&disk.vector), disk.sent_private + 1);
         let (payload, timestamp) = (payload.clone(), Arc::clone(&vector));
@@ -263,7 +256,7 @@ impl CausalMulticast {
         out.send_noting(to, letter, note, Some(Write::SentPrivate(number)));
     }
 
-    /// §5.1, step 2: take a message into the buffer, and deliver whatever may be delivered now.
+    /// §5.1, step 2: buffers a message, then delivers all messages that are ready.
     fn receive(ctx: &Context<Self>, me: NodeId, disk: &Disk, letter: &Arc<Letter>, out: &mut Out<Self>) {
         let before = Arc::clone(&disk.vector);
         let setup = &ctx.setup;
@@ -298,7 +291,7 @@ impl CausalMulticast {
         }
     }
 
-    /// §5.1, step 3: V and the buffer change in the instant of the delivery.
+    /// §5.1, step 3: delivers a message, updating V and the buffer atomically.
     fn hand_up(turn: Turn, out: &mut Out<Self>) {
         let Turn { letter, how, before, after } = turn;
         let write = Write::Delivered(Arc::clone(&letter), Arc::clone(&after));
@@ -388,7 +381,7 @@ impl Protocol for CausalMulticast {
         }
     }
 
-    /// What a crash cancelled is done now.
+    /// Completes the deliveries that a crash interrupted.
     fn boot(ctx: &Context<Self>, _me: NodeId, disk: &Disk, out: &mut Out<Self>) {
         let here = |letter: &Arc<Letter>, how| Turn {
             letter: Arc::clone(letter),

@@ -1,4 +1,4 @@
-//! The lab's tables.
+//! The lab's specification: settings, operations, rules and switches.
 
 use super::scenarios;
 use lightcone_kit::group;

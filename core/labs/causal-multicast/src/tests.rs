@@ -1,7 +1,6 @@
-//! Dialogues: each test is a scenario and what its processes then say to each other, one behaviour each.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then
-//! changes was to be checked by hand, against the three steps at the head of the lab.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the steps in the crate documentation.
 
 use super::{About, CausalMulticast, Disk, Fate, Letter, Missing, Note, Request, missing};
 use lightcone_base::json::Payload;
@@ -34,7 +33,7 @@ fn dialogue(run: &Run) -> String {
     })
 }
 
-/// Links of exactly 10 ms, and those from P1 to P3 of 60 ms.
+/// A scenario in which links take exactly 10 ms, except 60 ms from P1 to P3.
 fn scenario(setup: &str, acts: &[(&str, String)]) -> Scenario {
     let mut all = vec![r#"{"at_ms":0,"act":{"link":{"from":"P1","to":"P3","delay_ms":60}}}"#.to_string()];
     if setup.contains("\"processes\":1") {
@@ -55,7 +54,7 @@ fn scenario(setup: &str, acts: &[(&str, String)]) -> Scenario {
     crate::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}"))
 }
 
-/// Plays acts, lets the run settle, and holds the dialogue against `golden/NAME.txt`.
+/// Runs the acts, lets the run settle and compares the dialogue with `golden/NAME.txt`.
 fn golden(name: &str, setup: &str, acts: &[(&str, String)]) {
     let mut run = run(scenario(setup, acts));
     run.settle();
@@ -123,7 +122,7 @@ fn what_waits_survives_a_crash() {
     golden("crash", THREE, &and(question_and_reply(), &[("40", on("crash", "P3")), ("200", on("restart", "P3"))]));
 }
 
-// Records: boots 0 to 2, the act on the link 3, the request 4, its send 5, the own delivery 6.
+// Records: 0 to 2 are the boots, 3 the link act, 4 the request, 5 the send, 6 the local delivery.
 
 #[test]
 fn a_crash_before_the_send_leaves_nothing() {
@@ -211,7 +210,7 @@ fn section_5_1_step_2_as_a_table() {
     assert_eq!(lacks([0, 1, 0], 1, [2, 4, 1]), [(0, 0, 2), (1, 1, 3), (2, 0, 1)], "all that is missing is told");
 }
 
-/// A process on its own, without network: takes inputs and does at once what it asks for.
+/// A single process without a network. Its writes are applied immediately.
 struct Bench {
     ctx: Context<CausalMulticast>,
     disk: Disk,

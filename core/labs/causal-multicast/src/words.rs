@@ -1,4 +1,4 @@
-//! How the lab's values are put into words: labels, `data`, reasons and panels.
+//! Labels, `data`, explanations and panels.
 
 use super::{About, CausalMulticast, Fate, How, Letter, Missing, Note, missing};
 use lightcone_base::clock::text;
@@ -10,7 +10,7 @@ use lightcone_trace::frame::{Cell, Mark, Panel};
 
 type Ctx = Context<CausalMulticast>;
 
-/// Most items of a list in a panel, the latest: more would be no picture, and a panel is made for each frame.
+/// A panel lists only this many of the latest items, to stay readable and cheap to rebuild for every frame.
 const LIST_ITEMS_MAX: usize = 60;
 
 pub(super) fn short(letter: &Letter) -> String {
@@ -21,7 +21,7 @@ pub(super) fn text_of(letter: &Letter, quoting: Quoting) -> String {
     quoting.value(&letter.payload, label)
 }
 
-/// A multicast by its name.
+/// A message's name, such as `P1's multicast 2`.
 pub(super) fn name_of(ctx: &Ctx, letter: &Letter) -> String {
     match letter.private {
         Some(number) => format!("{}'s message {number} to one process", ctx.name(letter.origin)),
@@ -29,7 +29,7 @@ pub(super) fn name_of(ctx: &Ctx, letter: &Letter) -> String {
     }
 }
 
-/// A multicast's fields in `data`.
+/// Writes a message's fields to `data`.
 pub(super) fn letter(ctx: &Ctx, letter: &Letter, data: &mut JsonObject) {
     data.text("origin", ctx.name(letter.origin));
     match letter.private {
@@ -68,7 +68,7 @@ pub(super) fn describe(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Q
     label
 }
 
-/// `P1's multicast 2`, or `P1's multicasts 2 to 4`: what a component lacks.
+/// Names the missing multicasts of one process: `P1's multicast 2` or `P1's multicasts 2 to 4`.
 fn lacking(ctx: &Ctx, m: &Missing) -> String {
     let name = ctx.name(m.component);
     match m.needs - m.has {
@@ -77,7 +77,7 @@ fn lacking(ctx: &Ctx, m: &Missing) -> String {
     }
 }
 
-/// Everything that a message waits for, with the values.
+/// Lists all multicasts that a message is waiting for, with the actual and required counts.
 pub(super) fn all_lacking(ctx: &Ctx, missing: &[Missing]) -> String {
     let one = |m: &Missing| {
         format!("{} (component {}: has {}, needs {})", lacking(ctx, m), ctx.name(m.component), m.has, m.needs)
