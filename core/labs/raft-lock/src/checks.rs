@@ -1,7 +1,7 @@
-//! The lab's rules, each with a memory of its own.
+//! Checks for the lab's rules. Each keeps its own state.
 //!
-//! They look at what a record changed. What they know of logs they have from what was written to disk, what they know of
-//! locks from the effects of the entries applied; those that keep logs compare all of them every thousandth record too.
+//! The checks are incremental. They reconstruct logs from disk writes, and locks from the effects of applied entries.
+//! Log matching and leader completeness also run a periodic full check.
 
 mod beliefs;
 mod elections;
@@ -18,12 +18,11 @@ use lightcone_trace::{Kind, Record, RecordId};
 
 type Watching<'a> = Watch<'a, RaftLock>;
 
-/// So many records after one full check comes the next, at first.
+/// Initial number of records between full checks.
 const FULL_EVERY: RecordId = 1_000;
-/// So many full checks later the distance doubles, again and again: a check reads all logs, and they grow.
+/// Number of full checks before the interval starts doubling. Full checks get slower as the logs grow.
 const FULL_CHECKS: RecordId = 16;
 
-/// Whether everything is held against everything at a record.
 fn is_full_due(id: RecordId) -> bool {
     let doubled = (id / (FULL_EVERY * FULL_CHECKS)).checked_ilog2().map_or(0, |n| n + 1);
     id.is_multiple_of(FULL_EVERY << doubled)
@@ -78,7 +77,7 @@ fn applied<'a>(watch: &'a Watching<'_>, record: &Record) -> Option<&'a AppliedEn
     }
 }
 
-/// The effects of each entry, when it is applied for the first time anywhere.
+/// Yields each entry once, when the first server applies it. Holds the last index yielded.
 #[derive(Clone, Copy, Debug, Default)]
 struct Stream(Index);
 

@@ -1,12 +1,13 @@
-//! A client: one command at a time, in a session, each with a number of its own (§8, thesis 6.3).
+//! The client. It sends one command at a time, each with a session and a serial number (§8, thesis 6.3).
 //!
-//! It asks the server that it takes for the leader, follows pointers, and asks the next one when nothing comes. A command
-//! keeps its number however often it is sent. Whoever waits for a lock asks again and again how the command stands, so
-//! that a lost answer loses nothing. A client that comes back, or whose lease was over, opens a new session first.
+//! The client contacts the presumed leader, follows redirects, and tries the next server after a timeout. Retries keep
+//! their serial number. While it waits for a lock, the client polls the command's status, so a lost reply is harmless.
+//! After a restart or an expired lease, it first opens a new session.
 //!
-//! What it believes to hold is true or errs on the safe side: it lets go of a lock when it *sends* the release, of all locks when
-//! its lease is over by its own clock, counted from when it sent what was answered; and every answer of a leader corrects it.
-//! Where a lease is shorter than an answer takes, it can never be sure that it holds: it gives up.
+//! The client is conservative about which locks it holds. It drops a lock as soon as it *sends* the release. It drops
+//! all locks when its lease expires on its own clock, measured from when it sent the last acknowledged message. Every
+//! reply from a leader also corrects its view. If the lease is shorter than a round trip, the client can never be sure
+//! of a lock and gives up.
 
 use super::locks::{Mode, Outcome};
 use super::note::{Became, Believes};
@@ -21,51 +22,48 @@ use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// So many grants in a row may come when the lease may be over: then it is shorter than an answer takes, and the lock is given up.
+/// Maximum number of consecutive grants that arrive after the lease may have expired. Beyond this, the client assumes
+/// that the lease is shorter than a round trip and gives up.
 const LATE_GRANTS_MAX: u32 = 3;
 
 /// What a client is asked to do.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Job {
-    /// Get a lock.
     Acquire(Rc<str>, Mode),
-    /// Give it back.
     Release(Rc<str>),
-    /// See all locks.
+    /// Reads the lock table.
     Locks,
-    /// Get locks one after the other, keep them for a while, give them back.
+    /// Acquires locks one by one, holds them for `hold_us`, then releases them.
     Work {
-        /// Their names, in the order in which they are asked for.
+        /// In order of acquisition.
         resources: Rc<[Rc<str>]>,
-        /// How.
         mode: Mode,
-        /// How long, in microseconds.
         hold_us: u64,
     },
 }
 
-/// What a client is doing.
+/// The job in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Doing {
     pub(super) request: RecordId,
     pub(super) job: Job,
-    /// Steps of the work that are done.
+    /// Number of acquires and releases completed in a `Work` job.
     done: usize,
-    /// When it asked first, in microseconds.
+    /// When the current command was first sent.
     since_us: u64,
-    /// It waits in the lock's queue.
+    /// True while the request waits in the lock's queue.
     pub(super) queued: bool,
-    /// It keeps its locks for a while.
+    /// True during the hold phase of a `Work` job.
     holding: bool,
-    /// Some of its locks were taken away.
+    /// True if any of the job's locks was revoked.
     lost: bool,
     token: u32,
-    /// The last release that its lock is counted as given back by.
+    /// Serial number of the last release counted, so that a retry is not counted again.
     given_back: Option<u32>,
 }
 
 impl Doing {
-    /// The lock that it is about, where there is one.
+    /// The lock that the job is currently about, if any.
     pub(super) fn lock(&self) -> Option<&str> {
         match &self.job {
             Job::Acquire(resource, _) | Job::Release(resource) => Some(resource),
@@ -75,40 +73,40 @@ impl Doing {
     }
 }
 
-/// How a client believes to hold a lock: how, under which token, and how often it has acquired it.
+/// A client's view of a lock it holds: mode, fencing token and acquisition count.
 pub(super) type Held = (Mode, u32, u32);
 
-/// What a client holds in memory.
+/// A client's volatile state.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     me: NodeId,
     session: u32,
-    /// Its session is open, or needs no opening because there was none before.
+    /// True once the session is open. The first session needs no registration.
     registered: bool,
-    /// Whom it takes for the leader.
+    /// The presumed leader.
     pub(super) leader: Target,
     pub(super) doing: Option<Doing>,
-    /// What it will do next, and whom it asks first.
+    /// Waiting jobs, each with an optional server to try first.
     pub(super) jobs: Jobs<(Job, Option<NodeId>)>,
-    /// What it believes to hold.
+    /// The locks that the client thinks it holds.
     pub(super) held: BTreeMap<Rc<str>, Held>,
     alive_armed: bool,
-    /// Nothing came since it last said that it lives.
+    /// True if no reply has arrived since the last keep-alive.
     unheard: bool,
-    /// When it sent the last message by which its lease was renewed.
+    /// Send time of the last message that renewed the lease.
     renewed_us: Option<u64>,
-    /// For when the end of its lease is on its clock.
+    /// The deadline of the lease timer, if armed.
     lease_armed_us: Option<u64>,
-    /// So many grants have come in a row when the lease might have been over.
+    /// Number of consecutive grants that arrived after the lease may have expired.
     late_grants: u32,
-    /// After this entry it knows what it holds: what answers from before say of that is old.
+    /// The log index that `held` reflects. Replies with a lower index are stale.
     known: Index,
-    /// What has changed in this step of what it believes to hold.
+    /// How `held` changed in this step.
     became: Option<Became>,
     pub(super) tally: Tally,
 }
 
-/// Starts a client: the first time without a word, after a crash with a new session.
+/// Starts a client. The first boot sends nothing; a restart registers a new session.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Client {
     let mut client = Client {
         me,
@@ -142,7 +140,7 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
     {
         learn(client, told);
     }
-    // A paused client wakes up with an old clock: before anything else it looks whether its lease is over.
+    // Check the lease first: it may have expired while the client was paused.
     if is_lease_over(ctx, client, out.now_us()) && !client.held.is_empty() {
         session_over(ctx, client, Became::Over { sent_us: client.renewed_us }, out);
     }
@@ -156,7 +154,7 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
         }
         Input::Timeout(Timer::Retry) => on_retry(ctx, client, out),
         Input::Timeout(Timer::KeepAlive) => on_keep_alive(ctx, client, out),
-        // Looked at above, as in every step.
+        // Already handled by the lease check above.
         Input::Timeout(Timer::Lease) => {}
         Input::Timeout(Timer::Hold) => {
             if let Some(doing) = &mut client.doing {
@@ -172,18 +170,16 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
     watch_lease(ctx, client, out);
     if let Some(became) = client.became.take() {
         let held = client.held.iter().map(|(resource, held)| (Rc::clone(resource), *held)).collect();
-        // What was counted of it outlives a crash.
+        // The write makes the metrics survive a crash.
         out.with_input(Some(Note::Believes(Box::new(Believes { held, became }))), Some(client.write()));
     }
 }
 
 impl Client {
-    /// Whether its session is open.
     pub(super) fn is_registered(&self) -> bool {
         self.registered
     }
 
-    /// Number of its session.
     pub(super) fn session(&self) -> u32 {
         self.session
     }
@@ -192,7 +188,7 @@ impl Client {
         Write { change: Change::Client { session: self.session, serial: self.jobs.serial }, tally: self.tally }
     }
 
-    /// What the open command asks.
+    /// The request to send for the current command, if any.
     fn question(&self) -> Option<Ask> {
         if !self.registered {
             return Some(Ask::Register);
@@ -215,7 +211,7 @@ impl Client {
     }
 }
 
-/// Takes the next job, when nothing is open.
+/// Starts the next job, unless one is in progress.
 fn next_job(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let Some((request, (job, via))) = client.jobs.next(client.doing.as_ref()) else { return };
     client.leader.server = via.unwrap_or(client.leader.server);
@@ -234,7 +230,7 @@ fn next_job(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     next_command(ctx, client, out);
 }
 
-/// The open job's next command, under a new number.
+/// Sends the current job's next command with a new serial number.
 fn next_command(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     client.jobs.number();
     if let Some(doing) = &mut client.doing {
@@ -244,8 +240,7 @@ fn next_command(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     ask(ctx, client, out);
 }
 
-/// Sends the open question, again or for the first time. Its number is on disk when it leaves: it names the command for
-/// ever.
+/// Sends or resends the current request. Its serial number is persisted with the send, so it is never reused.
 fn ask(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let Some(message) = client.message(out.now_us()) else { return };
     if let Message::Ask { ask: Ask::Release(resource), .. } = &message {
@@ -256,8 +251,8 @@ fn ask(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
 }
 
-/// It lets go when it asks: whoever gets the lock next may know of it before the answer is here. With one release for each
-/// acquisition only the last one counts; a number names a release for ever, so it is counted once.
+/// Drops a lock when its release is sent, because the next holder may get its grant before this client gets a reply.
+/// With `one_by_one`, only the last release drops the lock. Retries are not counted.
 fn give_back(ctx: &Ctx, client: &mut Client, resource: &Rc<str>) {
     let (Some(doing), Some(held)) = (&mut client.doing, client.held.get_mut(resource)) else { return };
     if doing.given_back == Some(client.jobs.serial) {
@@ -272,13 +267,13 @@ fn give_back(ctx: &Ctx, client: &mut Client, resource: &Rc<str>) {
     }
 }
 
-/// Time to ask again: somebody else, if nothing came.
+/// Resends the request, to the next server if this one has not replied.
 fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     client.leader.again(ctx.setup.servers);
     ask(ctx, client, out);
 }
 
-/// What an answer says besides: up to when the lease is renewed, and what is held.
+/// Updates the lease and the held locks from a leader's reply.
 fn learn(client: &mut Client, told: &Told) {
     client.renewed_us = client.renewed_us.max(told.renewed_us);
     if told.index < client.known {
@@ -293,13 +288,13 @@ fn learn(client: &mut Client, told: &Told) {
     }
 }
 
-/// Whether its lease is over by its own clock. The servers' counts from when its message came, so it is over later.
+/// Whether the lease has expired on the client's clock. It expires later on the leader, which counts from receipt.
 fn is_lease_over(ctx: &Ctx, client: &Client, now_us: u64) -> bool {
     let until_us = client.renewed_us.map(|us| us + ctx.setup.lease_us);
     !ctx.setup.broken.no_local_expiry && until_us.is_none_or(|until_us| now_us >= until_us)
 }
 
-/// Has the end of its lease on its clock while it holds something.
+/// Keeps the lease timer armed while the client holds a lock.
 fn watch_lease(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let renewed_us = client.renewed_us.filter(|_| !client.held.is_empty() && !ctx.setup.broken.no_local_expiry);
     let until_us = renewed_us.map(|us| us + ctx.setup.lease_us);
@@ -313,7 +308,7 @@ fn watch_lease(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     client.lease_armed_us = until_us;
 }
 
-/// An answer: to the open question, unless it is a late one.
+/// Handles a server's reply, which may belong to an earlier request.
 fn on_answer(
     ctx: &Ctx,
     client: &mut Client,
@@ -324,7 +319,7 @@ fn on_answer(
     if session != client.session {
         return;
     }
-    // Two answers may overtake each other: what the older says of a grant may be over.
+    // Replies can be reordered, so an older one may report a grant that has since ended.
     let old = told.is_some_and(|told| told.index < client.known);
     client.unheard = false;
     let current = serial == if client.registered { client.jobs.serial } else { 0 };
@@ -358,12 +353,12 @@ fn on_answer(
             ask(ctx, client, out);
         }
         Answer::Outcome(Outcome::Registered) => {}
-        // A grant that is old, or comes when the lease may be over, is asked about again.
+        // Ignore a grant that is stale or arrives after the lease may have expired. The retry asks again.
         Answer::Outcome(Outcome::Granted(_)) if old || is_lease_over(ctx, client, out.now_us()) => {
             client.leader.heard();
             client.late_grants += u32::from(!old && current);
             if client.late_grants > LATE_GRANTS_MAX {
-                // With a new session the old one's locks are free.
+                // Opening a new session frees the old session's locks.
                 session_over(ctx, client, Became::Over { sent_us: client.renewed_us }, out);
             }
         }
@@ -373,7 +368,7 @@ fn on_answer(
     }
 }
 
-/// How the open command stands.
+/// Handles the outcome of the current command.
 fn on_outcome(ctx: &Ctx, client: &mut Client, outcome: Outcome, told: Option<&Told>, out: &mut Effects) {
     client.leader.heard();
     let question = client.question();
@@ -386,8 +381,8 @@ fn on_outcome(ctx: &Ctx, client: &mut Client, outcome: Outcome, told: Option<&To
         (Outcome::Granted(token), Ask::Acquire(resource, mode)) => {
             client.late_grants = 0;
             let (known, _, count) = client.held.get(&resource).copied().unwrap_or((mode, token, 0));
-            // An upgrade comes under a new token, and what was held under the old one may be known to be gone before that: the leader's count
-            // is the right one.
+            // Prefer the leader's count: an upgrade has a new token, so `learn` may already have dropped the old grant
+            // and its count.
             let holds = told.and_then(|told| told.holds.as_deref()).unwrap_or_default();
             let count = holds.iter().find(|(held, _)| *held == token).map_or(count + 1, |(_, count)| *count);
             client.held.insert(resource, (mode.max(known), token, count));
@@ -402,20 +397,20 @@ fn on_outcome(ctx: &Ctx, client: &mut Client, outcome: Outcome, told: Option<&To
             client.held.clear();
             client.became = Some(Became::Taken { index: client.known });
         }
-        // An answer that does not fit comes only where a command acted twice.
+        // A mismatched outcome occurs only if a command took effect twice.
         _ => {}
     }
     out.disarm(Timer::Retry);
     go_on(ctx, client, outcome, out);
 }
 
-/// A command is done: the job's next one, or its end.
+/// After a command completes, continues or finishes the job.
 fn go_on(ctx: &Ctx, client: &mut Client, outcome: Outcome, out: &mut Effects) {
     let doing = client.doing.as_mut().expect("it is open");
     let Job::Work { resources, hold_us, .. } = &doing.job else { return finish(ctx, client, Some(outcome), None, out) };
     doing.done += 1;
     doing.since_us = out.now_us();
-    // What is not held any more was taken away; what is left of the work's locks goes back all the same.
+    // `NotHeld` means that the lock was revoked. The job still releases its remaining locks.
     doing.lost |= outcome == Outcome::NotHeld;
     if outcome == Outcome::Aborted || doing.done == 2 * resources.len() {
         let outcome = if doing.lost { Outcome::Aborted } else { outcome };
@@ -429,7 +424,7 @@ fn go_on(ctx: &Ctx, client: &mut Client, outcome: Outcome, out: &mut Effects) {
     }
 }
 
-/// The session has ended, or may have: what it held is gone, and a new one must be opened.
+/// Drops all locks and opens a new session, because the current one has expired or may have.
 fn session_over(ctx: &Ctx, client: &mut Client, how: Became, out: &mut Effects) {
     client.session += 1;
     client.registered = false;
@@ -440,7 +435,7 @@ fn session_over(ctx: &Ctx, client: &mut Client, how: Became, out: &mut Effects) 
     }
     out.disarm(Timer::Retry);
     out.disarm(Timer::Hold);
-    // What it asked for is gone with the session, but a read asks for nothing.
+    // A pending command fails with its session, but a read can continue in the new one.
     let reads = client.doing.as_ref().is_some_and(|doing| matches!(doing.job, Job::Locks));
     if !reads {
         finish(ctx, client, Some(Outcome::Expired), None, out);
@@ -451,7 +446,7 @@ fn session_over(ctx: &Ctx, client: &mut Client, how: Became, out: &mut Effects) 
     }
 }
 
-/// Tells whoever asked.
+/// Replies to the user's request and starts the next job.
 fn finish(ctx: &Ctx, client: &mut Client, outcome: Option<Outcome>, table: Option<&Rc<Snapshot>>, out: &mut Effects) {
     let Some(doing) = client.doing.take() else { return };
     out.disarm(Timer::Retry);
@@ -470,7 +465,7 @@ fn finish(ctx: &Ctx, client: &mut Client, outcome: Option<Outcome>, table: Optio
     next_job(ctx, client, out);
 }
 
-/// A client with something to lose says from time to time that it lives.
+/// Arms the keep-alive timer while the client holds or waits for a lock.
 fn keep_alive(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if needs_lease(client) && !client.alive_armed {
         client.alive_armed = true;
@@ -482,7 +477,7 @@ fn needs_lease(client: &Client) -> bool {
     !client.held.is_empty() || client.doing.as_ref().is_some_and(|doing| doing.queued)
 }
 
-/// Time to say again that it lives: to another server, if nobody has answered the last time.
+/// Sends a keep-alive, to the next server if the previous keep-alive got no reply.
 fn on_keep_alive(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     client.alive_armed = false;
     if !needs_lease(client) {

@@ -1,30 +1,35 @@
-//! A lock manager on Raft (Ongaro & Ousterhout 2014, "In Search of an Understandable Consensus Algorithm"; section
-//! numbers without a name are that paper's, "thesis" is Ongaro's of the same year).
+//! A lock manager on Raft (Ongaro & Ousterhout 2014, "In Search of an Understandable Consensus Algorithm"). Section
+//! numbers refer to that paper; "thesis" is Ongaro's dissertation of the same year.
 //!
-//! **Terms and elections** (§5.2). Time is divided into terms, numbered up, with at most one leader each. A follower that
-//! hears from no leader for its election timeout, drawn anew each time, asks all for their vote. Each server has one
-//! vote a term, on disk before it is given. Only a candidate whose log is at least as up-to-date as the voter's gets it
-//! (§5.4.1), so whoever wins a majority has all that is committed. With PreVote (thesis 9.6) it asks first whether it
-//! would win, without a new term; with CheckQuorum (thesis 6.2, 4.2.3) a leader that a majority does not answer steps
-//! down, and nobody who has just heard from a leader gives a vote.
+//! **Terms and elections** (§5.2). Time is divided into numbered terms, each with at most one leader. A follower starts
+//! an election if it hears from no leader within a randomised timeout. Each server has one vote per term and persists
+//! it before replying. It votes only for a candidate whose log is at least as up-to-date as its own (§5.4.1), so the
+//! winner has all committed entries. With PreVote (thesis 9.6), a server asks whether it would win before it increments
+//! its term. With CheckQuorum (thesis 6.2, 4.2.3), a leader steps down if no majority responds, and a server that
+//! recently heard from a leader does not vote.
 //!
-//! **Replication** (§5.3). The leader appends a client's command to its log and sends it to all; an append names index
-//! and term of the entry before, and a follower that has another there refuses and says where that term began. Where an
-//! entry conflicts, it and all behind it go; where it does not, nothing goes, for the append may be an old one. An
-//! entry of the leader's own term that a majority has is committed, and with it all before; entries of earlier terms
-//! never by counting (§5.4.2, Figure 8). What is committed is applied in order, by every server alike.
+//! **Replication** (§5.3). The leader appends a client's command to its log and sends it to all followers, with the
+//! index and term of the preceding entry. A follower with a different term at that index rejects the append and reports
+//! where that term begins. A follower truncates its log only at a conflicting entry, because the append may be stale.
+//! Once a majority has an entry of the leader's term, that entry and all earlier ones are committed. Entries of earlier
+//! terms are never committed by counting replicas (§5.4.2, Figure 8). Every server applies committed entries in order.
 //!
-//! **Snapshots** (§7) stand for the beginning of the log; a follower that lacks what was cut off gets the snapshot.
-//! **Reads** (thesis 6.4): the leader notes its commit index, asks a majority whether it still leads, and answers when it
-//! has applied so far. **Transfer** (thesis 3.10): the leader brings the target up to date and tells it to stand at once.
-//! **Clients** (§8, thesis 6.3) have sessions and number their commands: one that comes twice acts once, and is told how
-//! it stands now.
+//! **Snapshots** (§7) replace a prefix of the log. A follower that needs compacted entries gets the snapshot instead.
 //!
-//! **The state machine** is in [`locks`], what it does about deadlock in [`locks::deadlock`]. A dead client's session ends
-//! through the log, by its lease on the leader's clock. A lease is renewed as a read is answered: by a leader that a majority
-//! has confirmed since; and a client that nobody answers says to another server that it lives. The client lets go before: its own
-//! lease counts from when it *sent* what was answered (Gray & Cheriton 1989). Every answer says what the session holds, so no
-//! single message has to arrive.
+//! **Reads** (thesis 6.4). The leader notes its commit index, confirms its leadership with a majority, and replies once
+//! it has applied that index.
+//!
+//! **Leadership transfer** (thesis 3.10). The leader brings the target up to date and tells it to start an election.
+//!
+//! **Clients** (§8, thesis 6.3) have sessions and number their commands. A duplicate command has no effect and returns
+//! the current status of the original.
+//!
+//! **The state machine** is in [`locks`], and deadlock detection in [`locks::deadlock`].
+//!
+//! **Leases.** When a client's lease expires on the leader's clock, the leader ends the session with a log entry. Like
+//! a read, a renewal requires the leader to confirm its leadership. A client whose keep-alive gets no reply tries
+//! another server. The lease expires first on the client, which counts from when it *sent* the acknowledged message
+//! (Gray & Cheriton 1989). Every reply lists the session's locks, so any single message may be lost.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
@@ -62,7 +67,7 @@ pub use setup::Setup;
 use std::rc::Rc;
 use tables::SPEC;
 
-/// The lab.
+/// The Raft lock manager protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct RaftLock;
 
@@ -82,10 +87,10 @@ pub type Term = u32;
 /// Position in the log, counted from 1.
 pub type Index = u32;
 
-/// Most servers: as many lanes as one can follow, and votes fit a mask of 16 bits.
+/// Maximum number of servers. Keeps the diagram readable and lets votes fit in a 16-bit mask.
 const SERVERS_MAX: usize = 9;
 
-/// A client's command by its session and number.
+/// Identifies a client's command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Call {
     client: NodeId,
@@ -96,46 +101,34 @@ pub struct Call {
 /// What an entry does to the state machine.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Command {
-    /// Nothing: the entry of its own that a leader needs to commit those of others (§8).
+    /// Gives a new leader an entry of its own term, so that it can commit earlier entries (§8).
     Noop,
-    /// Opens a client's session and ends the one before (thesis 6.3).
+    /// Opens a client's session and ends its previous one (thesis 6.3).
     Register {
-        /// Whose.
         client: NodeId,
-        /// Its number.
         session: u32,
     },
-    /// Asks for a lock.
     Acquire {
-        /// Who asks.
         call: Call,
-        /// For what.
         resource: Rc<str>,
-        /// How.
         mode: Mode,
     },
-    /// Gives a lock back.
     Release {
-        /// Who.
         call: Call,
-        /// What.
         resource: Rc<str>,
     },
-    /// The lease of a silent client is over.
+    /// Ends a session whose lease has expired.
     Expire {
-        /// Whose.
         client: NodeId,
-        /// Which session.
         session: u32,
     },
-    /// Somebody has waited for too long (`deadlock: timeout`).
+    /// Aborts a client whose request has waited too long (`deadlock: timeout`).
     Withdraw {
-        /// With this command.
         call: Call,
     },
 }
 
-/// A state of the state machine, and the entry after which it was so (§7).
+/// The state machine after applying the entry at `index` (§7).
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Snapshot {
     index: Index,
@@ -143,7 +136,7 @@ pub struct Snapshot {
     machine: Locks,
 }
 
-/// What a process holds in memory.
+/// A process's volatile state.
 #[derive(Clone, Debug)]
 pub struct State(Role);
 
@@ -153,37 +146,37 @@ enum Role {
     Client(Box<Client>),
 }
 
-/// What is on a server's disk (Figure 2, "persistent state on all servers"), or on a client's.
+/// The persistent state of a server (Figure 2, "persistent state on all servers") or a client.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
     term: Term,
     voted_for: Option<NodeId>,
     log: Log,
     snapshot: Option<Rc<Snapshot>>,
-    /// A client's session, and the number of its last command.
+    /// Only clients use `session` and `serial`, the number of their last command.
     session: u32,
     serial: u32,
-    /// What the process has counted, up to its last write.
+    /// The metrics as of the last write.
     tally: Tally,
 }
 
-/// What a process counts for the metrics.
+/// A process's counters for the metrics.
 #[derive(Clone, Copy, Debug, Default)]
 struct Tally {
     elections: u64,
     election_us: u64,
     rounds: u64,
     round_us: u64,
-    /// Requests to other servers, not replies.
+    /// Number of requests sent to other servers, excluding replies.
     asked: u64,
-    /// Time in which it led and a majority answered.
+    /// Time spent as leader with a responding majority.
     led_us: u64,
     seen_us: u64,
     acquired: u64,
     acquired_us: u64,
 }
 
-/// A change of what is on disk.
+/// An update to the persistent state.
 #[derive(Clone, Debug)]
 pub struct Write {
     change: Change,
@@ -199,7 +192,7 @@ enum Change {
 #[derive(Clone, Debug)]
 enum LogChange {
     Same,
-    /// From an index on these entries stand there.
+    /// Replaces the log from this index on.
     From(Index, Rc<[Entry]>),
     /// A snapshot was taken.
     Compacted(Rc<Snapshot>),
@@ -207,170 +200,144 @@ enum LogChange {
     Installed(Rc<Snapshot>),
 }
 
-/// What travels.
+/// A message between servers, or between a client and a server.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Message {
     /// A candidate asks for a vote, or whether it would get it (`pre`).
     RequestVote {
-        /// The candidate's term, or with `pre` the one it would stand in.
+        /// The candidate's term or, with `pre`, the term it would start.
         term: Term,
-        /// Index of its last entry.
         last_index: Index,
-        /// Term of that.
         last_term: Term,
         /// PreVote (thesis 9.6).
         pre: bool,
-        /// A leader wants it to (thesis 3.10).
+        /// True if the election is part of a leadership transfer (thesis 3.10).
         transfer: bool,
     },
-    /// The answer to that.
+    /// The reply to `RequestVote`.
     Vote {
-        /// The voter's term; to a granted PreVote the term asked about.
+        /// The voter's term or, for a granted PreVote, the requested term.
         term: Term,
-        /// Whether it has the vote.
         granted: bool,
-        /// PreVote.
         pre: bool,
     },
-    /// New entries, or none: then a heartbeat.
+    /// Replicates entries. Without entries, it is a heartbeat.
     AppendEntries {
-        /// The leader's term.
         term: Term,
         /// Index of the entry before the new ones.
         prev_index: Index,
-        /// Term of that.
         prev_term: Term,
-        /// The new ones.
         entries: Vec<Entry>,
-        /// The leader's commit index.
         commit: Index,
-        /// Which round of reads this confirms.
+        /// The leader's current confirmation round, for reads and leases.
         round: u32,
-        /// Whom the leader suspects, a bit for each server.
+        /// Bit mask of the servers that the leader suspects.
         suspects: u16,
     },
-    /// The answer to that.
+    /// The reply to `AppendEntries` or `InstallSnapshot`.
     AppendReply {
-        /// The follower's term.
         term: Term,
-        /// Up to where its log agrees, or why it does not.
+        /// The last index that matches the leader's log, or the conflict.
         result: Result<Index, Conflict>,
-        /// The round of the append.
+        /// Echoes the request's round.
         round: u32,
     },
-    /// A snapshot, for a follower that needs entries which are cut off.
+    /// Sent to a follower that needs entries the leader has compacted.
     InstallSnapshot {
-        /// The leader's term.
         term: Term,
-        /// The snapshot.
         snapshot: Rc<Snapshot>,
-        /// Which round of reads this confirms.
+        /// The leader's current confirmation round, for reads and leases.
         round: u32,
     },
-    /// To the target of a transfer: stand for election now.
-    TimeoutNow {
-        /// The leader's term.
-        term: Term,
-    },
-    /// A client asks.
+    /// Tells the target of a leadership transfer to start an election now.
+    TimeoutNow { term: Term },
+    /// A client's request.
     Ask {
-        /// Its session.
         session: u32,
-        /// Number of the question.
         serial: u32,
-        /// When it left, by the client's own clock.
+        /// Send time on the client's clock.
         sent_us: u64,
-        /// The question.
         ask: Ask,
     },
-    /// A server answers.
+    /// A server's reply to a client.
     Answer {
-        /// The session asked in.
         session: u32,
-        /// Number of the question; 0 where it had none.
+        /// The request's serial number, or 0 if it had none.
         serial: u32,
-        /// What the session must know besides; only who leads can say it.
+        /// The session's status. Only a leader includes it.
         told: Option<Told>,
-        /// The answer.
         answer: Answer,
     },
-    /// A client that holds or awaits something lives.
+    /// Renews the lease of a client that holds or waits for a lock.
     KeepAlive {
-        /// Its session.
         session: u32,
-        /// When it left, by the client's own clock.
+        /// Send time on the client's clock.
         sent_us: u64,
     },
 }
 
-/// What a session must know, in every answer of a leader.
+/// The session status that a leader attaches to every reply.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Told {
-    /// After this entry it is so: an answer from before another says nothing new.
+    /// Log index this answer reflects; ignore answers with a lower one.
     index: Index,
-    /// When the client sent, by its own clock, the last message by which this leader has renewed its lease.
+    /// Send time, on the client's clock, of the last message for which this leader renewed the lease.
     renewed_us: Option<u64>,
-    /// Tokens of what it holds, each with how often it has acquired it; `None` where that is kept back (broken on purpose).
+    /// Token and acquisition count of each lock held. `None` if withheld (broken on purpose).
     holds: Option<Rc<[(u32, u32)]>>,
 }
 
-/// What a client asks.
+/// The body of a client's request.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Ask {
-    /// To open its session.
     Register,
-    /// For a lock.
     Acquire(Rc<str>, Mode),
-    /// To give one back.
     Release(Rc<str>),
-    /// For the lock table.
+    /// Reads the lock table.
     Locks,
 }
 
-/// What a server answers.
+/// The body of a server's reply.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Answer {
-    /// How the command stands.
+    /// The command's current status.
     Outcome(Outcome),
-    /// The lock table after an index.
+    /// The result of a read.
     Table(Rc<Snapshot>),
-    /// Somebody else leads, or nobody knows who.
+    /// A redirect to the leader, if one is known.
     NotLeader(Option<NodeId>),
-    /// The session lives.
+    /// Acknowledges a keep-alive.
     Alive,
-    /// The transaction was aborted while the client asked for nothing: these grants are over.
+    /// Tokens of the grants revoked by an abort while the client had no pending request.
     Gone(Rc<[u32]>),
 }
 
-/// Timers.
+/// The timers of servers and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// A follower's patience with its leader, a candidate's with the voters.
     Election,
-    /// A leader's next heartbeat.
     Heartbeat,
-    /// A leader counts who answers (CheckQuorum).
+    /// The leader checks that a majority still responds (CheckQuorum).
     Quorum,
-    /// A leader's patience with the target of a transfer.
+    /// The leader abandons a leadership transfer.
     Transfer,
-    /// A client asks again.
+    /// The client resends its request.
     Retry,
-    /// A client says that it lives.
     KeepAlive,
-    /// By a client's own clock its lease may be over.
+    /// The lease expires on the client's clock.
     Lease,
-    /// A client's work with its locks is done.
+    /// The hold phase of a `Work` job ends.
     Hold,
 }
 
-/// What is asked of a process.
+/// A user's request to a process.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// Of a client; it may name the server that it asks first.
+    /// A job for a client, with an optional server to try first.
     Client(Job, Option<NodeId>),
-    /// Of a leader: to hand over.
+    /// Asks the leader to transfer leadership to this server.
     Transfer(NodeId),
-    /// Of a server: its numbers.
+    /// Asks a server for its metrics.
     Metrics,
 }
 
@@ -455,7 +422,7 @@ fn is_progress(timer: Timer) -> bool {
 
 fn ballot(message: &Message) -> Option<Ballot> {
     match message {
-        // Who would be for whom is no vote yet.
+        // PreVotes do not count as ballots.
         Message::RequestVote { pre: false, .. } => Some(Ballot::Stands),
         Message::Vote { granted, pre: false, .. } => Some(if *granted { Ballot::Yes } else { Ballot::No }),
         _ => None,

@@ -1,10 +1,9 @@
-//! The state machine: locks on named resources. Pure and deterministic: the same commands in the same order make the
-//! same locks at every server.
+//! The state machine: locks on named resources. It is deterministic, so all servers reach the same state.
 //!
-//! Each resource has holders and one FIFO queue. A request is granted when nothing stands before it in the queue and it
-//! is compatible with the holders, so a shared request waits behind a waiting exclusive one. Who holds a lock shared and
-//! wants it exclusive goes to the head. A transaction starts with the first acquire of a client that holds and awaits
-//! nothing; the index of that entry is its age.
+//! Each resource has holders and a FIFO queue. A request is granted when it is first in the queue and compatible with
+//! the holders, so a shared request waits behind a queued exclusive one. An upgrade from shared to exclusive goes to
+//! the front. A transaction starts when a client that neither holds nor awaits a lock requests one. The index of that
+//! entry is the transaction's age: lower means older.
 
 pub(super) mod deadlock;
 
@@ -19,49 +18,45 @@ use std::rc::Rc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Mode {
-    /// With others.
     Shared,
-    /// Alone.
     Exclusive,
 }
 
 impl Mode {
-    /// The word for it.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
 
-    /// Whether two may hold a lock together.
+    /// Whether the two modes are compatible.
     pub(super) fn fits(self, other: Mode) -> bool {
         self == Mode::Shared && other == Mode::Shared
     }
 }
 
-/// What is done about deadlock.
+/// How deadlocks are handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Policy {
-    /// Cycles are looked for, and the youngest in one is aborted.
+    /// Detects cycles and aborts the youngest transaction in each.
     Detect,
-    /// The older one waits, the younger one is aborted.
+    /// An older requester waits; a younger requester is aborted.
     WaitDie,
-    /// The older one aborts the younger, the younger one waits.
+    /// An older requester aborts the transactions that block it; a younger requester waits.
     WoundWait,
-    /// Who has waited too long is aborted.
+    /// Aborts a transaction that has waited too long.
     Timeout,
 }
 
-/// The rules under which commands are applied: the same at every server.
+/// The state machine's configuration, identical on all servers.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Rules {
     pub(super) policy: Policy,
     pub(super) no_dedupe: bool,
     pub(super) holders_only_graph: bool,
-    /// A release gives back one acquisition, not all of them.
+    /// A release undoes one acquisition of a re-entrant lock instead of all of them.
     pub(super) one_by_one: bool,
     pub(super) victim_outside_cycle: bool,
 }
 
-/// What became of a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 #[allow(missing_docs, reason = "the names are the trace format's own")]
 pub(super) enum Change {
@@ -93,53 +88,47 @@ pub(super) struct Effect {
     pub(super) resource: Rc<str>,
     pub(super) change: Change,
     pub(super) mode: Mode,
-    /// The fencing token of the grant, 0 where there is none.
+    /// The grant's fencing token, or 0 if there is no grant.
     pub(super) token: u32,
 }
 
 /// What a client is told about its command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Outcome {
-    /// It has the lock, under this token.
+    /// Holds the fencing token.
     Granted(u32),
-    /// It waits.
     Queued,
-    /// It has given the lock back.
     Released,
-    /// It has given the lock back once, and holds it so many times still.
+    /// One acquisition was released, and this many remain.
     Kept(u32),
-    /// It had no such lock.
+    /// The client tried to release a lock that it does not hold.
     NotHeld,
-    /// Its transaction was aborted, and all its locks are gone.
+    /// The transaction was aborted and lost all its locks.
     Aborted,
-    /// Its session has ended, and all its locks are gone.
+    /// The session has ended and lost all its locks.
     Expired,
-    /// Its session is open.
     Registered,
 }
 
-/// Who holds a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Holder {
     pub(super) client: NodeId,
     pub(super) serial: u32,
     pub(super) mode: Mode,
     pub(super) token: u32,
-    /// How often it was acquired and not given back.
+    /// Number of acquisitions not yet released.
     pub(super) count: u32,
 }
 
-/// Who waits for one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Waiter {
     pub(super) client: NodeId,
     pub(super) serial: u32,
     pub(super) mode: Mode,
-    /// It holds the lock shared already.
+    /// True if the client already holds the lock in shared mode.
     pub(super) upgrade: bool,
 }
 
-/// A lock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Resource {
     pub(super) holders: Vec<Holder>,
@@ -151,12 +140,12 @@ impl Resource {
         self.holders.iter().find(|h| h.client == client)
     }
 
-    /// Where a new request goes: upgrades before all that are none.
+    /// The queue position for a new request. Upgrades go ahead of other requests.
     fn place(&self, upgrade: bool) -> usize {
         if upgrade { self.queue.iter().take_while(|w| w.upgrade).count() } else { self.queue.len() }
     }
 
-    /// For whom a request at some place of the queue waits: incompatible holders and incompatible earlier waiters.
+    /// The clients that block a request at queue position `place`: incompatible holders and earlier waiters.
     pub(super) fn blockers(&self, place: usize, client: NodeId, mode: Mode) -> impl Iterator<Item = NodeId> {
         let holders = self.holders.iter().map(|h| (h.client, h.mode));
         let earlier = self.queue.iter().take(place).map(|w| (w.client, w.mode));
@@ -168,19 +157,19 @@ impl Resource {
     }
 }
 
-/// What the table knows of a client.
+/// The state machine's record of a client.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Session {
-    /// Its number: a client that comes back opens a new one.
+    /// The session number, which increases whenever the client opens a new session.
     pub(super) session: u32,
     pub(super) ended: bool,
-    /// The last command that acted.
+    /// Serial number of the last command that took effect.
     pub(super) serial: u32,
-    /// How that command stands now.
+    /// The current status of that command.
     pub(super) outcome: Outcome,
-    /// The age of its transaction, while it holds or awaits something.
+    /// The index at which the current transaction started; `None` if `claims` is empty.
     pub(super) transaction: Option<Index>,
-    /// What it holds or awaits.
+    /// The locks that the client holds or waits for.
     pub(super) claims: BTreeSet<Rc<str>>,
 }
 
@@ -188,7 +177,7 @@ pub(super) struct Session {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Applied {
     pub(super) effects: Vec<Effect>,
-    /// What its own client is told.
+    /// The reply to the command: client, serial number and outcome.
     pub(super) answer: Option<(NodeId, u32, Outcome)>,
     /// Members of the cycles that were broken, each with its victim first.
     pub(super) cycles: Vec<Vec<NodeId>>,
@@ -199,28 +188,26 @@ pub(super) struct Applied {
 pub(super) struct Locks {
     pub(super) resources: BTreeMap<Rc<str>, Resource>,
     pub(super) sessions: BTreeMap<NodeId, Session>,
-    /// The last fencing token that was given.
+    /// The last fencing token issued.
     pub(super) token: u32,
-    /// Cycles that were broken.
+    /// Number of cycles broken.
     pub(super) deadlocks: u32,
-    /// Transactions that were aborted.
+    /// Number of transactions aborted.
     pub(super) aborts: u32,
-    /// The last entry that closed a circle, and the graph at that instant: it is gone as soon as it is there.
+    /// The latest deadlock, saved for display because the entry that creates a cycle also breaks it.
     pub(super) circle: Option<Rc<Circle>>,
 }
 
-/// A wait-for graph with a circle in it, just before the circle is broken.
+/// The wait-for graph just before a cycle is broken.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Circle {
-    /// The entry that closed it.
+    /// The entry that closed the cycle.
     pub(super) index: Index,
-    /// Who was aborted.
     pub(super) victim: NodeId,
-    /// The members, the victim among them, unless it is chosen wrongly on purpose.
+    /// The clients in the cycle. Includes the victim, except with `victim_outside_cycle`.
     pub(super) members: Vec<NodeId>,
-    /// Who waited for whom because of which lock.
     pub(super) waits: Vec<Wait>,
-    /// Who was in a transaction, and since which index.
+    /// The index at which each client's transaction started.
     pub(super) ages: BTreeMap<NodeId, Index>,
 }
 
@@ -259,7 +246,7 @@ impl Locks {
         done
     }
 
-    /// Tokens of what a session holds, each with how often it has acquired it, in the order of the locks' names.
+    /// Token and acquisition count of each lock that a session holds, sorted by lock name.
     pub(super) fn tokens(&self, client: NodeId, session: u32) -> Vec<(u32, u32)> {
         let known = self.sessions.get(&client).filter(|known| known.session == session && !known.ended);
         let locks = known.into_iter().flat_map(|known| &known.claims).filter_map(|name| self.resources.get(name));
@@ -277,7 +264,7 @@ impl Locks {
         })
     }
 
-    /// A client opens a session; that ends the one before, of which nobody speaks any more.
+    /// Opens a client's session and ends its previous one.
     fn register(&mut self, client: NodeId, session: u32, done: &mut Applied) {
         let known = self.session(client, session);
         if known.session < session {
@@ -290,11 +277,11 @@ impl Locks {
         done.answer = Some((client, 0, outcome));
     }
 
-    /// Whether a command is to act: its session is open, and it has not acted yet (§8: sessions and serial numbers).
+    /// Whether a command should take effect: its session is open and it is not a duplicate (§8).
     fn admit(&mut self, rules: &Rules, call: &Call, done: &mut Applied) -> bool {
         let known = self.session(call.client, call.session);
         if known.session != call.session || known.ended {
-            // Who has opened another session does not ask in this one any more.
+            // A client that has moved to another session no longer needs a reply.
             if known.session == call.session {
                 done.answer = Some((call.client, call.serial, Outcome::Expired));
             }
@@ -334,7 +321,7 @@ impl Locks {
             return Outcome::Granted(held.token);
         }
         if lock.queue.iter().any(|w| w.client == call.client) {
-            // Only a command that acts twice gets here.
+            // Reachable only if a command takes effect twice.
             return Outcome::Queued;
         }
         let upgrade = lock.holder(call.client).is_some();
@@ -351,7 +338,7 @@ impl Locks {
             self.abort(call.client, done);
             return Outcome::Aborted;
         }
-        // In the queue first: what the wounded leave behind must not go to those who come after it.
+        // Enqueue before wounding, so that the freed locks do not go to requests behind this one.
         let lock = self.resources.entry(Rc::clone(resource)).or_default();
         lock.queue.insert(place, Waiter { client: call.client, serial: call.serial, mode, upgrade });
         if rules.policy == Policy::WoundWait {
@@ -373,17 +360,16 @@ impl Locks {
         self.sessions[&call.client].outcome
     }
 
-    /// The age of a client's transaction; who has none is younger than all.
+    /// The index at which a client's transaction started. A client without one counts as the youngest.
     pub(super) fn age(&self, client: NodeId) -> Index {
         self.sessions.get(&client).and_then(|s| s.transaction).unwrap_or(Index::MAX)
     }
 
-    /// The age of each transaction.
     pub(super) fn ages(&self) -> BTreeMap<NodeId, Index> {
         self.sessions.iter().filter_map(|(client, s)| s.transaction.map(|age| (*client, age))).collect()
     }
 
-    /// Aborts the youngest of each cycle, until there is none.
+    /// Aborts the youngest member of each cycle until no cycle is left.
     fn break_cycles(&mut self, rules: &Rules, index: Index, newest: NodeId, done: &mut Applied) {
         while let Some(mut cycle) = deadlock::cycle(&deadlock::edges(self, rules.holders_only_graph), newest) {
             let mut victim = *cycle.iter().max_by_key(|c| self.age(**c)).expect("a cycle has members");
@@ -415,7 +401,7 @@ impl Locks {
         }
         let Holder { mode, token, .. } = lock.holders.remove(place);
         let (client, serial) = (call.client, call.serial);
-        // Who gives up a lock does not wait to have more of it.
+        // Releasing a lock also cancels a pending upgrade.
         lock.queue.retain(|w| w.client != client);
         let change = Change::Released;
         done.effects.push(Effect { client, serial, resource: Rc::clone(resource), change, mode, token });
@@ -428,7 +414,7 @@ impl Locks {
         Outcome::Released
     }
 
-    /// Takes everything from a client that it holds or awaits.
+    /// Removes all of a client's locks and queued requests.
     fn drop_all(&mut self, client: NodeId, change: Change, outcome: Outcome, done: &mut Applied) {
         let Some(known) = self.sessions.get_mut(&client) else { return };
         let claims = std::mem::take(&mut known.claims);
@@ -449,14 +435,14 @@ impl Locks {
         }
     }
 
-    /// Grants whatever the head of a queue now allows.
+    /// Grants requests from the front of the queue until one is blocked.
     fn settle(&mut self, resource: &Rc<str>, done: &mut Applied) {
         let Some(lock) = self.resources.get_mut(resource) else { return };
         while lock.head_fits() {
             let Waiter { client, serial, mode, .. } = lock.queue.pop_front().expect("it fits");
             self.token += 1;
             let token = self.token;
-            // An upgrade is one acquisition more.
+            // An upgrade counts as another acquisition.
             let count = lock.holder(client).map_or(0, |h| h.count) + 1;
             lock.holders.retain(|h| h.client != client);
             lock.holders.push(Holder { client, serial, mode, token, count });

@@ -1,4 +1,4 @@
-//! The replicated log as pure data (Figure 2, §5.3): entries by index, with what a snapshot stands for cut off.
+//! The replicated log (Figure 2, §5.3): entries by index, without the prefix that a snapshot covers.
 
 use super::{Command, Index, Term};
 use borsh::BorshSerialize;
@@ -7,18 +7,17 @@ use std::rc::Rc;
 /// One entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Entry {
-    /// The term in which a leader took it.
+    /// The term in which a leader created the entry.
     pub(super) term: Term,
-    /// What it does to the state machine.
     pub(super) command: Rc<Command>,
 }
 
 /// The rules of an append that a switch can turn off.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Lax {
-    /// The term before the new entries is not compared.
+    /// Skips the comparison of `prev_term`.
     pub(super) no_log_check: bool,
-    /// What stands behind the new entries goes, whether it conflicts or not.
+    /// Removes all entries after the new ones, even without a conflict.
     pub(super) truncate_on_stale: bool,
 }
 
@@ -27,18 +26,18 @@ pub(super) struct Lax {
 pub(super) struct Accepted {
     /// The last index that is now known to agree with the leader's log.
     pub(super) last_new: Index,
-    /// From here on the log is another one than before.
+    /// The first index that changed, if any.
     pub(super) changed: Option<Index>,
-    /// Entries that went because they conflicted.
+    /// Number of entries removed.
     pub(super) dropped: u32,
 }
 
-/// Why an append does not fit: what the leader is told, so that it need not go back entry by entry (§5.3, end).
+/// Why an append was rejected. Lets the leader skip back a whole term at a time (end of §5.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Conflict {
-    /// The term that stands where the leader has another; `None` where the log is too short.
+    /// The follower's conflicting term; `None` if its log is too short.
     pub(super) term: Option<Term>,
-    /// The first index of that term, or the first free one.
+    /// The first index of that term, or the index after the follower's last entry.
     pub(super) index: Index,
 }
 
@@ -51,7 +50,7 @@ pub(super) struct Log {
 }
 
 impl Log {
-    /// The last index that is cut off; 0 where nothing is.
+    /// The last compacted index, or 0 if there is no snapshot.
     pub(super) fn base(&self) -> Index {
         self.base
     }
@@ -64,7 +63,7 @@ impl Log {
         self.term_at(self.last_index()).unwrap_or(0)
     }
 
-    /// The term at an index: 0 at index 0, `None` where nothing is known.
+    /// The term at an index: 0 at index 0, `None` before `base` or past the end.
     pub(super) fn term_at(&self, index: Index) -> Option<Term> {
         if index == self.base {
             return Some(self.base_term);
@@ -76,13 +75,13 @@ impl Log {
         self.entries.get(index.checked_sub(self.base + 1)? as usize)
     }
 
-    /// Index and entry of everything from an index on.
+    /// The entries starting at `from`, with their indices.
     pub(super) fn iter_from(&self, from: Index) -> impl Iterator<Item = (Index, &Entry)> {
         let from = from.max(self.base + 1);
         (from..).zip(self.entries.iter_from((from - self.base - 1) as usize))
     }
 
-    /// Up to where two logs that begin at the same index are the very same, entry for entry.
+    /// The end of the common prefix of two logs, comparing commands by pointer. Returns 0 if their bases differ.
     pub(super) fn same_until(&self, other: &Log) -> Index {
         if self.base != other.base {
             return 0;
@@ -114,12 +113,12 @@ impl Log {
         self.last_index()
     }
 
-    /// Forgets everything from an index on.
+    /// Removes the entry at `from` and all later ones.
     pub(super) fn truncate_from(&mut self, from: Index) {
         self.entries.truncate(from.saturating_sub(self.base + 1) as usize);
     }
 
-    /// Whether a candidate's log is at least as up-to-date as this one (§5.4.1): the later last term, then the longer.
+    /// Whether a candidate's log is at least as up-to-date as this one (§5.4.1).
     pub(super) fn allows(&self, last_term: Term, last_index: Index) -> bool {
         (last_term, last_index) >= (self.last_term(), self.last_index())
     }
@@ -135,7 +134,7 @@ impl Log {
         if prev_index > self.last_index() {
             return Err(Conflict { term: None, index: self.last_index() + 1 });
         }
-        // What a snapshot covers is committed, and so it agrees.
+        // Entries covered by a snapshot are committed, so they always match.
         if let Some(term) = self.term_at(prev_index)
             && term != prev_term
             && !lax.no_log_check
@@ -169,7 +168,7 @@ impl Log {
         index
     }
 
-    /// Where a leader tries next after a conflict: behind its own last entry of the follower's term, if it has one.
+    /// The leader's next index after a conflict: just past its last entry of the conflicting term, if it has one.
     pub(super) fn next_after(&self, conflict: Conflict) -> Index {
         let Some(term) = conflict.term else { return conflict.index };
         let mut index = self.last_index();
@@ -179,7 +178,7 @@ impl Log {
         if index > self.base && self.term_at(index) == Some(term) { index + 1 } else { conflict.index }
     }
 
-    /// Cuts off everything up to an index, which a snapshot stands for now (§7).
+    /// Discards the entries up to `index`, which a snapshot now covers (§7).
     pub(super) fn compact(&mut self, index: Index, term: Term) {
         let rest = self.slice(index + 1, 0);
         (self.base, self.base_term) = (index, term);
@@ -189,7 +188,7 @@ impl Log {
         }
     }
 
-    /// Starts behind a snapshot that came from elsewhere; what followed its last entry here stays (§7).
+    /// Installs a leader's snapshot. Later entries are kept only if the log contains the snapshot's last entry (§7).
     pub(super) fn install(&mut self, index: Index, term: Term) {
         if self.term_at(index) != Some(term) {
             self.truncate_from(self.base + 1);
@@ -198,8 +197,8 @@ impl Log {
     }
 }
 
-/// The highest index that a leader may call committed (§5.3, §5.4.2): a majority has it, and it is of the leader's own
-/// term. `matched` has one number for each server, the leader's own among them.
+/// The leader's new commit index: the highest entry of its own term that a majority has (§5.3, §5.4.2). `matched` has
+/// one index per server, including the leader.
 pub(super) fn commit_index(matched: &[Index], log: &Log, term: Term, commit: Index, any_term: bool) -> Index {
     let mut sorted = [0; super::SERVERS_MAX];
     let sorted = &mut sorted[..matched.len()];

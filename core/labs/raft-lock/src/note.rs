@@ -1,4 +1,4 @@
-//! What the protocol says about events: the values behind labels, `data` and explanations.
+//! Notes on events, from which labels, `data` and explanations are derived.
 
 use super::client::{Held, Job};
 use super::locks::{Effect, Outcome};
@@ -8,45 +8,36 @@ use borsh::BorshSerialize;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// What the protocol says about an event.
+/// Details of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
-    /// What a server found on its disk.
     Booted(Box<Booted>),
-    /// A vote that was asked for.
+    /// A server handled a vote request.
     Voted(Voted),
-    /// Entries that came.
+    /// A server handled an append or a snapshot.
     Appended(Appended),
-    /// An answer to an append that says no.
+    /// The leader handled a rejected append.
     SteppedBack {
-        /// Where the leader goes on.
+        /// The follower's new next index.
         next: Index,
     },
-    /// What went to disk.
     Saved(Box<Saved>),
-    /// How a server stands.
     Stands(Box<Stands>),
-    /// An entry was applied.
     Applied(Box<AppliedEntry>),
-    /// A client's request has ended.
     Replied(Box<Replied>),
-    /// A server's request has ended.
     Served(Box<Served>),
-    /// What a client believes to hold has changed.
     Believes(Box<Believes>),
-    /// A leader is known to have been followed by a majority for a while, in microseconds. For the charts alone.
+    /// A period in which a majority is known to have followed the leader. Used only by the charts.
     Led {
-        /// From when.
         from_us: u64,
-        /// Until when.
         to_us: u64,
     },
-    /// Nothing that the record does not say itself.
+    /// No further details.
     Nothing,
 }
 
 impl Note {
-    /// What makes its event one that people look for.
+    /// The milestone's name, if this event is one that users may want to jump to.
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
@@ -56,26 +47,25 @@ impl Note {
     }
 }
 
-/// What a client believes to hold, since a change.
+/// The locks that a client thinks it holds, recorded whenever they change.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Believes {
-    /// Locks, how, under which token, and how often.
     pub(super) held: Vec<(Rc<str>, Held)>,
     pub(super) became: Became,
 }
 
-/// What has changed of what a client believes to hold.
+/// Why a client's view of its locks changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Became {
-    /// It was granted a lock, so long after it asked for it, in microseconds.
+    /// A lock was granted, `us` microseconds after the request.
     Holder { us: u64 },
-    /// It gives a lock back.
+    /// The client sent a release.
     GivenBack,
-    /// A leader says that something is not held any more, after this entry.
+    /// The leader reported that a lock is no longer held as of `index`.
     Taken { index: Index },
-    /// A leader says that its session has ended.
+    /// The leader reported that the session has ended.
     Ended,
-    /// By its own clock its lease is over, counted from this instant.
+    /// The lease, measured from `sent_us`, expired on the client's clock.
     Over { sent_us: Option<u64> },
 }
 
@@ -88,7 +78,7 @@ pub struct Booted {
     pub(super) entries: Vec<(Index, Term)>,
 }
 
-/// Why a vote was given or not.
+/// A server's decision on a vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Voted {
     pub(super) pre: bool,
@@ -96,7 +86,7 @@ pub struct Voted {
     pub(super) because: Because,
 }
 
-/// Why a vote was given or not.
+/// Why a vote was granted or denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Because {
     Granted,
@@ -106,7 +96,6 @@ pub(super) enum Because {
     HasLeader(NodeId),
 }
 
-/// What became of an append.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Fate {
     OldTerm { mine: Term },
@@ -115,16 +104,16 @@ pub(super) enum Fate {
     Snapshot { index: Index, needed: bool },
 }
 
-/// What became of an append.
+/// The result of an append or a snapshot at its receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Appended {
     pub(super) fate: Fate,
 }
 
-/// What went to disk.
+/// What a server wrote to disk.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Saved {
-    /// `None` where it was kept back (broken on purpose).
+    /// `None` if the term is not persisted (broken on purpose).
     pub(super) term: Option<Term>,
     pub(super) voted_for: Option<NodeId>,
     pub(super) from: Index,
@@ -133,16 +122,16 @@ pub struct Saved {
     pub(super) snapshot: Option<(Index, Term, bool)>,
 }
 
-/// How a server stands.
+/// A server's status.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Stands {
     pub(super) role: Standing,
     pub(super) term: Term,
     pub(super) commit: Index,
     pub(super) leader: Option<NodeId>,
-    /// Whom it suspects, and since when, in microseconds.
+    /// Suspected servers, each with the time in microseconds when the suspicion began.
     pub(super) suspects: Vec<(NodeId, u64)>,
-    /// For how long there was no leader, where it has just been elected. For the charts alone.
+    /// Time without a leader, set only just after this server is elected. Used only by the charts.
     pub(super) leaderless_us: Option<u64>,
 }
 
@@ -175,44 +164,40 @@ pub struct AppliedEntry {
     pub(super) effects: Rc<[Effect]>,
     pub(super) cycles: Vec<Vec<NodeId>>,
     pub(super) answer: Option<(NodeId, u32, Outcome)>,
-    /// What the leader that took it has measured. For the charts alone.
+    /// Set only on the leader. Used only by the charts.
     pub(super) measured: Option<Measured>,
 }
 
-/// What a leader measures of an entry.
+/// The leader's measurements for one entry.
 #[derive(Clone, Copy, Debug, BorshSerialize)]
 pub(super) struct Measured {
     /// From the append to the commit, in microseconds; unknown for entries of earlier terms.
     pub(super) round_us: Option<u64>,
-    /// Its requests to other servers since the entry before was applied.
+    /// Number of requests sent to other servers since the previous entry was applied.
     pub(super) asked: u64,
 }
 
-/// A client's request has ended.
+/// The result of a user's request to a client.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Replied {
     pub(super) client: NodeId,
     pub(super) job: Job,
     pub(super) session: u32,
     pub(super) serial: u32,
-    /// What a command amounted to.
+    /// `None` for a read.
     pub(super) outcome: Option<Outcome>,
-    /// The token of the lock.
     pub(super) token: u32,
-    /// What a read found.
+    /// The result of a read.
     pub(super) table: Option<Rc<Snapshot>>,
 }
 
-/// A server's request has ended.
+/// The result of a user's request to a server.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Served {
-    /// A transfer, and whether it worked.
     Transfer {
-        /// To whom.
         to: NodeId,
-        /// What came of it, in a word or two.
+        /// The outcome in a word or two.
         result: &'static str,
     },
-    /// Its numbers.
     Metrics(Vec<(&'static str, String)>),
 }

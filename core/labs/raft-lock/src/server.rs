@@ -1,6 +1,6 @@
-//! A server: what it holds in memory, its step as a table of contents, and what all its parts use.
+//! The server: its state, input dispatch and shared helpers.
 //!
-//! What a step changes of term, vote and log is written before the first message that the step sends: `send` sees to it.
+//! `send` persists any changes to the term, vote and log before it sends a message.
 
 mod detector;
 pub(super) mod election;
@@ -22,13 +22,13 @@ use lightcone_trace::NodeId;
 use replication::Leadership;
 use std::rc::Rc;
 
-/// For how many entries more one remembers what was overwritten.
+/// Limits how many overwritten entries are kept for display, and how far they may trail the commit index.
 const GONE_MAX: Index = 24;
 
 /// Figure 2: the state of a server.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
-    // Persistent, and in memory as it is on disk.
+    // In-memory copy of the persistent state.
     pub(super) term: Term,
     pub(super) voted_for: Option<NodeId>,
     pub(super) log: Log,
@@ -41,31 +41,30 @@ pub(super) struct Server {
     pub(super) leader: Option<NodeId>,
     /// When it last heard from a leader, in microseconds.
     pub(super) heard_us: u64,
-    /// Who has said yes and no to a candidate, a bit for each server.
+    /// Bit masks of the servers that granted and denied their vote.
     pub(super) votes: (u16, u16),
-    /// What a leader keeps besides.
     pub(super) lead: Option<Box<Leadership>>,
     pub(super) detector: Detector,
     pub(super) tally: Tally,
     unsaved: Unsaved,
-    /// Role, term and suspicions as the last record said.
+    /// Role, term and suspects as of the last `state` record.
     shown: Option<(Standing, Term, u16)>,
-    /// For how long there was no leader before it was elected, until a record says so.
+    /// Time without a leader before this server's election. Cleared once it is recorded.
     pub(super) elected_us: Option<u64>,
-    /// What a leader has overwritten here lately: for the picture of the logs alone.
+    /// Entries recently overwritten by a leader. Used only by the log panel.
     pub(super) gone: Vec<(Index, Term)>,
-    /// What clients are told when the step's entries are applied.
+    /// Replies to send once this step's entries are applied.
     pub(super) answers: requests::Answers,
 }
 
-/// What memory knows and the disk does not yet.
+/// Changes not yet written to disk.
 #[derive(Clone, Debug, Default)]
 struct Unsaved {
     vote: bool,
     from: Option<Index>,
 }
 
-/// What a handler reads besides the server.
+/// The read-only context of a step.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct At<'a> {
     pub(super) ctx: &'a Ctx,
@@ -79,7 +78,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         Some(snapshot) => (snapshot.index, snapshot.machine.clone()),
         None => (0, Locks::default()),
     };
-    // The commit index is in memory only: what an exercise gives is known at the very start, and not after a crash.
+    // The commit index is volatile, so an exercise's initial value applies only at time 0, not after a crash.
     let start_commit = if out.now_us() == 0 { ctx.setup.start[usize::from(me)].commit } else { 0 };
     let mut server = Server {
         term: disk.term,
@@ -160,7 +159,7 @@ fn on_message(at: At<'_>, server: &mut Server, from: NodeId, message: &Message, 
 }
 
 impl Server {
-    /// Figure 2, "all servers": whoever sees a higher term becomes a follower in it.
+    /// Becomes a follower, adopting `term` if it is higher (Figure 2, "all servers").
     pub(super) fn become_follower(&mut self, at: At<'_>, term: Term, out: &mut Effects) {
         if term > self.term {
             (self.term, self.voted_for) = (term, None);
@@ -188,19 +187,19 @@ impl Server {
         self.vote_for(me);
     }
 
-    /// The log is another one from an index on.
+    /// Marks the log as unsaved starting at `from`.
     pub(super) fn log_changed(&mut self, from: Index) {
         self.unsaved.from = Some(self.unsaved.from.map_or(from, |known| known.min(from)));
     }
 
-    /// Keeps in mind what stood where a log is another one now, as long as it is news.
+    /// Saves the entries overwritten starting at `from` for display, and discards outdated ones.
     pub(super) fn remember_gone(&mut self, behind: Vec<(Index, Term)>, from: Index) {
         let commit = self.commit;
         self.gone.retain(|(index, _)| *index < from && *index + GONE_MAX > commit);
         self.gone.extend(behind.into_iter().filter(|(index, _)| *index >= from).take(GONE_MAX as usize));
     }
 
-    /// Writes what is not on disk yet (Figure 2: before responding to RPCs), and shows what has changed.
+    /// Persists unsaved changes (Figure 2: "before responding to RPCs") and records any status change.
     pub(super) fn save(&mut self, at: At<'_>, out: &mut Effects) {
         let unsaved = std::mem::take(&mut self.unsaved);
         if unsaved.vote || unsaved.from.is_some() {
@@ -215,7 +214,7 @@ impl Server {
         self.show(out);
     }
 
-    /// A record of kind `persist`, with the write that it tells of.
+    /// Emits a disk write and its `persist` record.
     fn persist(
         &mut self,
         at: At<'_>,
@@ -233,7 +232,7 @@ impl Server {
         out.persist(Note::Saved(Box::new(saved)), write);
     }
 
-    /// Writes a snapshot, taken here or come from the leader.
+    /// Persists a snapshot. `installed` is true if it came from the leader.
     pub(super) fn save_snapshot(&mut self, at: At<'_>, snapshot: &Rc<Snapshot>, installed: bool, out: &mut Effects) {
         self.save(at, out);
         let (index, term) = (snapshot.index, snapshot.term);
@@ -251,7 +250,7 @@ impl Server {
         self.persist(at, log, from, rest, Some((index, term, installed)), out);
     }
 
-    /// A record of kind `state` where role, term or suspicions are others than it last said.
+    /// Emits a `state` record if the role, term or suspects have changed.
     fn show(&mut self, out: &mut Effects) {
         let now = (self.role, self.term, self.detector.mask());
         if self.shown == Some(now) {
@@ -270,7 +269,7 @@ impl Server {
         out.state(Note::Stands(Box::new(stands)));
     }
 
-    /// Sends to a server or a client, after what was promised is on disk.
+    /// Persists unsaved changes, then sends a message.
     pub(super) fn send(&mut self, at: At<'_>, to: NodeId, message: Message, out: &mut Effects) {
         self.save(at, out);
         if at.ctx.setup.servers.has(to) && !matches!(message, Message::Vote { .. } | Message::AppendReply { .. }) {
@@ -279,14 +278,14 @@ impl Server {
         out.send(to, message);
     }
 
-    /// Applies what is committed, in order (§5.3), and tells the clients if it leads.
+    /// Applies committed entries in order (§5.3). A leader also replies to the clients.
     pub(super) fn apply_committed(&mut self, at: At<'_>, out: &mut Effects) {
         let before = self.applied;
         if self.applied < self.commit {
             self.save(at, out);
         }
         while self.applied < self.commit {
-            // Only a server that is broken on purpose has thrown away what it knows to be committed.
+            // A committed entry can be missing only if the protocol is broken on purpose.
             let Some(entry) = self.log.entry(self.applied + 1).cloned() else { break };
             self.applied += 1;
             let done = self.machine.apply(&at.ctx.setup.rules, self.applied, &entry.command);
@@ -304,7 +303,7 @@ impl Server {
             };
             out.deliver(Note::Applied(Box::new(entry)), None);
         }
-        // Leases first: every answer says up to when they are renewed.
+        // Renew leases first, because every reply reports the latest renewal.
         let ready = read_index::confirm(at, self);
         let told = requests::send_answers(at, self, out);
         read_index::answer(at, self, &ready, &told, out);

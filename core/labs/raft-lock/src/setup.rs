@@ -1,4 +1,4 @@
-//! Settings, processes, and requests from checked fields.
+//! Builds settings, processes and requests from validated fields.
 
 mod start;
 
@@ -14,9 +14,9 @@ use lightcone_trace::NodeId;
 use start::Start;
 use std::rc::Rc;
 
-/// Most locks of one piece of work.
+/// Maximum number of locks in one `Work` job.
 const WORK_LOCKS_MAX: usize = 8;
-/// What made-up requests are about: few, so that they meet.
+/// Lock names for random requests. There are few, so that requests conflict.
 const MADE_UP: [&str; 4] = ["a", "b", "c", "d"];
 
 /// Settings. Times are in microseconds.
@@ -37,7 +37,7 @@ pub struct Setup {
     pub(super) rules: Rules,
     pub(super) lax: Lax,
     pub(super) broken: Broken,
-    /// How the servers are at the start.
+    /// Initial state of each server.
     pub(super) start: Vec<Start>,
 }
 
@@ -144,13 +144,13 @@ pub(super) fn request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Re
     Ok(Request::Client(job, via))
 }
 
-/// A list of names of locks.
+/// Parses a list of lock names.
 fn names(payload: &Payload) -> Result<Rc<[Rc<str>]>, InputError> {
     let doc = Doc::parse(payload.json())?;
     let mut names: Vec<Rc<str>> = Vec::new();
     for item in doc.list()? {
         let name: Rc<str> = item.string()?.into();
-        // Whoever names a lock twice wants it once.
+        // Ignore duplicates.
         if !names.contains(&name) {
             names.push(name);
         }
@@ -161,20 +161,20 @@ fn names(payload: &Payload) -> Result<Rc<[Rc<str>]>, InputError> {
     Ok(names.into())
 }
 
-/// Values of made-up requests.
+/// Generates an argument for a random request.
 pub(super) fn random_argument(param: &'static str, bits: u64) -> Option<Value> {
     let name = |n: u64| MADE_UP[(n % MADE_UP.len() as u64) as usize];
     match param {
         "resource_id" => Some(Value::Text(name(bits).into())),
         "resource_ids" => {
-            // One to three different ones: a start and a step that is prime to the number of names.
+            // One to three names. They are distinct because the step is coprime to the number of names.
             let count = 1 + (bits >> 8) % 3;
             let (start, step) = (bits >> 16, if bits & 16 == 0 { 1 } else { 3 });
             let list =
                 lightcone_base::json::list((0..count).map(|i| lightcone_base::json::quote(name(start % 4 + i * step))));
             Payload::from_json(&list).ok().map(Value::Json)
         }
-        // One of three shares, so that queues of both kinds come about.
+        // One request in three is shared, so that queues contain both modes.
         "lock_type" => Some(Value::Text(if bits.is_multiple_of(3) { "shared" } else { "exclusive" }.into())),
         "for_ms" => Some(Value::Int(1_000 + bits % 40_000)),
         "via" => Some(Value::Text("any".into())),

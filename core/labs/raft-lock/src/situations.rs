@@ -1,4 +1,4 @@
-//! Situations that a person can bring about with one click, and what the settings lead to (§5.6).
+//! One-click situations, and a prediction of how the timing settings will behave (§5.6).
 
 use super::views::server_of;
 use super::{Ctx, Setup, Standing};
@@ -10,14 +10,14 @@ use lightcone_trace::{Act, NodeId};
 
 type Saw<'a> = Seen<'a, super::RaftLock>;
 
-/// The timer that makes a server stand for election.
+/// The name of the election timer.
 const ELECTION: &str = "election";
-/// §5.6 wants the broadcast time an order of magnitude below the election timeout.
+/// §5.6 requires the broadcast time to be an order of magnitude below the election timeout.
 const MAGNITUDE: u64 = 10;
-/// False alarms that come less often than this are rare, in microseconds.
+/// False alarms count as rare if they are at least this far apart on average.
 const RARE_US: u64 = 60_000_000;
 
-/// Situations worth having, at this moment.
+/// The situations offered in the current state.
 pub(super) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     let servers = &seen[..ctx.setup.servers.count()];
     let up = || servers.iter().enumerate().filter_map(|(i, seen)| Some((i as NodeId, server_of(seen)?)));
@@ -83,7 +83,8 @@ fn around(us: u64) -> String {
     format!("{} ms", millis_text(rounded))
 }
 
-/// Microseconds between two false alarms of one follower: so many heartbeats in a row must get lost.
+/// Mean time between a follower's false alarms, each caused by `fit` lost heartbeats in a row. `None` if there are
+/// none.
 fn false_alarm_us(heartbeat_us: u64, fit: u64, loss_ppm: u32) -> Option<u64> {
     let mut every_us = heartbeat_us;
     for _ in 0..fit {
@@ -92,11 +93,11 @@ fn false_alarm_us(heartbeat_us: u64, fit: u64, loss_ppm: u32) -> Option<u64> {
     Some(every_us)
 }
 
-/// What the settings lead to: the timing requirement of §5.6, in numbers.
+/// Evaluates the timing requirement of §5.6 for these settings.
 pub(super) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     let (least, mean, slow) = (rule.delay.least_us(), rule.delay.mean_us(), rule.delay.slow_us());
     let (soonest, latest) = setup.election_us;
-    // How many heartbeats a follower has surely been sent, and should have got, before it loses patience.
+    // The number of heartbeats that should arrive within the shortest election timeout.
     let fit = soonest.saturating_sub(slow - least) / setup.heartbeat_us;
     let alarm_us = false_alarm_us(setup.heartbeat_us, fit, rule.loss_ppm);
     let mut numbers = vec![

@@ -7,17 +7,17 @@ use lightcone_tables::{
     Phases, Rule, Step, Switch, Takes, TimerSpec,
 };
 
-/// Most clients: one for each letter.
+/// Clients are named by letter.
 const CLIENTS_MAX: u64 = 26;
-/// Longest time of periodic traffic, in microseconds: after 3 s without news a settled system is judged.
+/// Maximum period of routine traffic. It must be below 3 s, the time without progress after which liveness is checked.
 const PERIOD_US_MAX: u64 = 1_000_000;
-/// Longest election timeout, in microseconds: two in a row are shorter than those 3 s.
+/// Maximum election timeout. Two in a row must fit into the 3 s before liveness is checked.
 const ELECTION_US_MAX: u64 = 1_400_000;
-/// Longest lease and longest piece of work, in microseconds.
+/// Maximum length of a lease or of a job's hold phase.
 const PATIENCE_US_MAX: u64 = 60_000_000;
-/// Longest wait before a deadlock is taken for one, in microseconds: shorter than those 3 s.
+/// Maximum wait before a deadlock is assumed. It must be below the 3 s before liveness is checked.
 const WAIT_US_MAX: u64 = 2_000_000;
-/// Longest name of a lock, in bytes: a row's head.
+/// Maximum length of a lock name, which is shown as a row heading.
 const NAME_BYTES_MAX: usize = 100;
 
 const fn millis(name: &'static str, max_us: u64, default: &'static str, says: &'static str) -> Param {
@@ -128,7 +128,7 @@ static OPERATIONS: [Operation; 6] = [
     Operation { name: "metrics", at: &["server"], args: &[], says: "The server's own numbers." },
 ];
 
-/// A form that a client performs, asking the server in the line first.
+/// An HTTP request that a client performs, starting with the server that the request addresses.
 const fn form(method: &'static str, path: &'static str, operation: &'static str) -> HttpForm {
     let performer = Performer::Client { role: "client", key: "client_id" };
     HttpForm { method, path, at: &["server"], operation, asked: Some("via"), performer, query: &[], body: &[] }
@@ -293,7 +293,7 @@ const fn step(scenario: &'static str, at_us: u64, name: &'static str, says: &'st
     Step { scenario, at_us, name, says }
 }
 
-/// Figure 8 as the paper tells it. Terms differ from the paper's: there the first leader's is 2.
+/// The steps of Figure 8. The first leader's term is 1 here and 2 in the paper.
 static STEPS: [Step; 6] = [
     step("figure-8", 65_000, "(a)", "S1 leads in term 1, and its entry is on S1 and S2 alone: two of five."),
     step(
@@ -328,7 +328,7 @@ static STEPS: [Step; 6] = [
     ),
 ];
 
-/// What it means that a timer runs out.
+/// Explanations of each timeout.
 static TIMERS: [TimerSpec; 8] = [
     TimerSpec::new(
         "election",

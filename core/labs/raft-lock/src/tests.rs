@@ -1,4 +1,4 @@
-//! Tests beside the protocol: facts with known answers, dialogues, numbers of messages.
+//! Protocol tests: known-answer cases, golden dialogues and message counts.
 
 mod facts;
 mod golden;

@@ -1,4 +1,4 @@
-//! What is to be seen: fields, bands and the lab's panels.
+//! Process fields, lane bands and panels.
 
 pub(super) mod charts;
 mod locks;
@@ -34,7 +34,7 @@ fn name_or(ctx: &Ctx, node: Option<NodeId>) -> String {
     node.map_or_else(|| "–".into(), |node| ctx.name(node).into())
 }
 
-/// What a job is, in a few words.
+/// A short description of a job.
 pub(super) fn job_text(job: &Job) -> String {
     match job {
         Job::Acquire(resource, mode) => format!("acquire {} {}", shorten(resource), mode.name()),
@@ -46,12 +46,11 @@ pub(super) fn job_text(job: &Job) -> String {
     }
 }
 
-/// How often something is held, where that is more than once.
+/// A suffix such as ` ×2` for a lock acquired more than once.
 fn times(count: u32) -> String {
     if count > 1 { format!(" ×{count}") } else { String::new() }
 }
 
-/// Named values of a process.
 pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
     if let Some(client) = client_of(seen) {
         let held: Vec<String> = client
@@ -114,7 +113,6 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
     Some(Band { word: server.role.name(), number: Some(server.term), tone, ..Band::default() })
 }
 
-/// The lab's panels.
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     let servers = &seen[..ctx.setup.servers.count()];
     vec![
@@ -126,7 +124,7 @@ pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     ]
 }
 
-/// The server that has applied most: what it says of the locks is the newest that there is.
+/// The server with the highest applied index, and therefore the latest lock table.
 fn newest<'a>(servers: &'a [Saw<'_>]) -> Option<&'a Server> {
     servers.iter().filter_map(server_of).max_by_key(|server| server.applied)
 }

@@ -1,4 +1,4 @@
-//! Why an event turned out as it did: the rule, and where the literature says so.
+//! Explanations of events, with references to the literature.
 
 use super::locks::{Change, Outcome, Policy};
 use super::note::Became;
@@ -10,7 +10,7 @@ use lightcone_trace::NodeId;
 
 type Why = Option<(String, &'static str)>;
 
-/// Why an event turned out as it did.
+/// Explains an event and cites the source.
 pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Why {
     let name = ctx.name(node);
     match note {
@@ -185,7 +185,7 @@ fn stands(name: &str, stands: &Stands) -> (String, &'static str) {
     }
 }
 
-/// What an entry comes to that changes nobody's place: a command that counts, or one that has been applied before.
+/// Explains an entry that changes no holder or queue, such as a re-entrant or duplicate command.
 fn told(client: &str, outcome: Outcome) -> String {
     match outcome {
         Outcome::Registered => String::new(),

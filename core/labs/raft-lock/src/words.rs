@@ -1,4 +1,4 @@
-//! Events in words: labels and `data`.
+//! Labels and `data` of events.
 
 use super::client::Job;
 use super::locks::{Effect, Locks, Outcome};
@@ -12,7 +12,7 @@ use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_kit::words::short_name;
 use lightcone_trace::{Kind, NodeId};
 
-/// The word for an outcome, as in the trace format.
+/// The outcome's name in the trace format.
 pub(super) const fn outcome_name(outcome: Outcome) -> &'static str {
     match outcome {
         Outcome::Granted(_) => "granted",
@@ -25,7 +25,7 @@ pub(super) const fn outcome_name(outcome: Outcome) -> &'static str {
     }
 }
 
-/// A process by its name, or `null`.
+/// A process's name as JSON, or `null`.
 fn node_json(ctx: &Ctx, node: Option<NodeId>) -> String {
     node.map_or_else(|| "null".into(), |node| quote(ctx.name(node)))
 }
@@ -34,7 +34,7 @@ fn pairs_json(pairs: impl IntoIterator<Item = (Index, Term)>) -> String {
     list(pairs.into_iter().map(|(index, term)| format!("[{index},{term}]")))
 }
 
-/// A command in a few words.
+/// A short description of a command.
 pub(super) fn command_text(ctx: &Ctx, command: &Command) -> String {
     let name = |call: &Call| ctx.name(call.client).to_string();
     match command {
@@ -113,7 +113,7 @@ fn table_json(ctx: &Ctx, locks: &Locks) -> String {
     }))
 }
 
-/// The sort of a message: what looks alike, and may be hidden together.
+/// The message's kind. Messages of one kind are styled and hidden together.
 pub(super) fn sort(message: &Message) -> &'static str {
     match message {
         Message::RequestVote { .. } | Message::TimeoutNow { .. } => "vote request",
@@ -190,7 +190,7 @@ fn append_label(term: Term, prev_index: Index, entries: &[Entry]) -> String {
     }
 }
 
-/// What every answer of a leader says besides.
+/// Writes the session status from a leader's reply to `data`.
 fn told_data(told: &Told, data: &mut JsonObject) {
     data.int("applied", told.index);
     if let Some(holds) = &told.holds {
@@ -266,7 +266,7 @@ fn client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String
     }
 }
 
-/// `data` and a better label of a record with a note.
+/// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
 pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
     match note {
         Note::Nothing | Note::Led { .. } => None,

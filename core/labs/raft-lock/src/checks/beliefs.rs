@@ -1,4 +1,4 @@
-//! What clients believe to hold, against each other and against the state machine.
+//! Compares the locks that clients think they hold with each other and with the state machine.
 
 use super::super::client::Held;
 use super::super::locks::Change;
@@ -11,25 +11,25 @@ use lightcone_trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// What one client believes to hold.
+/// The locks that one client thinks it holds.
 #[derive(Clone, Debug, Default)]
 struct Belief {
     held: Vec<(Rc<str>, Held)>,
-    /// The record since which it believes that.
+    /// The record that last changed `held`.
     since: RecordId,
-    /// It sleeps, and its clock stands still: until it does something again it cannot know better.
+    /// The client was paused and has not taken a step since, so it cannot have noticed an expired lease.
     asleep: bool,
 }
 
-/// At no instant do two clients hold, by their own belief, what excludes each other.
+/// No two clients think they hold conflicting locks at the same time.
 ///
-/// Two are excused, for neither can know: who is paused, and whose transaction was aborted and who has not heard of it yet. The
-/// one is what fencing tokens are for; the other is the price of taking locks away, and [`News`] holds that he hears of it.
+/// Two kinds of clients are exempt because they cannot know better: paused clients, which fencing tokens guard against,
+/// and clients not yet told that their transaction was aborted. [`News`] checks that they eventually find out.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Beliefs {
     stream: Stream,
     of: BTreeMap<NodeId, Belief>,
-    /// Tokens of grants that an abort has ended.
+    /// Tokens of grants revoked by an abort.
     aborted: BTreeSet<u32>,
 }
 
@@ -93,7 +93,7 @@ impl Check<RaftLock> for Beliefs {
     }
 }
 
-/// In the end each client believes what the state machine says.
+/// Once the run has settled, the state machine confirms every lock that a client thinks it holds.
 #[derive(Clone, Debug, Default)]
 pub(super) struct News {
     stream: Stream,
@@ -106,7 +106,7 @@ impl Check<RaftLock> for News {
     }
 
     fn settled(&mut self, watch: &Watching<'_>, seen: &[Seen<'_, RaftLock>]) -> Option<Broken> {
-        // Without a no-op nobody may know yet what was committed before all have restarted.
+        // Without a no-op, the commit index may still be unknown after all servers have restarted.
         let machine = &newest(seen).filter(|server| server.applied >= self.stream.0)?.machine;
         for (node, client) in (0..).zip(seen).filter_map(|(node, seen)| Some((node, client(seen)?))) {
             let truth = machine.tokens(node, client.session());

@@ -26,7 +26,7 @@ impl Check<RaftLock> for ElectionSafety {
     }
 }
 
-/// A server votes for one candidate in a term, as those hear it whom it tells.
+/// A server votes for at most one candidate per term, judging by the messages it sends.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneVote(BTreeMap<(NodeId, Term), (NodeId, RecordId)>);
 
@@ -55,7 +55,7 @@ impl Check<RaftLock> for OneVote {
     }
 }
 
-/// A server's term never falls.
+/// A server's term never decreases.
 #[derive(Clone, Debug)]
 pub(super) struct TermMonotonic(Vec<(Term, RecordId)>);
 

@@ -1,4 +1,4 @@
-//! Locks: exclusion, commands that act once, reads, aborts, and grants that clients know of.
+//! Checks for locks: mutual exclusion, exactly-once commands, reads, aborts and durability of grants.
 
 use super::super::locks::{Change, Effect, Mode, Outcome, Policy};
 use super::super::{Answer, Command, Ctx, Index, Message, Note, RaftLock};
@@ -11,7 +11,7 @@ use lightcone_trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Who holds exclusive holds alone, until a release of that very grant, an abort or the end of a lease.
+/// An exclusive lock has no other holder until that grant is released, aborted or expired.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LockExclusion {
     stream: Stream,
@@ -23,7 +23,7 @@ impl LockExclusion {
         let Effect { client: who, serial, token, ref resource, .. } = *effect;
         match effect.change {
             Change::Queued => {}
-            // A release ends what was granted before it was asked for, not what came later.
+            // A release ends only grants that were requested before it.
             Change::Released => self.locks.release(resource, who, serial),
             Change::Aborted | Change::Expired if token > 0 => self.locks.release(resource, who, u32::MAX),
             Change::Aborted | Change::Expired => {}
@@ -61,11 +61,11 @@ impl Check<RaftLock> for LockExclusion {
     }
 }
 
-/// A command of a client acts once, and none after a later one of the same client has acted.
+/// A command takes effect at most once, and never after a later command from the same client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExactlyOnce {
     stream: Stream,
-    /// The last command of each client that acted, and the record of that.
+    /// Serial number and record of each client's last command that took effect.
     acted: BTreeMap<NodeId, (u32, RecordId)>,
 }
 
@@ -88,10 +88,10 @@ impl Check<RaftLock> for ExactlyOnce {
     }
 }
 
-/// A read of the lock table comes from no time before it was asked for.
+/// A read of the lock table reflects all entries committed before it was requested.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReadLinearizable {
-    /// The highest commit index that any server knew, by the record from which on it was so.
+    /// Each increase of the highest commit index on any server, with its record.
     commits: lightcone_base::log::Log<(RecordId, Index)>,
 }
 
@@ -126,7 +126,7 @@ impl Check<RaftLock> for ReadLinearizable {
     }
 }
 
-/// Nobody is aborted without a reason: a circle of which he is the youngest, or what the policy says.
+/// A client is aborted only if the deadlock policy requires it, for example as the youngest member of a cycle.
 #[derive(Clone, Debug)]
 pub(super) struct NoNeedlessAbort {
     stream: Stream,
@@ -183,17 +183,17 @@ struct Given {
     client: NodeId,
     resource: Rc<str>,
     serial: u32,
-    /// The record in which the client heard of it.
+    /// The record in which the client learned of the grant.
     told: Option<RecordId>,
 }
 
-/// What a client was told that it has, it has until it gives it back, is aborted, or its lease ends.
+/// A grant reported to a client lasts until the client releases it, is aborted or loses its lease.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GrantsSurvive {
     stream: Stream,
     /// Grants that have not ended, by token.
     given: BTreeMap<u32, Given>,
-    /// The last token of the stream: a higher one was never given.
+    /// The highest token issued so far.
     last: u32,
 }
 
@@ -203,7 +203,7 @@ impl GrantsSurvive {
             Change::Granted => {
                 let (client, serial) = (effect.client, effect.serial);
                 let resource = Rc::clone(&effect.resource);
-                // An upgrade takes the place of the lock that was shared.
+                // An upgrade replaces the shared grant.
                 self.given.retain(|_, g| g.client != client || g.resource != resource);
                 self.given.insert(effect.token, Given { client, resource, serial, told: None });
                 self.last = self.last.max(effect.token);
@@ -254,7 +254,7 @@ impl Check<RaftLock> for GrantsSurvive {
     }
 
     fn settled(&mut self, watch: &Watching<'_>, seen: &[Seen<'_, RaftLock>]) -> Option<Broken> {
-        // Without a no-op nobody may know yet what was committed before all have restarted.
+        // Without a no-op, the commit index may still be unknown after all servers have restarted.
         let machine = &super::settled::newest(seen).filter(|server| server.applied >= self.stream.0)?.machine;
         let kept = |token: &u32, given: &Given| {
             machine.resources.get(&given.resource).is_some_and(|l| l.holders.iter().any(|h| h.token == *token))

@@ -1,4 +1,4 @@
-//! Logs, what is committed, and what is applied.
+//! Checks for logs, commits and applied entries.
 
 use super::super::locks::Effect;
 use super::super::log::{Entry, Log};
@@ -9,7 +9,7 @@ use lightcone_protocol::{Broken, Check, Seen};
 use lightcone_trace::{Kind, NodeId, Record, RecordId};
 use std::rc::Rc;
 
-/// The logs as they are on disk, from what was written.
+/// Each server's log on disk, reconstructed from its writes.
 #[derive(Clone, Debug)]
 struct Disks(Vec<Log>);
 
@@ -33,7 +33,7 @@ impl Disks {
         let log = &mut self.0[usize::from(node)];
         match saved.snapshot {
             Some((index, term, true)) => log.install(index, term),
-            // What a server cuts off itself stays known here.
+            // The check keeps entries that the server compacts into its own snapshot.
             Some((_, _, false)) => return,
             None => {}
         }
@@ -44,7 +44,7 @@ impl Disks {
     }
 }
 
-/// Who leads in which term, as the servers say.
+/// The role and term that each server last reported.
 #[derive(Clone, Debug)]
 struct Roles(Vec<(Standing, Term)>);
 
@@ -97,7 +97,7 @@ impl Check<RaftLock> for LeaderAppendOnly {
         let last = self.disks.of(record.node).last_index();
         self.disks.write(record.node, saved);
         let term = self.roles.leads(record.node)?;
-        // A write in a higher term is that of a leader which has just stepped down.
+        // A write in a higher term means that the leader has just stepped down.
         if saved.from > last || saved.snapshot.is_some() || saved.term != Some(term) {
             return None;
         }
@@ -108,7 +108,7 @@ impl Check<RaftLock> for LeaderAppendOnly {
     }
 }
 
-/// Logs with the same term at an index are the same up to there.
+/// If two logs have the same term at an index, they are identical up to that index.
 #[derive(Clone, Debug)]
 pub(super) struct LogMatching {
     disks: Disks,
@@ -120,7 +120,8 @@ impl LogMatching {
         LogMatching { disks: Disks::new(ctx), last: vec![0; ctx.setup.servers.count()] }
     }
 
-    /// Holds entries of one log against another's: where an entry is the same, so must be the one before, and so on back.
+    /// Compares two logs starting at `from`: entries with the same term must have the same command and the same
+    /// preceding term. Returns `other` and the index of the first mismatch.
     fn pair(&self, node: NodeId, other: NodeId, from: Index) -> Option<(NodeId, Index)> {
         let (mine, theirs) = (self.disks.of(node), self.disks.of(other));
         for index in from.max(1)..=mine.last_index().min(theirs.last_index()) {
@@ -140,7 +141,7 @@ impl LogMatching {
         None
     }
 
-    /// Holds what was written against all other logs.
+    /// Compares a server's log with all others, starting at `from`.
     fn differs(&self, node: NodeId, from: Index) -> Option<(NodeId, Index)> {
         let others = (0..self.disks.0.len() as NodeId).filter(|other| *other != node);
         others.into_iter().find_map(|other| self.pair(node, other, from))
@@ -157,7 +158,7 @@ impl LogMatching {
         Broken { explain, events }
     }
 
-    /// Holds all logs against each other, whole.
+    /// Compares all pairs of logs in full.
     fn all(&self, watch: &Watching<'_>) -> Option<Broken> {
         let servers = self.disks.0.len() as NodeId;
         let pairs = (0..servers).flat_map(|one| (one + 1..servers).map(move |two| (one, two)));
@@ -191,15 +192,17 @@ impl Check<RaftLock> for LogMatching {
     }
 }
 
-/// What is committed is in the logs of all later leaders, and none of them takes it from a log. A leader from before may still do so: its
-/// messages can be under way, and a server that takes them in has not counted for the majority.
+/// Every later leader has all committed entries and never removes one from any log.
+///
+/// A delayed message from an earlier leader may still remove one, but only on a server that was not part of the
+/// majority.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderCompleteness {
     disks: Disks,
     roles: Roles,
-    /// What was applied somewhere, with the term of the server that did so first, and the record of that.
+    /// For each applied entry: its term, the term of the first server to apply it, and the record of that event.
     committed: lightcone_base::log::Log<(Term, Term, RecordId)>,
-    /// For each server in which term it was found to lack nothing, and up to where.
+    /// For each server: the term in which its log was last verified, and up to which index.
     whole: Vec<(Term, Index)>,
 }
 
@@ -209,7 +212,7 @@ impl LeaderCompleteness {
         LeaderCompleteness { disks: Disks::new(ctx), roles: Roles::new(ctx), committed, whole }
     }
 
-    /// The first committed entry from an index on that a log lacks, of those committed in an earlier term.
+    /// The first entry after `from` that was committed before `term` and is missing from `log`.
     fn lacks(&self, log: &Log, term: Term, from: Index) -> Option<(Index, RecordId)> {
         let from = from.max(log.base());
         self.committed.iter_from(from as usize).zip(from + 1..).find_map(|((entry_term, in_term, when), index)| {
@@ -217,7 +220,7 @@ impl LeaderCompleteness {
         })
     }
 
-    /// Looks at what a leader has, behind what is known to be whole.
+    /// If `node` is a leader, checks the part of its log that is not verified yet.
     fn leader(&mut self, watch: &Watching<'_>, id: RecordId, node: NodeId) -> Option<Broken> {
         let term = self.roles.leads(node)?;
         let (in_term, until) = self.whole[usize::from(node)];
@@ -238,7 +241,7 @@ impl LeaderCompleteness {
         (0..self.disks.0.len() as NodeId).find_map(|node| self.leader(watch, id, node))
     }
 
-    /// Whether a write takes an entry from a log that had it, and that was committed in its term or before.
+    /// Applies a write. Returns the first entry it removes that was committed in the server's term or earlier.
     fn erased(&mut self, node: NodeId, saved: &Saved) -> Option<(Index, RecordId)> {
         let last = self.disks.of(node).last_index().min(self.committed.len() as Index);
         let now = saved.term.unwrap_or(self.roles.0[usize::from(node)].1);
@@ -287,7 +290,7 @@ impl Check<RaftLock> for LeaderCompleteness {
     }
 }
 
-/// What is applied at an index, and what it does: the same for all.
+/// An applied entry and its effects, which must be the same on all servers.
 type Deed = (Entry, Rc<[Effect]>);
 
 pub(super) fn deed(watch: &Watching<'_>, record: &Record) -> Option<(Place, Deed)> {
@@ -304,7 +307,7 @@ pub(super) fn other_deed(watch: &Watching<'_>, place: usize, first: (NodeId, &De
     )
 }
 
-/// A leader calls committed by counting only what is of its own term.
+/// A leader commits by counting replicas only for entries of its own term.
 #[derive(Clone, Debug)]
 pub(super) struct CommitCurrentTerm {
     disks: Disks,
@@ -345,7 +348,7 @@ impl Check<RaftLock> for CommitCurrentTerm {
     }
 }
 
-/// Within a life the commit index never falls, and entries are applied one after the other.
+/// Between restarts, the commit index never decreases and entries are applied consecutively.
 #[derive(Clone, Debug)]
 pub(super) struct CommitMonotonic {
     /// Commit index and last applied index of each server.
@@ -357,7 +360,7 @@ impl CommitMonotonic {
         CommitMonotonic { known: vec![(0, 0); servers] }
     }
 
-    /// What a record says of commit and applied indices.
+    /// The commit index and applied index that a record reports. Boots and installed snapshots reset the baseline.
     fn says(&mut self, watch: &Watching<'_>, record: &Record) -> Option<(Index, Option<Index>)> {
         let known = self.known.get_mut(usize::from(record.node))?;
         match (record.kind, watch.history.note(record)?) {

@@ -1,4 +1,4 @@
-//! The lock table as the effects of the applied entries tell of it, and a wait-for graph made without the lab's own.
+//! An independent model of the lock table and the wait-for graph, built from the effects of applied entries.
 
 use super::super::locks::{Change, Effect, Mode};
 use super::super::{Command, Index};
@@ -6,14 +6,13 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Somebody with a lock, or before one.
+/// A holder or a waiter.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Claim {
     pub(super) client: NodeId,
     pub(super) mode: Mode,
 }
 
-/// A lock: holders, and who waits, in order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lock {
     pub(super) holders: Vec<Claim>,
@@ -32,7 +31,7 @@ fn clash(one: Mode, two: Mode) -> bool {
 }
 
 impl Model {
-    /// An entry begins: an acquire of a client that holds and awaits nothing opens a transaction.
+    /// Call before applying an entry's effects. An acquire starts a transaction if its client has no claims.
     pub(super) fn begin(&mut self, index: Index, command: &Command) {
         if let Command::Acquire { call, .. } = command
             && !self.locks.values().any(|l| l.holders.iter().chain(&l.queue).any(|c| c.client == call.client))
@@ -71,18 +70,18 @@ impl Model {
         }
     }
 
-    /// For whom a request waits, or would wait at the end of the queue.
+    /// The clients that block a request. A request not yet queued is treated as the last in the queue.
     pub(super) fn blockers(&self, resource: &str, client: NodeId, mode: Mode) -> BTreeSet<NodeId> {
         let Some(lock) = self.locks.get(resource) else { return BTreeSet::new() };
         let place = lock.queue.iter().position(|w| w.client == client).unwrap_or(lock.queue.len());
-        // Who holds the lock already goes before all who do not.
+        // Upgrades go ahead of all other waiters.
         let holds = |client| lock.holders.iter().any(|h| h.client == client);
         let before = lock.queue[..place].iter().filter(|w| !holds(client) || holds(w.client));
         let claims = lock.holders.iter().chain(before);
         claims.filter(|c| c.client != client && clash(c.mode, mode)).map(|c| c.client).collect()
     }
 
-    /// Who waits for whom.
+    /// The wait-for graph.
     pub(super) fn graph(&self) -> BTreeMap<NodeId, BTreeSet<NodeId>> {
         let mut graph: BTreeMap<NodeId, BTreeSet<NodeId>> = BTreeMap::new();
         for (resource, lock) in &self.locks {
@@ -93,7 +92,7 @@ impl Model {
         graph
     }
 
-    /// Whether a client waits for itself, by way of clients whose transactions are at most as young as the given age.
+    /// Whether `client` is in a cycle whose other transactions all started at or before index `youngest`.
     pub(super) fn waits_for_itself(&self, client: NodeId, youngest: Index) -> bool {
         let graph = self.graph();
         let mut reached = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! What must hold when faults have ended and nothing moves any more.
+//! Liveness checks, run once all faults have ended and the system is idle.
 
 use super::super::server::{Server, read_index};
 use super::super::{Client, Ctx, RaftLock, Role, Standing};
@@ -25,7 +25,7 @@ pub(super) fn client<'a>(seen: &Saw<'a>) -> Option<&'a Client> {
     }
 }
 
-/// The server that has applied most.
+/// The server with the highest applied index.
 pub(super) fn newest<'a>(seen: &[Saw<'a>]) -> Option<&'a Server> {
     seen.iter().filter_map(server).max_by_key(|server| server.applied)
 }
@@ -61,7 +61,7 @@ impl Check<RaftLock> for NoOrphanLock {
     }
 }
 
-/// In the end nobody waits for himself.
+/// Once the run has settled, the wait-for graph has no cycle.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NoDeadlock {
     stream: Stream,
@@ -98,7 +98,7 @@ impl Check<RaftLock> for NoDeadlock {
     }
 }
 
-/// In the end there is a leader, all have applied the same, and nobody waits without a reason.
+/// Once the run has settled, there is a leader, all servers have applied the same entries, and no client is stuck.
 #[derive(Clone, Debug)]
 pub(super) struct Stuck;
 
@@ -108,7 +108,7 @@ impl Stuck {
         let Some(leader) = leader(seen) else {
             return Some("In the end nobody leads.".into());
         };
-        // Without a no-op a leader may not commit what earlier terms have left until a command comes.
+        // Without a no-op, a leader cannot commit entries from earlier terms until a command arrives.
         let knows = knows(ctx, leader);
         let open = ctx.setup.noop && leader.commit < leader.log.last_index();
         if open {
@@ -120,7 +120,7 @@ impl Stuck {
                 let (mine, theirs) = (server.applied, leader.applied);
                 return Some(format!("{name} has applied up to {mine}, the leader up to {theirs}."));
             }
-            // A tail that the leader does not have goes only when an entry of its own comes in its place.
+            // A follower's extra entries are removed only when the leader overwrites them with a new entry.
             if server.log.last_index() != leader.log.last_index() && knows {
                 return Some(format!("{name}'s log does not end where the leader's ends."));
             }
@@ -134,7 +134,7 @@ impl Stuck {
     fn clients(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
         let leader = leader(seen)?;
         if !knows(ctx, leader) {
-            // Its table may be an old one. Whoever still asks would have made it commit an entry.
+            // The leader's lock table may be stale, but any pending request should have made it commit an entry.
             let asks = |(i, seen): (usize, &Saw<'_>)| client(seen).filter(|c| c.doing.is_some()).map(|_| i as NodeId);
             let asking = seen.iter().enumerate().find_map(asks)?;
             return Some(format!("{} asks, and the leader has committed nothing in its term.", ctx.name(asking)));
@@ -163,12 +163,12 @@ impl Stuck {
     }
 }
 
-/// Whether a leader knows what is committed: without a no-op only when a command has come.
+/// Whether a leader knows the commit index. Without a no-op, it must first commit a command in its own term.
 fn knows(ctx: &Ctx, leader: &Server) -> bool {
     ctx.setup.noop || leader.log.term_at(leader.commit) == Some(leader.term)
 }
 
-/// Whether somebody whom a client waits for, or whom he waits for, awaits nothing: it is up to him to go on.
+/// Whether `client` waits, directly or indirectly, for a client that is not blocked.
 fn reaches_idle(graph: &super::super::locks::deadlock::Graph, client: NodeId) -> bool {
     let mut seen = BTreeSet::from([client]);
     let mut open = vec![client];

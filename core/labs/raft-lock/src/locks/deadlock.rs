@@ -8,7 +8,7 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// For each client that waits, for whom.
+/// Maps each waiting client to the clients that block it.
 pub(crate) type Graph = BTreeMap<NodeId, BTreeSet<NodeId>>;
 
 /// The graph of a lock table. `holders_only` leaves out the waiters (broken on purpose).
@@ -24,10 +24,10 @@ pub(crate) fn edges(locks: &Locks, holders_only: bool) -> Graph {
     graph
 }
 
-/// Who waits for whom, and because of which lock.
+/// An edge of the graph: waiter, blocker and lock name.
 pub(crate) type Wait = (NodeId, NodeId, Rc<str>);
 
-/// The edges one by one, each with its lock.
+/// All edges of the wait-for graph.
 pub(crate) fn waits(locks: &Locks) -> Vec<Wait> {
     let mut waits = Vec::new();
     for (name, lock) in &locks.resources {
@@ -39,13 +39,13 @@ pub(crate) fn waits(locks: &Locks) -> Vec<Wait> {
     waits
 }
 
-/// A cycle, if there is one: through the newest waiter where one goes through it.
+/// Finds a cycle, preferably one through the `newest` waiter.
 pub(crate) fn cycle(graph: &Graph, newest: NodeId) -> Option<Vec<NodeId>> {
     let others = graph.keys().copied().filter(|c| *c != newest);
     std::iter::once(newest).chain(others).find_map(|start| path_back(graph, start))
 }
 
-/// A way from a client back to itself, depth first.
+/// Finds a path from `start` back to itself by depth-first search.
 fn path_back(graph: &Graph, start: NodeId) -> Option<Vec<NodeId>> {
     let mut seen = BTreeSet::from([start]);
     let mut path = vec![start];

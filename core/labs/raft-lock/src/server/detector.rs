@@ -1,16 +1,16 @@
-//! The failure detector: whom a server suspects, and since when, from the traffic that there is anyway.
+//! The failure detector. It uses existing traffic and sends no messages of its own.
 //!
-//! Followers hear from the leader alone. So a leader judges those who do not answer it, a follower judges its leader by
-//! its election timer, and whom the leader suspects it learns from the appends.
+//! The leader suspects followers that stop replying. A follower suspects the leader when its election timer expires.
+//! Followers do not hear from each other, so they copy the leader's suspects from its appends.
 
 use lightcone_trace::NodeId;
 
-/// What one server thinks of the others.
+/// One server's view of which other servers are alive.
 #[derive(Clone, Debug)]
 pub(crate) struct Detector {
-    /// When each was last heard, in microseconds.
+    /// When each server was last heard from.
     heard_us: Vec<u64>,
-    /// Since when each is suspected.
+    /// When each server became a suspect; `None` if it is not one.
     since_us: Vec<Option<u64>>,
 }
 
@@ -19,7 +19,7 @@ impl Detector {
         Detector { heard_us: vec![now_us; servers], since_us: vec![None; servers] }
     }
 
-    /// Something came from a process: it lives.
+    /// Records a message from a server and clears any suspicion. Ignores clients.
     pub(crate) fn hear(&mut self, from: NodeId, now_us: u64) {
         if let Some(heard_us) = self.heard_us.get_mut(usize::from(from)) {
             *heard_us = now_us;
@@ -31,13 +31,13 @@ impl Detector {
         self.since_us[usize::from(node)].get_or_insert(now_us);
     }
 
-    /// A new leader gives everyone time to answer.
+    /// Clears all suspicions, so that a new leader gives every server time to reply.
     pub(crate) fn start_afresh(&mut self, now_us: u64) {
         self.heard_us.fill(now_us);
         self.since_us.fill(None);
     }
 
-    /// Thinks of the others as the leader does, a bit for each.
+    /// Adopts the leader's bit mask of suspects.
     pub(crate) fn adopt(&mut self, mask: u16, me: NodeId, leader: NodeId, now_us: u64) {
         for (node, since_us) in self.since_us.iter_mut().enumerate() {
             if node == usize::from(me) || node == usize::from(leader) || mask & (1 << node) == 0 {
@@ -48,13 +48,13 @@ impl Detector {
         }
     }
 
-    /// Whom it suspects, a bit for each.
+    /// The suspects as a bit mask.
     pub(crate) fn mask(&self) -> u16 {
         let bits = self.since_us.iter().enumerate().filter(|(_, since)| since.is_some());
         bits.fold(0, |mask, (node, _)| mask | 1 << node)
     }
 
-    /// Whom it suspects, and since when.
+    /// The suspects, each with the time when the suspicion began.
     pub(crate) fn suspects(&self) -> Vec<(NodeId, u64)> {
         let suspects = self.since_us.iter().enumerate();
         suspects.filter_map(|(node, since)| since.map(|us| (node as NodeId, us))).collect()

@@ -5,7 +5,6 @@ use super::replication::{self, Leadership};
 use super::{At, Server};
 use lightcone_trace::NodeId;
 
-/// How a count of votes stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Count {
     Won,
@@ -13,7 +12,7 @@ pub(crate) enum Count {
     Open,
 }
 
-/// Counts votes, a bit for each server.
+/// Decides an election from the bit masks of granted and denied votes.
 pub(crate) fn count(servers: usize, yes: u16, no: u16) -> Count {
     let majority = servers as u32 / 2 + 1;
     if yes.count_ones() >= majority {
@@ -25,18 +24,18 @@ pub(crate) fn count(servers: usize, yes: u16, no: u16) -> Count {
     }
 }
 
-/// One vote a term (§5.2): it is free, or the candidate has it already.
+/// Whether the server has not voted for another candidate in this term (§5.2).
 pub(crate) fn vote_is_free(voted_for: Option<NodeId>, candidate: NodeId) -> bool {
     voted_for.is_none_or(|known| known == candidate)
 }
 
-/// Arms the election timer with a length drawn anew (§5.2: so that split votes are rare and resolved quickly).
+/// Arms the election timer with a new random timeout, so that split votes are rare and resolved quickly (§5.2).
 pub(crate) fn arm(at: At<'_>, out: &mut Effects) {
     let (min_us, max_us) = at.ctx.setup.election_us;
     out.arm(Timer::Election, min_us, max_us);
 }
 
-/// No leader for an election timeout, or no majority for a candidate.
+/// Starts an election, or a PreVote round, when the election timer expires.
 pub(crate) fn on_timeout(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if server.role == Standing::Leader {
         return;
@@ -53,7 +52,7 @@ pub(crate) fn on_timeout(at: At<'_>, server: &mut Server, out: &mut Effects) {
     }
 }
 
-/// Stands for election in the next term.
+/// Becomes a candidate in the next term.
 pub(crate) fn campaign(at: At<'_>, server: &mut Server, transfer: bool, out: &mut Effects) {
     server.next_term(at.me);
     server.role = Standing::Candidate;
@@ -61,7 +60,7 @@ pub(crate) fn campaign(at: At<'_>, server: &mut Server, transfer: bool, out: &mu
     canvass(at, server, server.term, (false, transfer), out);
 }
 
-/// Asks all others, having said yes itself.
+/// Counts the server's own vote and requests votes from all others.
 fn canvass(at: At<'_>, server: &mut Server, term: Term, (pre, transfer): (bool, bool), out: &mut Effects) {
     server.votes = (1 << at.me, 0);
     let (last_index, last_term) = (server.log.last_index(), server.log.last_term());
@@ -71,7 +70,6 @@ fn canvass(at: At<'_>, server: &mut Server, term: Term, (pre, transfer): (bool, 
     decide(at, server, out);
 }
 
-/// A candidate asks for a vote.
 pub(crate) fn on_request_vote(at: At<'_>, server: &mut Server, from: NodeId, message: &Message, out: &mut Effects) {
     let Message::RequestVote { term, last_index, last_term, pre, transfer } = *message else {
         unreachable!("a request for a vote")
@@ -97,14 +95,14 @@ pub(crate) fn on_request_vote(at: At<'_>, server: &mut Server, from: NodeId, mes
     }
     out.with_input(Some(Note::Voted(Voted { pre, candidate: from, because })), None);
     if !pre && matches!(because, Because::HasLeader(_)) {
-        // Thesis 4.2.3: as if it had never come; an answer would carry no news.
+        // Ignore the request entirely (thesis 4.2.3). A reply would tell the candidate nothing new.
         return;
     }
     let term = if pre && granted { term } else { server.term };
     server.send(at, from, Message::Vote { term, granted, pre }, out);
 }
 
-/// The vote is free, and the candidate's log at least as up-to-date (§5.4.1).
+/// Grants the vote if it is still available and the candidate's log is at least as up-to-date (§5.4.1).
 fn judge(at: At<'_>, server: &Server, from: NodeId, asked: (Term, Index), pre: bool) -> Because {
     let log = &server.log;
     match server.voted_for {
@@ -116,8 +114,7 @@ fn judge(at: At<'_>, server: &Server, from: NodeId, asked: (Term, Index), pre: b
     }
 }
 
-/// The leader of whom this server has heard within the shortest election timeout, so that nobody can have won another
-/// election yet (thesis 4.2.3).
+/// The current leader, if this server has heard from it within the minimum election timeout (thesis 4.2.3).
 fn has_leader(at: At<'_>, server: &Server) -> Option<NodeId> {
     match server.role {
         Standing::Leader => Some(at.me),
@@ -125,7 +122,6 @@ fn has_leader(at: At<'_>, server: &Server) -> Option<NodeId> {
     }
 }
 
-/// An answer to a candidate.
 pub(crate) fn on_vote(
     at: At<'_>,
     server: &mut Server,
@@ -157,7 +153,6 @@ fn decide(at: At<'_>, server: &mut Server, out: &mut Effects) {
     }
 }
 
-/// A majority has voted for it.
 fn become_leader(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let setup = &at.ctx.setup;
     server.role = Standing::Leader;
@@ -180,7 +175,7 @@ fn become_leader(at: At<'_>, server: &mut Server, out: &mut Effects) {
     replication::broadcast(at, server, out);
 }
 
-/// CheckQuorum: a leader whom a majority has not answered for an election timeout steps down.
+/// CheckQuorum: the leader steps down if no majority has replied within an election timeout.
 pub(crate) fn on_quorum_timeout(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let Some(lead) = &mut server.lead else { return };
     let answered = std::mem::take(&mut lead.answered).count_ones() + 1;

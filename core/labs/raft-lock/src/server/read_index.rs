@@ -1,5 +1,5 @@
-//! What needs a leader that is confirmed, without writing to the log (§8, thesis 6.4): linearizable reads, how a command stands
-//! that was applied already, and the renewal of a lease, which a leader that was deposed without knowing must not promise.
+//! Requests that need confirmed leadership but no log entry (§8, thesis 6.4): linearizable reads, status queries for
+//! applied commands, and lease renewals. A leader that was deposed without noticing must not answer them.
 
 use super::super::locks::{Locks, Outcome};
 use super::super::{Answer, Call, Command, Effects, Index, Snapshot, Standing};
@@ -9,40 +9,39 @@ use super::{At, Server};
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// What somebody is told when the leader is confirmed.
+/// The reply to send once leadership is confirmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Wants {
     /// The lock table.
     Table,
-    /// How its command stands.
+    /// The command's status.
     Standing,
-    /// That its lease is renewed.
+    /// An acknowledgement of the keep-alive.
     Alive,
-    /// Nothing: its command is answered when it is applied. But the lease is renewed.
+    /// No reply, only a lease renewal. The command is answered when it is applied.
     Nothing,
 }
 
-/// A client's message that shows that it lives, and maybe waits to be answered.
+/// A client's message that is waiting for leadership to be confirmed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Waiting {
     call: Call,
     wants: Wants,
-    /// When the client sent it, by its own clock.
+    /// Send time on the client's clock.
     sent_us: u64,
-    /// So far must be applied: what was committed when it came, or an entry that ends its session.
+    /// The index to apply first. It covers all entries committed on arrival, and any pending expiry of the session.
     index: Index,
-    /// A majority must have answered this round, or another leader may have been elected before it came.
+    /// The round that a majority must acknowledge, to prove that no newer leader existed when the message arrived.
     round: u32,
 }
 
 impl Waiting {
-    /// Whether somebody waits for the lock table.
     pub(crate) fn is_read(&self) -> bool {
         self.wants == Wants::Table
     }
 }
 
-/// A client's message waits until the leader is confirmed, with the next round that a majority answers.
+/// Holds a client's message until a majority acknowledges the next round.
 pub(crate) fn wait(at: At<'_>, server: &mut Server, call: Call, sent_us: u64, wants: Wants) {
     // Without an entry of its own term a leader does not know what is committed: it needs a no-op first.
     if wants != Wants::Nothing && server.log.last_term() != server.term {
@@ -53,14 +52,14 @@ pub(crate) fn wait(at: At<'_>, server: &mut Server, call: Call, sent_us: u64, wa
     lead.round += 1;
     let ends = lead.ending.contains(&(call.client, call.session));
     let index = if ends { last } else { commit.max(lead.first) };
-    // The oldest is confirmed first; of those behind it the newest is enough.
+    // Per client and kind of reply, keep only the oldest message, which is confirmed first, and the newest.
     let same = |known: &Waiting| known.call.client == call.client && known.wants == wants;
     let oldest = lead.waiting.iter().find(|known| same(known)).map(|known| known.round);
     lead.waiting.retain(|known| !same(known) || Some(known.round) == oldest);
     lead.waiting.push(Waiting { call, wants, sent_us, index, round: lead.round });
 }
 
-/// A client wants to see the lock table.
+/// Handles a request to read the lock table.
 pub(crate) fn on_read(at: At<'_>, server: &mut Server, call: Call, sent_us: u64, out: &mut Effects) {
     if at.ctx.setup.broken.stale_reads {
         return answer_table(at, server, call, out);
@@ -77,7 +76,7 @@ fn confirmed(at: At<'_>, lead: &mut Leadership) -> u32 {
     rounds[rounds.len() / 2]
 }
 
-/// Takes out those for whom the leader is confirmed, and has applied enough; their leases are renewed.
+/// Removes and returns the messages whose round is confirmed and whose index is applied. Renews their leases.
 pub(crate) fn confirm(at: At<'_>, server: &mut Server) -> Vec<Waiting> {
     let Some(lead) = server.lead.as_mut().filter(|lead| !lead.waiting.is_empty()) else { return Vec::new() };
     if server.role != Standing::Leader {
@@ -94,7 +93,7 @@ pub(crate) fn confirm(at: At<'_>, server: &mut Server) -> Vec<Waiting> {
     ready
 }
 
-/// Answers them. Who is answered anyway in this step learns from that that it lives.
+/// Replies to the `ready` messages. Skips `Alive` if the client gets another reply in this step.
 pub(crate) fn answer(at: At<'_>, server: &mut Server, ready: &[Waiting], told: &[NodeId], out: &mut Effects) {
     for (i, Waiting { call, wants, .. }) in ready.iter().enumerate() {
         let (client, session) = (call.client, call.session);

@@ -1,7 +1,7 @@
-//! Log replication (§5.3), and what may be called committed (§5.4.2).
+//! Log replication (§5.3) and the commit rule (§5.4.2).
 //!
-//! A leader has at most one append with entries under way to each follower; what comes meanwhile goes with the next one.
-//! A heartbeat sends again what may be lost.
+//! The leader keeps at most one batch of entries in flight per follower; newer entries wait for the next batch.
+//! Heartbeats retransmit unacknowledged entries.
 
 use super::super::log::{Conflict, Entry, commit_index};
 use super::super::note::Measured;
@@ -14,47 +14,47 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// Figure 2, "volatile state on leaders", and what a leader keeps besides.
+/// The leader's state: Figure 2, "volatile state on leaders", plus bookkeeping.
 #[derive(Clone, Debug)]
 pub(crate) struct Leadership {
     /// For each server the index of the next entry to send.
     pub(crate) next: Vec<Index>,
     /// For each server the highest index known to be in its log.
     pub(crate) matched: Vec<Index>,
-    /// For each server the highest index that was sent to it. From `next` on to here is under way.
+    /// For each server the highest index sent to it. Entries in `next..=sent` are in flight.
     sent: Vec<Index>,
-    /// Whose log it looks for the end of agreement in: until it is found, appends to it are empty (thesis 3.5).
+    /// Bit mask of the followers whose last matching index is still unknown. They get empty appends (thesis 3.5).
     probing: u16,
-    /// Who has answered since the last count (CheckQuorum).
+    /// Bit mask of the servers that have replied since the last quorum check.
     pub(crate) answered: u16,
     /// When each server last answered.
     pub(crate) answered_us: Vec<u64>,
     /// Index of the first entry of its term.
     pub(crate) first: Index,
-    /// The last round of confirmation, and the last that each server has answered (thesis 6.4).
+    /// The latest confirmation round (thesis 6.4). `rounds` has the latest one that each server acknowledged.
     pub(crate) round: u32,
     pub(crate) rounds: Vec<u32>,
     /// Clients' messages that wait for the leader to be confirmed.
     pub(crate) waiting: Vec<super::read_index::Waiting>,
-    /// Of each client its session and when it sent, by its own clock, the last message by which its lease was renewed.
+    /// For each client: its session and the send time, on its clock, of the last message that renewed its lease.
     pub(crate) renewed: BTreeMap<NodeId, (u32, u64)>,
-    /// When it last heard of each client's session.
+    /// For each client: its session and when the leader last heard from it.
     pub(crate) heard: BTreeMap<NodeId, (u32, u64)>,
-    /// The last command of each client that it put into the log.
+    /// For each client: the session and serial number of its last appended command.
     pub(crate) proposed: BTreeMap<NodeId, (u32, u32)>,
-    /// Sessions and commands whose end it has put into the log.
+    /// The (client, session) pairs for which an `Expire` entry has been appended.
     pub(crate) ending: BTreeSet<(NodeId, u32)>,
-    /// Since when each waiter waits (`deadlock: timeout`).
+    /// When each queued (client, serial) request started waiting (`deadlock: timeout`).
     pub(crate) waits: BTreeMap<(NodeId, u32), u64>,
     pub(crate) transfer: Option<Transfer>,
-    /// When the entries that are not committed yet were appended.
+    /// When each uncommitted entry was appended.
     pub(crate) appended_us: VecDeque<(Index, u64)>,
-    /// How long it took until entries were committed that are not applied yet.
+    /// Commit latency of each entry that is committed but not yet applied.
     pub(crate) round_us: VecDeque<(Index, u64)>,
-    /// How many requests it and others of its server had sent when it last applied an entry.
+    /// The value of `Tally::asked` when the leader last applied an entry.
     pub(crate) asked: u64,
     pub(crate) since_us: u64,
-    /// Until when a majority is known to have followed.
+    /// The latest time at which a majority is known to have followed this leader.
     pub(crate) led_until_us: u64,
 }
 
@@ -85,20 +85,19 @@ impl Leadership {
         }
     }
 
-    /// What is known of an entry that is applied now.
+    /// Takes the measurements for the entry being applied.
     pub(crate) fn measure(&mut self, index: Index, asked: u64) -> Measured {
         let round_us = self.round_us.pop_front_if(|(i, _)| *i == index).map(|(_, us)| us);
         let before = std::mem::replace(&mut self.asked, asked);
         Measured { round_us, asked: asked - before }
     }
 
-    /// Whether entries are under way to a server.
     fn in_flight(&self, peer: NodeId) -> bool {
         self.sent[usize::from(peer)] >= self.next[usize::from(peer)]
     }
 }
 
-/// A leader puts a command into its log; the caller sends it.
+/// Appends a command to the leader's log without sending it.
 pub(crate) fn append(at: At<'_>, server: &mut Server, command: Command) {
     let index = server.log.push(Entry { term: server.term, command: Rc::new(command) });
     server.log_changed(index);
@@ -106,13 +105,13 @@ pub(crate) fn append(at: At<'_>, server: &mut Server, command: Command) {
     lead.appended_us.push_back((index, at.now_us));
 }
 
-/// A leader takes a command: into its log, and to everyone who waits for nothing else.
+/// Appends a command and starts replicating it.
 pub(crate) fn propose(at: At<'_>, server: &mut Server, command: Command, out: &mut Effects) {
     append(at, server, command);
     send_new(at, server, out);
 }
 
-/// Sends new entries to all who have answered what was sent before.
+/// Sends new entries to every follower that has none in flight.
 fn send_new(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let mut all = true;
     for peer in at.ctx.setup.servers.but(at.me) {
@@ -124,13 +123,13 @@ fn send_new(at: At<'_>, server: &mut Server, out: &mut Effects) {
         }
     }
     if all {
-        // That was as good as a heartbeat.
+        // Every follower just got an append, so postpone the heartbeat.
         out.arm(Timer::Heartbeat, at.ctx.setup.heartbeat_us, at.ctx.setup.heartbeat_us);
     }
     advance_commit(at, server);
 }
 
-/// Sends to all what they lack, or a heartbeat.
+/// Sends every follower its missing entries, or a heartbeat.
 pub(crate) fn broadcast(at: At<'_>, server: &mut Server, out: &mut Effects) {
     for peer in at.ctx.setup.servers.but(at.me) {
         send_append(at, server, peer, out);
@@ -140,7 +139,7 @@ pub(crate) fn broadcast(at: At<'_>, server: &mut Server, out: &mut Effects) {
     advance_commit(at, server);
 }
 
-/// Time for a heartbeat, and for what a leader looks after.
+/// Updates suspects and metrics, checks client timeouts and sends heartbeats.
 pub(crate) fn on_heartbeat(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let Some(lead) = &mut server.lead else { return };
     let peers = at.ctx.setup.servers.but(at.me);
@@ -165,10 +164,10 @@ pub(crate) fn on_heartbeat(at: At<'_>, server: &mut Server, out: &mut Effects) {
     broadcast(at, server, out);
 }
 
-/// Sends entries from the next index on, or the snapshot where they are cut off.
+/// Sends entries starting at the follower's next index, or the snapshot if they were compacted.
 fn send_append(at: At<'_>, server: &mut Server, peer: NodeId, out: &mut Effects) {
     let Some(lead) = &mut server.lead else { return };
-    // Never behind its own end: only a leader that another has overwritten would look there.
+    // `next` can be past the end only if another leader has overwritten this leader's log.
     let next = lead.next[usize::from(peer)].min(server.log.last_index() + 1);
     if next <= server.log.base() {
         lead.sent[usize::from(peer)] = server.log.base();
@@ -222,7 +221,7 @@ pub(crate) fn on_append(at: At<'_>, server: &mut Server, from: NodeId, message: 
             server.commit = if at.ctx.setup.broken.commit_min_last_index {
                 (*commit).min(server.log.last_index())
             } else {
-                // The last new entry, not the last of the log: what stands behind it may be another leader's.
+                // Cap at the last new entry, because later entries in the log may come from another leader.
                 server.commit.max((*commit).min(taken.last_new))
             };
             out.with_input(note(Fate::Taken { new, dropped: taken.dropped, commit: server.commit }), None);
@@ -232,9 +231,9 @@ pub(crate) fn on_append(at: At<'_>, server: &mut Server, from: NodeId, message: 
     server.send(at, from, Message::AppendReply { term: server.term, result, round }, out);
 }
 
-/// Takes the sender for the leader of its term.
+/// Accepts the sender as the leader of `term`.
 pub(crate) fn follow(at: At<'_>, server: &mut Server, leader: NodeId, term: Term, out: &mut Effects) {
-    // A second leader of its own term a leader can only meet where votes were given twice: it does not look for that.
+    // A leader does not step down for another leader of the same term, which only double voting can produce.
     if server.role != Standing::Leader || term > server.term {
         server.become_follower(at, term, out);
         server.leader = Some(leader);
@@ -244,7 +243,7 @@ pub(crate) fn follow(at: At<'_>, server: &mut Server, leader: NodeId, term: Term
     server.tally.seen_us = at.now_us;
 }
 
-/// A follower's answer.
+/// Handles a follower's `AppendReply`.
 pub(crate) fn on_reply(
     at: At<'_>,
     server: &mut Server,
@@ -267,8 +266,8 @@ pub(crate) fn on_reply(
             lead.probing &= !(1 << from);
         }
         Err(conflict) => {
-            // A late answer to an early append must not undo what is known; one that brings nothing new is not answered, or
-            // copies of messages would breed more copies.
+            // A stale rejection must not undo known progress. Resend only if `next` decreases, or duplicated messages
+            // would multiply.
             let next = server.log.next_after(conflict).max(lead.matched[peer] + 1);
             if next >= lead.next[peer] {
                 return;
@@ -288,7 +287,7 @@ pub(crate) fn on_reply(
     transfer::proceed(at, server, out);
 }
 
-/// Calls committed what a majority has (§5.3), if it is of the leader's own term (§5.4.2).
+/// Commits entries that a majority has (§5.3), up to one from the leader's own term (§5.4.2).
 fn advance_commit(at: At<'_>, server: &mut Server) {
     let any_term = at.ctx.setup.broken.commit_previous_term;
     let Some(lead) = &mut server.lead else { return };

@@ -1,4 +1,4 @@
-//! What clients ask of a server (§8, thesis 6.3): any server takes it, the leader answers, the others point to it.
+//! Client requests (§8, thesis 6.3). The leader answers them; other servers redirect the client.
 
 use super::super::locks::{Applied, Change, Outcome};
 use super::super::{Answer, Ask, Call, Command, Effects, Message, Note, Served, Told};
@@ -9,16 +9,15 @@ use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// What clients are to be told of the entries that a step applies.
+/// The replies that result from the entries applied in one step.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Answers {
-    /// Of each client the number of its last command, and how that stands.
+    /// For each client: the serial number and outcome of its last command.
     outcomes: BTreeMap<NodeId, (u32, Outcome)>,
-    /// Tokens of grants that were taken away.
+    /// For each client: the tokens of its revoked grants.
     gone: BTreeMap<NodeId, Vec<u32>>,
 }
 
-/// A client asks.
 pub(crate) fn on_ask(
     at: At<'_>,
     server: &mut Server,
@@ -32,7 +31,7 @@ pub(crate) fn on_ask(
         return answer(at, server, from, (session, serial), Answer::NotLeader(pointer), out);
     };
     if lead.transfer.is_some() {
-        // Thesis 3.10: it takes nothing new; the client asks again.
+        // The leader accepts no requests during a transfer (thesis 3.10). The client will retry.
         return answer(at, server, from, (session, serial), Answer::NotLeader(None), out);
     }
     heard(server, from, session, at.now_us);
@@ -45,7 +44,7 @@ pub(crate) fn on_ask(
     };
     if !at.ctx.setup.rules.no_dedupe {
         match status(server, &call) {
-            // What is over stays over, whoever leads.
+            // Expiry is final, so this reply does not need confirmed leadership.
             Some(Outcome::Expired) => {
                 return answer(at, server, from, (session, serial), Answer::Outcome(Outcome::Expired), out);
             }
@@ -55,7 +54,7 @@ pub(crate) fn on_ask(
         let Some(lead) = &mut server.lead else { return };
         let last = lead.proposed.entry(from).or_insert((0, 0));
         if *last >= (session, serial) {
-            // It is in the log already, and is answered when it is applied.
+            // The command is already in the log and will be answered when it is applied.
             return read_index::wait(at, server, call, sent_us, Wants::Nothing);
         }
         *last = (session, serial);
@@ -64,13 +63,13 @@ pub(crate) fn on_ask(
     propose(at, server, command, out);
 }
 
-/// Whether a client's session has ended, by its lease or by a later one.
+/// Whether a session has expired or been replaced by a newer one.
 pub(crate) fn is_over(server: &Server, client: NodeId, session: u32) -> bool {
     let known = server.machine.sessions.get(&client);
     known.is_some_and(|s| s.session > session || s.session == session && s.ended)
 }
 
-/// How a command stands that was applied already: it is told and not done again.
+/// The current outcome of a command that was already applied, used to answer duplicates.
 pub(crate) fn status(server: &Server, call: &Call) -> Option<Outcome> {
     if is_over(server, call.client, call.session) {
         return Some(Outcome::Expired);
@@ -86,7 +85,7 @@ pub(crate) fn status(server: &Server, call: &Call) -> Option<Outcome> {
     }
 }
 
-/// A client was heard of at a time.
+/// Records when the leader last heard from a client's session.
 pub(crate) fn heard(server: &mut Server, client: NodeId, session: u32, at_us: u64) {
     let Some(lead) = &mut server.lead else { return };
     let place = lead.heard.entry(client).or_insert((session, at_us));
@@ -95,7 +94,6 @@ pub(crate) fn heard(server: &mut Server, client: NodeId, session: u32, at_us: u6
     }
 }
 
-/// A client that holds or awaits something lives.
 pub(crate) fn on_keep_alive(
     at: At<'_>,
     server: &mut Server,
@@ -111,8 +109,7 @@ pub(crate) fn on_keep_alive(
     read_index::wait(at, server, Call { client: from, session, serial: 0 }, sent_us, Wants::Alive);
 }
 
-/// What a session must know, with every answer of a leader: by which of its messages its lease was last renewed, and what it
-/// holds. So nothing depends on any one message.
+/// The session's latest lease renewal and held locks. Attached to every reply, so that a lost reply is harmless.
 fn told(at: At<'_>, server: &Server, client: NodeId, session: u32) -> Option<Told> {
     let lead = server.lead.as_ref()?;
     let renewed_us = lead.renewed.get(&client).filter(|(known, _)| *known == session).map(|(_, sent_us)| *sent_us);
@@ -132,7 +129,7 @@ pub(crate) fn answer(
     server.send(at, to, Message::Answer { session, serial, told, answer }, out);
 }
 
-/// Notes whom an applied entry concerns: its own client, and those whom it granted or took something.
+/// Collects the replies for an applied entry: to its own client, and to clients that gained or lost a lock.
 pub(crate) fn collect_answers(server: &mut Server, done: &Applied) {
     let answers = &mut server.answers;
     answers.outcomes.extend(done.answer.map(|(client, serial, outcome)| (client, (serial, outcome))));
@@ -153,12 +150,12 @@ pub(crate) fn collect_answers(server: &mut Server, done: &Applied) {
     }
 }
 
-/// Tells them, and says whom.
+/// Sends the collected replies and returns their recipients.
 pub(crate) fn send_answers(at: At<'_>, server: &mut Server, out: &mut Effects) -> Vec<NodeId> {
     let answers = std::mem::take(&mut server.answers);
     let told = answers.gone.keys().chain(answers.outcomes.keys()).copied().collect();
     let session = |server: &Server, client| server.machine.sessions.get(&client).map_or(0, |s| s.session);
-    // Whoever asks for something learns from the answer; it may ask in vain for a lock that is gone, and is told then.
+    // A client that gets an outcome learns of revoked grants from that reply, so it needs no `Gone`.
     for (client, tokens) in answers.gone.into_iter().filter(|(client, _)| !answers.outcomes.contains_key(client)) {
         let session = session(server, client);
         answer(at, server, client, (session, 0), Answer::Gone(tokens.into()), out);
@@ -170,8 +167,8 @@ pub(crate) fn send_answers(at: At<'_>, server: &mut Server, out: &mut Effects) -
     told
 }
 
-/// At each heartbeat: sessions whose lease is over end through the log, and so do waits that are too long, where that is
-/// what is done about deadlock. The caller sends what this appends.
+/// Appends entries that expire sessions and, under the timeout policy, abort long waits. Called at each heartbeat; the
+/// caller replicates the entries.
 pub(crate) fn look_after_clients(at: At<'_>, server: &mut Server) {
     let setup = &at.ctx.setup;
     let Some(lead) = &mut server.lead else { return };
@@ -181,7 +178,7 @@ pub(crate) fn look_after_clients(at: At<'_>, server: &mut Server) {
             continue;
         }
         let heard = lead.heard.get(&client).filter(|(session, _)| *session == known.session);
-        // A new leader gives everyone a whole lease: the one before may have heard of them just now.
+        // A new leader gives every client a full lease, because the previous leader may have just renewed it.
         let heard_us = heard.map_or(lead.since_us, |(_, us)| *us);
         let over = at.now_us > heard_us + setup.lease_us;
         if over && lead.ending.insert((client, known.session)) {
@@ -207,7 +204,6 @@ pub(crate) fn look_after_clients(at: At<'_>, server: &mut Server) {
     }
 }
 
-/// A person asks a server for its numbers.
 pub(crate) fn on_metrics(server: &Server, request: RecordId, out: &mut Effects) {
     let tally = &server.tally;
     let numbers = vec![

@@ -1,4 +1,4 @@
-//! Log compaction (§7): each server takes snapshots on its own; a leader sends its own to whoever is too far behind.
+//! Log compaction (§7). Servers take snapshots independently; the leader sends its snapshot to lagging followers.
 
 use super::super::log::Conflict;
 use super::super::{Appended, Effects, Fate, Message, Note, Snapshot, Term};
@@ -7,7 +7,7 @@ use super::{At, Server};
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// Takes a snapshot when so many entries were applied since the last one.
+/// Takes a snapshot once `snapshot_every` entries have been applied since the last one.
 pub(crate) fn take_if_due(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let every = at.ctx.setup.snapshot_every;
     if every == 0 || server.applied < server.log.base() + every {
@@ -19,7 +19,7 @@ pub(crate) fn take_if_due(at: At<'_>, server: &mut Server, out: &mut Effects) {
     server.save_snapshot(at, &snapshot, false, out);
 }
 
-/// Sends the snapshot instead of entries that are cut off.
+/// Sends the snapshot to a follower that needs compacted entries.
 pub(crate) fn send(at: At<'_>, server: &mut Server, peer: NodeId, out: &mut Effects) {
     let snapshot = Rc::clone(server.snapshot.as_ref().expect("what is cut off is in a snapshot"));
     let round = server.lead.as_ref().map_or(0, |lead| lead.round);
@@ -41,7 +41,7 @@ pub(crate) fn on_install(
         return server.send(at, from, Message::AppendReply { term: server.term, result, round }, out);
     }
     follow(at, server, from, term, out);
-    // An old one, or one that came twice: what it holds is committed here already.
+    // A stale or duplicate snapshot covers only entries that are already committed here.
     let needed = snapshot.index > server.commit;
     out.with_input(note(Fate::Snapshot { index: snapshot.index, needed }), None);
     if needed {

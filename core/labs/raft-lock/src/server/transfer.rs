@@ -1,5 +1,5 @@
-//! Leadership transfer (thesis 3.10): the leader takes no more commands, brings the target up to date, and tells it to
-//! stand for election at once.
+//! Leadership transfer (thesis 3.10): the leader stops accepting commands, brings the target up to date, and tells it
+//! to start an election immediately.
 
 use super::super::{Effects, Message, Note, Served, Term, Timer};
 use super::election;
@@ -7,12 +7,12 @@ use super::replication::Leadership;
 use super::{At, Server};
 use lightcone_trace::{NodeId, RecordId};
 
-/// A transfer under way.
+/// A transfer in progress.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Transfer {
     pub(crate) to: NodeId,
     request: RecordId,
-    /// The target was told.
+    /// True once `TimeoutNow` has been sent.
     told: bool,
 }
 
@@ -20,7 +20,6 @@ fn reply(out: &mut Effects, request: RecordId, to: NodeId, result: &'static str)
     out.reply(request, Note::Served(Box::new(Served::Transfer { to, result })));
 }
 
-/// A person wants another leader.
 pub(crate) fn on_request(at: At<'_>, server: &mut Server, request: RecordId, to: NodeId, out: &mut Effects) {
     match &mut server.lead {
         None => reply(out, request, to, "not the leader"),
@@ -35,7 +34,7 @@ pub(crate) fn on_request(at: At<'_>, server: &mut Server, request: RecordId, to:
     }
 }
 
-/// Tells the target, once its log is as long as the leader's.
+/// Sends `TimeoutNow` once the target's log matches the leader's.
 pub(crate) fn proceed(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let last = server.log.last_index();
     let Some(lead) = &mut server.lead else { return };
@@ -48,7 +47,7 @@ pub(crate) fn proceed(at: At<'_>, server: &mut Server, out: &mut Effects) {
     server.send(at, to, Message::TimeoutNow { term: server.term }, out);
 }
 
-/// The leader wants this server to take over: it need not wait for its election timer, nor ask who would vote.
+/// Starts an election immediately, skipping PreVote.
 pub(crate) fn on_timeout_now(at: At<'_>, server: &mut Server, term: Term, out: &mut Effects) {
     if term == server.term && server.lead.is_none() {
         election::arm(at, out);
@@ -56,14 +55,14 @@ pub(crate) fn on_timeout_now(at: At<'_>, server: &mut Server, term: Term, out: &
     }
 }
 
-/// The target has not made it within an election timeout: the leader goes on.
+/// Abandons a transfer that has not completed within an election timeout.
 pub(crate) fn on_timeout(server: &mut Server, out: &mut Effects) {
     if let Some(transfer) = server.lead.as_mut().and_then(|lead| lead.transfer.take()) {
         reply(out, transfer.request, transfer.to, "timed out");
     }
 }
 
-/// The leader has stepped down: for the target, as far as it knows.
+/// Reports the result of a pending transfer when the leader steps down. The target may not have won yet.
 pub(crate) fn stepped_down(lead: &Leadership, out: &mut Effects) {
     if let Some(transfer) = &lead.transfer {
         out.disarm(Timer::Transfer);

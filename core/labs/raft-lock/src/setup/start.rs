@@ -1,25 +1,24 @@
-//! How the servers are at the start: terms, votes, logs and commit indices, as an exercise gives them (Figures 7 and 8).
+//! Initial terms, votes, logs and commit indices, for exercises such as Figures 7 and 8.
 //!
-//! Only what a run of Raft could have led to is taken: otherwise the rules would be broken before anything happens.
+//! States that Raft cannot reach are rejected, because they would violate the rules before the run starts.
 
 use lightcone_base::json::{Doc, InputError, Payload};
 use lightcone_protocol::Misfit;
 use lightcone_tables::Values;
 use lightcone_trace::NodeId;
 
-/// Most entries of a log that is given at the start.
+/// Maximum length of an initial log.
 const LOG_MAX: usize = 1_000;
-/// Highest term.
 const TERM_MAX: u64 = 1_000_000;
 
-/// How a server is at the start.
+/// A server's initial state.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Start {
     pub(crate) term: u32,
     pub(crate) voted_for: Option<NodeId>,
-    /// Terms of the entries of its log.
+    /// The term of each log entry.
     pub(crate) log: Vec<u32>,
-    /// In its first life it knows from the beginning that so much is committed.
+    /// The commit index at the first boot. A crash resets it.
     pub(crate) commit: u32,
 }
 
@@ -35,7 +34,7 @@ pub(super) fn read(given: Values<'_>) -> Result<Vec<Start>, Misfit> {
     let wrong = |setting: &'static str| move |e: InputError| Misfit::inside(setting, e);
     each(&given.json("logs"), &mut all, log).map_err(wrong("logs"))?;
     same_before(&all).map_err(|what| ("logs", what))?;
-    // Whoever led the highest term had a majority's votes: unless something else is said, all know of it.
+    // A majority voted in the highest term of any log, so by default all servers start in that term.
     let highest = all.iter().flat_map(|start| &start.log).copied().max().unwrap_or(0);
     all.iter_mut().for_each(|start| start.term = highest);
     let term = |start: &mut Start, given: &Doc<'_>| {
@@ -61,7 +60,7 @@ pub(super) fn read(given: Values<'_>) -> Result<Vec<Start>, Misfit> {
     Ok(all)
 }
 
-/// Goes through an object from names of servers to values.
+/// Calls `take` for each value of a JSON object keyed by server name.
 fn each(
     payload: &Payload,
     all: &mut [Start],
@@ -76,7 +75,7 @@ fn each(
     object.finish()
 }
 
-/// A log as the terms of its entries: `[1, 1, 4]`.
+/// Parses a log given as the terms of its entries: `[1, 1, 4]`.
 fn log(start: &mut Start, given: &Doc<'_>) -> Result<(), InputError> {
     for term in given.list()? {
         let number = term.int(1, TERM_MAX)? as u32;
@@ -91,7 +90,7 @@ fn log(start: &mut Start, given: &Doc<'_>) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Two logs with the same term at an index agree before it (§5.3), and a term begins at one index: others no Raft could have made.
+/// Checks log matching (§5.3), and that each term starts at the same index in every log.
 fn same_before(all: &[Start]) -> Result<(), String> {
     for (i, one) in all.iter().enumerate() {
         for (j, two) in all.iter().enumerate().skip(i + 1) {
@@ -100,7 +99,7 @@ fn same_before(all: &[Start]) -> Result<(), String> {
             if one.log[..agree] != two.log[..agree] {
                 return Err(format!("S{i} and S{j} have the same term at index {agree} and differ before it"));
             }
-            // One leader wrote all entries of a term, one after the other, into whichever log has them.
+            // A single leader wrote all entries of a term, at consecutive indices.
             let begins = |log: &[u32], term: u32| log.iter().position(|other| *other == term);
             let apart = one
                 .log
@@ -114,7 +113,7 @@ fn same_before(all: &[Start]) -> Result<(), String> {
     Ok(())
 }
 
-/// A term that has entries had a leader: nobody else may become one in it (§5.2).
+/// Checks that no second leader can be elected in a term that already has entries (§5.2).
 fn led_once(all: &[Start]) -> Result<(), String> {
     for &term in all.iter().flat_map(|start| &start.log) {
         let free = |start: &&Start| start.term < term || start.term == term && start.voted_for.is_none();
@@ -129,7 +128,7 @@ fn led_once(all: &[Start]) -> Result<(), String> {
     Ok(())
 }
 
-/// What is committed is on a majority, and whoever lacks it cannot be elected (§5.4).
+/// Checks that a majority has each committed entry and that no server without it can be elected (§5.4).
 fn committed(all: &[Start]) -> Result<(), Misfit> {
     let majority = all.len() / 2 + 1;
     for (i, start) in all.iter().enumerate().filter(|(_, start)| start.commit > 0) {

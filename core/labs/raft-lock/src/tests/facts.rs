@@ -1,4 +1,4 @@
-//! Facts with known answers, by the functions and servers that run in the lab.
+//! Known-answer tests, run against the lab's own functions and servers.
 
 mod tables;
 
@@ -85,8 +85,8 @@ fn only_what_a_majority_has_of_the_current_term_is_committed() {
     }
 }
 
-/// Refusals and appends by turns, until the follower has what the leader has. The number of messages is bounded by the
-/// number of terms, not of entries (§5.3, end).
+/// Sends appends until the follower's log matches the leader's, and returns their number. It is bounded by the number
+/// of terms, not of entries (end of §5.3).
 fn synchronise(leader: &Log, follower: &mut Log) -> u32 {
     let mut next = leader.last_index() + 1;
     for messages in 1..100 {
@@ -114,7 +114,7 @@ fn the_followers_of_figure_7_come_to_agree() {
     }
 }
 
-/// A little client of the lock table: `s1 S a`, where the transaction may wait.
+/// Drives a lock table with named transactions.
 struct Bench {
     locks: Locks,
     index: u32,
@@ -134,7 +134,7 @@ impl Bench {
         place as NodeId
     }
 
-    /// Takes a step, and tells who got what, who waits and who was aborted.
+    /// Requests a lock and returns the resulting changes, each with its transaction's name.
     fn step(&mut self, who: &str, mode: Mode, what: &str) -> Vec<(String, Change)> {
         let client = self.number(who);
         self.index += 1;
@@ -151,7 +151,7 @@ impl Bench {
         done.effects.iter().map(|e| (self.names[usize::from(e.client)].clone(), e.change)).collect()
     }
 
-    /// An edge of a wait-for graph: the second holds a lock of its own that the first asks for.
+    /// Adds a wait-for edge: `from` requests the lock that `to` owns.
     fn edge(&mut self, from: &str, to: &str) -> Vec<(String, Change)> {
         self.step(from, Mode::Exclusive, &format!("of {to}"))
     }

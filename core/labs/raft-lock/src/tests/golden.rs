@@ -1,7 +1,7 @@
-//! Dialogues: each test is a scenario and what its processes then say to each other, one behaviour each.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`. Routine
+//! heartbeats are omitted.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then changes was to be
-//! checked by hand, against the head of the lab. Heartbeats that bring nothing go without saying.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the crate documentation.
 
 use super::{lines, play};
 use lightcone_engine::Run;
@@ -15,7 +15,7 @@ fn dialogue(run: &Run) -> String {
     golden::dialogue(run, |line| {
         let Line { node, label, data, .. } = line;
         let ours = line.whole["message"].as_u64();
-        // A heartbeat that is taken and brings nothing, and its answer.
+        // Omit routine timers, accepted heartbeats and their replies.
         let is_dull = match line.kind.as_str() {
             "timeout" => data["timer"] != "election" && data["timer"] != "lease",
             "send" => {
@@ -57,7 +57,7 @@ fn dialogue(run: &Run) -> String {
     })
 }
 
-/// Runs acts and holds the dialogue against `golden/NAME.txt`.
+/// Runs the acts and compares the dialogue with `golden/NAME.txt`.
 fn golden(name: &str, setup: &str, acts: &[(u64, String)], until_ms: u64) -> Run {
     let acts: Vec<String> = acts.iter().map(|(at, act)| format!("{{\"at_ms\":{at},\"act\":{act}}}")).collect();
     let text = format!(
@@ -113,7 +113,7 @@ const RAW: &str = ",\"servers\":3,\"prevote\":false,\"check_quorum\":false";
 
 #[test]
 fn dueling_candidates() {
-    // S1 and S3 cannot hear each other. S3 stands while S1 leads: its term disturbs everybody (thesis 9.6).
+    // S3 cannot reach the leader S1 and starts an election. Its higher term disrupts the cluster (thesis 9.6).
     let link = |blocked: bool| {
         let one = |from: &str, to: &str| {
             format!("{{\"link\":{{\"from\":\"{from}\",\"to\":\"{to}\",\"blocked\":{blocked}}}}}")
@@ -129,8 +129,8 @@ fn dueling_candidates() {
 
 #[test]
 fn an_entry_of_an_old_term_is_committed_by_one_of_the_new() {
-    // S1 and S2 have an entry of term 1 that nobody knows to be committed. S2 leads and counts it on a majority; only its
-    // own no-op commits both (§5.4.2).
+    // S1 and S2 have an uncommitted entry of term 1. They are a majority, but the new leader S2 commits the entry only
+    // together with its own no-op (§5.4.2).
     let setup = format!("{RAW},\"logs\":{{\"S1\":[1],\"S2\":[1]}}");
     let run = golden("old-term", &setup, &[(10, elect("S2"))], 110);
     let first = lines(&run).into_iter().find(|l| l["kind"] == "deliver").expect("both are applied");
@@ -142,7 +142,7 @@ fn an_entry_of_an_old_term_is_committed_by_one_of_the_new() {
 
 #[test]
 fn an_old_append_takes_nothing_away() {
-    // The append with entry 2 is under way for long; entry 3 overtakes it. When it comes, entry 3 stays.
+    // The append with entry 2 is delayed and arrives after entry 3. It must not remove entry 3.
     let slow = |ms: u64| format!("{{\"link\":{{\"from\":\"S1\",\"to\":\"S2\",\"delay_ms\":{ms}}}}}");
     let acts = [(10, elect("S1")), (60, slow(150)), (65, acquire("A", "a")), (85, slow(10)), (130, acquire("B", "b"))];
     let run = golden("stale-append", RAW, &acts, 300);
@@ -223,7 +223,7 @@ fn a_deadlock_through_queue_order_alone_is_found() {
     golden("queue-order", ",\"servers\":3", &acts, 550);
 }
 
-/// Clients in a circle: each holds a lock and wants the next one's. Exactly one is aborted; the others finish.
+/// `n` clients each hold a lock and request the next client's. Exactly one is aborted; the others finish.
 fn circle(n: u8) {
     let client = |i: u8| char::from(b'A' + i % n).to_string();
     let mut acts = vec![(10, elect("S1"))];

@@ -1,10 +1,10 @@
-//! Leases: who must hear of a client that lives, and what becomes of its locks.
+//! Lease renewal and expiry under faults.
 
 use super::{lines, play};
 use lightcone_engine::Run;
 use serde_json::Value;
 
-/// client_A has lock `a` from S1, which then does something; client_B asks for it. Until 8 s.
+/// Runs for 8 s: client_A gets lock `a` from leader S1, `fault` occurs, and client_B requests the lock.
 fn after(fault: &str) -> Run {
     play(&format!(
         r#"{{"format":"lightcone/1","lab":"raft-lock","until_ms":8000,"acts":[
@@ -15,7 +15,7 @@ fn after(fault: &str) -> Run {
     ))
 }
 
-/// Tokens of the grants that clients were told of, in order.
+/// Client and token of each reported grant, in order.
 fn granted(lines: &[Value]) -> Vec<(&str, u64)> {
     let replies = lines.iter().filter(|line| line["kind"] == "reply" && line["data"]["result"] == "granted");
     replies
@@ -35,7 +35,7 @@ fn a_client_whose_leader_is_dead_says_to_another_server_that_it_lives() {
     let fields = |node: usize| run.frame().processes[node].fields.iter().map(|f| f.value.clone()).collect::<Vec<_>>();
     assert!(fields(5).iter().any(|value| value.starts_with("a exclusive")), "{:?}", fields(5));
     assert!(run.violations().is_empty(), "{:?}", run.violations());
-    // Not to the dead one for ever: most of its signs of life are answered.
+    // The client moves on from the crashed leader, so most of its keep-alives are answered.
     let of = |kind: &str, label: &str| {
         lines.iter().filter(|l| l["kind"] == kind && l["node"] == "client_A" && l["label"] == label).count()
     };
@@ -67,7 +67,7 @@ fn a_leader_without_a_majority_renews_no_lease() {
     assert!(run.violations().is_empty(), "{:?}", run.violations());
 }
 
-/// A scenario on three servers, with one client, played to its rest.
+/// Runs a scenario with three servers and one client until it settles.
 fn settled(setup: &str, acts: &str) -> Run {
     let mut run = play(&format!(
         r#"{{"format":"lightcone/1","lab":"raft-lock","setup":{{"servers":3,"clients":1,{setup}}},"until_ms":2000,"acts":[{acts}]}}"#

@@ -1,5 +1,5 @@
-//! Numbers of messages: three servers, no faults, PreVote off, heartbeats every 50 ms; requests between servers, not
-//! replies.
+//! Message counts with three servers, no faults, no PreVote and a heartbeat every 50 ms. Only requests between servers
+//! are counted.
 
 use super::{lines, play};
 use lightcone_engine::Run;
@@ -11,7 +11,7 @@ fn scenario(acts: &str, until_ms: u64) -> Run {
     ))
 }
 
-/// Requests between servers from one time to another, in microseconds.
+/// Counts the requests between servers in `from_us..until_us`.
 fn requests(run: &Run, from_us: u64, until_us: u64) -> usize {
     let lines = lines(run);
     let within = |line: &&serde_json::Value| (from_us..until_us).contains(&line["at_us"].as_u64().expect("a time"));

@@ -1,4 +1,4 @@
-//! The lock table alone, with random commands under each policy.
+//! Tests the lock table in isolation, with random commands under each deadlock policy.
 
 use super::super::locks::deadlock;
 use super::super::locks::{Change, Locks, Mode, Outcome, Policy, Rules};
@@ -13,7 +13,7 @@ fn rules(policy: Policy) -> Rules {
     Rules { policy, no_dedupe: false, holders_only_graph: false, one_by_one: false, victim_outside_cycle: false }
 }
 
-/// A table with the numbers of its clients' commands.
+/// Drives a lock table and numbers the commands.
 struct Bench {
     locks: Locks,
     rules: Rules,
@@ -116,7 +116,7 @@ fn a_new_session_ends_the_one_before() {
     let done = bench.locks.apply(&rules(Policy::Detect), 10, &command);
     let effects: Vec<_> = done.effects.iter().map(|e| (e.client, e.change)).collect();
     assert_eq!(effects, [(0, Change::Expired), (1, Change::Granted)]);
-    // Of the session before nobody speaks any more.
+    // A late command from the previous session is ignored.
     let call = Call { client: 0, session: 1, serial: 9 };
     let late = Command::Acquire { call, resource: Rc::from("z"), mode: Mode::Shared };
     let done = bench.locks.apply(&rules(Policy::Detect), 11, &late);

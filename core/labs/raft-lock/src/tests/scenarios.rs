@@ -1,4 +1,4 @@
-//! Every scenario keeps its rules, or breaks the one that it is there for.
+//! Every built-in scenario satisfies all rules, or violates the one it demonstrates.
 
 use super::super::tables::SPEC;
 use super::{lines, play};
@@ -50,7 +50,7 @@ fn figure_8_shows_the_damage_of_counting_old_entries() {
     for rule in ["commit-current-term", "leader-completeness", "state-machine-safety"] {
         assert!(broken.contains(rule), "{broken:?}");
     }
-    // The very same acts without the switch: the old entry goes, and nobody was told of it.
+    // Without the switch, the old entry is still overwritten, but it was never committed.
     let sound = SPEC.scenario("figure-8").expect("it is there");
     let run = run_and_settle(crate::parse(&sound.json()).expect("a scenario"));
     let before = |line: &serde_json::Value| line["at_us"].as_u64() < Some(330_000);
@@ -69,7 +69,7 @@ fn a_vote_has_its_reason_at_both_ends() {
     for id in refused.into_iter().chain(ends("vote yes term 5")) {
         let reasons = run.reasons(id);
         let told = reasons.iter().any(|(of, text, source)| {
-            // It is the voter's, wherever one looks.
+            // Both the send and the receive show the voter's reason.
             let voter = text.contains("lacks") || text.contains("vote is free");
             voter && source.contains("§5.4.1") && run.trace().record(*of).kind == Kind::Receive && *of < id
         });

@@ -1,4 +1,4 @@
-//! Situations do what they say, and the outlook tells what happens.
+//! Situations have the effects they describe, and the outlook's predictions match real runs.
 
 use super::super::tables::SPEC;
 use super::{lines, play};
@@ -10,14 +10,14 @@ use lightcone_trace::frame::Mark;
 
 const QUIET: &str = r#"{"format":"lightcone/1","lab":"raft-lock","network":{"delay_ms":5},"until_ms":3000}"#;
 
-/// A run in which a leader works since some time.
+/// A run with an established leader.
 fn led() -> Run {
     let mut run = play(QUIET);
     run.seek_time(1_000_000, u32::MAX);
     run
 }
 
-/// Brings a situation about; false when it cannot be now.
+/// Triggers a situation. Returns false if it is currently unavailable.
 fn bring(run: &mut Run, name: &str) -> bool {
     let situation = run.situations().into_iter().find(|s| s.name == name).expect("the lab has it");
     let How::Acts(acts) = situation.how else { return false };
@@ -126,7 +126,7 @@ fn outlook(setup: &str, network: &str) -> Mark {
 
 #[test]
 fn the_outlook_says_what_happens() {
-    // How many terms go by in twenty seconds without any fault but the network's own.
+    // The highest term after 20 s with only network delay and loss.
     let terms = |setup: &str, network: &str| {
         let text = format!(
             r#"{{"format":"lightcone/1","lab":"raft-lock","setup":{setup},"network":{network},"until_ms":20000}}"#
@@ -155,7 +155,7 @@ fn steps_of_a_scenario_are_moments_of_it_in_their_order() {
         assert!(step.at_us < crate::parse(&builtin.json()).unwrap().until_us, "{}", step.name);
     }
     assert!(SPEC.steps.chunk_by(|a, b| a.scenario == b.scenario).all(|of_one| of_one.is_sorted_by_key(|s| s.at_us)));
-    // What the steps of Figure 8 say is so: whose log has how many entries of which term.
+    // The captions of Figure 8's steps must match the servers' logs.
     let builtin = SPEC.scenario("figure-8").unwrap();
     let mut run = run_and_settle(crate::parse(&builtin.json()).unwrap());
     let mut with = |at_us: u64, term: u64| {

@@ -1,4 +1,4 @@
-//! What the lab measures: numbers at the end, and series over time.
+//! Metrics and time series.
 
 use super::{Saw, client_of, newest, server_of};
 use crate::note::Became;
@@ -18,7 +18,7 @@ pub(crate) static SERIES: [Series; 6] = [
     series("Followed by a majority", "%", Fold::Cover),
 ];
 
-/// Values of the series, in their order above.
+/// The samples that a note contributes. Series numbers are indices into `SERIES`.
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     let sample = |series, value, of| Sample { series, value, of };
     match note {
@@ -39,7 +39,7 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     }
 }
 
-/// Numbers for `metrics` of a run.
+/// The run's summary metrics.
 pub(crate) fn metrics(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(&'static str, u64)> {
     let tally = |seen: &Saw<'_>| -> Tally {
         server_of(seen).map(|s| s.tally).or(client_of(seen).map(|c| c.tally)).unwrap_or(seen.durable.tally)

@@ -1,4 +1,4 @@
-//! The locks, and who waits for whom.
+//! Panels for the lock table and the wait-for graph.
 
 use super::{Saw, newest, times};
 use crate::locks::deadlock::{self, Wait};
@@ -10,7 +10,7 @@ use lightcone_trace::frame::{Cell, GraphEdge, GraphNode, Mark, Panel};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Most rows of the table of locks: the first in their order.
+/// Maximum number of rows in the lock table panel.
 const LOCKS_MAX: usize = 60;
 
 pub(super) fn table(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
@@ -43,7 +43,7 @@ fn holder(ctx: &Ctx, holder: &Holder) -> String {
     format!("{} {} ({}){}", ctx.name(holder.client), holder.mode.name(), holder.token, times(holder.count))
 }
 
-/// The graph as it is, or, while nothing has been applied since, as it was when an entry closed a circle.
+/// The current wait-for graph or, if the last applied entry closed a cycle, the graph just before it was broken.
 pub(super) fn graph(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     let Some(server) = newest(servers) else { return picture(ctx, &Waits::default()) };
     let locks = &server.machine;
@@ -89,7 +89,7 @@ impl Waits {
 }
 
 fn picture(ctx: &Ctx, waits: &Waits) -> Panel {
-    // Who only holds something waits for nobody.
+    // Draw no nodes if no client is waiting.
     let clients: Vec<NodeId> = if waits.all.is_empty() { Vec::new() } else { waits.ages.keys().copied().collect() };
     let node = |client: &NodeId| {
         let age = waits.ages[client];

@@ -1,18 +1,18 @@
-//! The logs of all servers, entry by entry, with what is known of them.
+//! The panel that shows all servers' logs, entry by entry.
 
 use super::super::words::command_text;
 use super::{Saw, Server, band, server_of};
 use crate::{Ctx, Index, Log, Standing, Term};
 use lightcone_trace::frame::{Look, MatrixCell, MatrixRow, Panel, Pin, PinLook};
 
-/// Most columns: the newest entries.
+/// Only this many of the latest entries are shown.
 const COLUMNS_MAX: Index = 16;
-/// Fewest columns, so that the picture does not jump with the first entries.
+/// A minimum width keeps the layout stable while the first entries arrive.
 const COLUMNS_MIN: Index = 8;
-/// Terms take the colours of the palette in turn.
+/// Number of palette colours that terms cycle through.
 const TONES: Term = 7;
 
-/// The columns in sight.
+/// The range of visible log indices.
 #[derive(Clone, Copy)]
 struct Stretch {
     first: Index,
@@ -25,7 +25,7 @@ impl Stretch {
         Stretch { first: last.saturating_sub(COLUMNS_MAX - 1).max(1), last }
     }
 
-    /// The place in front of the column of an index; at the edge for what is out of sight.
+    /// The column boundary to the left of an index, clamped to the visible range.
     fn before(self, index: Index) -> u16 {
         (index.clamp(self.first, self.last + 1) - self.first) as u16
     }

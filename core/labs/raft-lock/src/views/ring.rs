@@ -1,4 +1,4 @@
-//! What stands beside the processes in the cluster: the votes of those who want to lead, and places in the queues of locks.
+//! Badges in the cluster view: candidates' votes and clients' queue positions.
 
 use super::{Saw, Server, newest, server_of};
 use crate::{Ctx, Standing};
@@ -7,7 +7,7 @@ use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Badge, Sign};
 use std::collections::BTreeMap;
 
-/// Whether a server's votes are news: it asks for them, or it has just won with them.
+/// Whether to show a server's votes: it is campaigning or has just won.
 pub(super) fn counts_votes(server: &Server) -> bool {
     match server.role {
         Standing::PreCandidate | Standing::Candidate => true,
@@ -16,14 +16,14 @@ pub(super) fn counts_votes(server: &Server) -> bool {
     }
 }
 
-/// Who is for a server, as a bit for each: those that it has heard, and once it has won also those that have said so since.
+/// Bit mask of the votes that a server has received. For a leader, it includes votes granted after it won.
 pub(super) fn yes(server: &Server, me: NodeId, servers: &[Saw<'_>]) -> u16 {
     let given = |other: &Saw<'_>| other.durable.term == server.term && other.durable.voted_for == Some(me);
     let late = servers.iter().enumerate().filter(|(_, other)| server.role == Standing::Leader && given(other));
     late.fold(server.votes.0, |all, (i, _)| all | 1 << i)
 }
 
-/// For each candidate a sign for each server's vote, for each client that waits its place in the queue.
+/// One badge per voter for each candidate, and the queue position for each waiting client.
 pub(crate) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
     let servers = &seen[..ctx.setup.servers.count()];
     let stands = |(me, seen): (usize, &Saw<'_>)| {
@@ -33,7 +33,7 @@ pub(crate) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
         let vote = |other: usize| {
             let bit = 1 << other;
             let disk = servers[other].durable;
-            // Given and on disk there. Of a PreVote no disk knows.
+            // The voter's disk reveals a vote that is still in transit. PreVotes are not persisted.
             let given = disk.term == server.term && disk.voted_for == Some(me);
             let sign = match server.votes.1 {
                 _ if yes & bit != 0 => Sign::Have,
@@ -50,7 +50,7 @@ pub(crate) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
     all
 }
 
-/// Who waits for a lock, and as which one, as the server knows that has applied most.
+/// Each waiting client's queue position, according to the most up-to-date server.
 fn places(servers: &[Saw<'_>]) -> BTreeMap<NodeId, Vec<Badge>> {
     let mut all = BTreeMap::<NodeId, Vec<Badge>>::new();
     for (lock, resource) in newest(servers).into_iter().flat_map(|server| &server.machine.resources) {

@@ -1,15 +1,15 @@
-//! Facts with known answers, as tables: what servers of Raft and lock managers do in cases that others have written down.
-//! The rows hold facts from the tests of etcd's Raft library (`raft_paper_test.go`, `raft_test.go`), from the paper's
-//! Figure 7, and from the deadlock tests of PostgreSQL, BusTub and TUM's course on database systems.
+//! Known-answer cases for Raft and lock managers. They come from the tests of etcd's Raft library
+//! (`raft_paper_test.go`, `raft_test.go`), the paper's Figure 7, and the deadlock tests of PostgreSQL, BusTub and TUM's
+//! course on database systems.
 
 use super::super::super::server::election::Count::{self, Lost, Open, Won};
 
 /// Index and term, or last index and commit index.
 pub(super) type Pair = (u32, u32);
-/// Who waits for whom, and whether that closes a circle.
+/// Waiter, blocker, and whether the edge closes a cycle.
 pub(super) type Edge = (&'static str, &'static str, bool);
 
-/// Servers, those who vote for the candidate besides itself (number 1), those who do not, and how the election stands.
+/// Cluster size, other servers that vote for candidate 1, servers that refuse, and the expected result.
 pub(super) const TALLY: [(usize, &[u32], &[u32], Count); 13] = [
     (1, &[], &[], Won),
     (3, &[2, 3], &[], Won),
@@ -26,7 +26,7 @@ pub(super) const TALLY: [(usize, &[u32], &[u32], Count); 13] = [
     (5, &[], &[], Open),
 ];
 
-/// Whom a server has voted for in the term (0: nobody), who asks, and whether that one gets the vote.
+/// The voter's earlier vote in this term (0 for none), the candidate, and whether the vote is granted.
 pub(super) const ONE_VOTE: [(u16, u16, bool); 6] =
     [(0, 2, true), (0, 3, true), (2, 2, true), (3, 3, true), (2, 3, false), (3, 2, false)];
 
@@ -44,8 +44,8 @@ pub(super) const UP_TO_DATE: [(&[u32], u32, u32, bool); 10] = [
     (&[1, 1], 1, 1, false),
 ];
 
-/// A voter whose log has two entries of term 2: term and index of the last entry of candidate 2, whom the voter has
-/// voted for, and whether candidate 2 gets the vote.
+/// Candidate 2's last term and last index, the voter's earlier vote, and whether the vote is granted. The voter's log
+/// has the terms `[2, 2]`.
 pub(super) const VOTES: [(u32, u32, u16, bool); 18] = [
     (0, 0, 0, false),
     (1, 0, 0, false),
@@ -67,8 +67,8 @@ pub(super) const VOTES: [(u32, u32, u16, bool); 18] = [
     (2, 3, 1, false),
 ];
 
-/// An append to a log with entries of the terms 1 and 2: index and term before, terms of the new entries, the leader's
-/// commit index; then the last index, the commit index, and whether it was taken.
+/// Appends to a log with the terms `[1, 2]`. Input: previous index and term, terms of the new entries, leader's commit
+/// index. Expected: last index and commit index, and whether the append is accepted.
 pub(super) const APPENDS: [(Pair, &[u32], u32, Pair, bool); 11] = [
     ((2, 3), &[], 3, (2, 0), false),
     ((3, 3), &[], 3, (2, 0), false),
@@ -83,15 +83,15 @@ pub(super) const APPENDS: [(Pair, &[u32], u32, Pair, bool); 11] = [
     ((2, 2), &[], 4, (2, 2), true),
 ];
 
-/// An append to the same log: index and term before, terms of the new entries, and the terms of the log after it.
+/// Appends to a log with the terms `[1, 2]`: previous index and term, terms of the new entries, and the resulting log.
 pub(super) const LOGS: [(Pair, &[u32], &[u32]); 4] =
     [((2, 2), &[3], &[1, 2, 3]), ((1, 1), &[3, 4], &[1, 3, 4]), ((0, 0), &[1], &[1, 2]), ((0, 0), &[3], &[3])];
 
-/// Servers, followers that have acknowledged the first entry, and the leader's commit index.
+/// Cluster size, number of followers that acknowledged the first entry, and the expected commit index.
 pub(super) const ACKNOWLEDGED: [(usize, usize, u32); 9] =
     [(1, 0, 1), (3, 0, 0), (3, 1, 1), (3, 2, 1), (5, 0, 0), (5, 1, 0), (5, 2, 1), (5, 3, 1), (5, 4, 1)];
 
-/// Up to where each server's log is known to match, terms of the leader's log, its term, and its commit index.
+/// Each server's match index, the terms in the leader's log, the leader's term, and the expected commit index.
 pub(super) const COMMITS: [(&[u32], &[u32], u32, u32); 14] = [
     (&[1], &[1], 1, 1),
     (&[1], &[1], 2, 0),
@@ -109,13 +109,12 @@ pub(super) const COMMITS: [(&[u32], &[u32], u32, u32); 14] = [
     (&[2, 1, 2, 2], &[1, 1], 2, 0),
 ];
 
-/// A leader of term 3 with two entries of earlier terms and two of its own, and one follower: up to where the follower
-/// has acknowledged, and the commit index.
+/// The log of a leader in term 3 with one follower. `OWN_TERM` pairs the follower's match index with the expected
+/// commit index.
 pub(super) const OLD_AND_OWN: [u32; 4] = [1, 2, 3, 3];
 pub(super) const OWN_TERM: [(u32, u32); 3] = [(1, 0), (2, 0), (3, 3)];
 
-/// Figure 7: the log of the new leader, whose term is 8 in the paper and 9 here, and the followers (a) to (f). Follower
-/// (e) has one entry of term 4 more than in the paper.
+/// Figure 7: the logs of the new leader and of followers (a) to (f). The leader's term is 8 in the paper and 9 here.
 pub(super) const FIGURE_7: [u32; 10] = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
 pub(super) const FIGURE_7_TERM: u32 = 9;
 pub(super) const FIGURE_7_FOLLOWERS: [&[u32]; 6] = [
@@ -127,14 +126,14 @@ pub(super) const FIGURE_7_FOLLOWERS: [&[u32]; 6] = [
     &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
 ];
 
-/// Transactions ask for locks, shared (`S`) or exclusive (`X`), and wait where it says so; the last step closes a circle.
-/// Then the victim, and who gets what he waits for.
+/// Case name, steps, the victim, and the transaction that then gets its lock. Each step requests a shared (`S`) or
+/// exclusive (`X`) lock; the last step closes a cycle.
 pub(super) const CIRCLES: [(&str, &[&str], &str, &str); 2] = [
     ("PostgreSQL: two upgrade a lock that they share", &["s1 S a", "s2 S a", "s1 X a waits", "s2 X a"], "s2", "s1"),
     ("BusTub: the youngest is the victim", &["t0 X r0", "t1 X r1", "t0 X r1 waits", "t1 X r0"], "t1", "t0"),
 ];
 
-/// Edges of a wait-for graph as they come, and whether each one closes a circle.
+/// Case name and wait-for edges in order of insertion.
 pub(super) const GRAPHS: [(&str, &[Edge]); 4] = [
     ("TUM: two wait for each other", &[("t1", "t2", false), ("t2", "t1", true)]),
     ("TUM: three in a circle", &[("t1", "t2", false), ("t2", "t3", false), ("t3", "t1", true)]),
