@@ -1,4 +1,4 @@
-//! The rules, watched from outside, and what is counted beside them.
+//! Checks for the lab's rules, and the metrics collected with them.
 
 mod agreement;
 mod beliefs;
@@ -13,7 +13,7 @@ use lightcone_trace::{Kind, Record};
 
 type Watching<'a> = Watch<'a, ZkLock>;
 
-/// All rules of the lab's table, each with what watches it.
+/// Pairs each rule with its check.
 pub(super) fn all(ctx: &Ctx) -> Vec<Guard<ZkLock>> {
     vec![
         Guard::of("mutual-exclusion", queue::MutualExclusion::default()),
@@ -40,7 +40,7 @@ fn applied<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'a Entry> {
     }
 }
 
-/// The transactions as they are applied for the first time anywhere.
+/// Yields each transaction once, when the first server applies it. Holds the last index yielded.
 #[derive(Clone, Copy, Debug, Default)]
 struct Stream(u32);
 

@@ -1,20 +1,22 @@
-//! A client: its connection, the lock recipe, and the work that it does with the file.
+//! The client: its connection, the lock recipe, and its jobs on the file.
 //!
-//! The recipe, as in ZooKeeper's documentation and in the common client libraries:
+//! The recipe follows ZooKeeper's documentation and the common client libraries:
 //!
-//! 1. Create an ephemeral sequential node `guid-lock-` (who shares: `guid-read-`).
+//! 1. Create an ephemeral sequential node `guid-lock-`, or `guid-read-` for a shared lock.
 //! 2. List the children, without a watch.
-//! 3. Whose number is lowest holds the lock; who shares holds it when no lower node is a writer's. The number counts, not the
-//!    whole name.
-//! 4. Otherwise watch the next lower node that is in the way, and only that one: so a release wakes one, not all.
-//! 5. If it is gone already, list again; else wait until it is told, and list again.
+//! 3. The node with the lowest sequence number holds the lock. A reader holds it if no writer has a lower number.
+//!    Compare only the numbers, not the full names.
+//! 4. Otherwise, watch only the nearest lower conflicting node, so that a release does not wake every waiter.
+//! 5. If that node is already gone, go to step 2. Otherwise wait for the notification, then go to step 2.
 //!
-//! When the connection is lost during (1), nobody knows whether there is a node. After `sync` the guid is looked for among
-//! the children. A node that is missing went with its session: then all begins again. To unlock is to delete.
+//! If the connection is lost during step 1, the client cannot know whether its node exists. It calls `sync` and looks
+//! for its guid among the children. If a waiter's node is deleted with its session, the recipe starts over. To unlock,
+//! the client deletes its node.
 //!
 //! Closing a client fails the requests that wait for a lock or for the file. Only a later request opens a new session.
 //!
-//! One thing at a time is asked of the ensemble. The lock is not re-entrant: who asks for it twice waits for himself.
+//! The client sends one request to the ensemble at a time. The lock is not re-entrant: a client that requests it twice
+//! waits for itself.
 
 mod connection;
 pub(super) mod recipe;
@@ -35,53 +37,51 @@ use work::Doing;
 /// The result of a request that was still waiting when its client was closed.
 const CLOSED: (&str, bool) = ("closed", false);
 
-/// For whom something is asked of the ensemble.
+/// The source of a request to the ensemble.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Who {
-    /// For a lock.
+    /// The lock attempt with this id.
     Lock(u32),
-    /// For the request of this record.
+    /// A user's tree operation, identified by its request record.
     Shell(RecordId),
 }
 
-/// What is asked and not answered yet.
+/// The request that is waiting for a reply.
 #[derive(Clone, Debug)]
 struct Open {
     who: Who,
     op: Op,
 }
 
-/// How a client is connected.
+/// The state of a client's connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
-    /// Not at all; it takes a breath.
+    /// Disconnected and waiting to retry.
     Away,
-    /// It has asked a server.
     Connecting,
-    /// It is.
     Connected,
-    /// It has closed its session and does not want another one yet.
+    /// The client has closed its session and does not need a new one yet.
     Closed,
 }
 
-/// What a client holds in memory.
+/// A client's volatile state.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     me: NodeId,
-    /// The last number that it used for a connection or a node, also on disk.
+    /// The last number used for a connection or a guid. Also stored on disk.
     serial: u32,
     pub(super) server: Target,
     pub(super) stage: Stage,
     conn: u32,
     pub(super) session: SessionId,
-    /// The last transaction of which it has seen anything.
+    /// The latest transaction that the client has seen.
     pub(super) zxid: Zxid,
     cxid: u32,
-    /// Pushes of this connection that were handled, and those that have overtaken others.
+    /// Number of pushes handled on this connection. `early` buffers those that arrived out of order.
     seen: u32,
     early: BTreeMap<u32, (Zxid, Push)>,
     pub(super) heard_us: u64,
-    /// When it sent what was answered last: from then on its session is good for its whole time, by its own clock.
+    /// Send time of the last acknowledged ping or connect. The client measures its session timeout from here.
     alive_us: u64,
     connect_us: u64,
     refused: u32,
@@ -95,7 +95,7 @@ pub(super) struct Client {
     timeout_us: Option<u64>,
 }
 
-/// Starts a client: it has nothing but its numbers, and wants a session.
+/// Starts a client and requests a new session. Only the serial number survives a restart.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Client {
     let mut client = Client {
         me,
@@ -178,8 +178,7 @@ fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut
 }
 
 fn on_server(ctx: &Ctx, client: &mut Client, says: &ToClient, out: &mut Effects) {
-    // Whoever wakes up after a long sleep looks at the clock first: that connection is to be taken for lost, whatever has
-    // come on it meanwhile.
+    // After a long pause, treat the connection as lost, even if messages arrived on it in the meantime.
     if client.stage == Stage::Connected && client.heard_us + ctx.setup.silence_us() <= out.now_us() {
         return connection::disconnect(ctx, client, "nothing was heard of the server for too long", out);
     }
@@ -191,7 +190,7 @@ fn on_server(ctx: &Ctx, client: &mut Client, says: &ToClient, out: &mut Effects)
         ToClient::Closed => connection::disconnect(ctx, client, "the server has closed the connection", out),
         ToClient::Pong { at_us } => connection::on_pong(ctx, client, *at_us, out),
         ToClient::Push { seq, zxid, what } => {
-            // A push counts only when the connection is known to stand; then in order, and once.
+            // Accept pushes only on an established connection, and handle each once, in order.
             if client.stage == Stage::Connected && *seq > client.seen {
                 client.early.insert(*seq, (*zxid, what.clone()));
             }
@@ -234,7 +233,7 @@ fn on_push(ctx: &Ctx, client: &mut Client, what: Push, out: &mut Effects) {
     }
 }
 
-/// Remembers what it watches now, to watch it on after a reconnect.
+/// Remembers a watch so that it can be restored after a reconnect.
 fn note_watch(client: &mut Client, op: &Op, result: &Answer) {
     match (op, result) {
         (Op::List { path, watch: true }, Answer::Children(_)) => {
@@ -254,7 +253,7 @@ fn reply(request: RecordId, job: Job, (result, ok): (&'static str, bool), answer
     out.reply(request, Note::Replied(Box::new(replied)));
 }
 
-/// Asks the next thing of the ensemble, while nothing is open.
+/// Sends the next request to the ensemble, unless one is pending.
 fn ask_next(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     while client.stage == Stage::Connected && client.open.is_none() {
         let (who, op) = if let Some((request, op)) = client.shell.pop_front() {
@@ -270,7 +269,7 @@ fn ask_next(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Sends the open question, for the first time or again on the same connection.
+/// Sends or resends the pending request on the current connection.
 fn ask(ctx: &Ctx, client: &Client, out: &mut Effects) {
     let Some(Open { op, .. }) = &client.open else { return };
     let says = ToServer::Request { cxid: client.cxid, seen: client.seen, op: op.clone() };
@@ -280,7 +279,7 @@ fn ask(ctx: &Ctx, client: &Client, out: &mut Effects) {
 }
 
 impl Client {
-    /// Whether it ends its session: what it does now would come after that.
+    /// Whether a request to close the session is pending or queued.
     fn is_closing(&self) -> bool {
         self.open.as_ref().is_some_and(|open| open.op == Op::Close) || self.shell.iter().any(|(_, op)| *op == Op::Close)
     }
@@ -290,12 +289,12 @@ impl Client {
         !(self.locks.is_empty() && self.shell.is_empty() && self.jobs.is_empty())
     }
 
-    /// Whether it has asked something of the ensemble and has no answer.
+    /// Whether the client is waiting for a reply from the ensemble.
     pub(super) fn is_asking(&self) -> bool {
         self.open.is_some() || !self.shell.is_empty() || self.stage == Stage::Connecting
     }
 
-    /// A number that was never used before.
+    /// Allocates the next serial number.
     fn number(&mut self) -> u32 {
         self.serial += 1;
         self.serial

@@ -1,11 +1,12 @@
 //! The shared file: a counter and lines of text, guarded by fencing tokens.
 //!
-//! A lock alone does not protect a file: who sleeps with the lock may wake up when another one has it. So every access
-//! carries its lock's token, the zxid that created its node, and the file keeps the highest that it has seen. A lower one is
-//! rejected. Reads raise it too: else an old holder's write could slip in between a new holder's read and its write.
+//! A lock alone does not protect the file, because a paused holder may resume after another client has taken the lock.
+//! Every access therefore carries a token: the zxid that created the lock's node. The file remembers the highest token
+//! and rejects lower ones. Reads raise that token too; otherwise an old holder could write between a new holder's read
+//! and write.
 //!
-//! An access acts once, however often it comes: the file knows it by (token, n), and answers what it answered the first time.
-//! All of this is on disk.
+//! Accesses are idempotent: the file recognises a duplicate by (token, n) and repeats its first reply. All state is on
+//! disk.
 
 use super::note::FileAccess;
 use super::{Effects, Message, Note, Setup, Write, ZkLock, Zxid};
@@ -16,29 +17,26 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// So many tokens' last accesses are remembered: each client has one open, and there are at most twelve.
+/// Number of tokens whose last access is kept for deduplication. Ample for twelve clients with one pending access each.
 const TOKENS_MAX: usize = 48;
 
-/// What somebody wants of the file.
+/// An operation on the file.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Deed {
-    /// To see it.
     Read,
-    /// The counter is to be this.
+    /// Sets the counter.
     Count(u64),
-    /// One more line.
+    /// Appends a line.
     Append(Rc<str>),
-    /// This line in the place of all.
+    /// Replaces all lines with this one.
     Replace(Rc<str>),
 }
 
 impl Deed {
-    /// Whether it only looks.
     pub(super) fn is_read(&self) -> bool {
         *self == Deed::Read
     }
 
-    /// A word for it.
     pub(super) const fn name(&self) -> &'static str {
         match self {
             Deed::Read => "read",
@@ -49,56 +47,48 @@ impl Deed {
     }
 }
 
-/// An access.
+/// A request to the file.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Access {
-    /// The token of the lock under which it is made.
+    /// The lock's fencing token.
     pub(super) token: Zxid,
-    /// The so-many-th under this token.
+    /// Sequence number among the accesses with this token.
     pub(super) n: u32,
     pub(super) deed: Deed,
 }
 
-/// What became of an access.
+/// The result of an access.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Verdict {
-    /// It was made; so is the file now.
-    Accepted {
-        /// The counter.
-        counter: u64,
-        /// The lines.
-        lines: Rc<[Rc<str>]>,
-    },
-    /// This token has been here, and it is higher.
-    Rejected {
-        /// That token.
-        highest: Zxid,
-    },
+    /// Holds the file's contents after the access.
+    Accepted { counter: u64, lines: Rc<[Rc<str>]> },
+    /// The file has already seen a higher token.
+    Rejected { highest: Zxid },
 }
 
-/// An access that was made or rejected, for those who look at the file.
+/// An entry in the file's access log.
 #[derive(Clone, Debug)]
 pub(super) struct Past {
     pub(super) at_us: u64,
     pub(super) by: NodeId,
     pub(super) access: Access,
     pub(super) accepted: bool,
-    /// A higher token had been here.
+    /// True if the file had already seen a higher token.
     pub(super) old: bool,
 }
 
-/// The file.
+/// The file's contents and fencing state.
 #[derive(Clone, Debug)]
 pub struct File {
     pub(super) counter: u64,
     pub(super) lines: Log<Rc<str>>,
-    /// The highest token so far.
+    /// The fence: accesses with a lower token are rejected.
     pub(super) highest: Zxid,
-    /// The highest that was ever here, also where the file does not look at it.
+    /// The highest token ever seen, including those that broken fencing ignores.
     top: Zxid,
-    /// The last access under each token, and what became of it.
+    /// Sequence number and result of the last access with each token.
     last: BTreeMap<Zxid, (u32, Verdict)>,
-    /// Everything so far.
+    /// The access log.
     pub(super) past: Log<Past>,
 }
 
@@ -110,7 +100,6 @@ impl File {
         File { counter: setup.counter, lines, highest, top: highest, last: BTreeMap::new(), past: Log::default() }
     }
 
-    /// Its lines.
     pub(super) fn text(&self) -> Rc<[Rc<str>]> {
         self.lines.iter_from(0).cloned().collect()
     }
@@ -137,7 +126,7 @@ impl File {
         }
     }
 
-    /// What becomes of an access that has not been here before.
+    /// Applies or rejects a new access.
     fn judge(&mut self, setup: &Setup, access: &Access) -> Verdict {
         if self.is_stale(setup, access) {
             return Verdict::Rejected { highest: self.highest };
@@ -163,7 +152,7 @@ pub(super) fn step(ctx: &super::Ctx, file: &mut File, input: Input<'_, ZkLock>, 
 fn on_access(setup: &Setup, file: &mut File, by: NodeId, access: &Access, out: &mut Effects) {
     let known = file.last.get(&access.token);
     let verdict = match known {
-        // It has been here: the answer is what it was then, and nothing happens.
+        // A duplicate gets the original reply and has no effect.
         Some((n, verdict)) if *n == access.n => verdict.clone(),
         Some((n, _)) if *n > access.n => return,
         _ => {

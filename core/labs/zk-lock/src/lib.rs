@@ -1,29 +1,34 @@
 //! A ZooKeeper ensemble, and clients that guard a shared file with its lock recipe.
 //!
-//! **The ensemble** runs Zab (Junqueira, Reed & Serafini 2011, "Zab: High-performance broadcast for primary-backup systems";
-//! section numbers with "Zab" are that paper's) as ZooKeeper does it.
+//! **The ensemble** runs ZooKeeper's variant of Zab (Junqueira, Reed & Serafini 2011, "Zab: High-performance broadcast
+//! for primary-backup systems"). Section numbers marked "Zab" refer to that paper.
 //!
-//! 1. *Election.* A server that looks for a leader votes for itself and takes over every better vote that it hears of:
-//!    the higher (epoch, zxid, id). When a majority votes alike, and nothing better comes for a moment, that one leads.
-//! 2. *Discovery* (Zab §4.1). Followers say which epoch they have accepted; the leader takes one above all of a majority's,
-//!    and goes on when a majority has accepted it and nobody of those knows more than it does.
-//! 3. *Synchronisation* (Zab §4.2). Each follower gets what it lacks (DIFF), drops what the leader does not have (TRUNC), or
-//!    gets the whole tree with its zxid (SNAP). When a majority has all of it on disk, it is committed.
-//! 4. *Broadcast* (Zab §4.3). The leader proposes transactions in order, commits what a majority has on disk, and all apply
-//!    it in order. It gives up when no majority answers any more; then nobody there answers clients either.
+//! 1. *Election.* A server without a leader votes for itself and adopts any vote with a higher (epoch, zxid, id). A
+//!    candidate wins if a majority votes for it and no better vote arrives within a short wait.
+//! 2. *Discovery* (Zab §4.1). Followers report their accepted epochs. Once a majority has reported, the leader picks a
+//!    higher epoch. It continues if a majority accepts that epoch and none of them has a newer history.
+//! 3. *Synchronisation* (Zab §4.2). Each follower receives its missing transactions (DIFF), drops those the leader
+//!    lacks (TRUNC), or receives a snapshot of the tree (SNAP). The history is committed once a majority has it on
+//!    disk.
+//! 4. *Broadcast* (Zab §4.3). The leader proposes transactions in order and commits each once a majority has it on
+//!    disk. All servers apply them in order. A leader that loses its majority steps down, and servers without a leader
+//!    stop serving clients.
 //!
-//! Zab wants FIFO channels. Here links may lose, double and reorder, so what TCP does is done in the open: a proposal names the
-//! one before it, acknowledgements count up, and what is missing is sent again with the leader's tick.
+//! Zab assumes FIFO channels, but links here may lose, duplicate and reorder messages. The lab therefore does TCP's job
+//! explicitly: a proposal names its predecessor, acknowledgements are cumulative, and the leader's tick drives
+//! retransmission.
 //!
-//! **Sessions.** A client talks to one server on a connection, asks one thing at a time, and says from time to time that it
-//! lives. Servers pass that on to the leader, on whose clock a session expires: through the log, and its ephemeral nodes with
-//! it. When a connection is lost, the client takes the next server and keeps its session; the leader then refuses whatever
-//! still comes from the old one. A server that has seen less than the client refuses it. Reads are answered by the server
-//! alone, writes go to the leader; `sync` is a transaction too, since a leader may not know yet that it is none any more.
+//! **Sessions.** A client connects to one server, sends one request at a time, and pings regularly. Servers report this
+//! activity to the leader. When a session times out on the leader's clock, a transaction ends it and deletes its
+//! ephemeral nodes. A client that loses its connection resumes its session at the next server; the leader then rejects
+//! requests from the old connection. A server refuses a client that has seen a later transaction than it has. Servers
+//! answer reads locally and forward writes to the leader. `sync` is also a transaction, because a leader may have been
+//! deposed without noticing.
 //!
-//! **The lock** is the recipe of ZooKeeper's documentation, as its client libraries have it: see [`client`]. **The file**
-//! takes an access only with a token that is no lower than any before: see [`file`]. What that cannot stop is a late append
-//! that comes before the new holder's first access.
+//! **The lock** follows the recipe in ZooKeeper's documentation and client libraries: see [`client`].
+//!
+//! **The file** rejects any token lower than the highest it has seen: see [`file`]. This cannot stop a late append that
+//! arrives before the new holder's first access.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
@@ -63,7 +68,7 @@ use std::rc::Rc;
 use tables::SPEC;
 use tree::{Fault, Origin};
 
-/// The lab.
+/// The ZooKeeper lock protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct ZkLock;
 
@@ -78,7 +83,7 @@ fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::jso
 type Ctx = Context<ZkLock>;
 type Effects = Out<ZkLock>;
 
-/// What a process holds in memory.
+/// A process's volatile state.
 #[derive(Clone, Debug)]
 pub struct State(Role);
 
@@ -89,71 +94,64 @@ enum Role {
     File(Box<File>),
 }
 
-/// What is on a process's disk.
+/// The persistent state of a server, a client or the file.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
-    /// A server's: the highest epoch that it has promised itself to.
+    /// Servers only: the highest epoch accepted.
     accepted: u32,
-    /// The epoch whose leader it has followed all through synchronisation.
+    /// Servers only: the last epoch in which the server completed synchronisation.
     current: u32,
     log: History,
     snapshot: Option<Rc<Snapshot>>,
-    /// A client's: the last number that it used, for connections and nodes.
+    /// Clients only: the last number used for a connection or a guid.
     serial: u32,
-    /// The file itself.
+    /// Only for the file's process.
     file: Option<Rc<File>>,
 }
 
-/// A change of what is on disk.
+/// An update to the persistent state.
 #[derive(Clone, Debug)]
 pub enum Write {
-    /// An epoch is accepted.
+    /// Sets the accepted epoch.
     Accepted(u32),
-    /// An epoch's leader is followed.
+    /// Sets the current epoch.
     Current(u32),
-    /// More transactions.
     Append(Rc<[Entry]>),
-    /// What is above a zxid goes.
+    /// Removes all transactions after this zxid.
     Truncate(Zxid),
-    /// A snapshot, of the server's own or come from the leader.
     Snapshot {
-        /// It.
         snapshot: Rc<Snapshot>,
-        /// It came from the leader, and the log begins anew behind it.
+        /// True if the snapshot came from the leader and replaces the whole log.
         installed: bool,
     },
-    /// A client's last number.
     Serial(u32),
-    /// The file.
     File(Rc<File>),
 }
 
-/// Timers.
+/// The timers of servers and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// A server that looks for a leader says its vote again.
+    /// A server without a leader resends its vote.
     Election,
-    /// It has a majority for its vote and waits for a better one.
+    /// A server whose vote has a majority stops waiting for a better one.
     Decide,
-    /// A server's patience with its leader, or with those who should follow it.
+    /// A follower gives up on its leader, or a new leader gives up on gathering a majority.
     Patience,
-    /// A server's tick.
     Tick,
-    /// A leader waits for the end of a session that it does not hear of.
+    /// The leader expires a silent session.
     Expiry,
-    /// A client asks again.
+    /// A client resends its request or connection attempt.
     Retry,
-    /// A client says that it lives.
     Ping,
-    /// A client has heard nothing of its server.
+    /// A client gives up on a silent server.
     Silence,
-    /// A client's own clock says that its session must be over.
+    /// The session expires on the client's clock.
     Session,
-    /// Somebody has waited for a lock for long enough.
+    /// A lock request times out.
     Timeout,
-    /// A client asks the file again.
+    /// A client resends a file access.
     File,
-    /// A client works between reading and writing.
+    /// A client's work phase or backoff ends.
     Work,
 }
 

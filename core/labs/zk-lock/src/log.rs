@@ -1,21 +1,20 @@
-//! The transaction log as pure data: entries by zxid, with what a snapshot stands for cut off.
+//! The transaction log: entries by zxid, without the prefix that a snapshot covers.
 
 use super::tree::{Tree, Txn};
 use borsh::BorshSerialize;
 use std::fmt;
 use std::rc::Rc;
 
-/// The place of a transaction: the epoch of the leader that proposed it, and its number there ("Zab" §3).
+/// A transaction id: the proposing leader's epoch and a counter within that epoch (Zab §3).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Zxid {
-    /// The leader's epoch.
     pub(super) epoch: u32,
-    /// Its number in the epoch, from 1 on.
+    /// Starts at 1 in each epoch.
     pub(super) counter: u32,
 }
 
 impl Zxid {
-    /// As ZooKeeper writes it: one number of 64 bits, the epoch in the upper half.
+    /// ZooKeeper's 64-bit encoding, with the epoch in the upper half.
     pub(super) const fn number(self) -> u64 {
         (self.epoch as u64) << 32 | self.counter as u64
     }
@@ -31,9 +30,9 @@ impl fmt::Display for Zxid {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Entry {
     pub(super) zxid: Zxid,
-    /// How many there are up to here.
+    /// Position in the log across all epochs, from 1.
     pub(super) index: u32,
-    /// When the leader proposed it, in microseconds: ZooKeeper's transactions carry that too.
+    /// When the leader proposed the transaction. ZooKeeper records this too.
     pub(super) at_us: u64,
     pub(super) txn: Rc<Txn>,
 }
@@ -53,7 +52,7 @@ impl Snapshot {
     }
 }
 
-/// A log. What is up to its base is in a snapshot.
+/// A transaction log. A snapshot covers everything up to `base`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
     base: Zxid,
@@ -66,7 +65,7 @@ impl History {
         self.base
     }
 
-    /// The last transaction; 0:0 where there is none.
+    /// The last zxid, or 0:0 if there is none.
     pub(super) fn last(&self) -> Zxid {
         self.entries.len().checked_sub(1).map_or(self.base, |last| self.entries.at(last).zxid)
     }
@@ -79,12 +78,12 @@ impl History {
         self.entries.get(index.checked_sub(self.base_index + 1)? as usize)
     }
 
-    /// How many entries there are with a zxid up to this one.
+    /// The number of stored entries up to and including `zxid`.
     fn count_to(&self, zxid: Zxid) -> usize {
         self.entries.partition_point(|entry| entry.zxid <= zxid)
     }
 
-    /// The highest zxid here that is not above this one; none where the snapshot stands for it.
+    /// The highest known zxid that is at most `zxid`; `None` if `zxid` is before the base.
     pub(super) fn floor(&self, zxid: Zxid) -> Option<Zxid> {
         match self.count_to(zxid) {
             0 => (zxid >= self.base).then_some(self.base),
@@ -92,7 +91,6 @@ impl History {
         }
     }
 
-    /// Everything above a zxid.
     pub(super) fn after(&self, zxid: Zxid) -> Vec<Entry> {
         self.entries.iter_from(self.count_to(zxid)).cloned().collect()
     }
@@ -107,20 +105,20 @@ impl History {
         self.entries.push(entry);
     }
 
-    /// Forgets everything above a zxid.
+    /// Removes all entries after `zxid`.
     pub(super) fn truncate(&mut self, zxid: Zxid) {
         let count = self.count_to(zxid);
         self.entries.truncate(count);
     }
 
-    /// Cuts off what a snapshot of its own stands for.
+    /// Discards the entries that the server's own snapshot covers.
     pub(super) fn compact(&mut self, snapshot: &Snapshot) {
         let rest = self.after(snapshot.zxid);
         self.install(snapshot);
         rest.into_iter().for_each(|entry| self.push(entry));
     }
 
-    /// Begins anew behind a snapshot.
+    /// Clears the log and makes the snapshot its base.
     pub(super) fn install(&mut self, snapshot: &Snapshot) {
         (self.base, self.base_index) = (snapshot.zxid, snapshot.index);
         self.entries = lightcone_base::log::Log::default();

@@ -7,7 +7,7 @@ use borsh::BorshSerialize;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// A vote: the current epoch and the last transaction of somebody, and who that is. The best one wins.
+/// A candidate with its current epoch and last zxid. Votes are compared in field order; the highest wins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Vote {
     pub(super) epoch: u32,
@@ -15,262 +15,174 @@ pub struct Vote {
     pub(super) leader: NodeId,
 }
 
-/// What a server says of itself in an election.
+/// The role that a server reports in an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Standing {
-    /// It looks for a leader.
     Looking,
-    /// It follows one.
     Following,
-    /// It leads.
     Leading,
 }
 
-/// What travels.
+/// A message between any two processes.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Message {
     /// Between servers: a vote.
     Notification {
-        /// The sender's round of elections.
+        /// The sender's election round.
         round: u32,
-        /// Its vote.
         vote: Vote,
-        /// How it stands.
         stands: Standing,
     },
     /// Between a leader and its followers.
     Zab(Zab),
-    /// To a server, from a client on a connection.
-    ToServer {
-        /// The connection.
-        conn: u32,
-        /// What it says.
-        says: ToServer,
-    },
-    /// To a client, on its connection.
-    ToClient {
-        /// The connection.
-        conn: u32,
-        /// What it says.
-        says: ToClient,
-    },
-    /// A client wants to read or write the file.
+    /// From a client to a server, on connection number `conn`.
+    ToServer { conn: u32, says: ToServer },
+    /// From a server to a client, on connection number `conn`.
+    ToClient { conn: u32, says: ToClient },
+    /// From a client to the file.
     Access(Access),
-    /// What the file says to that.
-    Accessed {
-        /// Under this token.
-        token: Zxid,
-        /// Its so-many-th access.
-        n: u32,
-        /// What became of it.
-        verdict: Verdict,
-    },
+    /// The file's reply to the access `(token, n)`.
+    Accessed { token: Zxid, n: u32, verdict: Verdict },
 }
 
-/// What a leader and its followers say to each other, in the order of the phases.
+/// Messages between a leader and its followers, in order of phase.
+///
+/// In all variants, `epoch` is the leader's epoch, `committed` the leader's last committed zxid, and `last` the
+/// follower's last logged zxid.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Zab {
-    /// FOLLOWERINFO: whom the sender wants to follow, and the epoch that it has accepted (CEPOCH in the paper).
-    FollowerInfo {
-        /// That epoch.
-        accepted: u32,
-    },
+    /// FOLLOWERINFO: the follower's accepted epoch (CEPOCH in the paper).
+    FollowerInfo { accepted: u32 },
     /// LEADERINFO: the new epoch (NEWEPOCH).
-    LeaderInfo {
-        /// That.
-        epoch: u32,
-    },
-    /// ACKEPOCH: it is accepted.
+    LeaderInfo { epoch: u32 },
+    /// ACKEPOCH: the follower has accepted the new epoch.
     AckEpoch {
-        /// That epoch.
         epoch: u32,
-        /// It was accepted now, and not before: only then it counts.
+        /// True if the follower had not accepted this epoch before. Only then does it count towards the majority.
         fresh: bool,
-        /// The epoch that the sender has followed last.
+        /// The last epoch in which the follower completed synchronisation.
         current: u32,
-        /// Its last transaction.
         last: Zxid,
     },
-    /// What the follower lacks, and NEWLEADER.
+    /// DIFF, TRUNC or SNAP, combined with NEWLEADER.
     Sync(Rc<Sync>),
-    /// ACK of NEWLEADER: all of that is on disk.
-    AckLeader {
-        /// The epoch.
-        epoch: u32,
-        /// The follower's last transaction.
-        last: Zxid,
-    },
-    /// UPTODATE: a majority has it; clients may be served.
-    UpToDate {
-        /// The epoch.
-        epoch: u32,
-        /// What is committed.
-        committed: Zxid,
-    },
-    /// PROPOSAL, of one transaction or of several that were not acknowledged.
+    /// ACK of NEWLEADER: the follower has the leader's history on disk.
+    AckLeader { epoch: u32, last: Zxid },
+    /// UPTODATE: a majority is synchronised, so the follower may serve clients.
+    UpToDate { epoch: u32, committed: Zxid },
+    /// PROPOSAL: one new transaction, or a retransmission of unacknowledged ones.
     Proposal {
-        /// The leader's epoch.
         epoch: u32,
-        /// The transaction before.
+        /// The transaction that precedes `entries`.
         prev: Zxid,
-        /// The new ones.
         entries: Rc<[Entry]>,
-        /// What is committed.
         committed: Zxid,
     },
-    /// ACK: everything up to here is on disk.
-    Ack {
-        /// The leader's epoch.
-        epoch: u32,
-        /// Up to here.
-        last: Zxid,
-    },
-    /// COMMIT.
-    Commit {
-        /// The leader's epoch.
-        epoch: u32,
-        /// Up to here.
-        committed: Zxid,
-    },
-    /// PING of the leader, with each tick.
-    Ping {
-        /// Its epoch.
-        epoch: u32,
-        /// What is committed.
-        committed: Zxid,
-    },
-    /// The answer, with the sessions that the follower has heard of.
+    /// ACK: all transactions up to `last` are on disk.
+    Ack { epoch: u32, last: Zxid },
+    /// COMMIT: all transactions up to `committed` may be applied.
+    Commit { epoch: u32, committed: Zxid },
+    /// PING: sent by the leader at every tick.
+    Ping { epoch: u32, committed: Zxid },
+    /// The reply to PING.
     Pong {
-        /// The leader's epoch.
         epoch: u32,
-        /// The follower's last transaction.
         last: Zxid,
-        /// Sessions, each with the time since, in microseconds.
+        /// The follower's sessions, each with the microseconds since its client's last message.
         sessions: Rc<[(SessionId, u64)]>,
     },
-    /// REQUEST: a client's write, to the leader.
-    Forward {
-        /// The leader's epoch.
-        epoch: u32,
-        /// Who asks.
-        origin: Origin,
-        /// For what.
-        op: Op,
-    },
-    /// A client wants a session, or to go on with one (0 is a new one).
-    Validate {
-        /// The leader's epoch.
-        epoch: u32,
-        /// Who, on which connection; the request's number is of no use here.
-        origin: Origin,
-    },
-    /// The leader's word on one of the two.
-    Answered {
-        /// The leader's epoch.
-        epoch: u32,
-        /// To whose.
-        origin: Origin,
-        /// What it says.
-        word: Word,
-    },
+    /// REQUEST: a client's write, forwarded to the leader.
+    Forward { epoch: u32, origin: Origin, op: Op },
+    /// Asks the leader to resume a session, or to open one if `origin.session` is 0. `origin.cxid` is unused.
+    Validate { epoch: u32, origin: Origin },
+    /// The leader's reply to `Forward` or `Validate`.
+    Answered { epoch: u32, origin: Origin, word: Word },
 }
 
-/// A leader's word on a client's session.
+/// The leader's verdict on a client's session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Word {
-    /// It lives, and belongs to this connection now.
+    /// The session is alive and now belongs to this connection.
     Valid,
-    /// It is over.
     Expired,
-    /// It belongs to another connection now.
+    /// The session has moved to another connection.
     Moved,
 }
 
-/// What brings a follower to where its leader is.
+/// The data that synchronises a follower with its leader.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Sync {
-    /// The leader's epoch.
     pub(super) epoch: u32,
-    /// The last transaction of the follower for whom this is.
+    /// The follower's last zxid, which this message was computed from.
     pub(super) basis: Zxid,
-    /// What is to be done first.
     pub(super) how: How,
-    /// Then these follow.
+    /// Appended after `how` is applied.
     pub(super) entries: Vec<Entry>,
 }
 
-/// What a follower does before it takes what it lacks.
+/// How a follower prepares its log before appending the missing entries.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum How {
-    /// Nothing.
+    /// Keeps the log as it is.
     Diff,
-    /// It drops what is above.
+    /// Removes all entries after this zxid.
     Trunc(Zxid),
-    /// It takes this in the place of all that it has.
+    /// Replaces its log and tree with this snapshot.
     Snap(Rc<Snapshot>),
 }
 
-/// What a client says to a server.
+/// A message from a client to a server.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum ToServer {
-    /// It wants to connect.
     Connect {
-        /// With this session; 0 is a new one.
+        /// The session to resume, or 0 for a new one.
         session: SessionId,
-        /// It has seen this.
+        /// The latest transaction that the client has seen.
         zxid: Zxid,
-        /// What it watches (ZooKeeper sends that as `setWatches` right behind).
+        /// The watches to restore. ZooKeeper sends them in a separate `setWatches` request.
         watches: Rc<[Watch]>,
     },
-    /// It asks for something.
     Request {
-        /// Number of the request.
+        /// The request's sequence number.
         cxid: u32,
-        /// Up to here it has all answers and events of this connection.
+        /// Acknowledges all pushes on this connection up to this number.
         seen: u32,
-        /// What.
         op: Op,
     },
-    /// It lives.
     Ping {
-        /// Up to here it has all answers and events of this connection.
+        /// Acknowledges all pushes on this connection up to this number.
         seen: u32,
-        /// By its own clock, in microseconds.
+        /// Send time on the client's clock.
         at_us: u64,
     },
 }
 
-/// What a server says to a client.
+/// A message from a server to a client.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum ToClient {
-    /// The session is this one, and goes on here.
     Connected {
-        /// It.
         session: SessionId,
-        /// What the server has applied.
+        /// The server's last applied transaction.
         zxid: Zxid,
     },
-    /// Not here: there is no leader, or the client has seen more.
+    /// The server has no leader, or is behind the client.
     Refused {
-        /// What the server has applied, where that is less than the client has seen.
+        /// The server's last applied transaction, if it is behind the client.
         behind: Option<Zxid>,
     },
-    /// The session is over.
     Expired,
-    /// The connection is over, the session may live.
+    /// The connection is closed, but the session may still be alive.
     Closed,
-    /// An answer or an event.
+    /// A reply or a watch event.
     Push {
-        /// Number on this connection, from 1 on.
+        /// Sequence number on this connection, from 1.
         seq: u32,
-        /// What the server had applied then.
+        /// The server's last applied transaction when it created the push.
         zxid: Zxid,
-        /// It.
         what: Push,
     },
-    /// The answer to a ping.
     Pong {
-        /// The client's clock in that.
+        /// Echoes the ping's send time.
         at_us: u64,
     },
     /// The session was closed, as the client requested.
@@ -280,37 +192,30 @@ pub enum ToClient {
 /// What a server pushes to a client.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Push {
-    /// The answer to a request.
     Answer {
-        /// Its number.
         cxid: u32,
-        /// What came of it.
         result: Answer,
     },
-    /// What was watched has happened, once.
+    /// A one-time watch notification.
     Event {
-        /// What was watched.
         watch: Watch,
-        /// What happened.
         happened: Happened,
-        /// When its transaction was proposed, in microseconds; unknown where it was found at a reconnect.
+        /// When the triggering transaction was proposed; `None` if the change was detected on reconnect.
         since_us: Option<u64>,
     },
 }
 
-/// What came of a request.
+/// The result of a tree operation.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Answer {
-    /// A node was created, by this transaction.
+    /// The new node's full path and the transaction that created it.
     Created(Path, Zxid),
-    /// Done.
     Done,
     /// Names of children.
     Children(Rc<[Path]>),
-    /// When a node was created; none if it is not there.
+    /// The transaction that created the node; `None` if the node does not exist.
     Stat(Option<Zxid>),
     /// Data and version.
     Data(Rc<str>, u32),
-    /// It failed.
     Failed(Fault),
 }

@@ -1,4 +1,4 @@
-//! What the protocol says about events: the values behind labels, `data` and explanations.
+//! Notes on events, from which labels, `data` and explanations are derived.
 
 use super::file::{Access, Verdict};
 use super::log::{Entry, Zxid};
@@ -9,54 +9,42 @@ use borsh::BorshSerialize;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// What the protocol says about an event.
+/// Details of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
-    /// How a server stands.
     Stands(Box<Stands>),
-    /// A vote that a server that looks for a leader has heard of.
     Heard(Heard),
-    /// What a follower's last words on epochs made of the leader.
+    /// The new leader steps down because follower `by` has a newer history.
     Outdone {
-        /// Who knows more.
         by: NodeId,
     },
-    /// What went to disk.
     Saved(Saved),
-    /// A transaction was applied.
     Applied(Box<Entry>),
-    /// A session began or ended, as a server applied that.
+    /// A server applied the start or end of a session.
     Session {
-        /// The session.
         session: SessionId,
-        /// Whose.
         client: NodeId,
-        /// What became of it.
         event: SessionEvent,
     },
-    /// A leader's word on a client's session.
+    /// The leader's verdict on a client's session.
     Ruled(Origin, Word),
-    /// A client is turned away, or its connection is not known here.
+    /// A server rejected a client's message.
     TurnedAway(Turned),
     /// Watches fire.
     Notified {
-        /// What was watched; where it is several things, the first.
+        /// The path of the first affected node.
         path: Path,
-        /// How many events that makes.
+        /// Number of notifications sent.
         count: u32,
     },
-    /// A client has a connection, or has lost it.
     Connection(Box<Connection>),
-    /// A lock at a client.
     Lock(Box<LockState>),
-    /// An access at the file.
     Accessed(Box<FileAccess>),
-    /// A client's request has ended.
     Replied(Box<Replied>),
 }
 
 impl Note {
-    /// What makes its event one that people look for.
+    /// The milestone's name, if this event is one that users may want to jump to.
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Accessed(access) if !access.accepted => Some("rejected"),
@@ -66,52 +54,50 @@ impl Note {
     }
 }
 
-/// How a server stands.
+/// A server's status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Stands {
     pub(super) standing: Standing,
-    /// The epoch that it has followed last, or follows.
+    /// The last epoch in which the server completed synchronisation.
     pub(super) epoch: u32,
-    /// Its last transaction.
+    /// The last logged transaction.
     pub(super) last: Zxid,
     pub(super) leader: Option<NodeId>,
-    /// It serves clients.
+    /// Whether the server serves clients.
     pub(super) serves: bool,
-    /// Why it looks for a leader.
+    /// The reason for the status change.
     pub(super) because: &'static str,
 }
 
-/// A vote that came, and what it changed.
+/// A vote received during an election, and its effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Heard {
     pub(super) vote: Vote,
-    /// The vote before, and after.
+    /// The receiver's own vote before this one arrived.
     pub(super) before: Vote,
     pub(super) after: Vote,
-    /// The round of the vote, and that of who has heard of it.
+    /// The election rounds of the sender and the receiver.
     pub(super) rounds: (u32, u32),
 }
 
-/// What went to disk.
+/// What a server wrote to disk.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Saved {
-    /// An epoch that was accepted.
+    /// The accepted epoch.
     Accepted(u32),
-    /// An epoch whose leader is followed.
+    /// The current epoch.
     Current(u32),
-    /// Transactions.
     Entries(Rc<[Entry]>),
-    /// Everything above went.
+    /// All entries after this zxid were removed.
     Truncated(Zxid),
     /// A snapshot: the last transaction in it, and whether it came from the leader.
     Snapshot(Zxid, bool),
 }
 
-/// What became of a session.
+/// A change in a session's lifecycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum SessionEvent {
-    /// It began.
     Opened,
     /// Its client was silent for too long.
     Expired,
@@ -120,34 +106,30 @@ pub enum SessionEvent {
 }
 
 impl SessionEvent {
-    /// The word for it, as in the trace format.
+    /// The name in the trace format.
     pub(super) const fn name(self) -> &'static str {
         self.into_str()
     }
 }
 
-/// Why a client is turned away.
+/// Why a server rejects a client's message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Turned {
-    /// There is no leader here.
     NoLeader,
-    /// The client has seen more than this server.
+    /// The client has seen a later transaction than the server has applied.
     Behind {
-        /// What the client has seen.
         seen: Zxid,
-        /// What the server has applied.
         applied: Zxid,
     },
-    /// The connection is not known here.
+    /// The server does not know the connection.
     NoConnection,
 }
 
-/// How a client is connected.
+/// The connection state that a client reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Linked {
-    /// It has a session and a connection.
     Connected,
-    /// The connection is lost; the session may live.
+    /// The connection is lost, but the session may still be alive.
     Suspended,
     /// The session has expired.
     Lost,
@@ -156,7 +138,7 @@ pub(super) enum Linked {
 }
 
 impl Linked {
-    /// The word for it: those of the common Python client.
+    /// The state's name, as in the Python client kazoo.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Linked::Connected => "connected",
@@ -176,21 +158,20 @@ pub struct Connection {
     pub(super) because: &'static str,
 }
 
-/// What a client says of a lock.
+/// The lock status that a client reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum LockWord {
-    /// Its node is in the queue.
+    /// The node is in the queue.
     Waiting,
-    /// It holds it.
     Granted,
-    /// It gives it back: the delete is sent.
+    /// The client has sent the delete.
     Released,
-    /// Its node went with its session.
+    /// The node is gone, normally because its session ended.
     Lost,
 }
 
 impl LockWord {
-    /// The word for it, as in the trace format.
+    /// The name in the trace format.
     pub(super) const fn name(self) -> &'static str {
         match self {
             LockWord::Waiting => "waiting",
@@ -201,29 +182,29 @@ impl LockWord {
     }
 }
 
-/// A lock at a client.
+/// A change in the status of a client's lock.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct LockState {
     pub(super) word: LockWord,
     pub(super) path: Path,
     pub(super) mode: LockMode,
-    /// The name of its node.
+    /// The path of the client's lock node.
     pub(super) node: Path,
     pub(super) token: Zxid,
     pub(super) seq: i64,
     pub(super) session: SessionId,
-    /// It held the lock.
+    /// True if the lock has been granted at some point.
     pub(super) held: bool,
-    /// From asking to the grant, from the grant to the end, and from the transaction that made way to the grant, in
-    /// microseconds.
+    /// Time from request to grant. `held_us` runs from grant to end, and `handover_us` from the transaction that freed
+    /// the lock to the grant.
     pub(super) waited_us: Option<u64>,
     pub(super) held_us: Option<u64>,
     pub(super) handover_us: Option<u64>,
-    /// Where a grant or an end comes from, in a few words.
+    /// The reason for the change.
     pub(super) because: &'static str,
 }
 
-/// An access at the file.
+/// A file access and the file's resulting state.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct FileAccess {
     pub(super) by: NodeId,
@@ -231,20 +212,20 @@ pub struct FileAccess {
     pub(super) accepted: bool,
     pub(super) counter: u64,
     pub(super) lines: u32,
-    /// The highest token, this one included.
+    /// The highest token after this access.
     pub(super) highest: Zxid,
 }
 
-/// A client's request has ended.
+/// The result of a user's request to a client.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Replied {
     pub(super) job: Job,
     pub(super) result: &'static str,
     pub(super) ok: bool,
-    /// Token and number of the lock.
+    /// Token and sequence number of the lock node.
     pub(super) lock: Option<(Zxid, i64)>,
-    /// What the file said.
+    /// The result of a file access.
     pub(super) verdict: Option<Verdict>,
-    /// What the tree said.
+    /// The result of a tree operation.
     pub(super) answer: Option<Answer>,
 }

@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! Built-in scenarios.
 
 use lightcone_tables::Builtin;
 

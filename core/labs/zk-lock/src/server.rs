@@ -1,4 +1,4 @@
-//! A server: what it holds in memory, its step as a table of contents, and what all its parts use.
+//! The server: its state, input dispatch and shared helpers.
 
 pub(super) mod clients;
 pub(super) mod election;
@@ -20,33 +20,31 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// A server.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
-    // As on disk.
+    // In-memory copy of the persistent state.
     pub(super) accepted: u32,
     pub(super) current: u32,
     pub(super) log: History,
     pub(super) snapshot: Option<Rc<Snapshot>>,
-    // In memory alone.
+    // Volatile.
     pub(super) tree: Tree,
-    /// Place and zxid of the last transaction in the tree.
+    /// Index and zxid of the last transaction applied to the tree.
     pub(super) applied: (u32, Zxid),
-    /// What is known to be committed.
+    /// The last transaction known to be committed.
     pub(super) committed: Zxid,
     pub(super) role: Role,
-    /// Its round of elections, and the vote in it.
+    /// The current election round.
     pub(super) round: u32,
     pub(super) vote: Vote,
-    /// When it did something last, in microseconds: for those who look at its clock.
+    /// Time of the server's last step. Panels use it as the server's clock.
     pub(super) seen_us: u64,
-    /// Its clients' connections.
+    /// Connections by client.
     pub(super) conns: BTreeMap<NodeId, Conn>,
-    /// How it stands, as the last record of that said.
+    /// Role, leader and whether it serves clients, as of the last `state` record.
     shown: Option<(Standing, Option<NodeId>, bool)>,
 }
 
-/// What a server does.
 #[derive(Clone, Debug)]
 pub(super) enum Role {
     Looking(Looking),
@@ -54,7 +52,7 @@ pub(super) enum Role {
     Leading(Box<Leading>),
 }
 
-/// What a handler reads besides the server.
+/// The read-only context of a step.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct At<'a> {
     pub(super) ctx: &'a Ctx,
@@ -138,7 +136,7 @@ fn on_zab(at: At<'_>, server: &mut Server, from: NodeId, zab: &Zab, out: &mut Ef
     }
 }
 
-/// Nothing came from the leader for too long, or too few have followed.
+/// Starts an election if the leader is silent, or if this server was elected but has too few followers.
 fn on_patience(at: At<'_>, server: &mut Server, out: &mut Effects) {
     match &server.role {
         Role::Looking(_) => {}
@@ -158,7 +156,6 @@ fn on_tick(at: At<'_>, server: &mut Server, out: &mut Effects) {
 }
 
 impl Server {
-    /// How it stands.
     pub(super) fn standing(&self) -> Standing {
         match self.role {
             Role::Looking(_) => Standing::Looking,
@@ -167,7 +164,7 @@ impl Server {
         }
     }
 
-    /// Whether it answers clients.
+    /// Whether the server accepts client requests.
     pub(super) fn serves(&self) -> bool {
         match &self.role {
             Role::Looking(_) => false,
@@ -176,7 +173,7 @@ impl Server {
         }
     }
 
-    /// The leader that it follows, or itself.
+    /// The current leader, which may be this server.
     pub(super) fn leader(&self, me: NodeId) -> Option<NodeId> {
         match &self.role {
             Role::Looking(_) => None,
@@ -185,12 +182,12 @@ impl Server {
         }
     }
 
-    /// Whether it follows this one in this epoch, beyond discovery.
+    /// Whether this server follows `leader` and has accepted its `epoch`.
     fn follows(&self, leader: NodeId, epoch: u32) -> bool {
         matches!(&self.role, Role::Following(f) if f.leader == leader && f.epoch == Some(epoch))
     }
 
-    /// The leader's side, where it leads in this epoch.
+    /// The leader state, if this server leads in `epoch`.
     fn leads(&mut self, epoch: u32) -> Option<&mut Leading> {
         match &mut self.role {
             Role::Leading(lead) if lead.epoch == Some(epoch) => Some(lead),
@@ -198,7 +195,7 @@ impl Server {
         }
     }
 
-    /// A record of kind `state` where it stands otherwise than it last said.
+    /// Emits a `state` record if the server's status has changed.
     pub(super) fn show(&mut self, at: At<'_>, because: &'static str, out: &mut Effects) {
         let (standing, leader, serves) = (self.standing(), self.leader(at.me), self.serves());
         if self.shown != Some((standing, leader, serves)) {
@@ -208,13 +205,13 @@ impl Server {
         }
     }
 
-    /// Promises itself to an epoch, on disk.
+    /// Sets and persists the accepted epoch.
     fn accept_epoch(&mut self, epoch: u32, out: &mut Effects) {
         self.accepted = epoch;
         out.persist(Note::Saved(Saved::Accepted(epoch)), Write::Accepted(epoch));
     }
 
-    /// Has followed an epoch's leader through synchronisation, on disk.
+    /// Sets and persists the current epoch during synchronisation.
     fn enter_epoch(&mut self, epoch: u32, out: &mut Effects) {
         if self.current != epoch {
             self.current = epoch;
@@ -222,7 +219,7 @@ impl Server {
         }
     }
 
-    /// Logs transactions, on disk.
+    /// Appends transactions to the log and persists them.
     fn append(&mut self, entries: Vec<Entry>, out: &mut Effects) {
         if entries.is_empty() {
             return;
@@ -232,19 +229,19 @@ impl Server {
         out.persist(Note::Saved(Saved::Entries(Rc::clone(&entries))), Write::Append(entries));
     }
 
-    /// Drops what is above a zxid, on disk.
+    /// Removes all transactions after `zxid`, in memory and on disk.
     fn truncate(&mut self, at: At<'_>, zxid: Zxid, out: &mut Effects) {
         if self.log.last() > zxid {
             self.log.truncate(zxid);
             out.persist(Note::Saved(Saved::Truncated(zxid)), Write::Truncate(zxid));
         }
         if self.applied.1 > zxid {
-            // Only where something was committed without a majority: the tree is made again.
+            // Applied transactions are truncated only if they were committed without a majority.
             self.reload(at);
         }
     }
 
-    /// Makes the tree again, from the snapshot on.
+    /// Resets the tree to the last snapshot.
     fn reload(&mut self, at: At<'_>) {
         let (applied, tree) = match &self.snapshot {
             Some(snapshot) => ((snapshot.index, snapshot.zxid), snapshot.tree.clone()),
@@ -253,7 +250,7 @@ impl Server {
         (self.applied, self.tree, self.committed) = (applied, tree, applied.1);
     }
 
-    /// Takes the leader's tree in the place of its own, on disk.
+    /// Replaces the log and tree with a snapshot and persists it.
     fn install(&mut self, at: At<'_>, snapshot: &Rc<Snapshot>, out: &mut Effects) {
         self.log.install(snapshot);
         self.snapshot = Some(Rc::clone(snapshot));
@@ -262,7 +259,7 @@ impl Server {
         out.persist(Note::Saved(Saved::Snapshot(snapshot.zxid, true)), write);
     }
 
-    /// Applies what is committed, in order, and tells the clients that are connected here.
+    /// Applies committed transactions in order and notifies this server's clients.
     pub(super) fn apply(&mut self, at: At<'_>, out: &mut Effects) {
         if !self.serves() {
             return;
@@ -301,13 +298,11 @@ impl Server {
         out.persist(note, Write::Snapshot { snapshot, installed: false });
     }
 
-    /// The tree as it is, with its zxid.
     fn snapshot_now(&self) -> Snapshot {
         Snapshot { zxid: self.applied.1, index: self.applied.0, tree: self.tree.clone() }
     }
 }
 
-/// Sends between servers.
 fn say(to: NodeId, zab: Zab, out: &mut Effects) {
     out.send(to, Message::Zab(zab));
 }

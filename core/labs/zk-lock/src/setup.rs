@@ -1,4 +1,4 @@
-//! Settings, processes, and requests from checked fields.
+//! Builds settings, processes and requests from validated fields.
 
 use super::tree::{self, Kind, Op, Path};
 use borsh::BorshSerialize;
@@ -11,92 +11,77 @@ use std::rc::Rc;
 
 /// Longest text of a line or of a node's data, in bytes.
 pub(super) const TEXT_BYTES_MAX: usize = 1_000;
-/// The lock that guards the file, where no other is named.
+/// The default lock for the file.
 pub(super) const LOCK_PATH: &str = "/lock";
-/// Most lines that the file may begin with.
+/// Maximum initial number of lines in the file.
 const LINES_MAX: usize = 100;
-/// Largest counter that the file may begin with: there is room to count on.
+/// Maximum initial counter value, far from overflow.
 const COUNTER_MAX: u64 = 1_000_000_000;
-/// A client's ping is due after a third of its session, as in ZooKeeper, but at least so often, in microseconds.
+/// Upper limit on the ping interval, which is otherwise a third of the session timeout, as in ZooKeeper.
 const PING_US_MAX: u64 = 1_000_000;
 
-/// The longest period of routine traffic, in microseconds: a settled system is judged after 3 s without progress.
+/// Maximum period of routine traffic. It must be below 3 s, the time without progress after which liveness is checked.
 pub(super) const PERIOD_US_MAX: u64 = 500_000;
 /// The longest session timeout that a server grants, in ticks (ZooKeeper's default `maxSessionTimeout`).
 pub(super) const SESSION_TICKS_MAX: u64 = 20;
-/// The shortest one (`minSessionTimeout`): the leader hears of sessions only once per tick.
+/// The shortest session timeout (`minSessionTimeout`). The leader learns of session activity only once per tick.
 const SESSION_TICKS_MIN: u64 = 2;
 
-/// Nodes that made-up requests are about, besides those of locks.
+/// Paths for random tree operations.
 const NODES: [&str; 3] = ["/node", "/node/a", "/node/b"];
 
 /// How a lock is held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum LockMode {
-    /// With others who share it.
     Shared,
-    /// Alone.
     Exclusive,
 }
 
 impl LockMode {
-    /// The word for it.
     pub(super) const fn name(self) -> &'static str {
         self.into_str()
     }
 }
 
-/// What a client is asked to do.
+/// A user's request to a client. In file jobs, `path` names the lock to use.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Job {
-    /// Get a lock, and keep it.
+    /// Acquires a lock and keeps it.
     Lock {
-        /// Its name.
         path: Path,
-        /// How.
         mode: LockMode,
-        /// For how long it waits at most.
+        /// `None` waits indefinitely.
         timeout_us: Option<u64>,
-        /// It waits at all.
+        /// If false, the request fails instead of waiting.
         blocking: bool,
     },
-    /// Wait for a lock no longer.
+    /// Stops waiting for a lock.
     Cancel(Path),
-    /// Give a lock back.
     Unlock(Path),
-    /// Count one up, so many times, under a lock each time.
+    /// Increments the counter `times` times, each time under a lock.
     Increment {
-        /// How often.
         times: u32,
-        /// Under which lock.
         path: Option<Path>,
     },
-    /// Put a line at the file's end.
+    /// Appends a line to the file.
     Append {
-        /// It.
         text: Rc<str>,
-        /// Under which lock.
         path: Option<Path>,
     },
-    /// See the file.
     Read {
-        /// Under which lock.
         path: Option<Path>,
     },
-    /// Put a line in the place of the whole text.
+    /// Replaces the file's text with one line.
     Write {
-        /// It.
         text: Rc<str>,
-        /// Under which lock.
         path: Option<Path>,
     },
-    /// Ask something of the tree, as in ZooKeeper's own shell.
+    /// A tree operation, as in ZooKeeper's shell.
     Tree(Op),
 }
 
 impl Job {
-    /// Its operation's name.
     pub(super) fn name(&self) -> &'static str {
         match self {
             Job::Lock { .. } => "lock",
@@ -133,7 +118,7 @@ pub struct Setup {
     pub(super) retry_us: u64,
     pub(super) work_us: u64,
     pub(super) snapshot_every: u32,
-    /// All who wait watch the whole queue, not only who is before them.
+    /// Waiters watch the whole queue instead of only their predecessor.
     pub(super) watch_all: bool,
     pub(super) local_expiry: bool,
     /// The number that a lock's first node gets.
@@ -170,17 +155,17 @@ impl Setup {
         (self.session_us / 3).min(PING_US_MAX)
     }
 
-    /// A client that has heard nothing for so long takes its connection for lost (ZooKeeper's read timeout).
+    /// How long a client waits for any message before it drops the connection (ZooKeeper's read timeout).
     pub(super) fn silence_us(&self) -> u64 {
         self.session_us / 3 * 2
     }
 
-    /// For so long a client asks one server for a connection: within a session it can ask them all, as in ZooKeeper.
+    /// The connection timeout per server. As in ZooKeeper, a client can try all servers within one session timeout.
     pub(super) fn connect_us(&self) -> u64 {
         self.session_us / self.servers.count() as u64
     }
 
-    /// A server's patience with its leader, and a leader's with its followers: ZooKeeper's `syncLimit`, in ticks.
+    /// The range of the timeout between a leader and its followers (ZooKeeper's `syncLimit`).
     pub(super) fn patience_us(&self) -> (u64, u64) {
         (4 * self.tick_us, 6 * self.tick_us)
     }
@@ -227,7 +212,7 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
     })
 }
 
-/// What the file begins with: `{"counter": 0, "lines": []}`.
+/// Parses the file's initial contents: `{"counter": 0, "lines": []}`.
 fn file(payload: &Payload) -> Result<(u64, Vec<Rc<str>>), InputError> {
     let doc = Doc::parse(payload.json())?;
     let mut object = doc.object()?;
@@ -259,7 +244,7 @@ pub(super) fn mode(word: &str) -> LockMode {
     if word == "shared" { LockMode::Shared } else { LockMode::Exclusive }
 }
 
-/// An absolute path of an argument.
+/// Reads an argument that must be an absolute path.
 fn path(args: Values<'_>, name: &'static str) -> Result<Rc<str>, Misfit> {
     let text = args.text(name);
     if tree::is_path(&text) {
@@ -269,12 +254,12 @@ fn path(args: Values<'_>, name: &'static str) -> Result<Rc<str>, Misfit> {
     }
 }
 
-/// A path that may be left open: empty.
+/// Reads the `path` argument; `None` if it is empty.
 fn path_or_none(args: Values<'_>) -> Result<Option<Rc<str>>, Misfit> {
     if args.text("path").is_empty() { Ok(None) } else { path(args, "path").map(Some) }
 }
 
-/// A version, or any.
+/// Reads the `version` argument; `None` for "any".
 fn version(args: Values<'_>) -> Result<Option<u32>, Misfit> {
     match args.text("version").as_str() {
         "any" => Ok(None),
@@ -322,13 +307,13 @@ pub(super) fn request(operation: &str, args: Values<'_>) -> Result<Job, Misfit> 
     })
 }
 
-/// Values of made-up requests.
+/// Generates an argument for a random request.
 pub(super) fn random_argument(operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match param {
         "path" if matches!(operation, "increment" | "append" | "read" | "write") => Some(Value::Text(String::new())),
         "path" if matches!(operation, "lock" | "cancel" | "unlock") => Some(Value::Text(LOCK_PATH.into())),
         "path" => Some(Value::Text(NODES[(bits % 3) as usize].into())),
-        // One of three shares, so that queues of both kinds come about.
+        // One request in three is shared, so that queues contain both modes.
         "mode" => Some(Value::Text(if bits.is_multiple_of(3) { "shared" } else { "exclusive" }.into())),
         "timeout_ms" => Some(Value::Int(if bits.is_multiple_of(4) { 200_000 + bits % 800_000 } else { 0 })),
         "blocking" => Some(Value::Bool(!bits.is_multiple_of(5))),

@@ -7,13 +7,13 @@ use lightcone_tables::{
     DiagramStyle, Group, LabSpec, Load, Loads, Operation, Param, Phases, Rule, Share, Switch, Takes, TimerSpec,
 };
 
-/// Most servers: five survive two crashes.
+/// Five servers tolerate two crashes.
 const SERVERS_MAX: u64 = 5;
-/// Most clients, as in the assignment.
+/// Maximum number of clients, as in the assignment.
 const CLIENTS_MAX: u64 = 12;
-/// Longest session, and longest time of work or waiting, in microseconds.
+/// Maximum session timeout, work time and lock timeout.
 const PATIENCE_US_MAX: u64 = 60_000_000;
-/// Longest path, in bytes: a row's head.
+/// Maximum length of a path, which is shown as a row heading.
 const PATH_BYTES_MAX: usize = 100;
 
 const fn millis(name: &'static str, least_us: u64, max_us: u64, default: &'static str, says: &'static str) -> Param {
@@ -266,7 +266,7 @@ static LOADS: [Load; 3] = [
 ];
 
 impl Timer {
-    /// Its name in the table below.
+    /// The timer's name in `TIMERS`.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Timer::Election => "election",
@@ -285,7 +285,7 @@ impl Timer {
     }
 }
 
-/// What it means that a timer runs out.
+/// Explanations of each timeout.
 static TIMERS: [TimerSpec; 12] = [
     TimerSpec::new(
         "election",

@@ -1,4 +1,4 @@
-//! Tests beside the protocol: dialogues, scenarios, lost messages, settings.
+//! Protocol tests: golden dialogues, scenarios, lost messages and settings.
 
 mod closing;
 mod dialogue;

@@ -1,8 +1,8 @@
-//! The tree of znodes with its sessions, as pure data: what a transaction does, and what a request amounts to.
+//! The state machine: the tree of znodes and the sessions.
 //!
-//! The leader turns a request into a transaction that says what changes, not how ("Zab" §2: the primary's state changes are
-//! incremental and carry their outcome). So the number of a sequential node is fixed before it is agreed on, and a request
-//! that fails is a transaction too: everybody sees it at the same place.
+//! The leader turns each request into a transaction that contains its result (Zab §2: the primary's state changes are
+//! incremental). A sequential node therefore gets its number before it is proposed. A failed request is also a
+//! transaction, so all servers see it at the same position.
 
 use super::log::Zxid;
 use borsh::BorshSerialize;
@@ -19,80 +19,94 @@ pub(super) const ROOT: &str = "/";
 /// A session's number, counted from 1; 0 is none.
 pub(super) type SessionId = u32;
 
-/// A znode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Znode {
     /// The transaction that created it.
     pub(super) czxid: Zxid,
-    /// The one that changed its data last.
+    /// The transaction that last changed its data.
     pub(super) mzxid: Zxid,
-    /// The one that changed its children last.
+    /// The transaction that last changed its children.
     pub(super) pzxid: Zxid,
-    /// Changes of its data.
+    /// Number of changes to its data.
     pub(super) version: u32,
     /// Number of the next sequential child: it counts the children created so far.
     pub(super) next: i64,
-    /// The session that it ends with; 0 where it stays.
+    /// The session that owns an ephemeral node; 0 for a persistent node.
     pub(super) owner: SessionId,
     pub(super) data: Rc<str>,
 }
 
-/// A session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Session {
-    /// Whose.
     pub(super) client: NodeId,
-    /// On which connection of its client it was opened.
+    /// The client's connection on which the session was opened.
     pub(super) conn: u32,
 }
 
-/// All that the servers agree on.
+/// The replicated state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Tree {
     #[borsh(serialize_with = "encode_below_root")]
     pub(super) nodes: BTreeMap<Path, Znode>,
     pub(super) sessions: BTreeMap<SessionId, Session>,
-    /// Sessions opened so far.
+    /// Number of sessions opened so far.
     pub(super) opened: u32,
 }
 
-/// Leaves the root out of trace hashes, so that published hashes stay valid. The transactions that change it are hashed.
+/// Omits the root from trace hashes, so that published hashes stay valid. Transactions that change it are still hashed.
 fn encode_below_root<W: borsh::io::Write>(nodes: &BTreeMap<Path, Znode>, writer: &mut W) -> borsh::io::Result<()> {
     nodes.iter().filter(|(path, _)| &***path != ROOT).collect::<Vec<_>>().serialize(writer)
 }
 
-/// How a new node is to be.
+/// The flags of a new node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub struct Kind {
-    /// It ends with its session.
+    /// The node is deleted when its session ends.
     pub(super) ephemeral: bool,
-    /// Its name gets a number.
+    /// A sequence number is appended to the name.
     pub(super) sequential: bool,
 }
 
-/// What a client asks of the tree.
+/// A client's operation on the tree.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Op {
-    /// A new node.
-    Create { path: Path, data: Rc<str>, kind: Kind },
-    /// Away with a node; of this version, or any.
-    Delete { path: Path, version: Option<u32> },
-    /// New data; on this version, or any.
-    Set { path: Path, data: Rc<str>, version: Option<u32> },
-    /// Names of a node's children, and maybe to be told of the next change among them.
-    List { path: Path, watch: bool },
-    /// Whether a node is there, and maybe to be told of its next change.
-    Exists { path: Path, watch: bool },
-    /// A node's data.
-    Get { path: Path },
-    /// Everything that was agreed on before this.
+    Create {
+        path: Path,
+        data: Rc<str>,
+        kind: Kind,
+    },
+    /// Deletes a node if its version matches. `None` matches any version.
+    Delete {
+        path: Path,
+        version: Option<u32>,
+    },
+    /// Sets a node's data if its version matches. `None` matches any version.
+    Set {
+        path: Path,
+        data: Rc<str>,
+        version: Option<u32>,
+    },
+    /// Lists a node's children and optionally watches them.
+    List {
+        path: Path,
+        watch: bool,
+    },
+    /// Checks whether a node exists and optionally watches it.
+    Exists {
+        path: Path,
+        watch: bool,
+    },
+    Get {
+        path: Path,
+    },
+    /// Waits until the client's server has applied all earlier transactions.
     Sync,
-    /// The session's end.
+    /// Ends the session.
     Close,
 }
 
 impl Op {
-    /// Whether any server may answer it by itself.
+    /// Whether a server can answer the operation locally.
     pub(super) fn is_read(&self) -> bool {
         matches!(self, Op::List { .. } | Op::Exists { .. } | Op::Get { .. })
     }
@@ -102,15 +116,11 @@ impl Op {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str)]
 pub enum Fault {
-    /// There is no such node.
     NoNode,
-    /// There is one already.
     NodeExists,
-    /// It has children.
     NotEmpty,
-    /// It was changed in between.
     BadVersion,
-    /// A node that ends with a session has no children.
+    /// Ephemeral nodes cannot have children.
     #[strum(serialize = "NoChildrenForEphemerals")]
     EphemeralParent,
     /// The root cannot be deleted.
@@ -118,7 +128,7 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// ZooKeeper's own name for it.
+    /// ZooKeeper's name for the error.
     pub(super) const fn name(self) -> &'static str {
         self.into_str()
     }
@@ -127,87 +137,92 @@ impl Fault {
 /// What a transaction changes.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Change {
-    /// A client has a session, since this connection of its count.
-    Open { session: SessionId, client: NodeId, conn: u32 },
-    /// It is over, by its client or for its silence; these nodes go with it.
-    Close { session: SessionId, client: NodeId, expired: bool, gone: Rc<[Path]> },
-    /// A node under its full name.
-    Create { path: Path, data: Rc<str>, owner: SessionId },
-    /// It goes.
-    Delete { path: Path },
-    /// New data.
-    Set { path: Path, data: Rc<str> },
-    /// Nothing: whoever sees it has seen all before it.
+    /// Opens a session on the client's connection number `conn`.
+    Open {
+        session: SessionId,
+        client: NodeId,
+        conn: u32,
+    },
+    /// Ends a session and deletes its ephemeral nodes, listed in `gone`.
+    Close {
+        session: SessionId,
+        client: NodeId,
+        expired: bool,
+        gone: Rc<[Path]>,
+    },
+    /// `path` includes the sequence number, if any.
+    Create {
+        path: Path,
+        data: Rc<str>,
+        owner: SessionId,
+    },
+    Delete {
+        path: Path,
+    },
+    Set {
+        path: Path,
+        data: Rc<str>,
+    },
+    /// A no-op that acts as a barrier.
     Sync,
-    /// A request that fails.
     Failed(Fault),
 }
 
-/// Who asked for a transaction.
+/// Identifies the request behind a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Origin {
-    /// The client.
     pub(super) client: NodeId,
-    /// In this session.
     pub(super) session: SessionId,
-    /// On its so-many-th connection.
+    /// The client's connection number.
     pub(super) conn: u32,
-    /// Its so-many-th request.
+    /// The client's request number.
     pub(super) cxid: u32,
 }
 
-/// A transaction.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) struct Txn {
-    /// Who asked for it; nobody where a session has expired.
+    /// `None` for a session expiry.
     pub(super) origin: Option<Origin>,
-    /// What it changes.
     pub(super) change: Change,
 }
 
-/// What is watched of a node.
+/// The kind of a watch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub(super) enum Watched {
-    /// The node itself.
     Node,
-    /// Its children.
     Children,
-    /// That it comes: it was not there when the watch was set. Only a client that reconnects tells that from the first.
+    /// The creation of a node that does not exist yet. Differs from `Node` only when restored after a reconnect.
     Coming,
 }
 
-/// A watch.
+/// A one-time watch on a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Watch {
-    /// Which node.
     pub(super) path: Path,
-    /// What of it.
     pub(super) what: Watched,
 }
 
 impl Watch {
-    /// As a server keeps it: whoever waits for a node hears of it like those who watch one.
+    /// The watch as a server stores it, with `Coming` replaced by `Node`.
     pub(super) fn kept(self) -> Watch {
         let what = if self.what == Watched::Coming { Watched::Node } else { self.what };
         Watch { what, ..self }
     }
 }
 
-/// What happened to what was watched.
+/// The kind of a watch event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Happened {
-    /// A node came.
     Created,
-    /// It went.
     Deleted,
-    /// Its data changed.
+    /// The node's data changed.
     Changed,
-    /// Its children did.
+    /// A child was created or deleted.
     Children,
 }
 
 impl Happened {
-    /// ZooKeeper's own name for it.
+    /// ZooKeeper's name for the event.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Happened::Created => "NodeCreated",
@@ -234,7 +249,7 @@ pub(super) fn name(path: &str) -> &str {
     path.rsplit('/').next().filter(|name| !name.is_empty()).unwrap_or(path)
 }
 
-/// Whether a text is the root, or an absolute path with a name in each part.
+/// Whether `text` is the root or an absolute path without empty components.
 pub(super) fn is_path(text: &str) -> bool {
     text == ROOT || text.strip_prefix('/').is_some_and(|rest| rest.split('/').all(|part| !part.is_empty()))
 }
@@ -245,7 +260,7 @@ impl Tree {
         Tree { nodes: [(ROOT.into(), Znode { next: first, ..Znode::default() })].into(), ..Tree::default() }
     }
 
-    /// Names of a node's children, in the order of their names; none where there is no such node.
+    /// The sorted names of a node's children; `None` if the node does not exist.
     pub(super) fn children(&self, path: &str) -> Option<Vec<&str>> {
         self.nodes.get(path)?;
         let prefix = child(path, "");
@@ -254,13 +269,13 @@ impl Tree {
         Some(names.collect())
     }
 
-    /// The nodes that end with a session.
+    /// A session's ephemeral nodes.
     pub(super) fn owned(&self, session: SessionId) -> impl Iterator<Item = (&Path, &Znode)> {
         self.nodes.iter().filter(move |(_, node)| node.owner == session && session != 0)
     }
 
-    /// What a request of a session amounts to, after everything before it. With `wraps` the numbers of sequential names are
-    /// signed ones of 32 bits, as they are in ZooKeeper.
+    /// Turns a write into the change it makes to this tree. With `wraps`, sequence numbers overflow as signed 32-bit
+    /// integers, as in ZooKeeper.
     pub(super) fn prepare(&self, session: SessionId, op: &Op, wraps: bool) -> Change {
         match op {
             Op::Create { path, data, kind } => self.prepare_create(session, (path, data, *kind), wraps),
@@ -296,15 +311,15 @@ impl Tree {
         Change::Create { path: full, data: Rc::clone(data), owner: if kind.ephemeral { session } else { 0 } }
     }
 
-    /// The end of a session.
+    /// The change that ends a session.
     pub(super) fn close(&self, session: SessionId, expired: bool) -> Change {
-        // A session that is over already has nothing to end.
+        // Closing a session that has already ended is a no-op.
         let Some(Session { client, .. }) = self.sessions.get(&session).copied() else { return Change::Sync };
         let gone = self.owned(session).map(|(path, _)| Rc::clone(path)).collect();
         Change::Close { session, client, expired, gone }
     }
 
-    /// Makes a change, and says what happened to what may be watched, in order.
+    /// Applies a change and returns the watch events it can trigger, in order.
     pub(super) fn apply(&mut self, zxid: Zxid, change: &Change, first: i64) -> Vec<(Watch, Happened)> {
         let mut happened = Vec::new();
         match change {
@@ -359,7 +374,7 @@ impl Tree {
         happened.push((Watch { path: above, what: Watched::Children }, Happened::Children));
     }
 
-    /// What a watch that was set after `seen` has missed (ZooKeeper's `setWatches` after a reconnect).
+    /// The event that a watch has missed since transaction `seen` (ZooKeeper's `setWatches` after a reconnect).
     pub(super) fn missed(&self, watch: &Watch, seen: Zxid) -> Option<Happened> {
         match (self.nodes.get(&watch.path), watch.what) {
             (None, Watched::Coming) => None,
@@ -371,21 +386,19 @@ impl Tree {
     }
 }
 
-/// What the name of a lock's node says.
+/// The sequence number and mode encoded in a lock node's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place {
-    /// Its number.
     pub(super) seq: i64,
-    /// Whether it shares.
     pub(super) shared: bool,
 }
 
-/// In a lock's node's name, in front of the number.
+/// Precedes the sequence number in the name of an exclusive lock node.
 pub(super) const LOCK: &str = "lock-";
-/// The same for who shares.
+/// Precedes the sequence number in the name of a shared lock node.
 pub(super) const READ: &str = "read-";
 
-/// What the name of a lock's node says; none where it is another node's.
+/// Parses a lock node's name; `None` for other nodes.
 pub(super) fn place(name: &str) -> Option<Place> {
     let find = |word: &str| name.rfind(word).map(|at| (at, &name[at + word.len()..]));
     let (shared, number) = match (find(LOCK), find(READ)) {

@@ -1,4 +1,4 @@
-//! What is to be seen: fields, bands and the lab's panels.
+//! Process fields, lane bands and panels.
 
 pub(super) mod charts;
 mod ensemble;
@@ -36,7 +36,7 @@ fn client_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Client> {
     }
 }
 
-/// The file, also while its process is down.
+/// The file, read from disk if its process is down.
 fn file_of<'a>(seen: &'a Saw<'_>) -> Option<&'a File> {
     match seen.state.map(|state| &state.0) {
         Some(Role::File(file)) => Some(file),
@@ -44,13 +44,13 @@ fn file_of<'a>(seen: &'a Saw<'_>) -> Option<&'a File> {
     }
 }
 
-/// The leader that serves clients, with the highest epoch.
+/// The established leader with the highest epoch.
 fn leader_of<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<(NodeId, &'a Server)> {
     let servers = (0..).zip(&seen[..ctx.setup.servers.count()]).filter_map(|(i, seen)| Some((i, server_of(seen)?)));
     servers.filter(|(_, s)| s.standing() == Standing::Leading && s.serves()).max_by_key(|(_, s)| s.current)
 }
 
-/// The server that has applied most: its tree is the newest that there is.
+/// The server with the highest applied index, and therefore the latest tree.
 fn newest<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<&'a Server> {
     seen[..ctx.setup.servers.count()].iter().filter_map(server_of).max_by_key(|server| server.applied)
 }
@@ -59,7 +59,7 @@ fn name_or(ctx: &Ctx, node: Option<NodeId>) -> String {
     node.map_or_else(|| "–".into(), |node| ctx.name(node).into())
 }
 
-/// How far a client has come with a lock, in a few words.
+/// A short description of a lock attempt's phase.
 fn phase_text(phase: &Phase) -> &'static str {
     match phase {
         Phase::Create => "creates its node",
@@ -73,7 +73,6 @@ fn phase_text(phase: &Phase) -> &'static str {
     }
 }
 
-/// Named values of a process.
 pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
     if let Some(server) = server_of(seen) {
         return server_fields(ctx, server);
@@ -153,7 +152,7 @@ fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
     fields
 }
 
-/// The band of a lane: role and epoch, what a client has of a lock, or the counter.
+/// A lane's band: a server's role and epoch, a client's lock status, or the file's counter.
 pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
     if let Some(client) = client_of(seen) {
         return client_band(client);
@@ -171,7 +170,7 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
     Some(Band { word: "counter", number: u32::try_from(file.counter).ok(), tone: 5, ..Band::default() })
 }
 
-/// The lock that matters most: one that is held, else one that is waited for.
+/// Shows a held lock if there is one, otherwise the first pending attempt.
 fn client_band(client: &Client) -> Option<Band> {
     let number = |seq: i64| u32::try_from(seq).ok();
     let lock = |path: &Path| Tag::new(tree::name(path));
@@ -192,7 +191,7 @@ fn client_band(client: &Client) -> Option<Band> {
     away.then_some(Band { word: "away", tone: 4, ..Band::default() })
 }
 
-/// For a leader a sign for each server: whether it has all that was proposed on disk. For who looks for one, the votes.
+/// One badge per server. A leader shows which servers have logged all proposals; a looking server shows the votes.
 pub(super) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
     let servers = &seen[..ctx.setup.servers.count()];
     let signs = |(me, seen): (usize, &Saw<'_>)| {
@@ -211,7 +210,7 @@ pub(super) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
                     Badge { sign, name, says }
                 })
                 .collect(),
-            // While nothing is under way there is nothing to say.
+            // Show no badges while all proposals are committed.
             ServerRole::Leading(_) if server.serves() && server.committed == server.log.last() => return None,
             ServerRole::Leading(lead) => (0..servers.len() as NodeId)
                 .map(|other| {
@@ -233,7 +232,6 @@ pub(super) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
     servers.iter().enumerate().filter_map(signs).collect()
 }
 
-/// The lab's panels.
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     let mut panels = vec![
         queue::panel(ctx, seen),

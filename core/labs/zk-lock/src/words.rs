@@ -1,4 +1,4 @@
-//! Messages in words: labels and `data`.
+//! Labels and `data` of messages.
 
 pub(super) mod notes;
 pub(super) mod why;
@@ -9,7 +9,6 @@ use super::{Answer, Ctx, Entry, How, Message, Push, Standing, ToClient, ToServer
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_kit::words::{self, Quoting, short_name, shorten};
 
-/// A server's standing, in a word.
 pub(super) const fn standing_name(standing: Standing) -> &'static str {
     match standing {
         Standing::Looking => "looking",
@@ -18,12 +17,12 @@ pub(super) const fn standing_name(standing: Standing) -> &'static str {
     }
 }
 
-/// A zxid for `data`: the number of 64 bits that it is in ZooKeeper.
+/// A zxid in ZooKeeper's 64-bit encoding, for `data`.
 fn zxid_json(zxid: Zxid) -> String {
     zxid.number().to_string()
 }
 
-/// The sort of a message: what looks alike, and may be hidden together.
+/// The message's kind. Messages of one kind are styled and hidden together.
 pub(super) fn sort(message: &Message) -> &'static str {
     match message {
         Message::Notification { .. } => "vote",
@@ -104,7 +103,7 @@ pub(super) fn vote_text(ctx: &Ctx, vote: Vote) -> String {
     format!("{} ({})", ctx.name(vote.leader), vote.zxid)
 }
 
-/// What somebody wants of the file, in a few words.
+/// Label and `data` of a file operation.
 pub(super) fn deed_text(deed: &Deed, data: &mut JsonObject) -> String {
     deed_label(deed, data, Quoting::Off)
 }
@@ -243,7 +242,7 @@ fn origin_data(ctx: &Ctx, origin: &Origin, data: &mut JsonObject) {
     data.int("connection", origin.conn).int("cxid", origin.cxid);
 }
 
-/// What is asked of the tree, in a few words.
+/// Label and `data` of a tree operation.
 pub(super) fn op_text(op: &Op, data: &mut JsonObject) -> String {
     let watched = |watch: bool| if watch { " watch" } else { "" };
     match op {
@@ -345,14 +344,14 @@ fn to_client(says: &ToClient, data: &mut JsonObject) -> String {
     }
 }
 
-/// The number of a node that the lock recipe named, such as `c1.4-lock-0000000003`. Its guid is of no interest in a label.
+/// The sequence number in a name from the lock recipe, such as `c1.4-lock-0000000003`. Labels omit the guid.
 fn recipe_number(name: &str) -> Option<i64> {
     let (client, serial) = name.strip_prefix('c')?.split_once('-')?.0.split_once('.')?;
     let is_guid = [client, serial].iter().all(|part| part.parse::<u32>().is_ok());
     tree::place(name).filter(|_| is_guid).map(|place| place.seq)
 }
 
-/// What the tree says, in a few words.
+/// Label and `data` of a tree operation's result.
 pub(super) fn answer_text(answer: &Answer, data: &mut JsonObject, quoting: Quoting) -> String {
     match answer {
         Answer::Created(path, zxid) => {
@@ -383,7 +382,7 @@ pub(super) fn answer_text(answer: &Answer, data: &mut JsonObject, quoting: Quoti
     }
 }
 
-/// A change, in a few words.
+/// A short description of a change.
 pub(super) fn change_text(ctx: &Ctx, change: &Change) -> String {
     match change {
         Change::Open { session, client, .. } => format!("{} opens session {session}", ctx.name(*client)),

@@ -1,4 +1,4 @@
-//! The ensemble: the same transactions everywhere, and none that a client was told of is ever lost.
+//! Checks that all servers apply the same transactions and never lose one that a client has seen.
 
 use super::super::{Entry, Message, ToClient, ZkLock, Zxid};
 use super::{Watching, applied};
@@ -7,7 +7,7 @@ use lightcone_kit::sequence::{Place, SamePrefix};
 use lightcone_protocol::{Broken, Check, Seen};
 use lightcone_trace::{Kind, NodeId, Record, RecordId};
 
-/// All apply the same transactions in the same order, also across restarts.
+/// All servers apply the same transactions in the same order, even across restarts.
 pub(super) fn committed_agree() -> SamePrefix<ZkLock, Entry> {
     let placed = |watch: &Watching<'_>, record: &Record| {
         let entry = applied(watch, record)?;
@@ -25,14 +25,14 @@ pub(super) fn committed_agree() -> SamePrefix<ZkLock, Entry> {
     })
 }
 
-/// What a client was told of is in every later history.
+/// A transaction that a client has seen is part of every later history.
 #[derive(Clone, Debug, Default)]
 pub(super) struct AcknowledgedSurvives {
-    /// The transaction that was first at each place.
+    /// The first transaction applied at each position.
     first: Log<Zxid>,
-    /// How many of them a client was told of, and the record of that.
+    /// The length of the longest prefix that a client has seen, and the record in which it saw it.
     told: (usize, RecordId),
-    /// The first place at which somebody has applied another one, the record of that, and who it was.
+    /// The earliest position at which a server applied a different transaction, with the record and the server.
     differs: Option<(usize, RecordId, NodeId)>,
 }
 

@@ -1,8 +1,8 @@
-//! What nobody in the system can count: for how long two clients both believed that they hold, accesses that came late and
-//! were accepted all the same, and the rest of the lab's numbers.
+//! The lab's metrics, including two that only an observer can measure: how long two clients both thought they held a
+//! lock, and how many late accesses were accepted.
 //!
-//! None of this is a violation. A holder that slept cannot know that its session is over; and a late append that comes
-//! before the new holder's first access meets a file that has seen no higher token.
+//! Neither is a violation. A paused holder cannot know that its session has expired, and the file cannot reject a late
+//! append until it has seen the new holder's token.
 
 use super::super::note::{Linked, LockState, LockWord, SessionEvent};
 use super::super::setup::LockMode;
@@ -15,19 +15,19 @@ use lightcone_trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// A client that takes a lock for its own.
+/// A client that thinks it holds a lock.
 #[derive(Clone, Copy, Debug)]
 struct Believer {
     who: NodeId,
     shared: bool,
 }
 
-/// Who believes what, and numbers.
+/// Tracks which clients think they hold each lock, and collects the metrics.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Beliefs {
     places: Places,
     believers: BTreeMap<Path, Vec<Believer>>,
-    /// Locks of which two who exclude each other both believe that they have them, and since when, in microseconds.
+    /// Locks that two clients think they hold in conflicting modes, with the start time in microseconds.
     doubled: BTreeMap<Path, u64>,
     expired: BTreeSet<SessionId>,
     numbers: Numbers,
@@ -76,7 +76,7 @@ impl Beliefs {
         }
     }
 
-    /// Looks whether two exclude each other now.
+    /// Starts or stops timing each lock's conflict.
     fn compare(&mut self, now_us: u64) {
         for (path, believers) in &self.believers {
             let clash = believers.iter().enumerate().any(|(i, one)| {

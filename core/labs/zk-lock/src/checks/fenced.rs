@@ -1,4 +1,4 @@
-//! The file: no access of an old holder, and no increment that is lost.
+//! Checks for the file: no stale accesses and no lost increments.
 
 use super::super::file::Deed;
 use super::super::note::FileAccess;
@@ -7,7 +7,7 @@ use super::Watching;
 use lightcone_protocol::{Broken, Check};
 use lightcone_trace::{Kind, Record, RecordId};
 
-/// An access at the file.
+/// The file access that a record describes.
 pub(super) fn access<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'a FileAccess> {
     if record.kind != Kind::State {
         return None;
@@ -18,7 +18,7 @@ pub(super) fn access<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'a Fi
     }
 }
 
-/// No access is accepted under a token that is lower than one that was accepted before.
+/// The tokens of accepted accesses never decrease.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NoStaleAccess {
     highest: Zxid,
@@ -42,7 +42,7 @@ impl Check<ZkLock> for NoStaleAccess {
     }
 }
 
-/// The counter is what it began with and one more for each increment that was accepted.
+/// The counter equals its initial value plus the number of accepted increments.
 #[derive(Clone, Debug)]
 pub(super) struct NoLostIncrement {
     expected: u64,
@@ -68,7 +68,7 @@ impl Check<ZkLock> for NoLostIncrement {
             "The counter is {} after the increments that were accepted, and should be {}.",
             access.counter, self.expected
         );
-        // What is lost stays lost: only the next one is news.
+        // Resynchronise, so that each lost increment is reported only once.
         self.expected = access.counter;
         Some(Broken { explain, events: before.into_iter().chain([id]).collect() })
     }

@@ -52,7 +52,7 @@ impl Check<ZkLock> for NoOrphanLock {
         None
     }
 
-    /// Only now is an unknown node a violation: until the run settles, the answer to its `create` may be in transit.
+    /// Unknown nodes are checked only after the run settles. Before that, the reply to `create` may be in transit.
     fn settled(&mut self, watch: &Watching<'_>, seen: &[Seen<'_, ZkLock>]) -> Option<Broken> {
         let tree = &leader(seen)?.tree;
         clients(seen).filter(|(_, client)| !client.is_asking()).find_map(|(me, client)| {

@@ -1,4 +1,4 @@
-//! Locks: who may be granted one, and in which order.
+//! Checks for locks: mutual exclusion and FIFO order.
 
 use super::super::note::{LockState, LockWord};
 use super::super::setup::LockMode;
@@ -21,7 +21,8 @@ pub(super) struct Place {
     since: RecordId,
 }
 
-/// The nodes of all locks by token, as the transactions have them. A node also ends when its client sends the delete.
+/// All live lock nodes by token, built from the transactions. `MutualExclusion` also removes a node as soon as its
+/// client sends the delete.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Places {
     stream: Stream,
@@ -51,14 +52,14 @@ impl Places {
         }
     }
 
-    /// The first node before a token that is in the way of it.
+    /// The first conflicting node with a lower token.
     fn in_the_way(&self, state: &LockState) -> Option<(&Zxid, &Place)> {
         let conflicts = |place: &Place| state.mode == LockMode::Exclusive || !place.shared;
         self.open.range(..state.token).find(|(_, place)| place.lock == state.path && conflicts(place))
     }
 }
 
-/// What a client says of a lock.
+/// The lock state that a client reports in a record.
 pub(super) fn lock_state<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'a LockState> {
     if record.kind != Kind::State {
         return None;
@@ -69,7 +70,7 @@ pub(super) fn lock_state<'a>(watch: &Watching<'a>, record: &Record) -> Option<&'
     }
 }
 
-/// No grant before the end, by release or expiry, of every conflicting lower node.
+/// A lock is granted only after every conflicting lower node has been released or has expired.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MutualExclusion {
     places: Places,
@@ -96,7 +97,7 @@ impl Check<ZkLock> for MutualExclusion {
     }
 }
 
-/// Exclusive grants of a lock rise in token. A client that learns of its grant when its node is gone has none.
+/// A lock's exclusive grants have increasing tokens. A grant is ignored if its node was already deleted.
 #[derive(Clone, Debug, Default)]
 pub(super) struct FifoGrants {
     places: Places,

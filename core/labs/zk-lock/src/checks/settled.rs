@@ -1,4 +1,4 @@
-//! What must hold when faults have ended and nothing moves any more.
+//! Liveness checks, run once all faults have ended and the system is idle.
 
 use super::super::client::recipe::Phase;
 use super::super::client::{Client, Stage};
@@ -28,14 +28,13 @@ fn client<'a>(seen: &Saw<'a>) -> Option<&'a Client> {
     }
 }
 
-/// The leader that is established, with the highest epoch.
+/// The established leader with the highest epoch.
 pub(super) fn leader<'a>(seen: &[Saw<'a>]) -> Option<&'a Server> {
     let leads = |server: &&Server| matches!(&server.role, ServerRole::Leading(_)) && server.serves();
     seen.iter().filter_map(server).filter(leads).max_by_key(|server| server.current)
 }
 
-/// Whether a session that nobody is in has its time still: something of it may have come late, and then it is as if it had just been
-/// heard of.
+/// Whether a session's timeout is still running. A delayed message can refresh even an abandoned session.
 fn has_time(watch: &Watching<'_>, leader: &Server, session: SessionId) -> bool {
     let trace = watch.history.trace;
     let now_us = trace.len().checked_sub(1).map_or(0, |last| trace.record(last).at_us);
@@ -47,7 +46,7 @@ pub(super) fn clients<'a>(seen: &'a [Saw<'a>]) -> impl Iterator<Item = (NodeId, 
     seen.iter().enumerate().filter_map(|(i, seen)| Some((i as NodeId, client(seen)?)))
 }
 
-/// In the end there is a leader, all servers have applied the same, and nobody waits without a reason.
+/// Once the run has settled, there is a leader, all servers have applied the same transactions, and no client is stuck.
 #[derive(Clone, Debug)]
 pub(super) struct Stuck;
 
@@ -98,11 +97,11 @@ impl Stuck {
         None
     }
 
-    /// Why somebody waits in vain.
+    /// Explains why a client that watches `on` will wait forever; `None` if the wait is legitimate.
     fn waits(watch: &Watching<'_>, seen: &[Saw<'_>], (me, lock): (NodeId, &Path), on: &Path) -> Option<String> {
         let (leader, name_of) = (leader(seen)?, watch.ctx.name(me));
         let tree = &leader.tree;
-        // Who watches the whole queue waits for those before it.
+        // `on == lock` means that the client watches the whole queue instead of one node.
         if on != lock && !tree.nodes.contains_key(on) {
             return Some(format!("{name_of} waits for {}, which is gone.", name(on)));
         }
@@ -138,11 +137,11 @@ impl Check<ZkLock> for Stuck {
     }
 }
 
-/// In the end what a client believes about its session and its locks is what the servers say.
+/// Once the run has settled, each client agrees with the servers about its session and its locks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct News {
     stream: Stream,
-    /// Who has deleted which node, by its path, and the record of that.
+    /// For each deleted path: the client that deleted it, and the record.
     deleted: BTreeMap<Path, (NodeId, RecordId)>,
 }
 

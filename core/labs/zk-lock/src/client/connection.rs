@@ -1,4 +1,4 @@
-//! A client's connection and session: who is asked, when another one is taken, and when all is over.
+//! A client's connection and session: connecting, failover and expiry.
 
 use super::{Client, Job, Op, Stage, Who, ask, recipe, reply};
 use crate::note::{Connection, Linked};
@@ -6,10 +6,10 @@ use crate::tree::SessionId;
 use crate::{Ctx, Effects, Message, Note, Timer, ToServer, Write};
 use lightcone_trace::RecordId;
 
-/// So often a server without a leader is asked by somebody who is in no hurry.
+/// Number of refusals after which a client without a session tries the next server.
 const REFUSED_MAX: u32 = 4;
 
-/// Asks for a connection, under a number of its own.
+/// Starts a new connection with a unique number.
 pub(super) fn connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     client.conn = client.number();
     client.stage = Stage::Connecting;
@@ -26,7 +26,7 @@ fn say_connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
 }
 
-/// Nothing came: it asks again, or somebody else.
+/// Resends the pending request or connection attempt. Tries the next server if connecting takes too long.
 pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     match client.stage {
         Stage::Closed => {}
@@ -42,12 +42,12 @@ pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// A server has said yes. How far that server is, the client has not seen yet: events that it has missed follow, and may get
-/// lost once more.
+/// Handles an accepted connection. The client does not adopt the server's zxid yet, because the watch events it missed
+/// are still to come and could be lost again.
 pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, out: &mut Effects) {
     if client.stage == Stage::Connected {
-        // What it had said first may come late, to a server that has been down since: there the connection is taken for a new one,
-        // with a session of its own. Pings on it would keep that one alive, and not the client's.
+        // A delayed duplicate of `Connect` can reach a restarted server, which then opens a second session. Pings on
+        // this connection would keep that session alive instead of the client's.
         if session != client.session {
             disconnect(ctx, client, "the server takes it for another session", out);
         }
@@ -63,7 +63,7 @@ pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, o
     on_pong(ctx, client, since_us, out);
 }
 
-/// A server will not have it: the next one, after a breath. Who has no session to lose asks the same one a few times.
+/// Tries the next server after a delay. A client with no session at risk first retries the same server a few times.
 pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.stage == Stage::Connecting {
         client.stage = Stage::Away;
@@ -76,7 +76,7 @@ pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Something came from the server: its silence is counted from now on.
+/// Restarts the silence timer after a message from the server.
 pub(super) fn heard(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     client.heard_us = out.now_us();
     if client.stage == Stage::Connected {
@@ -84,7 +84,6 @@ pub(super) fn heard(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Time to say that it lives.
 pub(super) fn on_ping(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.stage == Stage::Connected {
         let says = ToServer::Ping { seen: client.seen, at_us: out.now_us() };
@@ -93,14 +92,14 @@ pub(super) fn on_ping(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// The server has been silent for too long.
+/// Drops the connection after the server has been silent for too long.
 pub(super) fn on_silence(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.stage == Stage::Connected {
         disconnect(ctx, client, "nothing is heard of the server", out);
     }
 }
 
-/// What was sent then has reached a server.
+/// Extends the local session deadline, because the message sent at `sent_us` has reached a server.
 pub(super) fn on_pong(ctx: &Ctx, client: &mut Client, sent_us: u64, out: &mut Effects) {
     client.alive_us = client.alive_us.max(sent_us);
     if ctx.setup.local_expiry && client.session != 0 {
@@ -109,14 +108,14 @@ pub(super) fn on_pong(ctx: &Ctx, client: &mut Client, sent_us: u64, out: &mut Ef
     }
 }
 
-/// By its own clock the session must be over.
+/// Ends the session when it times out on the client's clock.
 pub(super) fn on_session_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.session != 0 {
         session_over(ctx, client, "its own clock says so", out);
     }
 }
 
-/// The connection is lost: whether an open write was done nobody knows here. The next server, at once.
+/// Drops the connection and tries the next server immediately. The outcome of a pending write is unknown.
 pub(super) fn disconnect(ctx: &Ctx, client: &mut Client, because: &'static str, out: &mut Effects) {
     if client.stage == Stage::Connected {
         show(client, Linked::Suspended, because, out);
@@ -128,12 +127,12 @@ pub(super) fn disconnect(ctx: &Ctx, client: &mut Client, because: &'static str, 
     connect(ctx, client, out);
 }
 
-/// What was open is not answered any more.
+/// Requeues or fails the pending request, whose reply will never arrive. `over` is true if the session has ended.
 fn drop_question(ctx: &Ctx, client: &mut Client, over: bool, out: &mut Effects) {
     let Some(open) = client.open.take() else { return };
     match open.who {
         Who::Lock(id) => recipe::on_loss(ctx, client, id, &open.op),
-        // Nothing is changed by these, and the end of the session is what was wanted.
+        // Reads, syncs and closes are safe to repeat.
         Who::Shell(request) if (open.op.is_read() || matches!(open.op, Op::Sync | Op::Close)) && !over => {
             client.shell.push_front((request, open.op));
         }
@@ -148,7 +147,7 @@ fn answer_at_session_end(request: RecordId, op: Op, out: &mut Effects) {
     reply(request, Job::Tree(op), result, None, out);
 }
 
-/// The session is over, and with it every ephemeral node.
+/// Handles the end of the session and the loss of its ephemeral nodes.
 pub(super) fn session_over(ctx: &Ctx, client: &mut Client, because: &'static str, out: &mut Effects) {
     if client.session == 0 {
         return;

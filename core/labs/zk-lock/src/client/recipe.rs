@@ -7,45 +7,42 @@ use crate::{Answer, Ctx, Effects, Fault, Note, Timer, Zxid};
 use lightcone_trace::RecordId;
 use std::rc::Rc;
 
-/// How far a client has come with a lock.
+/// The progress of a lock attempt. Step numbers refer to the recipe in the parent module.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
-    /// (1) It wants its node.
+    /// Step 1: creating the node.
     Create,
-    /// The nodes above are not there: it makes the one that so many parts of the path lead to.
+    /// Creating the missing ancestor at this depth.
     MakePath(usize),
-    /// The connection was lost in (1): it wants to be shown everything up to now,
+    /// The connection was lost in step 1: bringing the server up to date.
     Sync,
-    /// and looks for its guid,
+    /// After `Sync`: looking for the guid among the children.
     Find,
-    /// and for the zxid of the node that it has found.
+    /// After `Find`: reading the zxid of the node that was found.
     Stat(Path),
-    /// (2) It lists who is there.
+    /// Step 2: listing the children.
     List,
-    /// (4) It wants to be told of the next change of this one.
+    /// Step 4: setting a watch on this node.
     Watch(Path),
-    /// (5) It waits for that.
+    /// Step 5: waiting for the watch on this node to fire.
     Wait(Path),
-    /// (3) It holds the lock.
+    /// Step 3: the lock is held.
     Held,
 }
 
-/// What an attempt is to come to.
+/// Why an attempt is ending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// It is given back; who asked for that.
+    /// Holds the user's `unlock` request, or `None` if a file job releases its own lock.
     Unlock(Option<RecordId>),
-    /// It is not wanted any more; who said so.
+    /// Holds the user's `cancel` request.
     Cancel(RecordId),
-    /// It has waited for long enough.
     Timeout,
-    /// It was not to wait at all.
+    /// A non-blocking request found the lock taken, or the node could not be created.
     Refused,
-    /// Its client was closed.
     Closed,
 }
 
-/// A lock's node.
 #[derive(Clone, Debug)]
 pub(crate) struct Node {
     pub(crate) path: Path,
@@ -56,7 +53,7 @@ pub(crate) struct Node {
 /// A lock that a client has or wants.
 #[derive(Clone, Debug)]
 pub(crate) struct Attempt {
-    /// Who has asked for it, and how; nobody where the client itself needs it for its work.
+    /// The user's request; `None` if the client takes the lock for a file job.
     asked: Option<(RecordId, Job)>,
     answered: bool,
     pub(crate) path: Path,
@@ -71,25 +68,25 @@ pub(crate) struct Attempt {
     released: bool,
     asked_us: u64,
     pub(crate) granted_us: Option<u64>,
-    /// When the transaction was proposed that has woken it, in microseconds.
+    /// When the transaction that triggered this attempt's watch was proposed.
     woken_us: Option<u64>,
-    /// Accesses to the file so far.
+    /// Number of file accesses under this lock.
     pub(super) accesses: u32,
 }
 
 impl Attempt {
-    /// Whether its client takes the lock for its own.
+    /// Whether the client thinks it holds the lock.
     pub(crate) fn is_held(&self) -> bool {
         self.phase == Phase::Held && !self.released
     }
 
-    /// Whether a person has asked for it.
+    /// Whether the user requested this lock explicitly.
     pub(super) fn is_asked(&self) -> bool {
         self.asked.is_some()
     }
 }
 
-/// Begins to ask for a lock: for a person, or for the client's own work with this path and mode.
+/// Starts an attempt for a user's request. `asked` must hold a `Job::Lock`.
 pub(super) fn start(client: &mut Client, asked: Option<(RecordId, Job)>, now_us: u64) {
     let Some((_, Job::Lock { path, mode, timeout_us, blocking })) = &asked else {
         unreachable!("who has no request says path and mode")
@@ -99,7 +96,7 @@ pub(super) fn start(client: &mut Client, asked: Option<(RecordId, Job)>, now_us:
     add(client, asked, (path, mode), (blocking, due_us), now_us);
 }
 
-/// The same for the client's own work. Its number.
+/// Starts an attempt for a file job and returns its id.
 pub(super) fn start_own(client: &mut Client, path: Path, mode: LockMode, now_us: u64) -> u32 {
     add(client, None, (path, mode), (true, None), now_us)
 }
@@ -133,7 +130,7 @@ fn add(
     client.attempts
 }
 
-/// A lock is not wanted any more.
+/// Cancels the user's latest waiting request for a lock.
 pub(super) fn cancel(client: &mut Client, path: &Path, id: RecordId, job: &Job, out: &mut Effects) {
     let waits = |a: &Attempt| a.path == *path && a.is_asked() && !a.answered && a.end.is_none();
     match client.locks.values_mut().rev().find(|attempt| waits(attempt)) {
@@ -142,7 +139,7 @@ pub(super) fn cancel(client: &mut Client, path: &Path, id: RecordId, job: &Job, 
     }
 }
 
-/// A lock is given back.
+/// Starts releasing a lock that the user holds.
 pub(super) fn unlock(client: &mut Client, path: &Path, id: RecordId, job: &Job, out: &mut Effects) {
     let holds = |a: &Attempt| a.path == *path && a.is_asked() && a.is_held() && a.end.is_none();
     match client.locks.iter_mut().find(|(_, attempt)| holds(attempt)) {
@@ -173,12 +170,12 @@ fn tell(id: RecordId, job: Job, (result, ok): (&'static str, bool), node: Option
     out.reply(id, Note::Replied(Box::new(replied)));
 }
 
-/// What is to be asked next, of the first lock that has something to ask.
+/// The id and next operation of the first attempt that has one to send.
 pub(super) fn next_question(ctx: &Ctx, client: &mut Client, out: &mut Effects) -> Option<(u32, Op)> {
     let ids: Vec<u32> = client.locks.keys().copied().collect();
     for id in ids {
         let attempt = &client.locks[&id];
-        // Who has no node and asks for none yet has nothing to delete.
+        // An attempt that ends before creating its node has nothing to delete.
         if attempt.end.is_some()
             && attempt.node.is_none()
             && matches!(attempt.phase, Phase::Create | Phase::MakePath(_))
@@ -234,7 +231,7 @@ fn question(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Optio
     })
 }
 
-/// The ensemble has answered.
+/// Advances an attempt with the ensemble's reply.
 pub(super) fn on_answer(ctx: &Ctx, client: &mut Client, id: u32, op: &Op, answer: &Answer, out: &mut Effects) {
     note_watch(client, op, answer);
     let session = client.session;
@@ -261,7 +258,7 @@ pub(super) fn on_answer(ctx: &Ctx, client: &mut Client, id: u32, op: &Op, answer
         (Phase::Stat(path), Answer::Stat(Some(zxid))) => return has_node(attempt, session, &path, *zxid, out),
         (Phase::Stat(_), _) => Phase::Create,
         (Phase::List, Answer::Children(names)) => return judge(ctx, client, id, names, out),
-        // Gone already: list again. Not to look at the answer is a classic mistake.
+        // The predecessor is already gone, so list again. Ignoring this reply is a classic bug.
         (Phase::Watch(_), Answer::Stat(None)) if !ctx.setup.broken.check_then_watch => Phase::List,
         (Phase::Watch(other), Answer::Stat(_) | Answer::Children(_)) => Phase::Wait(other),
         (Phase::List | Phase::Watch(_), _) => return start_again(attempt, session, out),
@@ -270,7 +267,7 @@ pub(super) fn on_answer(ctx: &Ctx, client: &mut Client, id: u32, op: &Op, answer
     attempt.phase = next;
 }
 
-/// Its node is there: it is in the queue.
+/// Records the attempt's node and moves on to step 2.
 fn has_node(attempt: &mut Attempt, session: u32, path: &Path, token: Zxid, out: &mut Effects) {
     let seq = tree::place(tree::name(path)).map_or(0, |place| place.seq);
     attempt.node = Some(Node { path: Rc::clone(path), token, seq });
@@ -278,7 +275,7 @@ fn has_node(attempt: &mut Attempt, session: u32, path: &Path, token: Zxid, out: 
     show(attempt, session, LockWord::Waiting, "its node is in the queue", out);
 }
 
-/// (3), (4): whether it holds the lock, or who is next before it.
+/// Steps 3 and 4: takes the lock or chooses the predecessor to watch.
 fn judge(ctx: &Ctx, client: &mut Client, id: u32, names: &[Path], out: &mut Effects) {
     let session = client.session;
     let Some(attempt) = client.locks.get_mut(&id) else { return };
@@ -298,7 +295,7 @@ fn judge(ctx: &Ctx, client: &mut Client, id: u32, names: &[Path], out: &mut Effe
     match nearest {
         None => granted(ctx, client, id, out),
         Some(_) if !attempt.blocking => attempt.end = attempt.end.or(Some(End::Refused)),
-        // All watch the whole queue: it was listed with a watch, unless that is done in two steps.
+        // With `watch_all`, the listing has already set the watch. `check_then_watch` sets it in a separate step.
         Some(_) if ctx.setup.watch_all && !ctx.setup.broken.check_then_watch => {
             attempt.phase = Phase::Wait(Rc::clone(&attempt.path));
         }
@@ -324,7 +321,7 @@ fn granted(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     work::on_granted(ctx, client, id, out);
 }
 
-/// Its own node is missing: it went with a session. Everything begins again.
+/// Restarts the recipe because the attempt's node is gone.
 fn start_again(attempt: &mut Attempt, session: u32, out: &mut Effects) {
     if attempt.node.is_some() {
         show(attempt, session, LockWord::Lost, "its node is gone", out);
@@ -335,7 +332,7 @@ fn start_again(attempt: &mut Attempt, session: u32, out: &mut Effects) {
     attempt.released = false;
 }
 
-/// There can be no node here.
+/// Fails an attempt whose node cannot be created.
 fn give_up(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     if let Some(attempt) = client.locks.get_mut(&id) {
         attempt.end = attempt.end.or(Some(End::Refused));
@@ -343,7 +340,7 @@ fn give_up(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     finish(ctx, client, id, out);
 }
 
-/// An attempt has ended, and its node is gone.
+/// Removes an attempt whose node is gone, and answers its pending requests.
 fn finish(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     let Some(attempt) = client.locks.remove(&id) else { return };
     let node = attempt.node.as_ref();
@@ -365,7 +362,7 @@ fn finish(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     work::on_unlocked(ctx, client, id, out);
 }
 
-/// What was watched has happened: who waits for it lists again.
+/// Handles a watch event: attempts waiting on that path list the children again.
 pub(super) fn on_event(client: &mut Client, watch: &Watch, since_us: Option<u64>) {
     for attempt in client.locks.values_mut() {
         if matches!(&attempt.phase, Phase::Wait(path) if *path == watch.path) {
@@ -375,7 +372,7 @@ pub(super) fn on_event(client: &mut Client, watch: &Watch, since_us: Option<u64>
     }
 }
 
-/// The connection was lost with this open: only a create needs more than to be asked again.
+/// Handles a connection loss while `op` is pending. Only a create needs recovery; other operations are resent.
 pub(super) fn on_loss(ctx: &Ctx, client: &mut Client, id: u32, op: &Op) {
     let Some(attempt) = client.locks.get_mut(&id) else { return };
     if attempt.phase == Phase::Create && matches!(op, Op::Create { .. }) {
@@ -383,7 +380,7 @@ pub(super) fn on_loss(ctx: &Ctx, client: &mut Client, id: u32, op: &Op) {
     }
 }
 
-/// The session is over: what was held is lost, who waited begins again, and what was to be deleted is gone.
+/// Handles the end of the session: held locks are lost, waiting attempts restart, and ending attempts finish.
 pub(super) fn session_over(ctx: &Ctx, client: &mut Client, closed: bool, out: &mut Effects) {
     let session = client.session;
     let ids: Vec<u32> = client.locks.keys().copied().collect();
@@ -395,7 +392,7 @@ pub(super) fn session_over(ctx: &Ctx, client: &mut Client, closed: bool, out: &m
             }
             finish(ctx, client, id, out);
         } else if attempt.phase == Phase::Held {
-            // A library that opens a new session in silence leaves its caller in the belief that he still holds.
+            // `deaf_to_expiry` models a library that silently opens a new session without reporting the lost lock.
             if closed || !ctx.setup.broken.deaf_to_expiry {
                 show(attempt, session, LockWord::Lost, "its session is over", out);
                 client.locks.remove(&id);
@@ -412,13 +409,13 @@ pub(super) fn session_over(ctx: &Ctx, client: &mut Client, closed: bool, out: &m
     }
 }
 
-/// Who waits for the shortest time.
+/// The earliest deadline of any waiting attempt.
 fn earliest(client: &Client) -> Option<u64> {
     let waits = |a: &&Attempt| a.end.is_none() && !a.answered;
     client.locks.values().filter(waits).filter_map(|attempt| attempt.due_us).min()
 }
 
-/// Sets the clock for whoever does not want to wait for ever.
+/// Keeps the timeout timer set to the earliest deadline.
 pub(super) fn arm_timeout(client: &mut Client, out: &mut Effects) {
     let due_us = earliest(client);
     if client.timeout_us == due_us {
@@ -434,7 +431,7 @@ pub(super) fn arm_timeout(client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Somebody has waited for long enough, and hears so at once; the node is deleted as soon as a server can be asked to.
+/// Fails timed-out requests immediately. Their nodes are deleted as soon as a server is reachable.
 pub(super) fn on_timeout(client: &mut Client, out: &mut Effects) {
     let due_us = earliest(client);
     client.timeout_us = None;

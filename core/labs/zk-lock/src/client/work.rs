@@ -1,12 +1,11 @@
-//! What a client does with the file, under a lock that it has or gets for that.
+//! A client's jobs on the file. Each uses a lock that the user requested, or acquires its own.
 //!
-//! An increment is lock, read, work for a while, write one more, unlock. An access that gets no answer is sent again under
-//! its number. One that is rejected shows that the lock is somebody else's by now: then the client takes a new place in the
-//! queue, with a new token, and does it all again.
+//! An increment locks, reads the counter, works for a while, writes the counter plus one, and unlocks. An unanswered
+//! access is resent with the same number. A rejection means that another client now holds the lock, so the client
+//! queues again for a new token and starts over.
 //!
-//! Two who guard one file with two different locks reject each other like that, and would for ever: each new token is higher than
-//! the other's. So from the second time on a client waits before it begins again, for a time that it draws from an ever longer
-//! range.
+//! Two clients that guard the file with different locks could livelock, because each new token invalidates the other's.
+//! From the second rejection on, a client therefore uses randomised exponential backoff.
 
 use super::recipe::{self, End};
 use super::{CLOSED, Client, Job, LockMode, Path, reply};
@@ -17,48 +16,43 @@ use crate::{Ctx, Effects, Message, Note, Timer, Zxid};
 use lightcone_trace::RecordId;
 use std::rc::Rc;
 
-/// The range from which a client draws how long it lets others go first is doubled so many times at most.
+/// Maximum number of times the backoff range doubles.
 const DOUBLED_MAX: u32 = 5;
 
-/// How far a piece of work has come.
+/// The progress of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// It waits for its lock.
     Lock,
-    /// It looks at the file.
     Read,
-    /// It works.
     Work,
-    /// It writes.
     Write,
-    /// It gives its lock back.
     Unlock,
-    /// The same, to begin again with a new one.
+    /// Releasing the lock after a rejection, to retry with a new token.
     Again,
-    /// It lets others go first, before it begins again.
+    /// Backing off before a retry.
     Pause,
 }
 
-/// A piece of work with the file.
+/// The job in progress.
 #[derive(Clone, Debug)]
 pub(crate) struct Doing {
     request: RecordId,
     pub(crate) job: Job,
-    /// Increments that are done.
+    /// Number of rounds completed.
     done: u32,
-    /// How often it was rejected since the last one that was.
+    /// Number of rejections since the last completed round.
     rejected: u32,
-    /// Its lock, and whether the client has got it for this.
+    /// The id of the job's lock attempt. `own` is true if the job started that attempt itself.
     pub(crate) lock: Option<u32>,
     own: bool,
     pub(crate) step: Step,
-    /// What it has read.
+    /// The counter value that the job read.
     counter: u64,
-    /// The lock was given back in the middle of it.
+    /// True if the user released the lock during the job.
     given_back: bool,
-    /// The client was closed in the middle of it, so it starts no further access or round.
+    /// True if the client was closed during the job, which then starts no further access or round.
     closed: bool,
-    /// What it wants of the file and has no answer to.
+    /// The access that is waiting for a reply.
     pub(crate) access: Option<Access>,
     verdict: Option<Verdict>,
 }
@@ -72,7 +66,7 @@ fn path_of(job: &Job) -> Option<&Path> {
     }
 }
 
-/// Takes the next piece of work, when nothing is open. Work requested after a close waits for the next session.
+/// Starts the next job, unless one is in progress. Jobs requested after a close wait for the next session.
 pub(super) fn start_next(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     while !client.is_closing()
         && let Some((request, job)) = client.jobs.next(client.doing.as_ref())
@@ -86,7 +80,7 @@ pub(super) fn start_next(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Under a lock that the client has already, or under one that it gets for this.
+/// Starts a round under the user's lock if there is one, or else requests a lock.
 fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let Some(doing) = &mut client.doing else { return };
     if doing.closed {
@@ -98,7 +92,7 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
         a.is_asked() && a.is_held() && a.end.is_none() && wanted.as_ref().is_none_or(|path| a.path == *path)
     };
     let held = client.locks.iter().filter(|(_, a)| fits(a)).max_by_key(|(_, a)| a.granted_us);
-    // One that a person has asked for and that is still to come: behind it the client would wait for itself.
+    // Also reuse a lock that the user is still waiting for. A second request would queue behind it and deadlock.
     let comes = |a: &recipe::Attempt| {
         let path = wanted.as_deref().unwrap_or(LOCK_PATH);
         a.is_asked() && !a.is_held() && a.end.is_none() && *a.path == *path
@@ -111,7 +105,7 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
                 begin(ctx, client, out);
             }
         }
-        // It would wait for itself.
+        // An exclusive request would wait for the client's own shared lock.
         Some(_) => finish(client, ("held-shared", false), out),
         None => {
             let path = wanted.unwrap_or_else(|| LOCK_PATH.into());
@@ -124,7 +118,7 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// A lock is granted: maybe the one that is waited for.
+/// Continues the job if it was waiting for this lock.
 pub(super) fn on_granted(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     if client.doing.as_ref().is_some_and(|doing| doing.lock == Some(id) && doing.step == Step::Lock) {
         begin(ctx, client, out);
@@ -147,7 +141,7 @@ fn work(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     out.arm(Timer::Work, ctx.setup.work_us, ctx.setup.work_us);
 }
 
-/// It has worked for long enough: it writes. Or it has let others go first for long enough.
+/// Handles the work timer: writes after the work phase, or retries after a backoff.
 pub(super) fn on_work_done(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.doing.as_ref().is_some_and(|doing| doing.step == Step::Pause) {
         return start_round(ctx, client, out);
@@ -163,11 +157,11 @@ pub(super) fn on_work_done(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     access(ctx, client, deed, out);
 }
 
-/// An access under the lock's token.
+/// Sends a file access with the lock's token.
 fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
     let Some(doing) = &mut client.doing else { return };
     let attempt = doing.lock.and_then(|id| client.locks.get_mut(&id));
-    // It may have been given back by hand meanwhile, or go with its session.
+    // The user may have released the lock or closed the client in the meantime.
     let attempt = attempt.filter(|a| a.end.is_none() && !doing.closed);
     let Some((attempt, node)) = attempt.and_then(|a| a.node.clone().map(|node| (a, node))) else {
         return lose(ctx, client, out);
@@ -177,7 +171,7 @@ fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
     send(ctx, client, out);
 }
 
-/// A lock is released by hand. An access under it is not repeated, because another client may hold the lock by then.
+/// Records that the user released a lock. Its pending access is not resent, since another client may hold the lock.
 pub(super) fn on_given_back(client: &mut Client, lock: u32) {
     if let Some(doing) = client.doing.as_mut().filter(|doing| !doing.own && doing.lock == Some(lock)) {
         doing.given_back = true;
@@ -203,16 +197,16 @@ fn send(ctx: &Ctx, client: &Client, out: &mut Effects) {
     out.arm(Timer::File, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
 }
 
-/// No answer: the same access again.
+/// Resends an unanswered access.
 pub(super) fn on_file_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.doing.as_ref().is_some_and(|doing| doing.given_back) {
-        // Whether it was done nobody knows here.
+        // The client cannot tell whether the access took effect.
         return finish(client, ("unknown", false), out);
     }
     send(ctx, client, out);
 }
 
-/// The file has answered.
+/// Handles the file's reply.
 pub(super) fn on_accessed(
     ctx: &Ctx,
     client: &mut Client,
@@ -233,7 +227,7 @@ pub(super) fn on_accessed(
             release(ctx, client, Step::Again, out);
         }
         (Verdict::Rejected { .. }, _) => finish(client, ("rejected", false), out),
-        // Meanwhile it has learned that the lock is lost: what it has read is worth nothing.
+        // The lock was lost during the read, so the value cannot be used.
         (Verdict::Accepted { .. }, Step::Read) if doing.lock.is_none() => lose(ctx, client, out),
         (Verdict::Accepted { counter, .. }, Step::Read) if matches!(doing.job, Job::Increment { .. }) => {
             doing.counter = *counter;
@@ -246,7 +240,7 @@ pub(super) fn on_accessed(
     }
 }
 
-/// Gives its own lock back; one that was there before stays.
+/// Releases the lock if the job acquired it. A user's lock stays held.
 fn release(ctx: &Ctx, client: &mut Client, step: Step, out: &mut Effects) {
     let Some(doing) = &mut client.doing else { return };
     doing.step = step;
@@ -257,13 +251,13 @@ fn release(ctx: &Ctx, client: &mut Client, step: Step, out: &mut Effects) {
     }
 }
 
-/// A lock is gone as it was to be.
+/// Continues the job after its lock attempt has ended.
 pub(super) fn on_unlocked(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     let Some(doing) = client.doing.as_mut().filter(|doing| doing.lock == Some(id)) else { return };
     doing.lock = None;
     match doing.step {
         Step::Unlock | Step::Again => round_done(ctx, client, out),
-        // Whoever had got the lock by hand has given it back in the middle of this, or there can be none.
+        // The user's attempt ended before the grant, or the lock node could not be created.
         Step::Lock => finish(client, ("refused", false), out),
         Step::Read | Step::Work | Step::Write | Step::Pause => {}
     }
@@ -283,18 +277,18 @@ fn round_done(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// A lock went with its session.
+/// Handles a lock that was lost with its session.
 pub(super) fn on_lost(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     let Some(doing) = client.doing.as_mut().filter(|doing| doing.lock == Some(id)) else { return };
     doing.lock = None;
-    // Whether an access that is under way was made, only the file can say.
+    // If an access is in flight, wait for the reply: only the file knows whether it took effect.
     if doing.access.is_none() {
         out.disarm(Timer::Work);
         lose(ctx, client, out);
     }
 }
 
-/// Without its lock it begins again, or it says that the lock is lost where that was somebody else's business.
+/// After losing the lock, retries if the job acquired it, or fails if it was the user's.
 fn lose(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.doing.as_ref().is_some_and(|doing| doing.own) {
         start_round(ctx, client, out);
@@ -303,7 +297,7 @@ fn lose(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Tells whoever asked.
+/// Ends the job and replies to the user's request.
 fn finish(client: &mut Client, (result, ok): (&'static str, bool), out: &mut Effects) {
     let Some(doing) = client.doing.take() else { return };
     out.disarm(Timer::File);

@@ -1,7 +1,7 @@
-//! A server's side of its clients' connections: reads, watches, what is pushed, and what goes to the leader.
+//! The server side of client connections: reads, watches, pushes and forwarding to the leader.
 //!
-//! On a connection everything comes in order and nothing twice, as on TCP: requests and pushes are numbered, a request that
-//! comes again is answered again, and with each ping the client says what it has.
+//! Like TCP, a connection delivers in order and without duplicates. Requests and pushes are numbered, a repeated
+//! request gets its reply again, and each ping acknowledges the pushes received.
 
 use super::{At, Role, Server, Standing, say, sessions};
 use crate::note::Turned;
@@ -14,26 +14,26 @@ use std::rc::Rc;
 /// A client's connection.
 #[derive(Clone, Debug)]
 pub(crate) struct Conn {
-    /// Its number, in the client's count.
+    /// The connection number, chosen by the client.
     pub(crate) number: u32,
     pub(crate) session: SessionId,
-    /// The leader knows of it.
+    /// True once the leader has validated the session.
     pub(crate) open: bool,
-    /// The last request, and whether it waits for the leader.
+    /// Number of the last request. `pending` holds its operation while it waits for the leader.
     cxid: u32,
     pending: Option<Op>,
-    /// Something was sent to the leader since the last tick.
+    /// True if a request was sent to the leader since the last tick.
     asked: bool,
-    /// Pushed so far, and what of it the client may not have.
+    /// Number of pushes sent.
     pushed: u32,
     unseen: VecDeque<Unseen>,
     pub(crate) heard_us: u64,
     pub(crate) watches: BTreeSet<Watch>,
-    /// What the client had seen when it connected.
+    /// The latest transaction that the client had seen when it connected.
     seen: Zxid,
 }
 
-/// What was pushed to a client and may be lost.
+/// A push that the client has not acknowledged.
 #[derive(Clone, Debug)]
 struct Unseen {
     seq: u32,
@@ -42,7 +42,6 @@ struct Unseen {
     pushed_us: u64,
 }
 
-/// A client says something.
 pub(super) fn on_client(
     at: At<'_>,
     server: &mut Server,
@@ -65,7 +64,7 @@ pub(super) fn on_client(
     match says {
         ToServer::Ping { seen, at_us } => {
             conn.has_seen(*seen);
-            // What has just left is on its way.
+            // Skip pushes younger than one tick, which are probably still in transit.
             resend(from, conn, at.now_us.saturating_sub(at.ctx.setup.tick_us), out);
             out.send(from, Message::ToClient { conn: number, says: ToClient::Pong { at_us: *at_us } });
         }
@@ -82,7 +81,6 @@ pub(super) fn on_client(
     }
 }
 
-/// A client wants to connect.
 fn on_connect(
     at: At<'_>,
     server: &mut Server,
@@ -126,7 +124,7 @@ fn on_connect(
     ask_leader(at, server, from, out);
 }
 
-/// What a connection waits for goes to the leader.
+/// Sends a connection's pending write or session validation to the leader.
 fn ask_leader(at: At<'_>, server: &mut Server, client: NodeId, out: &mut Effects) {
     let Some(conn) = server.conns.get_mut(&client) else { return };
     conn.asked = true;
@@ -154,7 +152,7 @@ fn ask_leader(at: At<'_>, server: &mut Server, client: NodeId, out: &mut Effects
     }
 }
 
-/// The leader's word on a connection's session.
+/// Handles the leader's verdict on a connection's session.
 pub(super) fn on_word(server: &mut Server, origin: Origin, word: Word, out: &mut Effects) {
     let Origin { client, conn: number, .. } = origin;
     let Some(conn) = server.conns.get(&client).filter(|conn| conn.number == number) else { return };
@@ -162,7 +160,7 @@ pub(super) fn on_word(server: &mut Server, origin: Origin, word: Word, out: &mut
     match word {
         Word::Valid if conn.open => {}
         Word::Valid if server.tree.sessions.contains_key(&session) => open(server, client, session, out),
-        // It was opened by a transaction that has not come here yet: the leader is asked again with the tick.
+        // This server has not applied the session's creation yet. It asks the leader again on a later tick.
         Word::Valid if session > server.tree.opened => {}
         // The request to close was forwarded twice, and the first copy has already ended the session.
         Word::Expired if conn.pending == Some(Op::Close) => close(server, client, ToClient::SessionClosed, out),
@@ -171,7 +169,7 @@ pub(super) fn on_word(server: &mut Server, origin: Origin, word: Word, out: &mut
     }
 }
 
-/// A connection is open: what was watched on the one before is watched on, or has happened meanwhile.
+/// Opens a connection and restores the client's watches, firing those whose change it missed.
 fn open(server: &mut Server, client: NodeId, session: SessionId, out: &mut Effects) {
     let zxid = server.applied.1;
     let Some(conn) = server.conns.get_mut(&client) else { return };
@@ -196,7 +194,7 @@ fn close(server: &mut Server, client: NodeId, says: ToClient, out: &mut Effects)
     }
 }
 
-/// Without a leader nobody is served.
+/// Closes all client connections, for example after losing the leader.
 pub(super) fn close_all(server: &mut Server, out: &mut Effects) {
     for (client, conn) in std::mem::take(&mut server.conns) {
         out.send(client, Message::ToClient { conn: conn.number, says: ToClient::Closed });
@@ -225,7 +223,7 @@ fn on_request(at: At<'_>, server: &mut Server, client: NodeId, op: &Op, out: &mu
     push(client, conn, zxid, Push::Answer { cxid, result }, out);
 }
 
-/// What a server answers by itself: how the tree is here.
+/// Answers a read from the local tree.
 fn read(server: &Server, op: &Op) -> Answer {
     let tree = &server.tree;
     match op {
@@ -241,7 +239,7 @@ fn read(server: &Server, op: &Op) -> Answer {
     }
 }
 
-/// Pushes something to a client, and keeps it until the client says that it has it.
+/// Sends a push and keeps it until the client acknowledges it.
 fn push(client: NodeId, conn: &mut Conn, zxid: Zxid, what: Push, out: &mut Effects) {
     conn.pushed += 1;
     let seq = conn.pushed;
@@ -257,8 +255,8 @@ fn resend(client: NodeId, conn: &Conn, until_us: u64, out: &mut Effects) {
 }
 
 impl Conn {
-    /// Removes the watches that `changes` trigger and returns the events to send. A deletion triggers both the watch on a node
-    /// and the watch on its children, but is one event.
+    /// Removes the watches that `changes` trigger and returns the events to send. A deletion triggers both the watch on
+    /// a node and the watch on its children, but is one event.
     fn trigger(&mut self, changes: &[(Watch, Happened)]) -> Vec<(Watch, Happened)> {
         let mut events: Vec<_> = changes.iter().filter(|(watch, _)| self.watches.remove(watch)).cloned().collect();
         events.dedup_by_key(|(watch, happened)| (Rc::clone(&watch.path), *happened));
@@ -272,7 +270,7 @@ impl Conn {
     }
 }
 
-/// Watches fire, once each, before anybody is told of what has come after.
+/// Fires the triggered watches, once each. Must run before any reply that reflects the change.
 pub(super) fn notify(server: &mut Server, happened: &[(Watch, Happened)], since_us: u64, out: &mut Effects) {
     let zxid = server.applied.1;
     let open = server.conns.iter_mut().filter(|(_, conn)| conn.open);
@@ -288,7 +286,7 @@ pub(super) fn notify(server: &mut Server, happened: &[(Watch, Happened)], since_
     }
 }
 
-/// A transaction was applied: who has asked for it here is answered.
+/// Replies to the client that requested an applied transaction, if it is connected to this server.
 pub(super) fn answer_applied(server: &mut Server, entry: &Entry, out: &mut Effects) {
     let zxid = entry.zxid;
     if let Change::Close { session, expired, .. } = &entry.txn.change {
@@ -316,7 +314,7 @@ pub(super) fn answer_applied(server: &mut Server, entry: &Entry, out: &mut Effec
     push(origin.client, conn, zxid, Push::Answer { cxid: origin.cxid, result }, out);
 }
 
-/// What the leader has not answered for a tick is sent to it again.
+/// Closes connections that take too long to open, and resends requests that the leader has not answered for a tick.
 pub(super) fn on_tick(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if !server.serves() {
         return;
@@ -340,12 +338,12 @@ pub(super) fn on_tick(at: At<'_>, server: &mut Server, out: &mut Effects) {
     }
 }
 
-/// The sessions that are connected here, each with the time when it was last heard of.
+/// The sessions connected to this server, each with the time of its last message.
 pub(super) fn heard(server: &Server) -> impl Iterator<Item = (SessionId, u64)> {
     server.conns.values().filter(|conn| conn.open).map(|conn| (conn.session, conn.heard_us))
 }
 
-/// The same for the leader, as times since.
+/// Like `heard`, but with elapsed times, for reporting to the leader.
 pub(super) fn heard_of(at: At<'_>, server: &Server) -> Rc<[(SessionId, u64)]> {
     heard(server).map(|(session, heard_us)| (session, at.now_us - heard_us)).collect()
 }

@@ -1,4 +1,4 @@
-//! Fast leader election, as in ZooKeeper: votes that grow until a majority has the same.
+//! ZooKeeper's fast leader election: servers adopt better votes until a majority agrees.
 
 use super::{At, Role, Server, clients, following, leading};
 use crate::note::Heard;
@@ -6,18 +6,18 @@ use crate::{Effects, Message, Note, Standing, Timer, Vote};
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 
-/// What a server keeps while it looks for a leader.
+/// A server's state during an election.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Looking {
-    /// Votes of this round, the own one included.
+    /// The votes in this round, including the server's own.
     pub(crate) votes: BTreeMap<NodeId, Vote>,
-    /// What those say who have a leader: its id, and how they stand.
+    /// The leader and role reported by each server that is no longer looking.
     outside: BTreeMap<NodeId, (NodeId, Standing)>,
-    /// A majority votes as it does.
+    /// True while a majority agrees with this server's vote.
     deciding: bool,
 }
 
-/// Begins to look for a leader, in a new round and with a vote for itself.
+/// Starts a new election round, in which the server votes for itself.
 pub(super) fn look(at: At<'_>, server: &mut Server, because: &'static str, out: &mut Effects) {
     clients::close_all(server, out);
     out.disarm(Timer::Tick);
@@ -32,7 +32,6 @@ pub(super) fn look(at: At<'_>, server: &mut Server, because: &'static str, out: 
     count(at, server, out);
 }
 
-/// It knows its own vote best.
 fn own_vote(at: At<'_>, server: &Server) -> Vote {
     Vote { epoch: server.current, zxid: server.log.last(), leader: at.me }
 }
@@ -45,7 +44,7 @@ fn notification(server: &Server) -> Message {
     Message::Notification { round: server.round, vote: server.vote, stands: server.standing() }
 }
 
-/// Tells all others its vote.
+/// Broadcasts the server's vote.
 fn announce(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let (vote, message) = (server.vote, notification(server));
     if let Role::Looking(looking) = &mut server.role {
@@ -54,7 +53,7 @@ fn announce(at: At<'_>, server: &mut Server, out: &mut Effects) {
     at.ctx.setup.servers.but(at.me).for_each(|other| out.send(other, message.clone()));
 }
 
-/// A vote, of somebody who looks for a leader or who has one.
+/// Handles a vote from another server, which may already have a leader.
 pub(super) fn on_notification(
     at: At<'_>,
     server: &mut Server,
@@ -65,7 +64,7 @@ pub(super) fn on_notification(
     let own = own_vote(at, server);
     let (before, mine) = (server.vote, server.round);
     let Role::Looking(looking) = &mut server.role else {
-        // Who has a leader says so to who has none.
+        // Tell a server that is still looking who the leader is.
         if stands == Standing::Looking {
             let message = notification(server);
             out.send(from, message);
@@ -97,7 +96,7 @@ pub(super) fn on_notification(
     out.with_input(Some(Note::Heard(heard)), None);
 }
 
-/// Counts the votes like its own: with a majority it waits for a better one for a moment, unless all have voted.
+/// Decides immediately if the vote is unanimous. With only a majority, waits briefly for a better vote.
 fn count(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let (vote, tick_us) = (server.vote, at.ctx.setup.tick_us);
     let Role::Looking(looking) = &mut server.role else { return };
@@ -114,7 +113,7 @@ fn count(at: At<'_>, server: &mut Server, out: &mut Effects) {
     looking.deciding = same >= majority;
 }
 
-/// Nothing better has come: the vote stands.
+/// Ends the election because no better vote has arrived.
 pub(super) fn on_decide(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if matches!(&server.role, Role::Looking(looking) if looking.deciding) {
         decide(at, server, out);
@@ -135,7 +134,7 @@ fn end(out: &mut Effects) {
     out.disarm(Timer::Decide);
 }
 
-/// Somebody has a leader: when a majority says so, and the leader itself does, that is the one to follow.
+/// Joins an existing leader once a majority names it and the leader itself confirms that it leads.
 fn join(
     at: At<'_>,
     server: &mut Server,
@@ -152,13 +151,13 @@ fn join(
         end(out);
         following::follow(at, server, out);
     } else if leads && round == server.round && server.vote.leader == vote.leader {
-        // It has chosen in this very round what this server was about to choose.
+        // The sender has already decided on the same candidate in this round, so count it as a vote.
         looking.votes.insert(from, server.vote);
         count(at, server, out);
     }
 }
 
-/// Nothing was decided: it says its vote again.
+/// Resends the vote while the election is undecided.
 pub(super) fn on_timeout(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if matches!(server.role, Role::Looking(_)) {
         announce(at, server, out);

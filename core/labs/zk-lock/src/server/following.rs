@@ -1,4 +1,4 @@
-//! A follower, in the order of the phases.
+//! The follower's side of Zab, in order of phase.
 
 use super::{At, Role, Server, clients, election, say};
 use crate::log::Snapshot;
@@ -7,30 +7,28 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// How far a follower has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
-    /// It has said which epoch it has accepted.
+    /// The follower has reported its accepted epoch.
     Discovery,
-    /// It has accepted the leader's.
+    /// The follower has accepted the leader's epoch.
     Accepted {
-        /// It had not accepted that one before: its word counts.
+        /// True if it had not accepted this epoch before, so it counts towards the majority.
         fresh: bool,
     },
-    /// All that the leader has is on disk.
+    /// The leader's history is on disk.
     Synced,
-    /// It serves clients.
+    /// The follower serves clients.
     Broadcast,
 }
 
-/// What a follower keeps.
 #[derive(Clone, Debug)]
 pub(crate) struct Following {
     pub(crate) leader: NodeId,
-    /// The leader's epoch, once it has said it.
+    /// The leader's epoch; `None` until LEADERINFO arrives.
     pub(crate) epoch: Option<u32>,
     pub(crate) phase: Phase,
-    /// Transactions that have overtaken others, by the one before them.
+    /// Transactions that arrived out of order, keyed by their predecessor.
     early: BTreeMap<Zxid, Entry>,
 }
 
@@ -40,7 +38,7 @@ impl Following {
     }
 }
 
-/// Begins to follow the one that it votes for.
+/// Starts following the elected server.
 pub(super) fn follow(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let leader = server.vote.leader;
     server.role = Role::Following(Following { leader, epoch: None, phase: Phase::Discovery, early: BTreeMap::new() });
@@ -55,7 +53,7 @@ fn be_patient(at: At<'_>, out: &mut Effects) {
     out.arm(Timer::Patience, least_us, most_us);
 }
 
-/// Says how far it has come, for the first time or again.
+/// Sends or resends the current phase's message to the leader.
 fn report(server: &Server, out: &mut Effects) {
     let Role::Following(following) = &server.role else { return };
     let (accepted, current, last) = (server.accepted, server.current, server.log.last());
@@ -69,13 +67,13 @@ fn report(server: &Server, out: &mut Effects) {
     say(following.leader, zab, out);
 }
 
-/// What may have got lost is said again.
+/// Resends messages that may have been lost.
 pub(super) fn on_tick(at: At<'_>, server: &mut Server, out: &mut Effects) {
     report(server, out);
     clients::on_tick(at, server, out);
 }
 
-/// LEADERINFO: a new epoch. It is accepted once (Zab §4.1, step f.1.1).
+/// Handles LEADERINFO. Each epoch is accepted only once (Zab §4.1, step f.1.1).
 pub(super) fn on_leader_info(at: At<'_>, server: &mut Server, from: NodeId, epoch: u32, out: &mut Effects) {
     let accepted = server.accepted;
     let Role::Following(following) = &mut server.role else { return };
@@ -94,14 +92,14 @@ pub(super) fn on_leader_info(at: At<'_>, server: &mut Server, from: NodeId, epoc
     be_patient(at, out);
 }
 
-/// What it lacks, and NEWLEADER (Zab §4.2). It was made for a log that ends where this one does, or it is an old one.
+/// Handles synchronisation and NEWLEADER (Zab §4.2). Ignores a stale message, whose `basis` is not the end of the log.
 pub(super) fn on_sync(at: At<'_>, server: &mut Server, from: NodeId, sync: &Rc<Sync>, out: &mut Effects) {
     if !server.follows(from, sync.epoch) || sync.basis != server.log.last() {
         return;
     }
     let Role::Following(following) = &server.role else { return };
-    // Later only where it has fallen behind so far that the leader's log does not reach back to it: what its clients have
-    // watched and asked for is not in a snapshot, so they are let go.
+    // An already synchronised follower accepts only a newer snapshot, sent when it falls behind the leader's log. A
+    // snapshot cannot fire watches or answer pending requests, so the follower disconnects its clients.
     if !matches!(following.phase, Phase::Accepted { .. }) {
         if !matches!(&sync.how, How::Snap(snapshot) if snapshot.zxid > server.log.last()) {
             return;
@@ -115,11 +113,11 @@ pub(super) fn on_sync(at: At<'_>, server: &mut Server, from: NodeId, sync: &Rc<S
             let floor = server.log.floor(*to);
             match floor {
                 Some(floor) => server.truncate(at, floor, out),
-                // Its own snapshot is from elsewhere. Only what was committed without a majority comes to that.
+                // The follower's snapshot has diverged, which requires a commit without a majority. Start from scratch.
                 None => server.install(at, &Snapshot::initial(at.ctx.setup.first_sequence), out),
             }
             if floor != Some(*to) {
-                // It does not have that one either: the leader is asked once more, from here.
+                // The follower does not have transaction `to`, so it asks again from the new end of its log.
                 report(server, out);
                 return;
             }
@@ -133,7 +131,7 @@ pub(super) fn on_sync(at: At<'_>, server: &mut Server, from: NodeId, sync: &Rc<S
     be_patient(at, out);
 }
 
-/// UPTODATE: it serves clients from now on.
+/// Handles UPTODATE: the follower starts serving clients.
 pub(super) fn on_up_to_date(
     at: At<'_>,
     server: &mut Server,
@@ -153,7 +151,7 @@ pub(super) fn on_up_to_date(
     }
 }
 
-/// PROPOSAL: logged in order, on disk before it is acknowledged (Zab §4.3).
+/// Handles PROPOSAL: persists the transactions in order, then acknowledges them (Zab §4.3).
 pub(super) fn on_proposal(
     at: At<'_>,
     server: &mut Server,
@@ -189,7 +187,7 @@ pub(super) fn on_proposal(
     commit(at, server, committed, out);
 }
 
-/// COMMIT, and the leader's PING, which is answered.
+/// Handles COMMIT and PING. Only a PING gets a reply.
 pub(super) fn on_commit(
     at: At<'_>,
     server: &mut Server,
@@ -205,7 +203,7 @@ pub(super) fn on_commit(
     commit(at, server, committed, out);
     if ping {
         let (last, sessions) = (server.log.last(), clients::heard_of(at, server));
-        // Before it is synchronised it has nothing to say on the epoch's log.
+        // A pong also acknowledges the log, so send it only after synchronisation.
         if matches!(&server.role, Role::Following(f) if matches!(f.phase, Phase::Synced | Phase::Broadcast)) {
             say(from, Zab::Pong { epoch, last, sessions }, out);
         }

@@ -1,4 +1,4 @@
-//! A leader, in the order of the phases.
+//! The leader's side of Zab, in order of phase.
 
 use super::sessions::Owner;
 use super::{At, Role, Server, clients, election, say, sessions};
@@ -8,43 +8,41 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// What a leader keeps.
 #[derive(Clone, Debug)]
 pub(crate) struct Leading {
-    /// Its epoch, once a majority has said which ones it has accepted.
+    /// The new epoch; `None` until a majority has reported its accepted epochs.
     pub(crate) epoch: Option<u32>,
-    /// Which epochs they have accepted.
+    /// The accepted epoch that each server reported.
     infos: BTreeMap<NodeId, u32>,
-    /// Who has accepted the new epoch.
+    /// The servers that have accepted the new epoch.
     accepted: BTreeSet<NodeId>,
-    /// A majority has, and this is the epoch's history.
+    /// True once a majority has accepted the epoch. The leader's log is then the epoch's initial history.
     synchronising: bool,
-    /// Who has all of that on disk.
+    /// The servers that have the initial history on disk.
     synced: BTreeSet<NodeId>,
     established: bool,
-    /// Whom proposals are sent to, and what they have on disk.
+    /// The followers that receive proposals.
     pub(crate) followers: BTreeMap<NodeId, Follower>,
-    /// The tree after everything that was proposed: what the next request meets.
+    /// The tree with all proposals applied, committed or not. New requests are validated against it.
     pub(super) ahead: Tree,
     counter: u32,
-    /// Sessions, on the leader's clock.
     pub(crate) owners: BTreeMap<SessionId, Owner>,
-    /// The last connection on which a client has asked for a new session.
+    /// The latest connection on which each client requested a new session.
     pub(super) opening: BTreeMap<NodeId, u32>,
 }
 
 /// A follower, as its leader sees it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Follower {
-    /// Up to here it has everything on disk.
+    /// The last transaction that the follower has on disk.
     pub(crate) acked: Zxid,
-    /// What it had on disk at its last pong.
+    /// The last transaction reported in the follower's previous pong.
     ponged: Zxid,
     pub(crate) heard_us: u64,
 }
 
 impl Leading {
-    /// Whose session it is.
+    /// The client that owns a session.
     pub(crate) fn client_of(&self, session: SessionId) -> Option<NodeId> {
         self.ahead.sessions.get(&session).map(|session| session.client)
     }
@@ -54,7 +52,7 @@ impl Leading {
     }
 }
 
-/// Begins to lead: first it asks which epochs were accepted.
+/// Becomes the leader and starts discovery.
 pub(super) fn lead(at: At<'_>, server: &mut Server, out: &mut Effects) {
     server.role = Role::Leading(Box::new(Leading {
         epoch: None,
@@ -76,7 +74,7 @@ pub(super) fn lead(at: At<'_>, server: &mut Server, out: &mut Effects) {
     choose_epoch(at, server, out);
 }
 
-/// FOLLOWERINFO (Zab §4.1).
+/// Handles FOLLOWERINFO (Zab §4.1).
 pub(super) fn on_follower_info(at: At<'_>, server: &mut Server, from: NodeId, accepted: u32, out: &mut Effects) {
     let Role::Leading(lead) = &mut server.role else { return };
     match lead.epoch {
@@ -84,13 +82,13 @@ pub(super) fn on_follower_info(at: At<'_>, server: &mut Server, from: NodeId, ac
             lead.infos.insert(from, accepted);
             choose_epoch(at, server, out);
         }
-        // Who has promised itself to a later epoch can never follow this one.
+        // A server that has accepted a later epoch can never follow this leader.
         Some(epoch) if accepted > epoch => election::look(at, server, "a follower has accepted a later epoch", out),
         Some(epoch) => say(from, Zab::LeaderInfo { epoch }, out),
     }
 }
 
-/// An epoch above all that a majority has accepted.
+/// Once a majority has reported, chooses an epoch higher than any reported one.
 fn choose_epoch(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let Role::Leading(lead) = &mut server.role else { return };
     if lead.infos.len() < at.ctx.setup.servers.majority() as usize {
@@ -105,7 +103,7 @@ fn choose_epoch(at: At<'_>, server: &mut Server, out: &mut Effects) {
     synchronise_if_accepted(at, server, out);
 }
 
-/// ACKEPOCH: from one of the first majority it counts, and must not know more than the leader.
+/// Handles ACKEPOCH. During discovery, the leader steps down if the follower has a newer history.
 pub(super) fn on_ack_epoch(at: At<'_>, server: &mut Server, from: NodeId, zab: &Zab, out: &mut Effects) {
     let Zab::AckEpoch { epoch, fresh, current, last } = *zab else { return };
     let mine = (server.current, server.log.last());
@@ -117,7 +115,7 @@ pub(super) fn on_ack_epoch(at: At<'_>, server: &mut Server, from: NodeId, zab: &
         out.with_input(Some(Note::Outdone { by: from }), None);
         return election::look(at, server, "a follower knows more", out);
     }
-    // Who had accepted this epoch before may have done so for somebody else.
+    // A follower that had already accepted this epoch may have done so for another leader.
     if fresh {
         lead.accepted.insert(from);
     }
@@ -138,7 +136,7 @@ fn synchronise_if_accepted(at: At<'_>, server: &mut Server, out: &mut Effects) {
     establish_if_synced(at, server, out);
 }
 
-/// What a follower whose log ends there lacks, or has too much (Zab §4.2), with NEWLEADER.
+/// Sends DIFF, TRUNC or SNAP with NEWLEADER to a follower whose log ends at `basis` (Zab §4.2).
 fn synchronise(at: At<'_>, server: &mut Server, follower: NodeId, basis: Zxid, out: &mut Effects) {
     let (how, from) = match server.log.floor(basis) {
         Some(floor) if floor == basis => (How::Diff, floor),
@@ -156,7 +154,7 @@ fn synchronise(at: At<'_>, server: &mut Server, follower: NodeId, basis: Zxid, o
     say(follower, Zab::Sync(Rc::new(Sync { epoch, basis, how, entries })), out);
 }
 
-/// ACK of NEWLEADER.
+/// Handles the ACK of NEWLEADER.
 pub(super) fn on_ack_leader(
     at: At<'_>,
     server: &mut Server,
@@ -177,7 +175,7 @@ pub(super) fn on_ack_leader(
     }
 }
 
-/// A majority has the epoch's history on disk: all of it is committed, and clients are served.
+/// Once a majority has the epoch's history on disk, commits it and starts serving clients.
 fn establish_if_synced(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let last = server.log.last();
     let majority = at.ctx.setup.servers.majority() as usize;
@@ -196,7 +194,7 @@ fn establish_if_synced(at: At<'_>, server: &mut Server, out: &mut Effects) {
     synced.into_iter().for_each(|other| say(other, Zab::UpToDate { epoch, committed: last }, out));
 }
 
-/// Proposes a transaction: on its own disk first, then to all who follow (Zab §4.3).
+/// Persists a new transaction, then proposes it to all followers (Zab §4.3).
 pub(super) fn propose(at: At<'_>, server: &mut Server, origin: Option<Origin>, change: Change, out: &mut Effects) {
     let (prev, index, committed) = (server.log.last(), server.log.last_index() + 1, server.committed);
     let Role::Leading(lead) = &mut server.role else { return };
@@ -220,14 +218,13 @@ fn acknowledge(at: At<'_>, lead: &mut Leading, from: NodeId, last: Zxid) {
     (follower.acked, follower.heard_us) = (follower.acked.max(last), at.now_us);
 }
 
-/// ACK.
 pub(super) fn on_ack(at: At<'_>, server: &mut Server, from: NodeId, (epoch, last): (u32, Zxid), out: &mut Effects) {
     let Some(lead) = server.leads(epoch) else { return };
     acknowledge(at, lead, from, last);
     count_acks(at, server, out);
 }
 
-/// Commits what a majority has on disk.
+/// Commits the transactions that a majority has on disk.
 fn count_acks(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let mine = server.log.last();
     let Role::Leading(lead) = &server.role else { return };
@@ -243,7 +240,7 @@ fn count_acks(at: At<'_>, server: &mut Server, out: &mut Effects) {
     server.apply(at, out);
 }
 
-/// A follower lives, and says what it has and of whom it has heard.
+/// Handles a follower's pong: records its progress and refreshes its sessions.
 pub(super) fn on_pong(
     at: At<'_>,
     server: &mut Server,
@@ -254,7 +251,7 @@ pub(super) fn on_pong(
     let Some(lead) = server.leads(epoch) else { return };
     acknowledge(at, lead, from, last);
     sessions.iter().for_each(|(session, ago_us)| sessions::touch(lead, *session, at.now_us - ago_us));
-    // What it has not acknowledged for a whole tick may be lost.
+    // Retransmit if the follower has made no progress since its previous pong.
     let follower = lead.followers.get_mut(&from).expect("it has just been heard of");
     let stalls = follower.ponged == last;
     follower.ponged = last;
@@ -270,7 +267,7 @@ pub(super) fn on_pong(
     count_acks(at, server, out);
 }
 
-/// The leader's tick: it pings, looks after its sessions, and gives up when no majority answers.
+/// Pings the followers and expires sessions. Steps down if no majority responds.
 pub(super) fn on_tick(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let (patience_us, committed) = (at.ctx.setup.patience_us().0, server.committed);
     let Role::Leading(lead) = &server.role else { return };

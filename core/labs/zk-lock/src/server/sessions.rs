@@ -1,4 +1,4 @@
-//! A leader's side of sessions: which connection each belongs to, what is written on it, and when it is over.
+//! The leader's side of sessions: ownership, writes and expiry.
 
 use super::leading::Leading;
 use super::{At, Role, Server, clients, leading, say};
@@ -7,21 +7,21 @@ use crate::tree::{Op, SessionId};
 use crate::{Effects, Note, Origin, Timer, Word, Zab};
 use lightcone_trace::NodeId;
 
-/// A session, on the leader's clock.
+/// The leader's record of a session.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Owner {
-    /// The server and the connection that it belongs to; none under this leader yet.
+    /// The server and connection that own the session; `None` until the client connects under this leader.
     place: Option<(NodeId, u32)>,
-    /// The last request of it that was proposed.
+    /// Number of the last request proposed.
     cxid: u32,
-    /// When it was heard of last, in microseconds.
+    /// Time of the session's last activity, on the leader's clock.
     pub(crate) heard_us: u64,
-    /// Its end is proposed.
+    /// True once the end of the session has been proposed.
     closing: bool,
 }
 
-/// A new leader gives every session its whole time again, and knows on which connection of its client it was opened: what was said
-/// there first may come late, and wants no second one.
+/// Gives every session a full timeout under a new leader. Also restores `opening`, so that a delayed duplicate of
+/// `Connect` does not open a second session.
 pub(super) fn take_over(at: At<'_>, lead: &mut Leading) {
     let fresh = |session: &SessionId| (*session, Owner { place: None, cxid: 0, heard_us: at.now_us, closing: false });
     lead.owners = lead.ahead.sessions.keys().map(fresh).collect();
@@ -31,14 +31,14 @@ pub(super) fn take_over(at: At<'_>, lead: &mut Leading) {
     }
 }
 
-/// A session was heard of.
+/// Records activity on a session.
 pub(super) fn touch(lead: &mut Leading, session: SessionId, heard_us: u64) {
     if let Some(owner) = lead.owners.get_mut(&session) {
         owner.heard_us = owner.heard_us.max(heard_us);
     }
 }
 
-/// A client of a follower wants a session, or to go on with one.
+/// Handles a follower's request to open or resume a client's session.
 pub(super) fn on_validate(
     at: At<'_>,
     server: &mut Server,
@@ -54,7 +54,7 @@ pub(super) fn on_validate(
     }
 }
 
-/// The word on a session; none where it is a new one, which is opened through the log.
+/// Returns the verdict on a session, or `None` for a new session, which a transaction opens.
 pub(super) fn validate(
     at: At<'_>,
     server: &mut Server,
@@ -86,7 +86,7 @@ pub(super) fn validate(
     Some(Word::Valid)
 }
 
-/// A write of a follower's client.
+/// Handles a write forwarded by a follower.
 pub(super) fn on_forward(
     at: At<'_>,
     server: &mut Server,
@@ -102,7 +102,7 @@ pub(super) fn on_forward(
     }
 }
 
-/// Proposes a write, once; or says why not.
+/// Proposes a write unless it is a duplicate. Returns a verdict if the session has expired or moved.
 pub(super) fn take(
     at: At<'_>,
     server: &mut Server,
@@ -129,7 +129,7 @@ pub(super) fn take(
     None
 }
 
-/// Ends the sessions that were silent for too long, through the log.
+/// Proposes the end of each session that has timed out.
 pub(super) fn expire(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let own: Vec<(SessionId, u64)> = clients::heard(server).collect();
     let session_us = at.ctx.setup.session_us;
@@ -150,7 +150,7 @@ pub(super) fn expire(at: At<'_>, server: &mut Server, out: &mut Effects) {
     wait_for_next(at, server, out);
 }
 
-/// Whoever waits for faults to end waits for the end of sessions that nobody keeps alive, too.
+/// Arms a timer for the next silent session, so that the run does not settle before that session expires.
 fn wait_for_next(at: At<'_>, server: &Server, out: &mut Effects) {
     let Role::Leading(lead) = &server.role else { return };
     let silent_us = 2 * at.ctx.setup.ping_us() + 2 * at.ctx.setup.tick_us;
@@ -164,14 +164,13 @@ fn wait_for_next(at: At<'_>, server: &Server, out: &mut Effects) {
     }
 }
 
-/// The next session may be over.
 pub(super) fn on_expiry(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if matches!(&server.role, Role::Leading(lead) if lead.is_established()) {
         expire(at, server, out);
     }
 }
 
-/// A session is over: nobody owns it any more.
+/// Removes the leader's record of an ended session.
 pub(super) fn forget(server: &mut Server, session: SessionId) {
     if let Role::Leading(lead) = &mut server.role {
         lead.owners.remove(&session);

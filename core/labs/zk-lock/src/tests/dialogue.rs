@@ -1,28 +1,25 @@
-//! How dialogues of this lab are told, and acts to make them.
+//! Helpers for building acts and comparing dialogues with the files in `golden/`.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then changes was to be
-//! checked by hand, against the heads of the lab's files. The first half second, in which a leader is elected and sessions are
-//! opened, goes without saying where it is not the subject.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the module documentation. Most dialogues
+//! omit the first 500 ms, in which a leader is elected and sessions are opened.
 
 use super::play;
 use lightcone_engine::Run;
 use lightcone_golden::{self as golden, Line, list, word};
 use std::collections::BTreeMap;
 
-/// What a dialogue is about.
+/// Which events a dialogue shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Subject {
-    /// What servers say to each other, from this millisecond on.
+    /// Messages between servers, starting at this time in milliseconds.
     Servers(u64),
-    /// What clients, servers and the file say to each other; of the broadcast only what is applied, once, with who is in the
-    /// queue then.
+    /// Messages to and from clients, plus one line per applied transaction with the resulting lock queue.
     Clients,
 }
 
 /// Acts with their times in milliseconds.
 pub(super) type Acts<'a> = &'a [(u64, String)];
 
-/// Runs acts.
 pub(super) fn act(setup: &str, acts: Acts<'_>, until_ms: u64) -> Run {
     let acts: Vec<String> = acts.iter().map(|(at, act)| format!("{{\"at_ms\":{at},\"act\":{act}}}")).collect();
     play(&format!(
@@ -32,7 +29,7 @@ pub(super) fn act(setup: &str, acts: Acts<'_>, until_ms: u64) -> Run {
     ))
 }
 
-/// Runs acts and holds the dialogue against `golden/NAME.txt`.
+/// Runs the acts and compares the dialogue with `golden/NAME.txt`.
 pub(super) fn golden(name: &str, subject: Subject, setup: &str, acts: Acts<'_>, until_ms: u64) -> Run {
     let run = act(setup, acts, until_ms);
     golden::hold(env!("CARGO_MANIFEST_DIR"), name, &dialogue(&run, subject));
@@ -83,16 +80,16 @@ fn of_servers(line: &Line) -> Option<String> {
     }
 }
 
-/// Whose nodes are in the queue of each lock, as the transactions have it.
+/// The lock queues, reconstructed from the transactions.
 #[derive(Default)]
 struct Queue {
     applied: u64,
-    /// Node to its data: who made it.
+    /// Maps each path to its data, which for a lock node is the client's name.
     nodes: BTreeMap<String, String>,
 }
 
 impl Queue {
-    /// What a transaction leaves, when it is applied for the first time and changes something.
+    /// Applies a transaction and returns its line in the dialogue; `None` if it was applied before.
     fn apply(&mut self, line: &Line) -> Option<String> {
         let index = line.data["index"].as_u64()?;
         if index <= self.applied {
@@ -140,17 +137,17 @@ fn of_clients(line: &Line, queue: &mut Queue) -> Option<String> {
     }
 }
 
-/// A request at a client.
+/// A request to a client.
 pub(super) fn ask(client: u64, op: &str, args: &str) -> String {
     format!("{{\"request\":{{\"node\":\"c{client}\",\"op\":\"{op}\",\"args\":{{{args}}}}}}}")
 }
 
-/// A client wants `/lock`.
+/// A request to acquire `/lock`.
 pub(super) fn lock(client: u64) -> String {
     ask(client, "lock", "")
 }
 
-/// A client gives `/lock` back.
+/// A request to release `/lock`.
 pub(super) fn unlock(client: u64) -> String {
     ask(client, "unlock", "")
 }
@@ -160,35 +157,33 @@ pub(super) fn on(act: &str, node: &str) -> String {
     format!("{{\"{act}\":{{\"node\":\"{node}\"}}}}")
 }
 
-/// A link is cut or open, and has this delay in milliseconds.
+/// An act that blocks or unblocks a link and sets its delay.
 pub(super) fn link(from: &str, to: &str, blocked: bool, delay_ms: u64) -> String {
     format!("{{\"link\":{{\"from\":\"{from}\",\"to\":\"{to}\",\"blocked\":{blocked},\"delay_ms\":{delay_ms}}}}}")
 }
 
-/// Who is cut off from the others.
+/// An act that partitions `side` from all other processes.
 pub(super) fn cut(side: &[&str]) -> String {
     let side: Vec<String> = side.iter().map(|s| format!("\"{s}\"")).collect();
     format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(","))
 }
 
-/// All can hear each other again.
 pub(super) fn heal() -> String {
     "{\"heal\":{}}".into()
 }
 
-/// Who was granted which lock, in order: `c1 /lock`.
+/// All grants in order, formatted as `c1 /lock`.
 pub(super) fn grants(run: &Run) -> Vec<String> {
     let granted = super::lines(run).into_iter().filter(|l| l["data"]["lock"] == "granted");
     granted.map(|l| format!("{} {}", word(&l["node"]), word(&l["data"]["path"]))).collect()
 }
 
-/// What became of a client's requests of one operation, in order.
+/// The results of a client's requests for one operation, in order.
 pub(super) fn results(run: &Run, node: &str, op: &str) -> Vec<String> {
     let replies = super::lines(run).into_iter().filter(|l| l["kind"] == "reply" && l["node"] == node);
     replies.filter(|l| l["data"]["op"] == op).map(|l| word(&l["data"]["result"])).collect()
 }
 
-/// A number of the run's metrics.
 pub(super) fn metric(run: &Run, name: &str) -> u64 {
     run.metrics().into_iter().find(|(known, _)| *known == name).unwrap_or_else(|| panic!("no {name}")).1
 }

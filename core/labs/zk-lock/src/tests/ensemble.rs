@@ -27,7 +27,7 @@ fn the_one_who_knows_most_is_elected_not_the_one_with_the_highest_id() {
 
 #[test]
 fn what_was_never_committed_is_truncated() {
-    // zk3 leads and is cut off with a proposal that nobody else has. When it comes back it drops that.
+    // The leader zk3 is isolated with a proposal that no other server has. It drops the proposal when it rejoins.
     let acts = [
         (500, cut(&["zk3", "c3"])),
         (520, ask(3, "create", "\"path\":\"/lost\"")),
@@ -48,7 +48,7 @@ fn a_follower_that_lacks_what_is_cut_off_gets_a_snapshot() {
 #[test]
 fn a_follower_that_has_missed_a_proposal_gets_it_with_the_tick() {
     let lost = "{\"message\":{\"from\":\"zk3\",\"to\":\"zk1\",\"n\":NN,\"drop\":true}}";
-    // The proposal is found by its label: its number on the link follows from what was said before.
+    // A first run finds the proposal's number on the link, which depends on earlier traffic.
     let acts = [(500, ask(3, "create", "\"path\":\"/a\""))];
     let run = super::dialogue::act("", &acts, 700);
     let sent: Vec<serde_json::Value> = lines(&run)
@@ -88,7 +88,7 @@ fn a_server_behind_the_client_refuses_it() {
 
 #[test]
 fn a_request_of_a_session_that_has_moved_on_is_refused() {
-    // c1's create is under way from zk1 to the leader for long; meanwhile c1 has moved to zk2.
+    // c1's create is delayed between zk1 and the leader. Meanwhile, c1 moves to zk2.
     let acts = [
         (500, link("zk1", "zk3", false, 900)),
         (505, ask(1, "create", "\"path\":\"/late\"")),

@@ -1,11 +1,11 @@
-//! Each message of a short run is lost once, one run each: somebody repairs it.
+//! Drops each message of a short run in turn and checks that the protocol recovers.
 
 use super::lines;
 use lightcone_engine::Run;
 use lightcone_engine::explore::run_and_settle;
 use serde_json::Value;
 
-/// An election, sessions, two who count and one who locks by hand, and a follower that comes back.
+/// Covers an election, sessions, two increments, an explicit lock and a follower's restart.
 const ACTS: &str = r#"
     {"at_ms":400,"act":{"crash":{"node":"zk1"}}},
     {"at_ms":420,"act":{"request":{"node":"c2","op":"increment"}}},

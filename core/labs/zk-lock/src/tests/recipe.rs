@@ -1,4 +1,4 @@
-//! Dialogues of the lock recipe and the file: what the tests of the common Python client know of a lock.
+//! Golden tests of the lock recipe and the file, based on the lock tests of the Python client kazoo.
 
 use super::dialogue::{Subject, ask, cut, golden, grants, link, lock, metric, on, results, unlock};
 use super::lines;
@@ -99,7 +99,7 @@ fn an_access_that_comes_twice_acts_once() {
 
 #[test]
 fn a_reader_that_was_overtaken_takes_a_new_place() {
-    // Two share; the later one reads first, so the file has seen its higher token. The price of one number for all.
+    // The second reader reads first, so its higher token fences out the first. That is the cost of a single fence.
     let acts = [
         (500, ask(1, "lock", "\"mode\":\"shared\"")),
         (700, ask(2, "lock", "\"mode\":\"shared\"")),

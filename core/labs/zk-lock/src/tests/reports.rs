@@ -1,11 +1,11 @@
-//! What users of lock recipes and of their client libraries have reported, tried here: the right outcome first. Each names its
-//! source. Those whose mistake is a switch of this lab have a scenario besides, `broken-…`.
+//! Tests that the lab avoids bugs reported against real lock recipes and client libraries. The comments cite the
+//! reports. Bugs that a switch can reproduce also have a `broken-…` scenario.
 
 use super::dialogue::{Subject, act, ask, cut, golden, grants, heal, link, lock, metric, on, results, unlock};
 use super::lines;
 use lightcone_engine::explore::run_and_settle;
 
-/// No rule is broken in the end.
+/// Runs the acts until the run settles and asserts that no rule is violated.
 fn sound(setup: &str, acts: &[(u64, String)], until_ms: u64) {
     let acts: Vec<String> = acts.iter().map(|(at, act)| format!("{{\"at_ms\":{at},\"act\":{act}}}")).collect();
     let text = format!(
@@ -16,8 +16,8 @@ fn sound(setup: &str, acts: &[(u64, String)], until_ms: u64) {
     assert_eq!(run_and_settle(crate::parse(&text).expect("a scenario")).violations(), []);
 }
 
-/// samuel/go-zookeeper#229, zk-ruby/zk#54, CURATOR-45: the create is done, its answer is lost, and the client creates a second
-/// node behind its own first one. Scenario `connection-loss`; without guids `broken-guid`.
+/// samuel/go-zookeeper#229, zk-ruby/zk#54, CURATOR-45: a create succeeds but its reply is lost, so the client queues a
+/// second node behind its first. Scenarios `connection-loss` and, without guids, `broken-guid`.
 #[test]
 fn a_node_whose_creation_was_not_answered_is_found_again() {
     let acts = [
@@ -39,8 +39,8 @@ fn a_node_whose_creation_was_not_answered_is_found_again() {
     sound("\"session_ms\":1500", &acts, 3_000);
 }
 
-/// shayhatsor/zookeeper#26, python-zk/kazoo#490, apache/helix#44, CURATOR-527: the node before goes between the list and the
-/// watch, and the waiter waits for ever. Scenario `broken-check`.
+/// shayhatsor/zookeeper#26, python-zk/kazoo#490, apache/helix#44, CURATOR-527: the predecessor is deleted between the
+/// listing and the watch, so the client waits forever. Scenario `broken-check`.
 #[test]
 fn a_node_that_goes_before_it_is_watched_is_noticed() {
     let acts = [(500, lock(1)), (700, lock(2)), (730, unlock(1))];
@@ -52,7 +52,7 @@ fn a_node_that_goes_before_it_is_watched_is_noticed() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock"]);
 }
 
-/// python-zk/kazoo#151: watches are lost when the connection is, though the session lives. Scenario `broken-watches`.
+/// python-zk/kazoo#151: watches are lost with the connection although the session survives. Scenario `broken-watches`.
 #[test]
 fn a_watch_survives_a_reconnect_also_when_what_it_waits_for_happened_meanwhile() {
     let acts = [(500, lock(3)), (700, lock(1)), (900, on("crash", "zk1")), (1_000, unlock(3))];
@@ -60,8 +60,8 @@ fn a_watch_survives_a_reconnect_also_when_what_it_waits_for_happened_meanwhile()
     assert_eq!(grants(&run), ["c3 /lock", "c1 /lock"]);
 }
 
-/// apache/zookeeper#413 (ZOOKEEPER-2931): names begin with the session's id, the queue is sorted by whole names, and two have
-/// the lock. Scenario `broken-sort`.
+/// apache/zookeeper#413 (ZOOKEEPER-2931): the queue is sorted by full names, which start with the session id, so two
+/// clients get the lock. Scenario `broken-sort`.
 #[test]
 fn the_queue_is_sorted_by_number_whatever_the_names_begin_with() {
     let acts = [(500, lock(2)), (800, lock(1)), (1_000, unlock(2))];
@@ -70,8 +70,8 @@ fn the_queue_is_sorted_by_number_whatever_the_names_begin_with() {
     assert_eq!(metric(&run, "double_beliefs"), 0);
 }
 
-/// python-zk/kazoo#606 and #730, go-zookeeper/zk#65: the number of sequential nodes is a signed one of 32 bits and wraps round.
-/// Here it does not; scenario `broken-wrap` shows what happens where it does.
+/// python-zk/kazoo#606 and #730, go-zookeeper/zk#65: the signed 32-bit sequence number overflows. Here it does so only
+/// with the switch in scenario `broken-wrap`.
 #[test]
 fn a_lock_that_was_in_use_for_long_stays_fair() {
     let acts =
@@ -80,7 +80,7 @@ fn a_lock_that_was_in_use_for_long_stays_fair() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock", "c3 /lock"]);
 }
 
-/// python-zk/kazoo#649: a reader that is woken looks at all writers, also at those behind it, and the two wait for each other.
+/// python-zk/kazoo#649: a woken reader also waits for writers queued behind it, which causes a deadlock.
 #[test]
 fn a_reader_does_not_wait_for_a_writer_behind_it() {
     let acts = [
@@ -94,8 +94,8 @@ fn a_reader_does_not_wait_for_a_writer_behind_it() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock", "c3 /lock"]);
 }
 
-/// python-zk/kazoo#309, samuel/go-zookeeper#64: other nodes under the lock's path, with dashes in their names, are taken for
-/// contenders, and nobody is ever first.
+/// python-zk/kazoo#309, samuel/go-zookeeper#64: unrelated children with dashes in their names are mistaken for
+/// contenders, so no client gets the lock.
 #[test]
 fn other_nodes_beside_those_of_the_lock_are_in_nobodys_way() {
     let acts = [
@@ -108,7 +108,7 @@ fn other_nodes_beside_those_of_the_lock_are_in_nobodys_way() {
     assert_eq!(grants(&run), ["c2 /lock"]);
 }
 
-/// zk-ruby/zk#49, micro-fan/aiozk#34: who gives up waiting leaves its node behind, and nobody gets the lock any more.
+/// zk-ruby/zk#49, micro-fan/aiozk#34: a client that times out leaves its node behind, which blocks the lock.
 #[test]
 fn who_has_waited_for_long_enough_leaves_no_node() {
     let acts = [(500, lock(1)), (800, ask(2, "lock", "\"timeout_ms\":200")), (900, lock(3)), (1_200, unlock(1))];
@@ -117,7 +117,7 @@ fn who_has_waited_for_long_enough_leaves_no_node() {
     assert_eq!(grants(&run), ["c1 /lock", "c3 /lock"]);
 }
 
-/// The time is the client's own: whoever cannot reach a server hears that it is over, too.
+/// The timeout runs on the client, so it fires even if no server is reachable.
 #[test]
 fn who_is_cut_off_hears_in_time_that_it_has_waited_for_long_enough() {
     let acts = [(500, lock(1)), (800, ask(2, "lock", "\"timeout_ms\":300")), (900, cut(&["c2"])), (1_800, heal())];
@@ -127,7 +127,7 @@ fn who_is_cut_off_hears_in_time_that_it_has_waited_for_long_enough() {
     sound("", &acts, 2_500);
 }
 
-/// Each takes a new token when it is rejected, and so has the other one rejected: both would begin again for ever.
+/// Each rejected client takes a new token, which fences out the other. Without backoff, they would livelock.
 #[test]
 fn two_who_guard_one_file_with_two_locks_both_come_to_an_end() {
     let count = |client: u64, path: &str| ask(client, "increment", &format!("\"path\":\"{path}\",\"times\":3"));
@@ -137,7 +137,7 @@ fn two_who_guard_one_file_with_two_locks_both_come_to_an_end() {
     assert!(metric(&run, "accesses_rejected") > 2);
 }
 
-/// A client that has asked for a lock and has work to do under it waits for that one, and not behind it for itself.
+/// A job reuses the client's pending lock request instead of queueing behind it.
 #[test]
 fn work_uses_the_lock_that_was_asked_for_before() {
     let run = act("", &[(500, lock(1)), (501, ask(1, "increment", ""))], 2_000);
@@ -145,11 +145,11 @@ fn work_uses_the_lock_that_was_asked_for_before() {
     assert_eq!(grants(&run), ["c1 /lock"]);
 }
 
-/// CURATOR-604 (apache/curator#1121): a client with a new session sees the node of its old one, takes it for its own, and has
-/// the lock until that node goes.
+/// CURATOR-604 (apache/curator#1121): a client adopts a node from its previous session, and loses the lock when that
+/// node is deleted.
 #[test]
 fn the_node_of_an_old_session_is_not_taken_for_ones_own() {
-    // By its own clock c1's session is over before the leader ends it.
+    // c1's session expires on its own clock before the leader ends it.
     let setup = "\"session_ms\":900,\"local_expiry\":true";
     let acts = [
         (500, lock(1)),
@@ -167,8 +167,7 @@ fn the_node_of_an_old_session_is_not_taken_for_ones_own() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock"], "c1 is behind c2 now");
 }
 
-/// CURATOR-678 (apache/curator#1193): the connection is lost while the lock is given back, the client forgets it, and the node
-/// stays.
+/// CURATOR-678 (apache/curator#1193): the connection drops during a release, and the client never deletes its node.
 #[test]
 fn a_delete_that_was_not_answered_is_sent_again() {
     let acts = [(500, lock(1)), (800, lock(2)), (950, on("crash", "zk1")), (960, unlock(1))];
@@ -177,7 +176,7 @@ fn a_delete_that_was_not_answered_is_sent_again() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock"]);
 }
 
-/// twitter-archive/commons#20: the session of somebody who waits is over, its node is gone, and it is never told.
+/// twitter-archive/commons#20: a waiter's session expires and its node is deleted, but it is never notified.
 #[test]
 fn who_waits_and_loses_its_session_begins_again() {
     let acts = [(500, lock(1)), (800, lock(2)), (900, cut(&["c2"])), (2_200, heal()), (2_900, unlock(1))];
@@ -185,7 +184,7 @@ fn who_waits_and_loses_its_session_begins_again() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock"]);
 }
 
-/// python-zk/kazoo#412: a holder crashes in the very moment in which it gives the lock back, and all others wait for ever.
+/// python-zk/kazoo#412: a holder crashes while releasing the lock, and all other clients wait forever.
 #[test]
 fn a_holder_that_crashes_while_it_gives_back_is_in_nobodys_way() {
     let delete = "{\"message\":{\"from\":\"c1\",\"to\":\"zk1\",\"n\":NN,\"drop\":true}}";
@@ -210,8 +209,8 @@ fn a_holder_that_crashes_while_it_gives_back_is_in_nobodys_way() {
     assert_eq!(grants(&run), ["c1 /lock", "c2 /lock"]);
 }
 
-/// apache/accumulo#6197, toenuff/PSHZookeeper#2: a process is killed and started again before its old session is over, so that
-/// its old node is before its new one.
+/// apache/accumulo#6197, toenuff/PSHZookeeper#2: a process restarts before its old session expires, so its new node
+/// queues behind its old one.
 #[test]
 fn who_comes_back_before_its_old_session_is_over_waits_for_its_old_node() {
     let acts = [(500, lock(1)), (800, on("crash", "c1")), (900, on("restart", "c1")), (1_000, lock(1))];
@@ -220,8 +219,8 @@ fn who_comes_back_before_its_old_session_is_over_waits_for_its_old_node() {
     assert_eq!(metric(&run, "session_expiries"), 1);
 }
 
-/// CURATOR-206 (apache/curator#727): the network is away for longer than the session, and two believe that they hold. That
-/// cannot be helped; a fence keeps the file whole. Scenarios `two-believe` and `sleeper`.
+/// CURATOR-206 (apache/curator#727): a partition outlasts the session, and two clients think they hold the lock. This
+/// is unavoidable, but fencing protects the file. Scenarios `two-believe` and `sleeper`.
 #[test]
 fn two_may_believe_and_only_one_is_let_in() {
     let acts = [
@@ -238,8 +237,8 @@ fn two_may_believe_and_only_one_is_let_in() {
     assert_eq!(run.violations(), []);
 }
 
-/// docker/libkv#156, twitter-archive/commons#5, python-zk/kazoo#2: the session is over, and whoever holds a lock in it is never
-/// told. Scenario `broken-deaf`.
+/// docker/libkv#156, twitter-archive/commons#5, python-zk/kazoo#2: a holder is never notified that its session has
+/// expired. Scenario `broken-deaf`.
 #[test]
 fn a_holder_is_told_that_its_lock_is_lost() {
     let acts = [(500, lock(1)), (900, cut(&["c1"])), (2_200, heal())];

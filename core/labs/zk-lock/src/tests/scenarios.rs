@@ -1,4 +1,4 @@
-//! Every scenario keeps its rules, or breaks the one that it is there for; and the same without the switch is sound.
+//! Every built-in scenario satisfies all rules, or violates the one it demonstrates and passes without its switch.
 
 use super::super::tables::SPEC;
 use super::dialogue::metric;

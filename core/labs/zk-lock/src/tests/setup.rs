@@ -1,4 +1,4 @@
-//! Settings and arguments that do not fit get one sentence with a path.
+//! Invalid settings and arguments produce a one-sentence error with a JSON path.
 
 use super::dialogue::{act, ask, metric, on};
 use lightcone_trace::frame::Mark;

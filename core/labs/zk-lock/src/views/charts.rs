@@ -1,4 +1,4 @@
-//! What the lab measures: numbers at the end, and series over time.
+//! Metrics and time series.
 
 use super::Saw;
 use crate::note::SessionEvent;
@@ -17,7 +17,7 @@ pub(crate) static SERIES: [Series; 5] = [
     series("Session expiries", "", Fold::Once),
 ];
 
-/// Values of the series, in their order above.
+/// The samples that a note contributes. Series numbers are indices into `SERIES`.
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     let sample = |series, value| Sample { series, value, of: 0 };
     match note {
@@ -27,8 +27,8 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
             values.into_iter().filter_map(|(series, us)| Some(sample(series, us?))).collect()
         }
         Note::Notified { count, .. } => vec![sample(3, u64::from(*count))],
-        // Every server applies it, and applies it again after a restart. No single one would do: the leader that proposed it may
-        // crash before it has applied it.
+        // Every server applies an expiry, also after restarts, so samples are deduplicated by session. Counting only at
+        // the leader would miss an expiry if it crashed before applying it.
         Note::Session { session, event: SessionEvent::Expired, .. } => {
             vec![Sample { series: 4, value: 1, of: u64::from(*session) }]
         }
@@ -36,7 +36,7 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     }
 }
 
-/// Numbers for `metrics` of a run, beside those that the checks count.
+/// Empty, because the checks collect all of this lab's metrics.
 pub(crate) fn metrics(_ctx: &Ctx, _seen: &[Saw<'_>]) -> Vec<(&'static str, u64)> {
     Vec::new()
 }

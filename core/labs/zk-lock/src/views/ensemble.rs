@@ -1,15 +1,15 @@
-//! The ensemble: logs with zxids, and epochs.
+//! Panels for the servers' logs and epochs.
 
 use super::{Saw, band, leader_of, name_or, server_of};
 use crate::words::change_text;
 use crate::{Ctx, Disk, History, Zxid};
 use lightcone_trace::frame::{Cell, Look, Mark, MatrixCell, MatrixRow, Panel, Pin, PinLook};
 
-/// Most columns: the newest transactions.
+/// Only this many of the latest transactions are shown.
 const COLUMNS_MAX: u32 = 12;
-/// Fewest columns, so that the picture does not jump with the first transactions.
+/// A minimum width keeps the layout stable while the first transactions arrive.
 const COLUMNS_MIN: u32 = 6;
-/// Epochs take the colours of the palette in turn.
+/// Number of palette colours that epochs cycle through.
 const TONES: u32 = 7;
 
 /// The logs, transaction by transaction.

@@ -1,4 +1,4 @@
-//! The file: its text, and who has used it under which token.
+//! Panels for the file's contents and access log.
 
 use super::{Saw, file_of};
 use crate::Ctx;
@@ -8,9 +8,9 @@ use lightcone_base::json::JsonObject;
 use lightcone_kit::words::message;
 use lightcone_trace::frame::{Cell, Mark, Panel};
 
-/// Most accesses in sight: the newest.
+/// Maximum number of accesses shown.
 const PAST_MAX: usize = 16;
-/// Most lines in sight: the newest.
+/// Only this many of the latest lines are shown.
 const LINES_MAX: usize = 20;
 
 fn file<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<&'a File> {

@@ -1,4 +1,4 @@
-//! The tree: all nodes, and the queues of locks with who watches whom.
+//! Panels for the tree, and for the lock queues with their watches.
 
 use super::{Saw, client_of, newest};
 use crate::client::recipe::{Attempt, Phase};
@@ -11,15 +11,15 @@ use lightcone_trace::frame::{Cell, GraphEdge, GraphNode, Mark, Panel};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Most rows of the tree: the first in their order.
+/// Maximum number of rows in the tree panel.
 const NODES_MAX: usize = 60;
-/// Most locks in the picture, and most of a lock's nodes side by side.
+/// Maximum number of locks drawn. Each queue wraps after `ACROSS_MAX` nodes.
 const LOCKS_MAX: usize = 3;
 const ACROSS_MAX: usize = 5;
-/// Most nodes of one lock in the picture: the first in the queue.
+/// Maximum number of nodes drawn per lock, from the front of the queue.
 const QUEUE_MAX: usize = 15;
 
-/// What a client says of the lock of a node.
+/// The client and attempt that a lock node belongs to.
 fn attempt_of<'a>(seen: &'a [Saw<'_>], path: &Path, node: &Znode) -> Option<(NodeId, &'a Attempt)> {
     seen.iter().enumerate().find_map(|(i, seen)| {
         let ours = |a: &&Attempt| a.node.as_ref().is_some_and(|n| n.path == *path && n.token == node.czxid);
@@ -27,7 +27,7 @@ fn attempt_of<'a>(seen: &'a [Saw<'_>], path: &Path, node: &Znode) -> Option<(Nod
     })
 }
 
-/// The nodes of each lock, in the order of their numbers.
+/// The nodes of each lock, sorted by sequence number.
 fn queues(tree: &Tree) -> Vec<(&Path, Vec<(&Path, &Znode)>)> {
     let mut locks: BTreeMap<&str, Vec<(&Path, &Znode)>> = BTreeMap::new();
     for (path, node) in &tree.nodes {
@@ -40,7 +40,7 @@ fn queues(tree: &Tree) -> Vec<(&Path, Vec<(&Path, &Znode)>)> {
     locks.into_iter().filter_map(known).collect()
 }
 
-/// The queues of locks: from each who waits to what it watches.
+/// The lock queues, with an arrow from each waiter to the node it watches.
 pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let title = "Queue".to_string();
     let tree = newest(ctx, seen).map(|server| &server.tree);
@@ -96,7 +96,7 @@ fn draw(
                 };
                 (ctx.name(client).to_string(), word, if attempt.is_held() { Mark::Own } else { Mark::Held })
             }
-            // Its client is down, or knows nothing of it any more; it stays as long as the session.
+            // The node's client is down or has forgotten it. The node remains until its session ends.
             None => match tree.sessions.get(&node.owner) {
                 Some(session) => (ctx.name(session.client).to_string(), "left behind", Mark::Bad),
                 None => (node.data.to_string(), "of nobody", Mark::Bad),
@@ -112,7 +112,7 @@ fn draw(
         let target = shown.iter().position(|(other, _)| **other == watched).map(|k| k + 1);
         let target = target.or((watched == *lock).then_some(0));
         let from = first + 1 + i as u16;
-        // What is gone cannot be drawn, and who waits for it says so by its mark.
+        // The watched node is gone, so mark the waiter instead of drawing an arrow.
         let Some(target) = target else {
             if let Some(node) = nodes.last_mut() {
                 (node.mark, node.says) = (Mark::Bad, format!("{}, for what is gone", node.says));
@@ -124,7 +124,7 @@ fn draw(
     row + 1 + shown.len().div_ceil(ACROSS_MAX).max(1) as u8
 }
 
-/// Whose watches on a node the servers have.
+/// The names of the clients that have a watch on `path` at any server.
 fn watchers(ctx: &Ctx, seen: &[Saw<'_>], path: &Path) -> String {
     let servers = seen[..ctx.setup.servers.count()].iter().filter_map(super::server_of);
     let watched = |server: &Server| -> Vec<String> {

@@ -1,4 +1,4 @@
-//! Sessions with the time that they have left, on the leader's clock.
+//! The panel that shows each session's remaining time on the leader's clock.
 
 use super::{Saw, client_of, leader_of};
 use crate::Ctx;
@@ -7,7 +7,7 @@ use crate::server::Role;
 use lightcone_base::json::millis_text;
 use lightcone_trace::frame::{Look, MatrixCell, MatrixRow, Panel};
 
-/// Parts of a session's time, a column each.
+/// Number of columns in a session's bar.
 const PARTS: u64 = 10;
 
 /// A bar for each session.
@@ -41,7 +41,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         MatrixRow { head, says: says.into(), tone: None, cells, pins: Vec::new() }
     };
     let rows: Vec<MatrixRow> = lead.owners.iter().map(row).collect();
-    // A number at the half and at the end: every tenth would not have room for its own.
+    // Label only the middle and last columns; there is no room for more.
     let column = |part: u64| {
         let says = (part * 2).is_multiple_of(PARTS);
         if says { millis_text(session_us * part / PARTS / 1000 * 1000) } else { String::new() }

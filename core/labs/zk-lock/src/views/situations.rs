@@ -1,4 +1,4 @@
-//! Situations that a person can bring about with one click, and what the settings lead to.
+//! One-click situations, and a prediction of how the timing settings will behave.
 
 use super::{Saw, client_of, leader_of, server_of};
 use crate::setup::{PERIOD_US_MAX, SESSION_TICKS_MAX};
@@ -9,7 +9,7 @@ use lightcone_tables::LinkRule;
 use lightcone_trace::frame::{Field, Mark};
 use lightcone_trace::{Act, NodeId};
 
-/// Situations worth having, at this moment.
+/// The situations offered in the current state.
 pub(crate) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     let leader = leader_of(ctx, seen).map(|(leader, _)| leader);
     let holds = |seen: &Saw<'_>| client_of(seen).is_some_and(|c| c.locks.values().any(|a| a.is_held()));
@@ -65,7 +65,7 @@ pub(crate) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     ]
 }
 
-/// What the settings lead to.
+/// Compares the configured timeouts with the network's round-trip time.
 pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     let ms = |us: u64| format!("{} ms", millis_text(us / 1000 * 1000));
     let (least_us, most_us) = setup.patience_us();

@@ -1,4 +1,4 @@
-//! Events in words: labels and `data`.
+//! Labels and `data` of events.
 
 use super::{
     answer_text, change_text, deed_label, standing_name, txn_json, vote_json, word_name, zxid_json, zxids_json,
@@ -11,7 +11,7 @@ use crate::{Ctx, Note, Standing};
 use lightcone_base::json::{JsonObject, quote};
 use lightcone_kit::words::{Quoting, short_name, shorten};
 
-/// `data` and a better label of a record with a note.
+/// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
 pub(crate) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Outdone { .. } => None,

@@ -1,4 +1,4 @@
-//! Why an event turned out as it did.
+//! Explanations of events, with references to the literature.
 
 use super::{change_text, vote_text};
 use crate::file::Deed;
@@ -15,7 +15,7 @@ const ELECTION: &str = "ZooKeeper's fast leader election";
 const BROADCAST: &str = "Zab §4.3";
 const FENCING: &str = "Kleppmann 2016, How to do distributed locking";
 
-/// The rule that applied, and where it is from.
+/// Explains an event and cites the source.
 pub(crate) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let me = ctx.name(node);
     match note {
