@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-/// How two vector clocks, and so two events, stand to each other.
+/// The causal relation between two vector clocks, and so between two events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Relation {
@@ -58,7 +58,7 @@ pub fn text(clock: &[u32]) -> String {
     format!("({})", parts.join(","))
 }
 
-/// A clock as text; a scalar clock, which has one component, as its number.
+/// Like [`text`], but formats a scalar clock (one component) as a plain number.
 pub fn short(clock: &[u32]) -> String {
     if let [number] = clock { number.to_string() } else { text(clock) }
 }

@@ -1,4 +1,4 @@
-//! What names things: processes, records and messages by their numbers.
+//! Numeric ids of processes, records, messages, timers and notes.
 
 /// Index of a process.
 pub type NodeId = u16;
@@ -9,10 +9,10 @@ pub type MessageId = u32;
 
 /// A timer of the protocol, by its number in this run.
 pub type TimerId = u32;
-/// A note of the protocol, by its place in the log of notes; [`NONE`] where it said nothing.
+/// Index into the log of notes; [`NONE`] if the protocol attached no note.
 pub type NoteId = u32;
 
-/// "None" for a process in a record.
+/// The process id of a record that belongs to no process.
 pub const NO_NODE: NodeId = NodeId::MAX;
-/// "None" for a record, a message or a detail.
+/// Marks an absent record, message or detail.
 pub const NONE: u32 = u32::MAX;

@@ -19,7 +19,7 @@ use serde_json::value::RawValue;
 use std::fmt;
 use std::sync::Arc;
 
-/// Deepest nesting of a payload. Other people's JSON readers give up somewhere above this.
+/// Maximum nesting depth of a payload, kept below the limits of other JSON parsers.
 pub const PAYLOAD_DEPTH_MAX: usize = 64;
 /// Longest payload in bytes: generous for a teaching tool, small enough to draw and to share.
 pub const PAYLOAD_BYTES_MAX: usize = 100_000;
@@ -34,7 +34,6 @@ pub struct InputError {
 }
 
 impl InputError {
-    /// An error at a path.
     pub fn new(path: impl Into<String>, what: impl Into<String>) -> InputError {
         InputError { path: path.into(), what: what.into() }
     }
@@ -58,20 +57,16 @@ impl Payload {
         Payload(quote(text).into())
     }
 
-    /// A payload from JSON source.
-    ///
-    /// # Errors
-    /// When the text is not JSON, too long or too deep.
+    /// Parses a payload. Fails if the text is not JSON, too long or too deeply nested.
     pub fn from_json(text: &str) -> Result<Payload, InputError> {
         Doc::parse(text)?.payload()
     }
 
-    /// The JSON source.
     pub fn json(&self) -> &str {
         &self.0
     }
 
-    /// How it is shown: a string without its quotes, anything else as its source.
+    /// The text to display: a string without its quotes, any other value as JSON.
     pub fn shown(&self) -> String {
         serde_json::from_str::<String>(&self.0).unwrap_or_else(|_| self.0.to_string())
     }
@@ -132,10 +127,7 @@ impl<'de: 'a, 'a> Deserialize<'de> for Items<'a> {
 }
 
 impl<'a> Doc<'a> {
-    /// Reads a whole text as one JSON value.
-    ///
-    /// # Errors
-    /// When it is not JSON; the sentence has line and column.
+    /// Parses a whole text as one JSON value. Errors include the line and column.
     pub fn parse(text: &'a str) -> Result<Doc<'a>, InputError> {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         match serde_json::from_str::<&RawValue>(text) {
@@ -144,7 +136,6 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// Where this value stands.
     pub fn path(&self) -> &str {
         &self.path
     }
@@ -154,7 +145,6 @@ impl<'a> Doc<'a> {
         Doc { path, raw: self.raw }
     }
 
-    /// An error at this value.
     pub fn error<T>(&self, what: impl Into<String>) -> Result<T, InputError> {
         Err(InputError::new(self.path.clone(), what))
     }
@@ -167,25 +157,19 @@ impl<'a> Doc<'a> {
         self.error(format!("expected {what}, found {found}"))
     }
 
-    /// True for `null`.
     pub fn is_null(&self) -> bool {
         self.raw == "null"
     }
 
-    /// True for a JSON string.
     pub fn is_string(&self) -> bool {
         self.raw.starts_with('"')
     }
 
-    /// True for an object.
     pub fn is_object(&self) -> bool {
         self.raw.starts_with('{')
     }
 
-    /// The fields of an object.
-    ///
-    /// # Errors
-    /// When it is something else, or a key stands there twice.
+    /// Reads an object, rejecting duplicate keys.
     pub fn object(&self) -> Result<Object<'a>, InputError> {
         if !self.is_object() {
             return self.expected("an object");
@@ -203,10 +187,7 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// The items of a list.
-    ///
-    /// # Errors
-    /// When it is something else.
+    /// Reads an array.
     pub fn list(&self) -> Result<Vec<Doc<'a>>, InputError> {
         if !self.raw.starts_with('[') {
             return self.expected("a list");
@@ -220,10 +201,7 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// A string.
-    ///
-    /// # Errors
-    /// When it is something else, or has half of a surrogate pair in it.
+    /// Reads a string, rejecting unpaired surrogates.
     pub fn string(&self) -> Result<String, InputError> {
         if !self.is_string() {
             return self.expected("a string");
@@ -231,10 +209,7 @@ impl<'a> Doc<'a> {
         serde_json::from_str(self.raw).or_else(|e| self.error(without_position(&e)))
     }
 
-    /// `true` or `false`.
-    ///
-    /// # Errors
-    /// When it is something else.
+    /// Reads a boolean.
     pub fn bool(&self) -> Result<bool, InputError> {
         match self.raw {
             "true" => Ok(true),
@@ -243,10 +218,7 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// A whole number in a range.
-    ///
-    /// # Errors
-    /// When it is something else or out of range.
+    /// Reads an integer in `min..=max`.
     pub fn int(&self, min: u64, max: u64) -> Result<u64, InputError> {
         match self.scaled(0) {
             Some(Scaled::Whole(n)) if (i128::from(min)..=i128::from(max)).contains(&n) => Ok(n as u64),
@@ -254,11 +226,9 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// Milliseconds with at most three decimals, as microseconds within a range. What is within a thousandth of a
-    /// microsecond of a whole one is that one: programs write `0.35000000000000003` where they mean 0.35.
+    /// Reads milliseconds with at most three decimals and returns µs in `min_us..=max_us`.
     ///
-    /// # Errors
-    /// When it is something else, finer than a microsecond, or out of range.
+    /// Rounding errors of up to 0.001 µs are tolerated, because programs write `0.35000000000000003` for 0.35.
     pub fn millis(&self, min_us: u64, max_us: u64) -> Result<u64, InputError> {
         let range = || format!("from {} to {}", millis_text(min_us), millis_text(max_us));
         let scaled = match self.scaled(3) {
@@ -273,12 +243,9 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// A probability from 0 to 1, rounded to whole parts per million.
-    ///
-    /// # Errors
-    /// When it is something else or out of range.
+    /// Reads a probability from 0 to 1, rounded to parts per million.
     pub fn probability(&self) -> Result<u32, InputError> {
-        // Twelve decimals are read exactly and rounded; nobody writes more, and finer ones round the same.
+        // Decimals after the twelfth cannot affect the rounding.
         match self.scaled(12).or_else(|| self.truncated(12)) {
             Some(Scaled::Whole(n)) if (0..=1_000_000_000_000).contains(&n) => Ok(((n + 500_000) / 1_000_000) as u32),
             Some(Scaled::Finer) => match self.truncated(12) {
@@ -289,10 +256,7 @@ impl<'a> Doc<'a> {
         }
     }
 
-    /// Any JSON value, kept as it was written.
-    ///
-    /// # Errors
-    /// When it is too long or too deep.
+    /// Reads any JSON value verbatim. Fails if it is too long or too deeply nested.
     pub fn payload(&self) -> Result<Payload, InputError> {
         let (text, depth) = compact(self.raw);
         if depth > PAYLOAD_DEPTH_MAX {
@@ -304,13 +268,13 @@ impl<'a> Doc<'a> {
         Ok(Payload(text.into()))
     }
 
-    /// The number times ten to the `places`, exactly; `None` when it is no number.
+    /// The exact value times 10^`places`; `None` if it is not a number.
     fn scaled(&self, places: i64) -> Option<Scaled> {
         let (digits, exponent) = decimal(self.raw)?;
         Some(scale(digits, exponent.saturating_add(places), false))
     }
 
-    /// The number times ten to the `places`, where it is within a thousandth of a whole number.
+    /// The value times 10^`places`, rounded if it is within 0.001 of an integer.
     fn nearly_whole(&self, places: i64) -> Option<Scaled> {
         const ONE: i128 = 1_000_000_000_000;
         let Some(Scaled::Whole(n)) = self.truncated(places + 12) else { return Some(Scaled::Finer) };
@@ -417,7 +381,6 @@ pub struct Object<'a> {
 }
 
 impl<'a> Object<'a> {
-    /// Where the object stands.
     pub fn path(&self) -> &str {
         &self.path
     }
@@ -427,25 +390,19 @@ impl<'a> Object<'a> {
         self.fields.iter().flatten().map(|(k, _)| k.clone()).collect()
     }
 
-    /// Takes a field, if it is there.
+    /// Removes and returns an optional field.
     pub fn take(&mut self, key: &str) -> Option<Doc<'a>> {
         self.known.push(key.to_string());
         let slot = self.fields.iter_mut().find(|f| f.as_ref().is_some_and(|(k, _)| k == key))?;
         slot.take().map(|(_, doc)| doc)
     }
 
-    /// Takes a field that must be there.
-    ///
-    /// # Errors
-    /// When it is missing.
+    /// Removes and returns a required field.
     pub fn need(&mut self, key: &str) -> Result<Doc<'a>, InputError> {
         self.take(key).ok_or_else(|| InputError::new(self.path.clone(), format!("the key \"{key}\" is missing")))
     }
 
-    /// Says that no other key may be there.
-    ///
-    /// # Errors
-    /// When there is one.
+    /// Fails if any key has not been taken.
     pub fn finish(self) -> Result<(), InputError> {
         match self.fields.into_iter().flatten().next() {
             None => Ok(()),

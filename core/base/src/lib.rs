@@ -1,10 +1,14 @@
-//! Text, numbers, lists and names that everything else is written in.
+//! General utilities that do not depend on protocols, runs or views.
 //!
-//! Knows nothing of protocols, runs or pictures: whatever is here could serve another program. The layers above may use
-//! all of it: [`json`] (strict reading, canonical writing), [`draw`] (randomness as a pure function), [`log`] (lists whose
-//! copies share), [`clock`] (Lamport and vector clocks), [`words`] (texts cut to fit), [`tag`] (short names
-//! that are copied like numbers), [`sheet`] (tables of texts, and CSV),
-//! [`text`] (files decoded to text), [`ids`] (numbers that name things).
+//! - [`json`]: strict parsing and canonical writing
+//! - [`random`]: randomness as a pure function
+//! - [`log`]: append-only lists with cheap clones
+//! - [`clock`]: Lamport and vector clocks
+//! - [`words`]: formatting for labels
+//! - [`tag`]: short `Copy` strings
+//! - [`sheet`]: text tables and CSV
+//! - [`text`]: decoding files to text
+//! - [`ids`]: numeric ids
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 pub mod clock;

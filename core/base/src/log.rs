@@ -1,18 +1,18 @@
-//! An append-only list whose copies share what they have in common.
+//! An append-only list whose clones share their common prefix.
 //!
-//! A branch of a run keeps everything up to the fork and costs one pointer for each full block; a snapshot
-//! of the world holds positions in such lists and never their content.
+//! A branch of a run shares everything up to the fork, at the cost of one pointer per full block. Snapshots store
+//! positions in the run's logs instead of their contents.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// Items in a block of a log that belongs to a moment. Whoever copies a log copies its last block and the list of the others, and a snapshot
-/// copies many: with 2,048 that took a quarter of the time of a long run. Tests have shorter ones, to come to their ends.
+/// Block size of logs that are cloned with every snapshot. A clone copies the last block; with 2,048 items that took a
+/// quarter of a long run's time. Tests use smaller blocks to exercise the boundaries.
 const SHORT: usize = if cfg!(test) { 64 } else { 256 };
-/// Items in a block of a log that belongs to a run: only a branch copies it.
+/// Block size of logs that are cloned only when a run branches.
 const LONG: usize = if cfg!(test) { 64 } else { 2048 };
 
-/// A log that belongs to a run.
+/// A log with large blocks, for data that is not part of snapshots.
 pub type RunLog<T> = Log<T, LONG>;
 
 /// An append-only list in shared blocks.
@@ -20,9 +20,9 @@ pub type RunLog<T> = Log<T, LONG>;
 pub struct Log<T, const BLOCK: usize = SHORT> {
     full: Vec<Rc<Vec<T>>>,
     tail: Vec<T>,
-    /// So many full blocks were let go and are empty.
+    /// Number of leading blocks that were discarded and are now empty.
     gone: usize,
-    /// What was in them and is still needed, with its position, in order. A map for each sort of item would be a good part of the program.
+    /// Items kept from discarded blocks, sorted by position. A map per item type would bloat the binary.
     needed: Vec<(usize, T)>,
 }
 
@@ -39,19 +39,17 @@ impl<T: Clone, const BLOCK: usize> Clone for Log<T, BLOCK> {
 }
 
 impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
-    /// Number of items.
     #[inline]
     pub fn len(&self) -> usize {
         self.full.len() * BLOCK + self.tail.len()
     }
 
-    /// True when nothing was appended yet.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
     /// Appends an item and returns its position.
-    // Else a record that was just put together is written, read and written again.
+    // Inlining avoids an extra copy of a freshly built record.
     #[inline(always)]
     pub fn push(&mut self, item: T) -> usize {
         if self.tail.len() == BLOCK {
@@ -77,7 +75,7 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
         }
     }
 
-    /// The same, where they do not fit into the last block.
+    /// Slow path of `extend`, for items that do not fit into the last block.
     fn extend_beyond(&mut self, mut items: &[T]) {
         while !items.is_empty() {
             if self.tail.len() == BLOCK {
@@ -89,18 +87,14 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
         }
     }
 
-    /// Items from a position on that stand side by side in memory: at most `len` of them, at least one if
-    /// there is one.
+    /// Up to `len` items from `start`, stopping at the end of the block.
     pub fn run(&self, start: usize, len: usize) -> &[T] {
         let (block, offset) = (start / BLOCK, start % BLOCK);
         let items = self.full.get(block).map_or(self.tail.as_slice(), |b| b.as_slice());
         items.get(offset..items.len().min(offset + len)).unwrap_or_default()
     }
 
-    /// The item at a position.
-    ///
-    /// # Panics
-    /// When there is none.
+    /// The item at `position`. Panics if it is out of bounds or was discarded.
     #[inline]
     pub fn at(&self, position: usize) -> &T {
         let block = position / BLOCK;
@@ -117,18 +111,17 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
         place.map_or_else(|_| panic!("item {position} was let go, and is needed again"), |place| &self.needed[place].1)
     }
 
-    /// The item at a position, if there is one.
     pub fn get(&self, position: usize) -> Option<&T> {
         (position < self.len()).then(|| self.at(position))
     }
 
-    /// The position from which on everything is there.
+    /// The first position after the discarded blocks.
     pub fn first(&self) -> usize {
         self.gone * BLOCK
     }
 
-    /// Lets go of what stands before a position, as far as that are whole blocks, but for items that are still needed. What was needed at
-    /// the last time and is not any more goes, too.
+    /// Discards the full blocks before `before`, except for the items in `needed`. Items kept by an earlier call are
+    /// dropped unless they are listed again.
     pub fn discard_before(&mut self, before: usize, needed: &BTreeSet<usize>) {
         let blocks = (before / BLOCK).clamp(self.gone, self.full.len());
         self.needed = needed.range(..blocks * BLOCK).map(|place| (*place, self.at(*place).clone())).collect();
@@ -136,7 +129,7 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
         self.gone = blocks;
     }
 
-    /// Forgets everything from a position on. Blocks that a copy still uses stay as they are.
+    /// Keeps the first `len` items. Clones are not affected.
     pub fn truncate(&mut self, len: usize) {
         if len >= self.len() {
             return;
@@ -150,12 +143,12 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
         }
     }
 
-    /// All items from a position on, without those that were let go.
+    /// Iterates from `start`, skipping discarded blocks.
     pub fn iter_from(&self, start: usize) -> impl Iterator<Item = &T> {
         (start.max(self.first())..self.len()).map(move |i| self.at(i))
     }
 
-    /// First position whose item does not satisfy the predicate, which must hold for a prefix only, and for what was let go.
+    /// Like [`slice::partition_point`]. The predicate is assumed to hold for discarded items.
     pub fn partition_point(&self, holds: impl Fn(&T) -> bool) -> usize {
         let (mut low, mut high) = (self.first(), self.len());
         while low < high {

@@ -1,23 +1,23 @@
-//! Randomness as a pure function of (seed, what it is for, how many times that was asked).
+//! Randomness as a pure function of seed, purpose and counter.
 //!
-//! There is no generator with a hidden position: the delay of the fifth message from A to B depends on
-//! the seed, on "delay of link A→B" and on "fifth", and on nothing else. So two runs that differ in one
-//! act draw the same numbers wherever they still do the same thing, and can be compared.
+//! There is no hidden generator state: the delay of the fifth message from A to B depends only on the seed, on "delay
+//! of link A→B" and on "fifth". Two runs that differ in one act therefore draw the same numbers wherever they still do
+//! the same thing, and can be compared.
 //!
-//! The mixing step is the finaliser of SplitMix64 (Steele, Lea, Flood, "Fast splittable pseudorandom
-//! number generators", OOPSLA 2014), applied once for each word of the key.
+//! The mixing step is the finaliser of SplitMix64 (Steele, Lea, Flood, "Fast splittable pseudorandom number
+//! generators", OOPSLA 2014), applied once for each word of the key.
 
 /// What a number is drawn for. The discriminant is part of every recorded run: never renumber.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 pub enum Purpose {
-    /// Time of flight of a message on a link; key: from, to.
+    /// Delay of a message; key: from, to.
     Delay = 1,
     /// Whether a message is lost; key: from, to.
     Loss = 2,
     /// Whether a message arrives twice; key: from, to.
     Duplicate = 3,
-    /// Time of flight of a second copy; key: from, to.
+    /// Delay of a duplicate; key: from, to.
     CopyDelay = 4,
     /// Length of a timer; key: process, timer.
     Timer = 5,
@@ -36,13 +36,13 @@ const fn mix(mut z: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// Stirs one more word into a hash.
+/// Mixes one more word into a hash.
 #[inline]
 pub const fn stir(hash: u64, word: u64) -> u64 {
     mix(hash.rotate_left(23) ^ word)
 }
 
-/// 64 uniform bits for the `count`-th question of this purpose and key.
+/// 64 uniform bits for the `count`-th draw with this purpose and key.
 #[inline]
 pub const fn draw(seed: u64, purpose: Purpose, key_a: u32, key_b: u32, count: u64) -> u64 {
     let key = ((key_a as u64) << 32) | key_b as u64;
@@ -60,15 +60,15 @@ pub fn in_range(bits: u64, min: u64, max: u64) -> u64 {
     min + ((u128::from(bits) * width) >> 64) as u64
 }
 
-/// True for `parts_per_million` of all `bits`.
+/// True with the given probability, if `bits` are uniform.
 pub fn chance(bits: u64, parts_per_million: u32) -> bool {
     parts_per_million > 0 && in_range(bits, 0, 999_999) < u64::from(parts_per_million)
 }
 
-/// An exponentially distributed whole number with the given mean, from 64 uniform bits.
+/// An exponentially distributed integer, from 64 uniform bits. At most about 44 times the mean.
 ///
-/// −ln(u) is worked out with whole numbers only (the binary logarithm digit by digit, by repeated
-/// squaring), so that the answer is the same on every machine. At most 44 times the mean.
+/// −ln(u) is computed in integer arithmetic (the binary logarithm bit by bit, by repeated squaring), so the result is
+/// the same on every platform.
 pub fn exponential(bits: u64, mean: u64) -> u64 {
     // u = (bits | 1) / 2^64 in (0, 1]; log2(u) = e − 64 + log2(m), with m in [1, 2).
     let u = bits | 1;
@@ -88,7 +88,7 @@ pub fn exponential(bits: u64, mean: u64) -> u64 {
     ((minus_ln * u128::from(mean)) >> 32) as u64
 }
 
-/// Numbers that follow from a seed alone.
+/// A seeded random number generator.
 #[derive(Clone, Debug)]
 pub struct Dice {
     seed: u64,
@@ -96,18 +96,17 @@ pub struct Dice {
 }
 
 impl Dice {
-    /// Dice of a seed.
     pub fn new(seed: u64) -> Dice {
         Dice { seed, thrown: 0 }
     }
 
-    /// A number from min to max.
+    /// A uniform number in `min..=max`.
     pub fn range(&mut self, min: u64, max: u64) -> u64 {
         self.thrown += 1;
         in_range(draw(self.seed, Purpose::Explore, 1, 0, self.thrown), min, max)
     }
 
-    /// True in so many of a hundred cases.
+    /// True with a probability of `percent` %.
     pub fn percent(&mut self, percent: u64) -> bool {
         self.range(1, 100) <= percent
     }

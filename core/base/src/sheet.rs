@@ -1,26 +1,25 @@
-//! Tables of texts, and CSV.
+//! Text tables and CSV.
 
-/// A table of texts that a run, or a part of it, comes to.
+/// A text table that summarises a run or part of one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sheet {
-    /// Heading.
     pub title: String,
-    /// One sentence that says how to read it.
+    /// One-sentence caption.
     pub says: String,
-    /// Heads of the columns.
     pub columns: Vec<String>,
     /// Rows, each with a cell for each column.
     pub rows: Vec<Vec<String>>,
 }
 
 impl Sheet {
-    /// The table as CSV, heads first.
+    /// The table as CSV, with a header row.
     pub fn csv(&self) -> String {
         csv([&self.columns].into_iter().chain(&self.rows))
     }
 }
 
-/// A CSV file. Excel reads UTF-8 only after a byte order mark; plain ASCII gets none, since the mark confuses simple scripts.
+/// A CSV file. Excel reads UTF-8 only after a byte order mark; plain ASCII gets none, since the mark confuses simple
+/// scripts.
 pub fn csv(rows: impl Iterator<Item = impl AsRef<[String]>>) -> String {
     let text: String = rows.map(|cells| csv_line(cells.as_ref())).collect();
     if text.is_ascii() { text } else { format!("\u{feff}{text}") }

@@ -1,14 +1,14 @@
-//! Short names that are copied like numbers.
+//! Short inline strings that are `Copy`.
 
 use serde::{Serialize, Serializer};
 use std::fmt;
 
-/// Room for its letters, in bytes.
+/// Capacity, including the ellipsis.
 const BYTES_MAX: usize = 22;
-/// What stands where a name was cut.
+/// Marks a truncated name.
 const CUT: &str = "…";
 
-/// A short name, kept where it stands, for what is asked for at every record. Of a longer one the beginning is kept.
+/// A short name stored inline, cheap enough to build for every record. Longer names are truncated.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tag {
     len: u8,
@@ -16,12 +16,11 @@ pub struct Tag {
 }
 
 impl Tag {
-    /// A name.
     pub fn new(name: &str) -> Tag {
         Tag::list([name])
     }
 
-    /// Names with commas between them.
+    /// Joins names with commas.
     pub fn list<'a>(names: impl IntoIterator<Item = &'a str>) -> Tag {
         let mut tag = Tag::default();
         for (i, name) in names.into_iter().enumerate() {
@@ -38,17 +37,15 @@ impl Tag {
         tag
     }
 
-    /// Its letters.
     pub fn as_str(&self) -> &str {
         str::from_utf8(&self.bytes[..usize::from(self.len)]).expect("it was made of whole letters")
     }
 
-    /// Whether it names nothing.
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Adds a letter where so many bytes stay free behind it.
+    /// Appends a character if at least `free` bytes remain after it.
     fn push(&mut self, letter: char, free: usize) -> bool {
         let (from, to) = (usize::from(self.len), usize::from(self.len) + letter.len_utf8());
         if to + free > BYTES_MAX {
@@ -82,7 +79,7 @@ mod tests {
         assert_eq!(Tag::new("printer").as_str(), "printer");
         assert_eq!(Tag::list(["a", "b\n", "ä"]).as_str(), "a, b , ä");
         assert_eq!(Tag::new("a lock with a rather long name").as_str(), "a lock with a rathe…");
-        // Letters of several bytes are cut between, never within.
+        // Truncation never splits a multi-byte character.
         assert_eq!(Tag::new("ääääääääääääää").as_str(), "äääääääää…");
         assert_ne!(Tag::new("a"), Tag::new("ab"));
     }

@@ -11,33 +11,27 @@ use std::io::Write;
 
 /// The largest text that is held in memory, in bytes after decompression.
 pub const BYTES_MAX: usize = 256 << 20;
-/// Deflate expands data at most about a thousandfold, so slices of this size overshoot the limit by only a few megabytes.
+/// Deflate expands data at most about a thousandfold, so slices of this size overshoot the limit by only a few
+/// megabytes.
 const SLICE_BYTES: usize = 4_096;
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// A text, with what the user should know about how it was read.
+/// Decoded text and any warnings for the user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Decoded {
-    /// The text.
     pub text: String,
     /// Warnings, one sentence each.
     pub notes: Vec<String>,
 }
 
-/// Decodes a whole file.
-///
-/// # Errors
-/// As [`Decoder::push`].
+/// Decodes a whole file with [`Decoder`].
 pub fn decode(bytes: &[u8]) -> Result<Decoded, String> {
     let (mut decoder, mut text) = (Decoder::default(), String::new());
     decoder.push(bytes, true, &mut text)?;
     Ok(Decoded { text, notes: decoder.notes() })
 }
 
-/// Checks a file's size, so that a caller can refuse it without reading it.
-///
-/// # Errors
-/// One sentence if the size exceeds [`BYTES_MAX`].
+/// Checks a file's size against [`BYTES_MAX`], so that a caller can refuse it without reading it.
 pub fn check_size(bytes: u64) -> Result<(), String> {
     if bytes > BYTES_MAX as u64 {
         return Err(format!("this file is too large: the limit is {} MiB of uncompressed text", BYTES_MAX >> 20));
@@ -72,10 +66,11 @@ impl Default for Compression {
 }
 
 impl Decoder {
-    /// Appends the text of the next piece to `out`. A caller that empties `out` between pieces can read a file of any size.
+    /// Appends the text of the next piece to `out`. A caller that empties `out` between pieces can read a file of any
+    /// size.
     ///
     /// # Errors
-    /// One sentence if the file is not text, is damaged, or makes `out` longer than [`BYTES_MAX`].
+    /// If the file is not text, is damaged, or makes `out` longer than [`BYTES_MAX`].
     pub fn push(&mut self, bytes: &[u8], last: bool, out: &mut String) -> Result<(), String> {
         for slice in bytes.chunks(SLICE_BYTES) {
             self.push_slice(slice, out)?;

@@ -1,7 +1,6 @@
-//! Texts of people, cut down to what fits into a label.
+//! Formats text and numbers for labels.
 
-/// The first characters of a text, with … where it went on; control characters, line ends among them, as spaces. What
-/// is shown is for the eye: the whole stands in `data`.
+/// Truncates text for display, adding … if it was longer. Control characters, including newlines, become spaces.
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let end = text.char_indices().nth(chars_max).map(|(end, _)| end);
     let mut short: String =
@@ -12,7 +11,7 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
     short
 }
 
-/// A number with a comma between each three digits.
+/// Formats a number with thousands separators.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();

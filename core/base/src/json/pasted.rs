@@ -6,11 +6,11 @@ use serde::de::IgnoredAny;
 const DOUBLE_QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
 const CURLY: &str = "curly quotes";
 
-/// Removes a Markdown fence, comments and trailing commas, and straightens curly quotes. Valid JSON is returned unchanged.
-/// Other syntax errors are left for the strict reader to report.
+/// Removes a Markdown fence, comments and trailing commas, and straightens curly quotes. Valid JSON is returned
+/// unchanged. Other syntax errors are left for the strict reader to report.
 ///
 /// # Errors
-/// One sentence that names the cause if the text is empty or the repair would be a guess.
+/// If the text is empty or the repair would be a guess.
 pub fn repair(text: &str) -> Result<Decoded, String> {
     if text.trim().is_empty() {
         return Err("this file is empty".into());
@@ -122,7 +122,7 @@ impl Repair {
             curly_inside |= is_quote && c != '"';
             escaped = !escaped && c == '\\';
         }
-        // A string that a curly quote should have closed runs on to a place where no string can end.
+        // A string wrongly closed with a curly quote runs on, and ends where JSON does not allow it to.
         let ran_on = curly_inside && !rest[length..].trim_start().starts_with([',', ':', '}', ']', '/', '#']);
         if quote != '"' || ran_on {
             self.note(CURLY, self.last);

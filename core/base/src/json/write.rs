@@ -1,4 +1,4 @@
-//! Writing: a thin builder, and numbers as text.
+//! A minimal JSON builder, and number formatting.
 
 /// A string as JSON, with its quotes.
 pub fn quote(text: &str) -> String {
@@ -7,7 +7,7 @@ pub fn quote(text: &str) -> String {
     out
 }
 
-/// Nearly all strings stand as they are: long traces are mostly made of them.
+/// Appends a quoted string, with a fast path for the common case that nothing needs escaping.
 fn put_quoted(out: &mut String, text: &str) {
     if text.bytes().any(|b| b < b' ' || b == b'"' || b == b'\\') {
         out.push_str(&serde_json::to_string(text).expect("every string has a JSON form"));
@@ -38,7 +38,7 @@ fn thousandths(n: u64, places: u32) -> String {
     format!("{whole}.{}", part.trim_end_matches('0'))
 }
 
-/// JSON on several lines, for people to read. The text is known to be JSON.
+/// Pretty-prints valid JSON.
 pub fn pretty(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
     let (mut in_string, mut escaped, mut depth) = (false, false, 0usize);
@@ -79,19 +79,17 @@ pub fn pretty(json: &str) -> String {
     out
 }
 
-/// Room for a few fields, so that short objects are written into one piece of memory. A trace of two million records is written in 11 s so, and in
-/// 13 without it.
+/// Initial capacity, so that short objects need one allocation. Cuts writing two million records from 13 s to 11 s.
 const FIRST_BYTES: usize = 120;
 
 /// Builds one JSON object as text, fields in the order in which they are given.
 #[derive(Clone, Debug, Default)]
 pub struct JsonObject {
-    /// Without the brace at the end; nothing before the first field.
+    /// Empty until the first field is added. Lacks the closing brace.
     text: String,
 }
 
 impl JsonObject {
-    /// An empty object.
     pub fn new() -> JsonObject {
         JsonObject::default()
     }
@@ -114,16 +112,14 @@ impl JsonObject {
         self
     }
 
-    /// A string.
     pub fn text(&mut self, key: &str, value: &str) -> &mut Self {
         put_quoted(self.key(key), value);
         self
     }
 
-    /// A whole number.
     pub fn int(&mut self, key: &str, value: impl Into<i128>) -> &mut Self {
         let (value, mut digits) = (value.into(), itoa::Buffer::new());
-        // The wide ones take four times as long.
+        // Formatting an `i128` takes four times as long as an `i64`.
         let digits = match i64::try_from(value) {
             Ok(value) => digits.format(value),
             Err(_) => digits.format(value),
@@ -131,7 +127,6 @@ impl JsonObject {
         self.raw(key, digits)
     }
 
-    /// `true` or `false`.
     pub fn bool(&mut self, key: &str, value: bool) -> &mut Self {
         self.raw(key, if value { "true" } else { "false" })
     }
@@ -141,7 +136,6 @@ impl JsonObject {
         self.raw(key, &list(items))
     }
 
-    /// True when no field was given.
     pub fn is_empty(&self) -> bool {
         self.text.is_empty()
     }

@@ -1,6 +1,7 @@
 //! Detects a text's encoding and converts it to UTF-8.
 //!
-//! The standard library decodes UTF-8 and UTF-16. A general encoding library would add its East Asian tables to the page.
+//! The standard library decodes UTF-8 and UTF-16. A general encoding library would add its East Asian tables to the
+//! page.
 
 /// Bytes that are needed to identify a file: the size of a tar header.
 const HEAD_BYTES: usize = 512;
