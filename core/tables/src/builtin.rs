@@ -1,59 +1,55 @@
-//! Scenarios that a lab brings along.
+//! Built-in scenarios.
 
 use lightcone_base::json::{Doc, InputError, JsonObject, Object, list, quote};
 use std::borrow::Cow;
 
-/// A built-in scenario: a file of the lab, and what a broken variant of it has on top.
+/// A built-in scenario: a JSON file, with optional overrides for broken variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Builtin {
-    /// Its id: what stands in an address.
+    /// Used in URLs.
     pub id: &'static str,
     /// One sentence on what to watch for.
     pub watch: &'static str,
-    /// The moment worth stopping at, in microseconds.
+    /// The time at which playback stops.
     pub stop_us: u64,
-    /// Where a figure begins that has no room for all of it, in microseconds, if that is not to be found by itself.
+    /// Start of the figure in µs, if the run does not fit and the automatic choice is wrong.
     pub figure_us: Option<u64>,
-    /// The file.
     file: &'static str,
-    /// Switches that are turned on top of what the file says.
+    /// Switches to set in `setup.broken`.
     broken: &'static [&'static str],
-    /// A title other than the file's.
+    /// Overrides the file's title.
     title: Option<&'static str>,
-    /// The lab's views that an audience should see beside the diagram, by their titles; the first one where nobody says.
+    /// Titles of the panels to show an audience beside the diagram. If empty, the lab's first panel.
     pub lesson: &'static [&'static str],
 }
 
 impl Builtin {
-    /// A scenario as its file has it.
+    /// A scenario without overrides.
     pub const fn new(id: &'static str, stop_us: u64, file: &'static str, watch: &'static str) -> Builtin {
         Builtin { id, watch, stop_us, figure_us: None, file, broken: &[], title: None, lesson: &[] }
     }
 
-    /// The same with views that an audience should see.
     pub const fn with_views(self, lesson: &'static [&'static str]) -> Builtin {
         Builtin { lesson, ..self }
     }
 
-    /// The same with a place for figures to begin, in microseconds.
     pub const fn figured_from(self, us: u64) -> Builtin {
         Builtin { figure_us: Some(us), ..self }
     }
 
-    /// The same with rules of the implementation switched off.
+    /// Sets switches that break the implementation on purpose.
     pub const fn broken(self, switches: &'static [&'static str]) -> Builtin {
         Builtin { broken: switches, ..self }
     }
 
-    /// The same under another title.
     pub const fn titled(self, title: &'static str) -> Builtin {
         Builtin { title: Some(title), ..self }
     }
 
-    /// The scenario's text.
+    /// The scenario's JSON, with overrides applied.
     ///
     /// # Panics
-    /// When the file is no JSON object: a test reads all of them.
+    /// If the file is not a JSON object. A test reads all built-in scenarios.
     pub fn json(&self) -> Cow<'static, str> {
         if self.broken.is_empty() && self.title.is_none() {
             return Cow::Borrowed(self.file);
@@ -61,7 +57,7 @@ impl Builtin {
         Cow::Owned(self.derived().unwrap_or_else(|e| panic!("{}: {e}", self.id)))
     }
 
-    /// The file's text with the switches in its set-up, and the other title.
+    /// Applies the switches and the title to the file.
     fn derived(&self) -> Result<String, InputError> {
         let doc = Doc::parse(self.file)?;
         let mut object = doc.object()?;
@@ -79,7 +75,7 @@ impl Builtin {
     }
 }
 
-/// An object with the keys that nobody has taken yet.
+/// Copies the fields that have not been taken yet.
 fn copied(object: &mut Object<'_>) -> Result<JsonObject, InputError> {
     let mut copy = JsonObject::new();
     for key in object.keys() {

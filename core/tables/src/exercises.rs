@@ -1,4 +1,4 @@
-//! Exercises that a lab has.
+//! The exercises that a lab offers.
 
 use serde::Serialize;
 use strum::VariantArray;
@@ -16,14 +16,13 @@ pub enum ExerciseKind {
     Relation,
     /// Whether a cut is consistent, and if not, which message breaks it.
     Cut,
-    /// Which multicasts wait at a process right after an event.
+    /// Which multicasts a process is holding back right after an event.
     HoldBack,
-    /// In which state a process is: a role and a term, or a line of a cache.
+    /// The state of a process: its role and term, or the state of a cache line.
     States,
 }
 
 impl ExerciseKind {
-    /// All kinds.
     pub const ALL: [ExerciseKind; ExerciseKind::VARIANTS.len()] = *ExerciseKind::VARIANTS.first_chunk().unwrap();
 
     /// The name, as on the command line.
@@ -32,37 +31,36 @@ impl ExerciseKind {
     }
 }
 
-/// What only one lab can ask for, and how its random runs come about.
+/// A lab-specific exercise, and how to generate its random runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OwnExercise {
-    /// What is asked for.
     pub kind: ExerciseKind,
-    /// What somebody must know to answer, in a few sentences.
+    /// The rules that a student needs to answer, in a few sentences.
     pub rules: &'static str,
-    /// Set-up fields on which the rules rest, as JSON: they have these values in every run that is asked about.
+    /// Set-up fields and the JSON values that `rules` assume. Every run used for the exercise must have them.
     pub needs: &'static [(&'static str, &'static str)],
-    /// Set-up fields of a random run at each level, as JSON, besides those and the size.
+    /// Further set-up fields of a random run, with a JSON value per level.
     pub setup: &'static [(&'static str, [&'static str; 3])],
-    /// Where the state of every process is asked for after each request: the requests of a random run, as operation and arguments,
-    /// of which each begins when the one before it has been answered. Empty where states are asked for after single events.
+    /// Requests (operation, arguments) for a random run, issued one at a time. The exercise asks for every process's
+    /// state after each request. Empty if it asks about single events instead.
     pub turns: &'static [(&'static str, &'static str)],
 }
 
-/// What a lab says about exercises.
+/// A lab's exercise settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Exercises {
-    /// The kinds that every run has.
+    /// The general kinds, which work on any run.
     pub kinds: &'static [ExerciseKind],
-    /// The kinds that only this lab can ask for.
+    /// The lab-specific kinds.
     pub own: &'static [OwnExercise],
-    /// Set-up fields that count processes, and what they are at each level.
+    /// Set-up fields that count processes, with a value per level.
     pub size: &'static [(&'static str, [u64; 3])],
-    /// What processes are asked for in a random run; all of the lab's operations where the list is empty.
+    /// Operations requested in a random run. Empty means all.
     pub operations: &'static [&'static str],
 }
 
 impl Exercises {
-    /// What can be asked of every run: events, messages and what happened before what.
+    /// The exercises on clocks and causality, which work in any lab.
     pub const USUAL: Exercises = Exercises {
         kinds: &[ExerciseKind::Clocks, ExerciseKind::Order, ExerciseKind::Relation, ExerciseKind::Cut],
         own: &[],
@@ -70,12 +68,12 @@ impl Exercises {
         operations: &[],
     };
 
-    /// All kinds of the lab.
+    /// The general kinds, followed by the lab-specific ones.
     pub fn all(&self) -> impl Iterator<Item = ExerciseKind> + use<> {
         self.kinds.iter().copied().chain(self.own.iter().map(|own| own.kind))
     }
 
-    /// What the lab says about a kind of its own.
+    /// Looks up a lab-specific exercise.
     pub fn own(&self, kind: ExerciseKind) -> Option<&'static OwnExercise> {
         self.own.iter().find(|own| own.kind == kind)
     }

@@ -1,60 +1,54 @@
-//! Requests in the HTTP form of the services that the labs model, as a lab lists them.
+//! HTTP-style request syntax, mirroring the services that the labs model.
 
 use lightcone_base::json::{JsonObject, list, quote};
 
-/// A key of a query or a body. It has the name of the argument that it gives.
+/// A key in a query or body, named after the argument that it sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HttpKey {
-    /// Its name.
     pub name: &'static str,
-    /// Whether it must be there; if not, the argument's default holds.
+    /// If false, a missing key means the argument's default.
     pub required: bool,
 }
 
 impl HttpKey {
-    /// A key that must be there.
     pub const fn needed(name: &'static str) -> HttpKey {
         HttpKey { name, required: true }
     }
 
-    /// A key that may be left out.
     pub const fn optional(name: &'static str) -> HttpKey {
         HttpKey { name, required: false }
     }
 }
 
-/// Who performs the operation.
+/// The process that performs the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Performer {
-    /// The process in the line itself.
+    /// The process named in the request line.
     Asked,
-    /// A client, which asks the process in the line.
+    /// A client, which contacts the process named in the request line.
     Client {
-        /// Role of the clients; the first one is meant where none is named.
+        /// The clients' role. The first such process is the default.
         role: &'static str,
-        /// The key that names one: in the body of a form that has a body, else in the query.
+        /// The key that selects a client: in the body if the form has one, otherwise in the query.
         key: &'static str,
     },
 }
 
-/// One form of a request.
+/// Maps an HTTP method and path to an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HttpForm {
     /// `GET`, `POST` and so on.
     pub method: &'static str,
-    /// The path; a piece such as `{key}` gives the argument of that name.
+    /// A segment such as `{key}` sets the argument of that name.
     pub path: &'static str,
-    /// Roles of the process in the line; any, where the list is empty.
+    /// Allowed roles of the process in the request line. Empty means any.
     pub at: &'static [&'static str],
-    /// The operation that this asks for.
     pub operation: &'static str,
-    /// The argument that takes the process in the line, where one does.
+    /// The argument, if any, that is set to the process in the request line.
     pub asked: Option<&'static str>,
-    /// Who performs it.
     pub performer: Performer,
-    /// Keys of the query that give arguments.
     pub query: &'static [HttpKey],
-    /// Keys of the body that give arguments; none where the form has no body.
+    /// Empty if the form has no body.
     pub body: &'static [HttpKey],
 }
 
@@ -63,7 +57,7 @@ impl HttpForm {
         !self.body.is_empty()
     }
 
-    /// The key that names a client, if it is of the body (or of the query).
+    /// The key that selects a client, if it belongs to the given part (body or query).
     fn client_key(&self, in_body: bool) -> Option<HttpKey> {
         match self.performer {
             Performer::Client { key, .. } if self.takes_body() == in_body => Some(HttpKey::optional(key)),
@@ -77,7 +71,7 @@ impl HttpForm {
         own.iter().copied().chain(self.client_key(in_body))
     }
 
-    /// The form as people write it: `POST <node> /put {"key":…,"value":…}`; what may be left out ends in `?`.
+    /// A usage line such as `POST <node> /put {"key":…,"value":…}`. Optional keys end in `?`.
     pub fn usage(&self) -> String {
         let asked = if self.at.is_empty() { "process".into() } else { self.at.join("|") };
         let mut text = format!("{} <{asked}> {}", self.method, self.path);
@@ -92,7 +86,7 @@ impl HttpForm {
         text
     }
 
-    /// Whether a path, with or without a query, is this form's.
+    /// Whether `target` matches this form's path, ignoring any query.
     pub fn takes_path(&self, target: &str) -> bool {
         self.matches(target.split('?').next().unwrap_or_default()).is_some()
     }
@@ -115,7 +109,7 @@ impl HttpForm {
         o.text("usage", &self.usage()).end()
     }
 
-    /// The pieces of a path that stand for this form's arguments, still encoded; `None` where it is another path.
+    /// The arguments captured from `path`, still percent-encoded; `None` if it does not match.
     pub fn matches<'t>(&self, path: &'t str) -> Option<Vec<(&'static str, &'t str)>> {
         let mut given = path.split('/');
         let mut captured = Vec::new();

@@ -1,16 +1,12 @@
-//! Which clocks stand beside the events of a diagram.
+//! Clock labels in the diagram.
 
-/// What stands beside the events.
+/// Which clocks are shown beside events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClockLabels {
-    /// Nothing.
     None,
-    /// The Lamport stamp.
     Lamport,
-    /// The vector stamp.
     Vector,
-    /// Both.
     Both,
-    /// The protocol's own clock, where it is another one.
+    /// The protocol's own clock, if it differs from the observer's.
     Own,
 }

@@ -1,10 +1,10 @@
-//! What a lab says of itself, as data.
+//! Static descriptions of labs.
 //!
-//! Set-up fields, operations with their arguments, rules, switches, built-in scenarios, HTTP forms, loads and series are
-//! rows of tables; so are the rules that links can follow. The scenario reader, the command line's listing, the page's
-//! forms and its console all read these same tables, so they cannot disagree, and none of them knows a lab.
+//! Set-up fields, operations, rules, switches, built-in scenarios, HTTP forms, loads, series and link settings are
+//! plain data. The scenario parser, the command line, the page's forms and the console all read the same tables, so
+//! they cannot disagree and need no lab-specific code.
 //!
-//! Deliberately knows no lab, no protocol and no run. The layers above use what is named here.
+//! This crate does not depend on any lab, protocol or run.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod builtin;

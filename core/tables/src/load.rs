@@ -1,18 +1,17 @@
-//! Loads: many requests, made up from the seed, that a lab has ready by name.
+//! Loads: named sets of requests, generated from the seed.
 
-/// Who of the processes that take an operation are asked.
+/// Selects among the processes that accept an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Share {
-    /// All of them.
     All,
-    /// One alone, by its place among them.
+    /// Only the one at this index.
     Only(usize),
     /// All but the first one.
     Others,
 }
 
 impl Share {
-    /// Whether the process at a place among those that take the operation is asked.
+    /// Whether the process at index `here` is selected.
     pub const fn takes(self, here: usize) -> bool {
         match self {
             Share::All => true,
@@ -22,48 +21,43 @@ impl Share {
     }
 }
 
-/// Requests of one sort to some processes: a workload.
+/// One workload of a load: repeated requests for one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// What is asked for.
     pub operation: &'static str,
-    /// Who is asked.
     pub at: Share,
-    /// How many requests.
     pub count: u64,
-    /// Time between two, in microseconds.
+    /// Interval between requests.
     pub every_us: u64,
-    /// Arguments that are the same in each, as JSON; the others are made up.
+    /// Fixed arguments, as JSON. The others are generated.
     pub args: &'static [(&'static str, &'static str)],
 }
 
-/// A load by name.
+/// A named set of workloads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Load {
-    /// Its name.
     pub name: &'static str,
     /// One sentence on what it shows.
     pub says: &'static str,
-    /// A set-up field that must not be at its default, and a value worth setting, as JSON.
+    /// A set-up field that must differ from its default, and a suggested JSON value.
     pub sets: Option<(&'static str, &'static str)>,
-    /// What is asked for, all from the same instant on.
+    /// All groups start at the same time.
     pub groups: &'static [Group],
 }
 
-/// What a lab says about loads.
+/// A lab's settings for load generation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Loads {
-    /// Those worth trying.
+    /// Predefined loads.
     pub named: &'static [Load],
-    /// Arguments that are drawn anew for each request and never set by hand.
+    /// Arguments that are always generated per request, never set by the user.
     pub drawn: &'static [&'static str],
-    /// The metrics that tell most about one, in their order.
+    /// The most relevant metrics, in display order.
     pub metrics: &'static [&'static str],
-    /// Heading of the panel that counts for each process.
+    /// Title of the panel with per-process counts.
     pub panel: Option<&'static str>,
 }
 
 impl Loads {
-    /// None, and nothing to say.
     pub const NONE: Loads = Loads { named: &[], drawn: &[], metrics: &[], panel: None };
 }

@@ -1,19 +1,19 @@
-//! Arguments that nobody has given: what a workload asks for, and what a form offers.
+//! Generates arguments for workloads and for suggestions in forms.
 
 use crate::{Param, Takes, Value};
 use lightcone_base::ids::NodeId;
 use lightcone_base::json::{Payload, millis_text};
 use lightcone_base::random::in_range;
 
-/// Names and roles of the processes, and who is asked.
+/// Roles of all processes, and the one that gets the request.
 #[derive(Clone, Copy, Debug)]
 pub struct Asked<'a> {
     pub roles: &'a [&'static str],
     pub node: NodeId,
 }
 
-/// A value that makes sense for an argument, unless the lab has a better one: `bits` are 64 uniform bits, `number` is that
-/// of the request, counted from 0. None where nothing is needed or nothing fits.
+/// Generates a plausible argument from 64 uniform `bits` for request `number`, counted from 0. Used if the lab provides
+/// none. Returns `None` if the default will do or no value fits.
 pub fn made_up(param: &Param, asked: Asked<'_>, number: u64, bits: u64) -> Option<Value> {
     let others = |roles: &[&str]| -> Vec<NodeId> {
         let fits = |n: &NodeId| *n != asked.node && (roles.is_empty() || roles.contains(&asked.roles[usize::from(*n)]));
@@ -30,7 +30,7 @@ pub fn made_up(param: &Param, asked: Asked<'_>, number: u64, bits: u64) -> Optio
             let choice = in_range(bits, 0, (others.len() + words.len()) as u64 - 1) as usize;
             others.get(choice).map_or_else(|| Value::Text(words[choice - others.len()].into()), |n| Value::Node(*n))
         }
-        // What is null unless somebody gives it is nothing to make up.
+        // Optional payloads stay null.
         Takes::Json if param.default == Some("null") => return None,
         Takes::Json => Value::Json(Payload::from_text(&format!("w{}", number + 1))),
         Takes::Choice(words) => Value::Text(words[in_range(bits, 0, words.len() as u64 - 1) as usize].into()),

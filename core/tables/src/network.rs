@@ -10,29 +10,25 @@ pub const DELAY_US_MIN: u64 = 1;
 /// Largest mean of an exponential delay; its draws reach 44 times the mean.
 pub const MEAN_US_MAX: u64 = TIME_US_MAX / 64;
 
-/// How long a message is under way, in microseconds.
+/// The distribution of message delays, in µs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delay {
-    /// Always the same.
     Constant(u64),
     /// Every value from min to max is equally likely.
     Uniform {
-        /// Shortest.
         min_us: u64,
-        /// Longest.
         max_us: u64,
     },
-    /// A shortest time, and on top of it an exponentially distributed one.
+    /// A minimum plus an exponentially distributed time.
     Exponential {
-        /// Shortest.
         min_us: u64,
-        /// Mean of the whole delay, at least the shortest.
+        /// Mean of the total delay; at least `min_us`.
         mean_us: u64,
     },
 }
 
 impl Delay {
-    /// What a message takes on the average, in microseconds.
+    /// Mean delay.
     pub fn mean_us(self) -> u64 {
         match self {
             Delay::Constant(us) => us,
@@ -41,7 +37,7 @@ impl Delay {
         }
     }
 
-    /// What a message takes at least, in microseconds.
+    /// Minimum delay.
     pub fn least_us(self) -> u64 {
         match self {
             Delay::Constant(us) => us,
@@ -49,20 +45,17 @@ impl Delay {
         }
     }
 
-    /// What one message in twenty exceeds at most, in microseconds.
+    /// 95th percentile of the delay.
     pub fn slow_us(self) -> u64 {
         match self {
             Delay::Constant(us) => us,
             Delay::Uniform { min_us, max_us } => max_us - (max_us - min_us) / 20,
-            // An exponential time exceeds three times its mean once in twenty.
+            // An exponential variable exceeds three times its mean with a probability of 5%.
             Delay::Exponential { min_us, mean_us } => min_us + 3 * (mean_us - min_us),
         }
     }
 
     /// Reads `10`, `{"uniform":[5,20]}` or `{"exponential":{"min":5,"mean":20}}` (milliseconds).
-    ///
-    /// # Errors
-    /// Names the path of what is wrong.
     pub fn read(doc: &Doc<'_>) -> Result<Delay, InputError> {
         if !doc.is_object() {
             return doc.millis(DELAY_US_MIN, TIME_US_MAX).map(Delay::Constant);
@@ -97,7 +90,7 @@ impl Delay {
         }
     }
 
-    /// A delay, drawn by uniform bits.
+    /// Samples a delay from 64 uniform bits.
     #[inline]
     pub fn sample(self, bits: u64) -> u64 {
         match self {
@@ -108,10 +101,7 @@ impl Delay {
     }
 }
 
-/// Reads `[min, max]` in milliseconds.
-///
-/// # Errors
-/// Names the path of what is wrong.
+/// Reads `[min, max]` in milliseconds and returns µs.
 pub fn read_range(doc: &Doc<'_>, min_us: u64, max_us: u64) -> Result<(u64, u64), InputError> {
     let items = doc.list()?;
     let [low, high] = items.as_slice() else {
@@ -121,16 +111,12 @@ pub fn read_range(doc: &Doc<'_>, min_us: u64, max_us: u64) -> Result<(u64, u64),
     Ok((low_us, high.millis(low_us, max_us)?))
 }
 
-/// What a link does to its messages.
+/// The settings of a link. Probabilities are in parts per million.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkRule {
-    /// Time of flight.
     pub delay: Delay,
-    /// Loss, in parts per million.
     pub loss_ppm: u32,
-    /// Second copies, in parts per million.
     pub duplicate_ppm: u32,
-    /// Whether messages arrive in the order in which they were sent.
     pub fifo: bool,
 }
 
@@ -140,28 +126,21 @@ impl Default for LinkRule {
     }
 }
 
-/// A change of some of a link's settings; what is `None` stays as it is.
+/// A partial update of a [`LinkRule`]. `None` leaves a setting unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LinkChange {
-    /// New delay.
     pub delay: Option<Delay>,
-    /// New loss, in parts per million.
     pub loss_ppm: Option<u32>,
-    /// New share of second copies, in parts per million.
     pub duplicate_ppm: Option<u32>,
-    /// New order.
     pub fifo: Option<bool>,
-    /// Whether the link is cut. Only for one link, never for the whole network.
+    /// Only valid for a single link, not for the whole network.
     pub blocked: Option<bool>,
-    /// Whether the link first forgets all that was set for it alone.
+    /// Clear the link's overrides before applying this change.
     pub reset: bool,
 }
 
 impl LinkChange {
-    /// Takes the settings that are there from an object.
-    ///
-    /// # Errors
-    /// Names the path of what is wrong.
+    /// Takes the link settings from `object`, leaving its other keys.
     pub fn take(object: &mut Object<'_>, one_link: bool) -> Result<LinkChange, InputError> {
         let delay = object.take("delay_ms").map(|d| Delay::read(&d)).transpose()?;
         let loss_ppm = object.take("loss").map(|d| d.probability()).transpose()?;
@@ -175,7 +154,7 @@ impl LinkChange {
         Ok(LinkChange { delay, loss_ppm, duplicate_ppm, fifo, blocked, reset })
     }
 
-    /// Writes the settings that are there into an object.
+    /// Writes the changed settings to `object`.
     pub fn write(&self, object: &mut JsonObject) {
         if self.reset {
             object.bool("reset", true);
@@ -197,7 +176,7 @@ impl LinkChange {
         }
     }
 
-    /// The rule with the change made.
+    /// Returns `rule` with this change applied.
     pub fn apply(&self, rule: LinkRule) -> LinkRule {
         LinkRule {
             delay: self.delay.unwrap_or(rule.delay),
@@ -207,7 +186,7 @@ impl LinkChange {
         }
     }
 
-    /// This change with a later one on top.
+    /// Combines two changes; `later` takes precedence.
     pub fn then(&self, later: &LinkChange) -> LinkChange {
         let before = if later.reset { LinkChange::default() } else { *self };
         LinkChange {

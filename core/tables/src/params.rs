@@ -1,4 +1,4 @@
-//! Set-up fields and arguments: what they take, and values that were checked against that.
+//! Types and validated values of set-up fields and arguments.
 
 use super::network::read_range;
 use lightcone_base::ids::NodeId;
@@ -6,49 +6,37 @@ use lightcone_base::json::{Doc, InputError, JsonObject, Payload, millis_text, qu
 use lightcone_base::words::shorten;
 use std::ops::RangeInclusive;
 
-/// What values a field or an argument takes.
+/// The type and inclusive range of a field or argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Takes {
-    /// A whole number.
     Int {
-        /// Smallest.
         min: u64,
-        /// Largest.
         max: u64,
     },
     /// Milliseconds with at most three decimals.
     Millis {
-        /// Smallest, in microseconds.
         min_us: u64,
-        /// Largest, in microseconds.
         max_us: u64,
     },
     /// A range `[min, max]` of milliseconds.
     MillisRange {
-        /// Smallest, in microseconds.
         min_us: u64,
-        /// Largest, in microseconds.
         max_us: u64,
     },
-    /// `true` or `false`.
     Bool,
-    /// A string of at most so many bytes.
     Text {
-        /// Longest.
         max_bytes: usize,
     },
-    /// One of some words.
+    /// One of these words.
     Choice(&'static [&'static str]),
-    /// A process with one of these roles (any, where the list is empty).
+    /// A process with one of these roles. Empty means any role.
     Node(&'static [&'static str]),
-    /// A process with one of these roles, or one of some words that stand for none in particular.
+    /// A process with one of these roles, or a keyword such as `any`.
     NodeOr {
-        /// Roles; any, where the list is empty.
+        /// Empty means any role.
         roles: &'static [&'static str],
-        /// Words.
         words: &'static [&'static str],
     },
-    /// Any JSON.
     Json,
 }
 
@@ -57,45 +45,37 @@ pub enum Takes {
 pub struct Param {
     /// Its name in a scenario.
     pub name: &'static str,
-    /// What it takes.
     pub takes: Takes,
-    /// Its default as JSON; `None` where it must be given.
+    /// As JSON; `None` if the parameter is required.
     pub default: Option<&'static str>,
-    /// One sentence for people.
+    /// One-sentence help text.
     pub says: &'static str,
 }
 
 /// A value that was checked against a [`Param`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// A whole number, or microseconds.
+    /// An integer, or a time in µs.
     Int(u64),
     /// A range of microseconds.
     Range(u64, u64),
-    /// A truth value.
     Bool(bool),
-    /// A string.
     Text(String),
-    /// A process.
     Node(NodeId),
-    /// Any JSON.
     Json(Payload),
 }
 
-/// Named values, in the order of their [`Param`]s; what is at its default is left out.
+/// Explicitly set values, in the order of their [`Param`]s. Missing ones take their defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields(Vec<(&'static str, Value)>);
 
 impl Fields {
-    /// Whether all that was given there was given here, with the same values.
+    /// Whether every field set in `other` is set to the same value here.
     pub fn has_all_of(&self, other: &Fields) -> bool {
         other.0.iter().all(|given| self.0.contains(given))
     }
 
-    /// Reads the values of some params from an object, leaving its other keys.
-    ///
-    /// # Errors
-    /// Names the path of what is wrong or missing.
+    /// Takes the values of `params` from `object`, leaving its other keys.
     pub fn take(
         object: &mut lightcone_base::json::Object<'_>,
         params: &'static [Param],
@@ -113,13 +93,12 @@ impl Fields {
         Ok(Fields(fields))
     }
 
-    /// All values, those too that are at their defaults.
+    /// A copy with the defaults filled in.
     pub fn whole(&self, params: &'static [Param]) -> Fields {
         let known = params.iter().filter(|p| p.default.is_some() || self.given(p.name).is_some());
         Fields(known.map(|p| (p.name, self.value(params, p.name))).collect())
     }
 
-    /// Sets a value.
     pub fn set(&mut self, name: &'static str, value: Value) {
         match self.0.iter_mut().find(|(n, _)| *n == name) {
             Some(slot) => slot.1 = value,
@@ -127,7 +106,7 @@ impl Fields {
         }
     }
 
-    /// Sets a value, or leaves it out where it is the default.
+    /// Sets a value, or removes the field if the value equals the default.
     pub fn set_or_leave(&mut self, params: &'static [Param], name: &'static str, value: Value) {
         self.0.retain(|(n, _)| *n != name);
         if value != self.value(params, name) {
@@ -136,15 +115,12 @@ impl Fields {
         }
     }
 
-    /// The value that was given, if one was.
+    /// The explicitly set value, if any.
     pub fn given(&self, name: &str) -> Option<&Value> {
         self.0.iter().find(|(n, _)| *n == name).map(|(_, v)| v)
     }
 
-    /// The value given or the default.
-    ///
-    /// # Panics
-    /// When the param has neither, which the reader does not let through.
+    /// The explicit value or the default. Panics if there is neither, which the parser rules out.
     pub fn value(&self, params: &'static [Param], name: &str) -> Value {
         if let Some(value) = self.given(name) {
             return value.clone();
@@ -155,7 +131,7 @@ impl Fields {
         param.takes.read(&doc, &[], &[]).expect("defaults are within their range")
     }
 
-    /// A whole number, or microseconds.
+    /// An integer, or a time in µs.
     pub fn int(&self, params: &'static [Param], name: &str) -> u64 {
         match self.value(params, name) {
             Value::Int(n) => n,
@@ -163,10 +139,7 @@ impl Fields {
         }
     }
 
-    /// A process.
-    ///
-    /// # Panics
-    /// When the argument is not a process that was given.
+    /// The process in field `name`. Panics unless one was set explicitly.
     pub fn node(&self, name: &str) -> NodeId {
         match self.given(name) {
             Some(Value::Node(node)) => *node,
@@ -174,7 +147,6 @@ impl Fields {
         }
     }
 
-    /// Any JSON.
     pub fn json(&self, params: &'static [Param], name: &str) -> Payload {
         match self.value(params, name) {
             Value::Json(payload) => payload,
@@ -182,14 +154,14 @@ impl Fields {
         }
     }
 
-    /// Leaves a value out, so that its default holds; false where none was given.
+    /// Resets a field to its default. Returns false if it was not set.
     pub fn leave(&mut self, name: &str) -> bool {
         let before = self.0.len();
         self.0.retain(|(n, _)| *n != name);
         self.0.len() < before
     }
 
-    /// The same with other numbers for the processes; `None` where one of them has no number any more.
+    /// Maps process ids through `number`; `None` if one of the processes was removed.
     pub fn renumbered(&self, number: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<Fields> {
         let one = |(name, value): &(&'static str, Value)| match value {
             Value::Node(node) => Some((*name, Value::Node(number(*node)?))),
@@ -203,7 +175,6 @@ impl Fields {
         self.0.iter().map(|(name, _)| *name)
     }
 
-    /// True when nothing was given.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -225,7 +196,7 @@ impl Fields {
 }
 
 impl Fields {
-    /// Like [`Fields::write`], with long values cut short: for people, no longer JSON.
+    /// Like [`Fields::write`], but truncates long values for display. The result may not be valid JSON.
     pub fn write_short(&self, params: &'static [Param], names: &[String], chars_max: usize, object: &mut JsonObject) {
         for (name, value) in &self.0 {
             let millis = params.iter().any(|p| p.name == *name && matches!(p.takes, Takes::Millis { .. }));
@@ -234,11 +205,10 @@ impl Fields {
     }
 }
 
-/// Checked values with the table that they were checked against: what a lab reads its settings and arguments from. The
-/// default stands for what was not given.
+/// Typed access to a lab's validated settings or arguments, falling back to defaults.
 ///
 /// # Panics
-/// All readers do where the table has no such name, or says that it is something else: the lab and its table disagree.
+/// The getters panic on an unknown name or the wrong type, which means that the lab and its table disagree.
 #[derive(Clone, Copy, Debug)]
 pub struct Values<'a> {
     params: &'static [Param],
@@ -246,33 +216,29 @@ pub struct Values<'a> {
 }
 
 impl<'a> Values<'a> {
-    /// Values of a table.
     pub fn of(params: &'static [Param], fields: &'a Fields) -> Values<'a> {
         Values { params, fields }
     }
 
-    /// Whatever it is.
     pub fn value(&self, name: &str) -> Value {
         self.fields.value(self.params, name)
     }
 
-    /// Of values that do not fit together the first that somebody has given: the others are defaults.
+    /// The first of two conflicting fields that was set explicitly.
     pub fn first_given(&self, names: [&'static str; 2]) -> &'static str {
         let is_given = |name: &&str| self.fields.given(name).is_some();
         names.into_iter().find(is_given).unwrap_or(names[0])
     }
 
-    /// A whole number, or microseconds.
+    /// An integer, or a time in µs.
     pub fn int(&self, name: &str) -> u64 {
         self.fields.int(self.params, name)
     }
 
-    /// A number of things.
     pub fn count(&self, name: &str) -> usize {
         self.int(name) as usize
     }
 
-    /// A range of microseconds.
     pub fn range_us(&self, name: &str) -> (u64, u64) {
         match self.value(name) {
             Value::Range(min_us, max_us) => (min_us, max_us),
@@ -280,7 +246,6 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// A truth value.
     pub fn flag(&self, name: &str) -> bool {
         match self.value(name) {
             Value::Bool(value) => value,
@@ -288,7 +253,6 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// A string.
     pub fn text(&self, name: &str) -> String {
         match self.value(name) {
             Value::Text(text) => text,
@@ -296,7 +260,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// A process; none where a word stands that means no particular one.
+    /// The process in field `name`; `None` if the field is unset or a keyword such as `any`.
     pub fn node_or_none(&self, name: &str) -> Option<NodeId> {
         match self.fields.given(name) {
             Some(Value::Node(node)) => Some(*node),
@@ -304,12 +268,10 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// A process.
     pub fn node(&self, name: &str) -> NodeId {
         self.fields.node(name)
     }
 
-    /// Any JSON.
     pub fn json(&self, name: &str) -> Payload {
         self.fields.json(self.params, name)
     }
@@ -330,10 +292,7 @@ impl Value {
 }
 
 impl Takes {
-    /// Reads a value.
-    ///
-    /// # Errors
-    /// Names the path of what is wrong.
+    /// Reads and validates a value of this type.
     pub fn read(self, doc: &Doc<'_>, names: &[String], roles: &[&'static str]) -> Result<Value, InputError> {
         Ok(match self {
             Takes::Int { min, max } => Value::Int(doc.int(min, max)?),
@@ -391,10 +350,7 @@ impl Takes {
     }
 }
 
-/// Reads the name of a process.
-///
-/// # Errors
-/// When there is no such process, or it has another role.
+/// Reads the name of a process whose role is in `allowed`. Empty allows any role.
 pub fn read_node(doc: &Doc<'_>, names: &[String], roles: &[&str], allowed: &[&str]) -> Result<NodeId, InputError> {
     let name = doc.string()?;
     let fits = |i: usize| allowed.is_empty() || allowed.contains(&roles[i]);
@@ -407,17 +363,16 @@ pub fn read_node(doc: &Doc<'_>, names: &[String], roles: &[&str], allowed: &[&st
 }
 
 impl Param {
-    /// One that takes something, with its default as JSON.
+    /// An optional parameter, with its default as JSON.
     pub const fn new(name: &'static str, takes: Takes, default: &'static str, says: &'static str) -> Param {
         Param { name, takes, default: Some(default), says }
     }
 
-    /// One that must be given.
+    /// A required parameter.
     pub const fn needed(name: &'static str, takes: Takes, says: &'static str) -> Param {
         Param { name, takes, default: None, says }
     }
 
-    /// A whole number.
     pub const fn int(
         name: &'static str,
         range: RangeInclusive<u64>,
@@ -427,7 +382,7 @@ impl Param {
         Param::new(name, Takes::Int { min: *range.start(), max: *range.end() }, default, says)
     }
 
-    /// Milliseconds, from a range of microseconds.
+    /// A time that users write in milliseconds. Its range is given in µs.
     pub const fn millis(
         name: &'static str,
         range_us: RangeInclusive<u64>,

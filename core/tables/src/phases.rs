@@ -1,20 +1,20 @@
 //! Phases of a run, such as terms.
 
-/// What divides a run into phases: a number that the bands of some processes count up, such as a term, and who leads in it.
+/// How to derive phases, such as Raft terms, and their leaders from bands. A band's number is its phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Phases {
     /// What a phase is called: `term`.
     pub word: &'static str,
-    /// The word of the band of whoever leads a phase.
+    /// Band word of the leader.
     pub leads: &'static str,
-    /// The words of those who want to.
+    /// Band words of candidates.
     pub stands: &'static [&'static str],
-    /// The words of the others whose bands count phases.
+    /// Band words of followers.
     pub follows: &'static [&'static str],
 }
 
 impl Phases {
-    /// Whether a band with this word counts phases.
+    /// Whether the number of a band with this word is a phase.
     pub fn counts(&self, word: &str) -> bool {
         self.leads == word || self.stands.contains(&word) || self.follows.contains(&word)
     }

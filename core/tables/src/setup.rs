@@ -5,14 +5,14 @@ use super::params::Fields;
 /// Settings of a run besides the acts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Setup {
-    /// The lab's fields, where they are not at their defaults.
+    /// The lab's fields that were set explicitly.
     pub fields: Fields,
     /// Rules that are switched off on purpose.
     pub broken: Vec<&'static str>,
 }
 
 impl Setup {
-    /// Switches a rule off, or on again; whether it is off now.
+    /// Toggles a switch. Returns true if it is now in `broken`.
     pub fn turn(&mut self, switch: &'static str) -> bool {
         match self.broken.iter().position(|broken| *broken == switch) {
             Some(place) => {

@@ -1,7 +1,4 @@
-//! What a lab says about itself, as data: set-up fields, operations, rules, switches, scenarios.
-//!
-//! The scenario parser, the command line's listing, the page's forms and its console all read these same
-//! tables, so that they cannot disagree and none of them knows a lab.
+//! The description of a lab: set-up fields, operations, rules, switches and scenarios.
 
 use super::builtin::Builtin;
 use super::exercises::Exercises;
@@ -13,38 +10,34 @@ use super::phases::Phases;
 use crate::DiagramStyle;
 use lightcone_base::json::{Doc, JsonObject, list, millis_text, quote};
 
-/// An operation that a person or a workload asks a process for.
+/// An operation that a user or a workload can request from a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Its name.
     pub name: &'static str,
-    /// Roles of the processes that take it; any, where the list is empty.
+    /// Roles that accept it. Empty means all.
     pub at: &'static [&'static str],
-    /// Its arguments.
     pub args: &'static [Param],
-    /// One sentence for people.
     pub says: &'static str,
 }
 
 impl Operation {
-    /// Whether processes of a role take it.
+    /// Whether processes with this role accept the operation.
     pub fn is_taken_by(&self, role: &str) -> bool {
         self.at.is_empty() || self.at.contains(&role)
     }
 }
 
-/// Whether a broken rule is seen at once or only when nothing moves any more.
+/// Determines when a rule is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum RuleKind {
     /// Nothing bad ever happens: checked after every event.
     Safety,
-    /// Something good happens in the end: checked after settling.
+    /// Something good eventually happens: checked after settling.
     Liveness,
 }
 
 impl RuleKind {
-    /// `safety` or `liveness`.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
@@ -53,41 +46,37 @@ impl RuleKind {
 /// A rule that is checked while the program runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rule {
-    /// Its name.
     pub name: &'static str,
-    /// Safety or liveness.
     pub sort: RuleKind,
     /// The rule in one sentence.
     pub says: &'static str,
-    /// Where the literature says so.
+    /// Literature reference.
     pub source: &'static str,
 }
 
 impl Rule {
-    /// One that is checked after every event.
+    /// A rule that is checked after every event.
     pub const fn safety(name: &'static str, says: &'static str, source: &'static str) -> Rule {
         Rule { name, sort: RuleKind::Safety, says, source }
     }
 
-    /// One that is checked after settling.
+    /// A rule that is checked after settling.
     pub const fn liveness(name: &'static str, says: &'static str, source: &'static str) -> Rule {
         Rule { name, sort: RuleKind::Liveness, says, source }
     }
 }
 
-/// A timer that a person may fire.
+/// A timer that the user can fire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimerSpec {
-    /// Its name.
     pub name: &'static str,
-    /// What it means that it runs out, and what is done then: in a sentence or two.
+    /// What its expiry means and how the process reacts, in a sentence or two.
     pub why: &'static str,
-    /// Where the literature says so, or the word for it.
+    /// Literature reference, or the technical term.
     pub source: &'static str,
 }
 
 impl TimerSpec {
-    /// For tables.
     pub const fn new(name: &'static str, why: &'static str, source: &'static str) -> TimerSpec {
         TimerSpec { name, why, source }
     }
@@ -96,25 +85,23 @@ impl TimerSpec {
 /// A switch of `setup.broken`: it turns one rule of the implementation off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Switch {
-    /// Its name.
     pub name: &'static str,
-    /// The rule that this offends.
+    /// The rule that is violated as a result.
     pub rule: &'static str,
-    /// Safety or liveness.
     pub sort: RuleKind,
     /// What the broken implementation does, in one sentence.
     pub says: &'static str,
-    /// Id of a built-in scenario that shows the damage.
+    /// Id of a built-in scenario that shows the violation.
     pub scenario: &'static str,
 }
 
 impl Switch {
-    /// One whose damage is seen at once.
+    /// A switch that breaks a safety rule.
     pub const fn safety(name: &'static str, rule: &'static str, says: &'static str, scenario: &'static str) -> Switch {
         Switch { name, rule, sort: RuleKind::Safety, says, scenario }
     }
 
-    /// One whose damage is seen after settling.
+    /// A switch that breaks a liveness rule.
     pub const fn liveness(
         name: &'static str,
         rule: &'static str,
@@ -125,120 +112,107 @@ impl Switch {
     }
 }
 
-/// What is made of the samples of a series in one stretch of a chart.
+/// How the samples in one time bucket of a chart are aggregated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fold {
-    /// The median, and the value below which 95 of 100 lie.
+    /// Median and 95th percentile.
     Spread,
-    /// Their sum.
     Sum,
-    /// The same of things that several processes tell of, or one again after a restart: `of` names each thing, and the first
-    /// sample of it counts alone.
+    /// Like `Sum`, but counts only the first sample for each id in `of`. For things that several processes report, or
+    /// that are reported again after a restart.
     Once,
-    /// The sum of all values so far, divided by the sum of what they are of.
+    /// The running sum of `value` divided by the running sum of `of`.
     Ratio,
-    /// The same in percent: of all so far.
+    /// Like `Ratio`, as a percentage.
     Percent,
     /// The sum of all values so far.
     Total,
-    /// The same, drawn as a bar beside those of its neighbours.
+    /// Like `Total`, drawn as a bar beside the neighbouring series.
     Bar,
-    /// A level that stays until a sample moves it, from `of` to `value`. Samples of several levels that are held together
-    /// add up.
+    /// A gauge that each sample moves from `of` to `value`. Several gauges in one series add up.
     Level,
-    /// Which part of the stretch the times from `of` to `value` cover, in percent.
+    /// Percentage of the bucket covered by the time intervals from `of` to `value`.
     Cover,
 }
 
-/// Numbers that a lab measures, over time: a line of a chart. Neighbours with the same title share one.
+/// A time series, drawn as one line. Adjacent series with the same title share a chart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Series {
-    /// What the chart shows; without commas.
+    /// Title of the chart. Must not contain commas.
     pub title: &'static str,
-    /// What the line shows, where there are several; without commas.
+    /// Name of the line, if the chart has several. Must not contain commas.
     pub line: &'static str,
     /// Unit of the values: `µs`, `%`, or empty for a count.
     pub unit: &'static str,
-    /// What is made of them.
     pub fold: Fold,
 }
 
 /// A value of a series.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sample {
-    /// Which of the lab's series.
+    /// Index into [`LabSpec::series`].
     pub series: usize,
-    /// The value.
     pub value: u64,
-    /// What it is of, as [`Fold`] says; else 0.
+    /// Its meaning depends on the [`Fold`]; 0 if unused.
     pub of: u64,
 }
 
-/// A moment of a built-in scenario, for those who take it step by step.
+/// One step in the walkthrough of a built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Step {
     /// The scenario's id.
     pub scenario: &'static str,
-    /// When, in microseconds.
     pub at_us: u64,
-    /// What it is called: `(a)`.
+    /// A label such as `(a)`.
     pub name: &'static str,
-    /// One sentence on what is to be seen.
+    /// One-sentence caption.
     pub says: &'static str,
 }
 
-/// Everything that a lab says about itself.
+/// The static description of a lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LabSpec {
-    /// Its id.
     pub id: &'static str,
-    /// Its name for people.
     pub title: &'static str,
-    /// One sentence on what it is.
     pub says: &'static str,
     /// Set-up fields besides `broken`.
     pub setup: &'static [Param],
-    /// Operations.
     pub operations: &'static [Operation],
-    /// Rules that are checked.
     pub rules: &'static [Rule],
     /// Switches of `setup.broken`.
     pub switches: &'static [Switch],
-    /// Scenarios; the first one opens by itself.
+    /// The first one is the default.
     pub scenarios: &'static [Builtin],
-    /// Timers that a person may fire.
+    /// Timers that the user can fire.
     pub timers: &'static [TimerSpec],
-    /// Which clocks stand beside the events at first: those that the lab is about.
+    /// The clocks shown beside events by default.
     pub clocks: ClockLabels,
-    /// A short name for the protocol's own clock, where it is another one than the observer's vector clock.
+    /// Short name of the protocol's own clock, if it differs from the observer's vector clock.
     pub own_clock: Option<&'static str>,
     /// Requests in the HTTP form of the services that the lab models.
     pub http: &'static [HttpForm],
-    /// Whether what was received and is not delivered yet survives a crash: for hold-back time.
+    /// Whether received but undelivered messages survive a crash. Used to compute hold-back time.
     pub buffers_on_disk: bool,
-    /// Moments of scenarios that are told step by step, in their order.
+    /// Walkthrough steps of the scenarios, in order.
     pub steps: &'static [Step],
-    /// Sorts of messages, in the order of their shapes and colours: a mark means the same in every run of the lab.
+    /// Message kinds. Their order assigns shapes and colours, which are thus the same in every run.
     pub sorts: &'static [&'static str],
-    /// Sorts of messages whose first arrival is a moment of a run.
+    /// Message kinds whose first arrival is a key moment of a run.
     pub moments: &'static [&'static str],
     /// What divides a run into phases, if anything does.
     pub phases: Option<Phases>,
-    /// What the lab's table over all that has happened is a table of, in a word or two; empty where it has none.
+    /// Short name of the lab's summary table; empty if it has none.
     pub sheet: &'static str,
-    /// What it measures.
     pub series: &'static [Series],
-    /// The set-up field that says what is looked at, and changes nothing that happens.
+    /// The set-up field that selects what is displayed. It does not affect the run.
     pub shows: Option<&'static str>,
-    /// What it says about loads.
     pub loads: Loads,
-    /// What it says about exercises.
     pub exercises: Exercises,
     pub diagram: DiagramStyle,
 }
 
 impl LabSpec {
-    /// A lab that says nothing yet, for what a lab has no word on: `..LabSpec::EMPTY`.
+    /// Defaults, for use as `..LabSpec::EMPTY`.
     pub const EMPTY: LabSpec = LabSpec {
         id: "",
         title: "",
@@ -265,17 +239,14 @@ impl LabSpec {
         exercises: Exercises::USUAL,
     };
 
-    /// An operation by its name.
     pub fn operation(&self, name: &str) -> Option<&'static Operation> {
         self.operations.iter().find(|o| o.name == name)
     }
 
-    /// A built-in scenario by its id.
     pub fn scenario(&self, id: &str) -> Option<&'static Builtin> {
         self.scenarios.iter().find(|b| b.id == id)
     }
 
-    /// A rule by its name.
     pub fn rule(&self, name: &str) -> Option<&'static Rule> {
         self.rules.iter().find(|r| r.name == name)
     }
