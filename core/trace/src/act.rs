@@ -1,10 +1,10 @@
-//! What a person does to a run: acts as data.
+//! Acts: the user's interventions in a run, as data.
 
 use lightcone_base::ids::{MessageId, NodeId, RecordId};
 use lightcone_base::json::{JsonObject, list, millis_text, quote};
 use lightcone_tables::{Fields, LinkChange, Operation};
 
-/// Longest value in the label of a request, in characters: the whole stands in `data`.
+/// Values in a request's label are truncated to this length. `data` keeps the full value.
 const VALUE_CHARS_MAX: usize = 40;
 
 /// When an act takes place.
@@ -19,127 +19,105 @@ pub enum When {
 /// An act and its time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlannedAct {
-    /// When.
     pub when: When,
-    /// What.
     pub act: Act,
 }
 
-/// Which message is meant.
+/// Identifies the message that an act applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Which {
     /// By its number in the trace.
     Id(MessageId),
-    /// One of its copies, where there are several.
+    /// One copy of a duplicated message.
     Copy(MessageId, u16),
-    /// The n-th message on a link, so that an edited scenario still means the same one.
+    /// The n-th message on a link. More stable than an id when the scenario is edited.
     OnLink {
-        /// Sender.
         from: NodeId,
-        /// Receiver.
         to: NodeId,
         /// Counted from 1.
         n: u32,
     },
 }
 
-/// What is done to a message under way.
+/// A change to a message in transit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Surgery {
-    /// Take it away.
     Drop,
-    /// Let it arrive so much later from now, in microseconds, whatever its fate was.
+    /// Deliver it this many µs from now, even if the link would have lost it.
     DeliverIn(u64),
-    /// Let one more copy of it travel.
+    /// Send an extra copy.
     Duplicate,
 }
 
-/// A request of a process.
+/// A request to a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestAct {
-    /// Who is asked.
     pub node: NodeId,
-    /// What for.
     pub operation: &'static Operation,
-    /// With which arguments.
     pub args: Fields,
 }
 
-/// Requests that are made up as the run goes, reproducibly from the seed.
+/// Requests that are generated from the seed during the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Workload {
-    /// What for.
     pub operation: &'static Operation,
-    /// Who is asked, by turns of chance.
+    /// Each request goes to one of these, chosen at random.
     pub nodes: Vec<NodeId>,
-    /// How many requests.
     pub count: u64,
-    /// Time between two, in microseconds.
+    /// Interval between requests.
     pub every_us: u64,
-    /// Arguments that are the same in each; the others are made up.
+    /// Fixed arguments. The others are generated.
     pub args: Fields,
 }
 
-/// An act.
+/// An intervention in a run: a fault, a repair or a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Act {
     /// A process loses its memory and stops.
     Crash(NodeId),
     /// A crashed process starts from its disk.
     Restart(NodeId),
-    /// A process stops for a while and forgets nothing.
+    /// A process stops but keeps its memory.
     Pause(NodeId),
-    /// A paused process goes on.
+    /// A paused process continues.
     Resume(NodeId),
-    /// The network falls into groups; whoever is in none is in one with the others left out.
+    /// Splits the network into groups. Processes not listed form one more group.
     Partition(Vec<Vec<NodeId>>),
-    /// The network is whole again, and no link is blocked.
+    /// Ends the partition and unblocks all links.
     Heal,
-    /// One link, in one direction, changes.
+    /// Changes one direction of a link.
     Link {
-        /// From.
         from: NodeId,
-        /// To.
         to: NodeId,
-        /// How.
         change: LinkChange,
     },
-    /// All links without settings of their own change.
+    /// Changes the default settings of all links.
     Network(LinkChange),
-    /// Something is done to a message under way.
+    /// Drops, reschedules or duplicates a message in transit.
     Message {
-        /// To which.
         which: Which,
-        /// What.
         surgery: Surgery,
     },
-    /// A timer runs out now.
+    /// Fires a timer now.
     Timeout {
-        /// Whose.
         node: NodeId,
-        /// Which.
         timer: &'static str,
     },
-    /// A running timer runs out so much later from now.
+    /// Reschedules a running timer.
     Timer {
-        /// Whose.
         node: NodeId,
-        /// Which.
         timer: &'static str,
-        /// Microseconds from now.
         due_in_us: u64,
     },
-    /// A process is asked for something.
     Request(RequestAct),
-    /// Requests are made up.
     Workload(Workload),
-    /// Faults end: links heal and lose nothing, everyone restarts and resumes, workloads stop; and when
-    /// nothing moves any more but periodic traffic, liveness rules are checked.
+    /// Ends all faults: heals links, stops message loss and workloads, and restarts or resumes all processes. Liveness
+    /// rules are checked once only periodic traffic remains.
     Settle,
 }
 
 impl Act {
-    /// The JSON form, as a scenario has it.
+    /// The JSON form used in scenarios.
     pub fn json(&self, names: &[String]) -> String {
         let name = |node: &NodeId| quote(&names[usize::from(*node)]);
         let mut o = JsonObject::new();
@@ -197,8 +175,8 @@ impl Act {
         format!("{{{}:{}}}", quote(kind), o.end())
     }
 
-    /// The same act where the processes have other numbers; `None` where one that it names has none any more. Whoever is in
-    /// a group of a partition, or among those who get a workload, is left out instead.
+    /// Maps process ids through `number`; `None` if the act needs a removed process. Partition groups and workloads
+    /// just omit removed processes.
     pub fn renumbered(&self, number: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<Act> {
         let some = |nodes: &[NodeId]| nodes.iter().filter_map(|node| number(*node)).collect::<Vec<NodeId>>();
         Some(match self {
@@ -259,7 +237,7 @@ impl Act {
         self.words_with(names, &|id| id.to_string())
     }
 
-    /// The same, with messages named as whoever shows them names them.
+    /// Like [`Act::words`], with custom names for messages.
     pub fn words_with(&self, names: &[String], message: &dyn Fn(MessageId) -> String) -> String {
         let name = |node: &NodeId| names[usize::from(*node)].as_str();
         match self {
@@ -307,7 +285,7 @@ impl RequestAct {
         write_args(&self.args, self.operation, names, data);
     }
 
-    /// The request in words, long values cut short: for labels.
+    /// The request's label, with long values truncated.
     pub fn words(&self, names: &[String]) -> String {
         let mut args = JsonObject::new();
         self.args.write_short(self.operation.args, names, VALUE_CHARS_MAX, &mut args);

@@ -1,12 +1,12 @@
-//! What happened before what, read from the stamps; and one way by which it did.
+//! The happened-before relation, causal paths and cuts.
 //!
-//! a → b exactly when b's stamp knows a's own event: `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So
-//! each question costs one comparison, and a light cone is one pass over what is visible.
+//! For distinct events, a → b exactly when `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So each query costs one
+//! comparison, and a light cone is one pass over the visible records.
 
 use crate::{Kind, LAYER_LINK, MessageId, NO_NODE, NONE, Record, RecordId, Trace};
 use lightcone_base::clock::Relation;
 
-/// Whether a record has a place in the happened-before order.
+/// Whether a record is an event, that is, advances its process's clock.
 pub fn is_event(record: &Record) -> bool {
     record.kind.ticks()
 }
@@ -49,7 +49,7 @@ pub fn relation(trace: &Trace, a: RecordId, b: RecordId) -> Option<Relation> {
     }
 }
 
-/// The record before this one at the same process that has a place in the order, if there is one.
+/// The last event before record `id` at the same process.
 pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
     let node = trace.record(id).node;
     (0..id).rev().find(|&i| {
@@ -58,8 +58,7 @@ pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
     })
 }
 
-/// One causal path from `a` to `b`, both included, by way of program order and messages; empty where
-/// there is none.
+/// A causal path from `a` to `b` inclusive, along program order and messages. Empty if there is none.
 pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     let start = trace.record(a);
     if start.node == NO_NODE || (a != b && !happened_before(trace, a, b)) {
@@ -70,7 +69,7 @@ pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     while here != a {
         let record = trace.record(here);
         if record.node == start.node {
-            // From here on it is the process's own line.
+            // The rest of the path is program order.
             path.push(a);
             break;
         }
@@ -85,39 +84,38 @@ pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     path
 }
 
-/// How a line over the lanes parts what has happened.
+/// The messages that cross a cut.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cut {
-    /// Messages that run backwards over it, received inside and sent outside, each with its receive.
+    /// Messages received inside the cut but sent outside it, each with its receive record.
     pub backwards: Vec<(MessageId, RecordId)>,
-    /// Messages that are sent inside and have not ended there: the state of the channels.
+    /// Messages sent inside the cut but not yet received or lost: the channel state.
     pub in_flight: Vec<MessageId>,
 }
 
 impl Cut {
-    /// Whether the inside can have been the state of the system: for every receive inside, its send is inside
-    /// (Chandy and Lamport 1985).
+    /// Whether every message received inside the cut was also sent inside it (Chandy and Lamport 1985).
     pub fn is_consistent(&self) -> bool {
         self.backwards.is_empty()
     }
 }
 
-/// What a cut has inside and across. Inside are, of each process, the records before its bound.
+/// Finds the messages that cross the cut made of each process's records before its bound.
 ///
-/// Where a message is lost, it leaves its channel as it would have by being received: at its receiver's line.
+/// A drop counts as happening at the receiver.
 ///
 /// # Panics
-/// When there are not as many bounds as processes.
+/// Unless there is one bound per process.
 pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
     assert_eq!(bounds.len(), trace.width(), "a cut has a bound for each process");
     let mut cut = Cut::default();
     let sent = trace.messages.iter_from(0);
-    // Whether a message is sent inside, and whether it has an end inside or outside.
+    // Per message: sent inside, ended inside, ended outside.
     let mut ends: Vec<(bool, bool, bool)> =
         sent.map(|m| (m.send < bounds[usize::from(m.from)], false, false)).collect();
     for id in 0..trace.len() {
         let record = trace.record(id);
-        // A frame that the link layer loses it sends again: its message is still under way.
+        // The link layer retransmits lost frames, so their messages are still in transit.
         let ends_here = record.kind == Kind::Receive || record.kind == Kind::Drop && record.code & LAYER_LINK == 0;
         if !ends_here || record.message == NONE {
             continue;

@@ -1,4 +1,4 @@
-//! What a record knows beyond its numbers.
+//! Extra data attached to records.
 
 use super::act::Act;
 use super::record::{DropReason, Record};
@@ -7,42 +7,34 @@ use lightcone_base::ids::{MessageId, NONE, NodeId, NoteId, RecordId, TimerId};
 use lightcone_base::log::RunLog;
 use std::sync::Arc;
 
-/// What a record knows beyond its numbers. Of what a protocol says it has the place in the machine's log.
+/// Data that does not fit into a fixed-size [`Record`]. Notes are indices into the machine's log.
 #[derive(Clone, Debug)]
 pub enum Detail {
-    /// The protocol's own words.
     Note(NoteId),
-    /// A timer ran out.
+    /// A timer expired.
     Timer(TimerId, NoteId),
-    /// A request, as it was asked.
     Request(Arc<Act>, NoteId),
-    /// The link layer.
     Link(LinkNote),
     /// An accepted act.
     Act(Arc<Act>),
-    /// An act that made no sense.
+    /// An act that could not be applied.
     Refused(Arc<Refusal>),
-    /// A broken rule.
     Violation(Arc<Violation>),
 }
 
-/// An act that made no sense, and why.
+/// An act that could not be applied, and why.
 #[derive(Debug)]
 pub struct Refusal {
-    /// The act.
     pub act: Arc<Act>,
-    /// One sentence.
     pub reason: String,
 }
 
-/// A broken rule: one sentence, and the records that show it.
+/// A rule violation, with a one-sentence explanation.
 #[derive(Debug, BorshSerialize)]
 pub struct Violation {
-    /// The rule's name.
     pub rule: &'static str,
-    /// The sentence.
     pub explain: String,
-    /// The records, the offending one last.
+    /// The records that show it, the offending one last.
     pub events: Vec<RecordId>,
 }
 
@@ -52,7 +44,7 @@ impl Detail {
         (record.detail != NONE).then(|| details.at(record.detail as usize))
     }
 
-    /// Where the protocol's own words stand, if it said any.
+    /// The protocol's note, if it attached one.
     pub fn note(&self) -> Option<NoteId> {
         match self {
             Detail::Note(note) | Detail::Timer(_, note) | Detail::Request(_, note) => (*note != NONE).then_some(*note),
@@ -61,28 +53,27 @@ impl Detail {
     }
 }
 
-/// Marks a drop as one of the layer's.
+/// Flag in [`Record::code`] for the drop of a link-layer frame.
 pub const LAYER_LINK: u8 = 0x10;
 
-/// What the layer did.
+/// An event of the reliable link layer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum LinkEvent {
     /// A frame was sent again.
     Resent,
-    /// A frame that was handed up before has arrived again.
+    /// A frame that was already delivered arrived again.
     Duplicate,
-    /// A frame has arrived before an earlier one and waits.
+    /// A frame arrived out of order and is buffered.
     Early,
-    /// Everything up to a frame was acknowledged.
+    /// A cumulative acknowledgement was sent.
     Ack,
     /// The acknowledgement has arrived.
     Acked,
 }
 
-/// A record of kind `link` in detail.
+/// Details of a `link` record.
 #[derive(Clone, Copy, Debug, BorshSerialize)]
 pub struct LinkNote {
-    /// What it was.
     pub event: LinkEvent,
     /// The other end.
     pub peer: NodeId,

@@ -1,10 +1,11 @@
-//! What happened, and all that a view may know.
+//! The trace of a run: all the data that views can use.
 //!
-//! A [`Record`] is a fixed handful of numbers; a [`Detail`] is what it knows beyond them; an [`Act`] is what a person did,
-//! as data. [`causality`] reads from the stamps what happened before what, and a [`frame::Frame`] is a moment as plain data.
+//! A [`Record`] is a small fixed-size struct, a [`Detail`] holds its extra data, and an [`Act`] is a user's
+//! intervention. [`causality`] derives happened-before from the stamps, and a [`frame::Frame`] is the state at one
+//! moment.
 //!
-//! Deliberately knows neither how a run is made nor what a protocol is: labels and `data` are rendered from the protocol's
-//! own values by those who have them. Whatever stands above may read a trace; only the engine writes one.
+//! This crate depends on neither the engine nor protocols; higher layers render labels and `data`. Only the engine
+//! writes traces.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod act;

@@ -1,7 +1,6 @@
-//! What happened: records, the messages they speak of, and the outside observer's clocks.
+//! Records, messages and the observer's clocks.
 //!
-//! A record is a fixed handful of numbers. Labels and `data` are rendered from the protocol's own values
-//! when somebody asks. Everything that a view may know is in here or in a [`crate::frame::Frame`].
+//! Records have a fixed size. Labels and `data` are rendered on demand from the protocol's values.
 
 use crate::frame::Band;
 use borsh::BorshSerialize;
@@ -64,7 +63,7 @@ impl Kind {
         self.into_str()
     }
 
-    /// Whether the process's own component rises by one.
+    /// Whether this kind increments the process's own clock component.
     pub const fn ticks(self) -> bool {
         matches!(self, Kind::Local | Kind::Send | Kind::Receive | Kind::Timeout)
     }
@@ -78,11 +77,11 @@ impl Kind {
 pub enum DropReason {
     /// The link lost it.
     Loss,
-    /// It arrived at a cut.
+    /// A partition or a blocked link stopped it.
     Partition,
     /// Its receiver was down.
     Crashed,
-    /// Somebody took it away.
+    /// The user dropped it.
     Act,
 }
 
@@ -93,82 +92,73 @@ impl DropReason {
     }
 }
 
-/// One thing that happened.
+/// One entry of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Record {
-    /// When, in microseconds.
     pub at_us: u64,
     /// The record that led to this one: a receive's send, an effect's input; [`NONE`] if nothing did.
     pub cause: RecordId,
     /// The message of a receive or drop, the first one of a send; else [`NONE`].
     pub message: MessageId,
-    /// Row of what its process had learned of the others; [`NONE`] where the record belongs to the network. With `tick` it is the vector
-    /// stamp: a process learns only from what it receives, so most records share a row.
+    /// The stamp row with the other processes' components; [`NONE`] for network records. Together with `tick` it forms
+    /// the vector stamp. Only receives change these components, so most records share a row.
     pub stamp: u32,
     /// The process's own component of the vector stamp.
     #[borsh(skip)]
     pub tick: u32,
-    /// Lamport stamp.
     pub lamport: u32,
-    /// Where the protocol's or the simulator's details stand; [`NONE`] if there are none.
+    /// Index into the log of details, or [`NONE`].
     #[borsh(skip)]
     pub detail: u32,
-    /// Where it happened; [`NO_NODE`](super::NO_NODE) where it belongs to the network.
+    /// [`NO_NODE`](super::NO_NODE) for network records.
     pub node: NodeId,
-    /// Number of messages of a send; the copy of a receive or drop (1 is the first).
+    /// For a send: the number of messages. For a receive or drop: which copy, counted from 1.
     pub count: u16,
-    /// What kind of thing.
     pub kind: Kind,
-    /// For a drop: why ([`DropReason`] as a number). For a timeout: 1 when a person fired it.
+    /// For a drop: the [`DropReason`], possibly with the `LAYER_LINK` flag. For a timeout: 1 if the user fired it.
     pub code: u8,
 }
 
-/// A message: who sent it to whom, when, and what became of it at first.
+/// The envelope of a message. The machine stores its content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Message {
-    /// Sender.
     pub from: NodeId,
-    /// Receiver.
     pub to: NodeId,
-    /// The record of its sending.
     pub send: RecordId,
-    /// It is the n-th message on its link, counted from 1.
+    /// Sequence number on its link, counted from 1.
     pub n: u32,
-    /// When it left.
     pub sent_us: u64,
-    /// When it would arrive if nobody did anything to it.
+    /// The originally scheduled arrival time.
     pub due_us: u64,
 }
 
-/// From a record on, a process is in another state, as far as its band says.
+/// A change of a process's band.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BandChange {
-    /// The record after which it was seen.
+    /// The record after which the new band applies.
     pub record: RecordId,
-    /// At which process.
     pub node: NodeId,
-    /// What there is to say now, if there is anything.
+    /// `None` if the process no longer has a band.
     pub band: Option<Band>,
 }
 
 /// The part of a history that does not depend on the protocol.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {
-    /// All records, in order of happening.
+    /// In chronological order.
     pub records: RunLog<Record>,
     /// All messages, in order of sending.
     pub messages: RunLog<Message>,
     /// All changes of the processes' bands, in order.
     pub bands: RunLog<BandChange>,
     stamps: RunLog<u32>,
-    /// Number of stamp rows: kept, because dividing for it at every record is felt.
+    /// Number of stamp rows, cached to avoid a division per record.
     rows: u32,
     width: usize,
     revision: u32,
 }
 
 impl Trace {
-    /// An empty trace of so many processes.
     pub fn new(processes: usize) -> Trace {
         Trace { width: processes, ..Trace::default() }
     }
@@ -184,41 +174,33 @@ impl Trace {
         self.records.len() as u32
     }
 
-    /// True when nothing has happened.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
 
-    /// When the last record was made, in microseconds; 0 where there is none.
+    /// Time of the last record; 0 if the trace is empty.
     pub fn last_us(&self) -> u64 {
         self.len().checked_sub(1).map_or(0, |last| self.record(last).at_us)
     }
 
-    /// A record.
-    ///
-    /// # Panics
-    /// When there is none with this id.
+    /// Looks up a record. Panics if it does not exist or was discarded.
     #[inline]
     pub fn record(&self, id: RecordId) -> &Record {
         self.records.at(id as usize)
     }
 
-    /// A message.
-    ///
-    /// # Panics
-    /// When there is none with this id.
+    /// Looks up a message. Panics if it does not exist or was discarded.
     #[inline]
     pub fn message(&self, id: MessageId) -> &Message {
         self.messages.at(id as usize)
     }
 
-    /// Number of messages.
     #[inline]
     pub fn message_count(&self) -> u32 {
         self.messages.len() as u32
     }
 
-    /// One component of a record's vector stamp; 0 where the record has none.
+    /// One component of a record's vector stamp; 0 if the record has none.
     #[inline]
     pub fn component(&self, record: &Record, process: usize) -> u32 {
         match record.stamp {
@@ -233,7 +215,6 @@ impl Trace {
         (record.stamp != NONE).then(|| (0..self.width).map(|process| self.component(record, process)).collect())
     }
 
-    /// Number of stamp rows.
     #[inline]
     pub fn stamp_rows(&self) -> u32 {
         self.rows
@@ -245,14 +226,14 @@ impl Trace {
         self.rows += 1;
     }
 
-    /// Raises each component of a clock to that of a record's stamp.
+    /// Merges a record's vector stamp into `clock`.
     pub fn merge_stamp(&self, record: &Record, clock: &mut [u32]) {
         let start = record.stamp as usize * self.width;
         let run = self.stamps.run(start, self.width);
         if run.len() == clock.len() {
             lightcone_base::clock::merge(clock, run);
         } else {
-            // It goes on in the next block, or is one of the few that are left of one that was let go.
+            // The row spans two blocks, or was kept from a discarded block.
             for (process, mine) in clock.iter_mut().enumerate() {
                 *mine = (*mine).max(*self.stamps.at(start + process));
             }
@@ -261,7 +242,7 @@ impl Trace {
         *sender = (*sender).max(record.tick);
     }
 
-    /// How often the end of this trace was cut off: what was learned from it before holds no more.
+    /// Number of truncations so far. Data derived from an earlier revision is stale.
     pub fn revision(&self) -> u32 {
         self.revision
     }
@@ -274,13 +255,13 @@ impl Trace {
         self.rows = self.rows.min(stamps);
     }
 
-    /// The first record from which on all are there: before it only those that are still needed.
+    /// The first record after the discarded prefix.
     pub fn first(&self) -> RecordId {
         self.records.first() as RecordId
     }
 
-    /// Lets go of what was before a moment, given as the numbers of records, messages, stamps and changes of bands that there were, but for
-    /// these records with their stamps, these messages and these rows of stamps.
+    /// Discards the start of the trace, except for `records` with their stamps, `messages` and the stamp `rows`.
+    /// `before` counts the records, messages, stamp rows and band changes up to the cut-off.
     pub fn discard_before(
         &mut self,
         before: [u32; 4],
@@ -309,7 +290,7 @@ impl Trace {
         self.records.partition_point(|r| r.at_us <= at_us) as u32
     }
 
-    /// Bytes of a record with its stamp, without its message: what the memory of a run grows by.
+    /// Memory per record, including a stamp row but no message.
     pub const fn bytes_a_record(processes: usize) -> usize {
         size_of::<Record>() + 4 * processes
     }

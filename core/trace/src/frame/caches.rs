@@ -1,11 +1,11 @@
-//! The parts of a panel that shows caches on a bus: plain data, and each part has the words for what it is.
+//! Data for the panel that shows caches on a bus.
 
 use super::Cell;
 use lightcone_base::json::millis_text;
 use lightcone_coherence::State;
 use serde::Serialize;
 
-/// The colour of a state of a line, 0 to 6.
+/// Palette index (0 to 6) of a cache line state.
 pub const fn state_tone(state: State) -> u8 {
     match state {
         State::I => 6,
@@ -17,146 +17,124 @@ pub const fn state_tone(state: State) -> u8 {
     }
 }
 
-/// A place of a cache.
+/// One way of a cache set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CachePlace {
-    /// The line in it, also one that has become invalid; empty where there was never one.
+    /// The line stored here, even if invalid. Empty if the way was never used.
     pub line: String,
-    /// The line's whole name, by which it is chosen.
+    /// The line's full name, used to select it.
     pub key: String,
-    /// Whether it is the line that was chosen to be looked at.
     pub chosen: bool,
     /// The letter of its state.
     pub state: String,
-    /// Which of the palette's colours the state has, 0 to 6.
+    /// Palette index of the state, 0 to 6.
     pub tone: u8,
-    /// What is in the line.
     pub value: String,
     /// Whether it is newer than memory.
     pub dirty: bool,
-    /// How many lines of the set were used after it: 0 is the latest, the highest goes first.
+    /// LRU rank in the set: 0 is the most recently used, the highest is evicted first.
     pub rank: u16,
     /// What the line waits for, such as `S→M, BusUpgr`.
     pub waits: Option<String>,
-    /// That the line came back for the sake of a word that nobody else had written, in a few words: `false sharing: C1
-    /// writes 0x1000, C2 wrote 0x1008`.
+    /// Set if the line was refetched due to false sharing: `false sharing: C1 writes 0x1000, C2 wrote 0x1008`.
     pub shared_falsely: Option<String>,
 }
 
-/// A set of a cache.
+/// A cache set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CacheSet {
-    /// Its number.
     pub number: u32,
-    /// Its places.
     pub places: Vec<CachePlace>,
 }
 
-/// A cache.
+/// The displayed state of a cache.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CachePicture {
-    /// Its name.
     pub name: String,
-    /// Whether it runs.
     pub up: bool,
     /// The sets that have been used, at least one.
     pub sets: Vec<CacheSet>,
-    /// How many sets it has.
+    /// Number of sets, including unused ones.
     pub sets_in_all: u32,
     /// What the cache waits for, such as `BusRd user_1`.
     pub waits: Option<String>,
-    /// Accesses of its processor that wait, the next one first.
+    /// The processor's pending accesses, oldest first.
     pub queue: Vec<String>,
 }
 
 /// A line of memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct MemoryLine {
-    /// The line.
     pub line: String,
-    /// Its whole name, by which it is chosen.
+    /// The line's full name, used to select it.
     pub key: String,
-    /// Whether it is the line that was chosen to be looked at.
     pub chosen: bool,
-    /// What memory has of it.
     pub value: String,
-    /// The cache that has something newer.
+    /// The cache that holds a newer value.
     pub newer: Option<String>,
 }
 
-/// A row of a table of things of which one can be chosen to be looked at.
+/// A selectable table row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ThingRow {
-    /// Its head.
     pub name: String,
-    /// The whole name, by which it is chosen.
+    /// The full name, used to select the row.
     pub key: String,
-    /// Whether it is the one that was chosen.
     pub chosen: bool,
-    /// Its cells.
     pub cells: Vec<Cell>,
 }
 
-/// A transaction on the bus.
+/// The bus transaction in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct BusTurn {
-    /// Its number.
     pub txn: u32,
-    /// What it is, such as `BusRd`.
+    /// The transaction type, such as `BusRd`.
     pub what: String,
-    /// Of which line.
     pub line: String,
-    /// Who asked for it.
     pub by: String,
-    /// How far it is, in a few words.
+    /// Its progress, in a few words.
     pub phase: String,
-    /// What each cache that was asked has answered: nothing while the bus waits for it.
+    /// Each snooping cache and its response; `None` while pending.
     pub answers: Vec<(String, Option<String>)>,
 }
 
 /// A request that waits for the bus.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct BusRequest {
-    /// Who asks.
     pub by: String,
-    /// For what, such as `BusRdX`.
+    /// The transaction type, such as `BusRdX`.
     pub what: String,
-    /// Of which line.
     pub line: String,
 }
 
-/// A transaction that took place.
+/// A completed bus transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct BusPast {
-    /// Its number.
     pub txn: u32,
-    /// What it was, such as `BusRd`.
+    /// The transaction type, such as `BusRd`.
     pub what: String,
-    /// Of which line.
     pub line: String,
-    /// Who asked for it.
     pub by: String,
     /// Where the data came from and went to, in a few words.
     pub data: String,
-    /// When it took place, in microseconds.
     pub at_us: u64,
 }
 
-/// A bus.
+/// The displayed state of the bus.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct BusPicture {
-    /// What it is doing.
+    /// `None` while the bus is idle.
     pub now: Option<BusTurn>,
-    /// Who waits, first come first.
+    /// Oldest first.
     pub queue: Vec<BusRequest>,
-    /// What took place last, the newest first.
+    /// Recent transactions, newest first.
     pub log: Vec<BusPast>,
 }
 
-/// What a panel of caches has as a table: heads of the columns, and rows with their heads.
+/// Column headers, and rows with their headers.
 pub type PlainTable = (Vec<&'static str>, Vec<(String, Vec<String>)>);
 
-/// The same in words, for a table: a row for each place that is in use, for the bus, and for each line of memory.
+/// The caches panel as a text table, with rows for the used ways, the bus and the memory lines.
 pub fn as_table(caches: &[CachePicture], memory: &[MemoryLine], bus: &BusPicture) -> PlainTable {
     let mut rows = Vec::new();
     for cache in caches {
