@@ -1,7 +1,7 @@
-//! Rules, watched from outside.
+//! Runtime checks of a lab's rules.
 //!
-//! A check sees every record as it is written and keeps what it needs of the past to itself. It may look
-//! into disks and memories as nobody in the system can; it never changes anything.
+//! A check sees every record as it is written and keeps its own state. Unlike a process, it can read every disk and
+//! memory. It never affects the run.
 
 use crate::{Context, Protocol, Seen};
 use dyn_clone::DynClone;
@@ -17,48 +17,44 @@ pub struct Broken {
     pub events: Vec<RecordId>,
 }
 
-/// What a check may look at.
+/// The data available to a check.
 #[derive(Debug)]
 pub struct Watch<'a, P: Protocol> {
-    /// Settings and names.
     pub ctx: &'a Context<P>,
     /// Everything so far, the new record included.
     pub history: Past<'a, P>,
 }
 
-/// What has happened, with the protocol's own values.
+/// The trace together with the protocol's typed messages and notes.
 #[derive(Clone, Copy, Debug)]
 pub struct Past<'a, P: Protocol> {
-    /// The records.
     pub trace: &'a Trace,
-    /// What each message says.
+    /// Message contents, indexed by id.
     pub messages: &'a RunLog<P::Message>,
     pub(crate) details: &'a RunLog<Detail>,
     pub(crate) notes: &'a RunLog<P::Note>,
 }
 
 impl<'a, P: Protocol> Past<'a, P> {
-    /// What the protocol said about a record.
+    /// The note attached to a record.
     pub fn note(&self, record: &Record) -> Option<&'a P::Note> {
         Some(self.notes.at(Detail::of(self.details, record)?.note()? as usize))
     }
 }
 
-/// What watches one rule. It can be copied, for snapshots.
+/// Checks one rule. Cloned with every snapshot.
 pub trait Check<P: Protocol>: DynClone {
-    /// Looks at a record that was just written. What is judged in the end alone does without.
+    /// Called for each new record. Pure liveness checks can omit it.
     fn observe(&mut self, _watch: &Watch<'_, P>, _id: RecordId, _record: &Record) -> Option<Broken> {
         None
     }
 
-    /// Looks at the system after it has settled: faults have ended, and nothing moves but periodic traffic.
-    /// For liveness rules (`stuck`, convergence).
+    /// Checks liveness (`stuck`, convergence) once faults have ended and only periodic traffic remains.
     fn settled(&mut self, _watch: &Watch<'_, P>, _seen: &[Seen<'_, P>]) -> Option<Broken> {
         None
     }
 
-    /// What it has counted so far, for the run's metrics: what nobody in the system could count, such as two who both
-    /// believe to be alone.
+    /// Metrics that only a global observer can count, such as two clients holding the same lock.
     fn counts(&self) -> Vec<(&'static str, u64)> {
         Vec::new()
     }
@@ -66,7 +62,7 @@ pub trait Check<P: Protocol>: DynClone {
 
 dyn_clone::clone_trait_object!(<P: Protocol> Check<P>);
 
-/// A rule and what watches it.
+/// A rule and its check.
 #[derive(Clone)]
 pub struct Guard<P: Protocol> {
     /// The rule's name, as in the lab's table.
@@ -75,7 +71,7 @@ pub struct Guard<P: Protocol> {
 }
 
 impl<P: Protocol> Guard<P> {
-    /// Lets a check watch over a rule of the lab's table.
+    /// Pairs a check with a rule from the lab's table.
     pub fn of(rule: &'static str, check: impl Check<P> + 'static) -> Guard<P> {
         Guard { rule, check: Box::new(check) }
     }

@@ -1,15 +1,14 @@
-//! What goes into a step and what comes out of it.
+//! The inputs and effects of a step.
 
 use super::Protocol;
 use lightcone_trace::{Kind, NodeId, RecordId};
 use std::collections::VecDeque;
 
-/// A crash that the watcher is told of.
+/// A notification for the crash detector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Crash {
-    /// Who is down.
     pub node: NodeId,
-    /// Whether it has just happened; else the watcher itself starts and finds it so.
+    /// False if the process was already down when the detector started.
     pub just_now: bool,
 }
 
@@ -17,19 +16,13 @@ pub struct Crash {
 #[derive(Debug)]
 pub enum Input<'a, P: Protocol> {
     /// A message arrived.
-    Message {
-        /// Who sent it.
-        from: NodeId,
-        /// What it says.
-        message: &'a P::Message,
-    },
-    /// A timer that it armed ran out.
+    Message { from: NodeId, message: &'a P::Message },
+    /// A timer expired.
     Timeout(P::Timer),
-    /// Somebody asks for something.
+    /// A request from the user or a workload.
     Request {
-        /// Name it in the reply.
+        /// Pass this to [`Out::reply`].
         id: RecordId,
-        /// What is asked for.
         request: &'a P::Request,
     },
 }
@@ -42,35 +35,27 @@ pub struct Effect<P: Protocol> {
     pub write: Option<P::Write>,
 }
 
-/// What an effect does. For the protocol with its own messages and timers; for the simulator, which knows
-/// neither, without the message and with the number of the timer.
+/// The action of an effect. Protocols use their own message and timer types; the simulator uses `()` and timer ids.
 #[derive(Clone, Copy, Debug)]
 pub enum What<M, T> {
-    /// A message leaves.
     Send {
-        /// Who is to get it.
         to: NodeId,
-        /// What it says.
         message: M,
     },
-    /// Something is shown, as a record of this kind.
+    /// Writes a record of this kind.
     Record(Kind),
-    /// The request of this record is answered.
+    /// Answers the request with this record id.
     Reply(RecordId),
-    /// A timer is armed, its length drawn from a range in microseconds.
+    /// Arms a timer with a random duration from the range.
     Arm {
-        /// Which.
         timer: T,
-        /// Shortest.
         min_us: u64,
-        /// Longest.
         max_us: u64,
     },
-    /// A timer is disarmed.
     Disarm(T),
 }
 
-/// Collects the effects of a step, in the order in which they are to take place.
+/// Collects the effects of a step, in execution order.
 #[derive(Clone, Debug)]
 pub struct Out<P: Protocol> {
     /// Public for tests that call a protocol without the simulator. Protocols use the methods.
@@ -106,57 +91,56 @@ impl<P: Protocol> Out<P> {
         self.input_write = write;
     }
 
-    /// Sends a message. Sends that follow each other directly are one event, whoever gets them.
+    /// Sends a message. Consecutive sends form one event, even to different receivers.
     pub fn send(&mut self, to: NodeId, message: P::Message) {
         self.push(What::Send { to, message }, None, None);
     }
 
-    /// Sends a message with a note for its record and a write in the same instant.
+    /// Sends a message with a note, atomically with an optional disk write.
     pub fn send_noting(&mut self, to: NodeId, message: P::Message, note: P::Note, write: Option<P::Write>) {
         self.push(What::Send { to, message }, Some(note), write);
     }
 
-    /// Sends a message and writes in the same instant, and has nothing more to say about it.
+    /// Sends a message atomically with a disk write.
     pub fn send_writing(&mut self, to: NodeId, message: P::Message, write: P::Write) {
         self.push(What::Send { to, message }, None, Some(write));
     }
 
-    /// Does something that concerns nobody else.
+    /// Records a local event.
     pub fn local(&mut self, note: P::Note, write: Option<P::Write>) {
         self.push(What::Record(Kind::Local), Some(note), write);
     }
 
-    /// Hands something up to the application.
+    /// Records a delivery to the application.
     pub fn deliver(&mut self, note: P::Note, write: Option<P::Write>) {
         self.push(What::Record(Kind::Deliver), Some(note), write);
     }
 
-    /// Shows a change of state that matters.
+    /// Records a notable state change.
     pub fn state(&mut self, note: P::Note) {
         self.push(What::Record(Kind::State), Some(note), None);
     }
 
-    /// Shows a change of state that matters, and writes in the same instant.
+    /// Records a notable state change atomically with a disk write.
     pub fn state_writing(&mut self, note: P::Note, write: P::Write) {
         self.push(What::Record(Kind::State), Some(note), Some(write));
     }
 
-    /// Writes to disk, before anything that is asked for later in this step.
+    /// Writes to disk before any later effect of this step.
     pub fn persist(&mut self, note: P::Note, write: P::Write) {
         self.push(What::Record(Kind::Persist), Some(note), Some(write));
     }
 
-    /// Answers a request. Its record has the request's id and operation in `data`; the note need not.
+    /// Answers a request. The request's id and operation are added to `data` automatically.
     pub fn reply(&mut self, request: RecordId, note: P::Note) {
         self.push(What::Reply(request), Some(note), None);
     }
 
-    /// Arms a timer, anew if it is armed already; the simulator draws its length from the range.
+    /// Starts or restarts a timer. The simulator draws its duration from the range.
     pub fn arm(&mut self, timer: P::Timer, min_us: u64, max_us: u64) {
         self.push(What::Arm { timer, min_us, max_us }, None, None);
     }
 
-    /// Disarms a timer.
     pub fn disarm(&mut self, timer: P::Timer) {
         self.push(What::Disarm(timer), None, None);
     }

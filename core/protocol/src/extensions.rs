@@ -15,7 +15,7 @@ pub struct Extensions<P: Protocol> {
     pub initial_values: fn(&P::Setup) -> Vec<(Rc<str>, String)>,
     /// Adjusts the observer's stamp of an event if the lab's clocks do not start at zero.
     pub offset_stamp: fn(&Context<P>, NodeId, Vec<u32>) -> Vec<u32>,
-    /// Whether a timeout counts as progress while a run settles. By default, all timers do that are not periodic.
+    /// Whether a timeout counts as progress while a run settles. By default, true for non-periodic timers.
     pub is_progress: fn(P::Timer) -> bool,
     /// A message's part in an election, so that the diagram can draw the votes.
     pub ballot: fn(&P::Message) -> Option<Ballot>,
@@ -42,6 +42,6 @@ pub struct CrashDetector<P: Protocol> {
     pub node: fn(&P::Setup) -> NodeId,
     /// Called at each crash, and when the detector starts, for each process that is down.
     pub on_crash: fn(&Context<P>, &P::Durable, Crash, &mut Out<P>),
-    /// What a crash destroys, recorded as `state` records after it. Also gets the notes of the effects that it cancelled.
+    /// Describes the state lost in a crash, as `state` records after it. Also gets the notes of cancelled effects.
     pub lost_state: fn(&P::State, &[&P::Note]) -> Vec<P::Note>,
 }

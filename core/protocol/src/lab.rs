@@ -1,4 +1,4 @@
-//! A lab: a protocol with its story, whatever their types.
+//! The type-erased interface of a lab.
 
 use super::machine::Machine;
 use super::typed::Typed;
@@ -10,12 +10,12 @@ use lightcone_tables::{LabSpec, Setup, Values};
 use std::fmt;
 use std::marker::PhantomData;
 
-/// A setting or an argument that does not fit. A name with a sentence becomes one.
+/// An invalid setting or argument. Converts from a (name, message) pair.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Misfit {
     /// Name of the setting or the argument.
     pub name: &'static str,
-    /// The way to what is wrong inside of it, such as `.counter` or `[2]`; empty where it is wrong as a whole.
+    /// JSON path of the faulty part, such as `.counter` or `[2]`. Empty for the whole value.
     pub path: String,
     /// What is wrong, in a sentence.
     pub what: String,
@@ -34,36 +34,31 @@ impl fmt::Display for Misfit {
 }
 
 impl Misfit {
-    /// One that is wrong as a whole.
+    /// An error about the whole value.
     pub fn new(name: &'static str, what: impl Into<String>) -> Misfit {
         Misfit { name, path: String::new(), what: what.into() }
     }
 
-    /// What is wrong inside a setting or an argument that is JSON of its own.
+    /// An error inside a JSON-valued setting or argument.
     pub fn inside(name: &'static str, error: InputError) -> Misfit {
         let path = error.path.trim_start_matches('$');
         let dot = if path.is_empty() || path.starts_with(['.', '[']) { "" } else { "." };
         Misfit { name, path: format!("{dot}{path}"), what: error.what }
     }
 
-    /// The same as an error of the document in which the setting or the argument stands.
+    /// Converts to an input error. `place` is the JSON path of the enclosing object.
     pub fn at(self, place: &str) -> InputError {
         InputError::new(format!("{place}.{}{}", self.name, self.path), self.what)
     }
 }
 
-/// A lab, as everything above the protocols sees it.
+/// A protocol and its story, with their types erased.
 pub trait Lab: Sync {
-    /// Its tables.
     fn spec(&self) -> &'static LabSpec;
 
-    /// The protocol under some settings, before anything has happened.
-    ///
-    /// # Errors
-    /// The setting that does not fit to the others.
+    /// Creates the machine for a new run. Fails if the settings conflict.
     fn machine(&self, setup: &Setup) -> Result<Box<dyn Machine>, Misfit>;
 
-    /// What it can do besides running.
     fn capabilities(&self) -> &Capabilities;
 }
 
@@ -75,31 +70,28 @@ impl PartialEq for dyn Lab {
 
 impl Eq for dyn Lab {}
 
-/// Makes a scenario, as JSON, in which the first accesses of a memory trace happen one after the other, or says why there
-/// can be none.
+/// Builds a JSON scenario that performs the first accesses of a memory trace one at a time.
 pub type FromMemoryTrace = fn(&Accesses, Shape) -> Result<String, String>;
 
-/// Makes a scenario, as JSON, in which the first events and messages of a log happen in the same order, or says why there can
-/// be none.
+/// Builds a JSON scenario that replays the first events and messages of a log in order.
 pub type FromLog = fn(&Execution) -> Result<String, String>;
 
-/// What some labs can do and others cannot. A lab registers it where it is put into the list of labs.
+/// Optional features of a lab, set with [`LabFor::with`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Capabilities {
     /// Memory traces can be run through its caches.
     pub memory_trace: Option<FromMemoryTrace>,
-    /// What its clients ask for and hear makes a history that can be judged.
+    /// Its clients' requests and replies form a history that can be checked for consistency.
     pub history: bool,
     /// Logs of other programs can be replayed in it.
     pub log: Option<FromLog>,
 }
 
 impl Capabilities {
-    /// Nothing besides.
     pub const NONE: Capabilities = Capabilities { memory_trace: None, history: false, log: None };
 }
 
-/// The lab of a protocol: put one into the list of labs.
+/// Implements [`Lab`] for protocol `P`, for the list of labs.
 pub struct LabFor<P> {
     capabilities: Capabilities,
     /// A pointer, so that the protocol is compiled in the crate that defines the lab and not in the one that lists it.
@@ -108,10 +100,10 @@ pub struct LabFor<P> {
 }
 
 impl<P: Story> LabFor<P> {
-    /// The lab, with nothing besides its protocol.
+    /// A lab without optional capabilities.
     pub const NEW: LabFor<P> = LabFor::with(Capabilities::NONE);
 
-    /// The lab, with something that it can do besides.
+    /// A lab with the given capabilities.
     pub const fn with(capabilities: Capabilities) -> LabFor<P> {
         LabFor { capabilities, machine: machine::<P>, protocol: PhantomData }
     }
@@ -123,7 +115,7 @@ fn machine<P: Story>(setup: &Setup) -> Result<Box<dyn Machine>, Misfit> {
     Ok(Box::new(Typed::<P>::new(context(setup)?)))
 }
 
-/// What all parts of a lab look at under some settings.
+/// Validates the settings and builds the lab's [`Context`].
 pub fn context<P: Story>(setup: &Setup) -> Result<Context<P>, Misfit> {
     let setup = P::setup(Values::of(P::spec().setup, &setup.fields), &setup.broken)?;
     let processes = P::processes(&setup);

@@ -1,19 +1,15 @@
-//! What a protocol is.
+//! The interface that protocols implement.
 //!
-//! A protocol is a state machine. Messages, timeouts and requests go in; effects come out as values. It
-//! owns no thread, clock, disk, socket or random number: a timer is asked for by a range, and the only time
-//! it knows is the virtual time handed in with its input.
+//! A protocol is a state machine. Messages, timeouts and requests go in; effects come out as values. It has no access
+//! to threads, clocks, disks, sockets or random numbers: it requests a timer with a range of durations, and gets the
+//! virtual time with each input.
 //!
-//! What survives a crash is a type of its own, [`Protocol::Durable`], and changes only through
-//! [`Protocol::Write`]s. A write takes place together with the record of the effect that carries it, or, by
-//! [`Out::with_input`], together with the record of the input. So there is no instant at which a crash could
-//! fall between an event and the note that a process keeps of it, unless the protocol leaves one on purpose.
+//! State that survives a crash has its own type, [`Protocol::Durable`], and changes only through [`Protocol::Write`]s.
+//! A write is atomic with the record of its effect or, with [`Out::with_input`], of the input. So a crash cannot
+//! separate an event from its write unless the protocol leaves a gap on purpose.
 //!
-//! [`Protocol`] is the mechanics: what a process does. [`Story`] is what is said about it (words, views, checks), and all of
-//! it has defaults. [`Lab`] is both together, whatever their types: what the registry holds. A [`Check`] watches from outside.
-//! [`machine`] is the protocol as the engine runs it, and `typed` the one place that knows both.
-//!
-//! Deliberately knows no network, clock, disk, randomness, run or screen.
+//! [`Protocol`] defines behaviour. [`Story`] adds optional labels, views and [`Check`]s. [`Lab`] combines the two for
+//! the registry, with their types erased. [`machine`] is the interface that the engine uses; `typed` implements it.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod check;
@@ -43,45 +39,38 @@ use std::fmt::Debug;
 /// A process of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProcessInfo {
-    /// Its name.
     pub name: String,
     /// Its role, as the lab's operations name it.
     pub role: &'static str,
 }
 
-/// What every part of a lab may look at and nobody changes.
+/// The read-only settings and process list of a run.
 #[derive(Clone, Debug)]
 pub struct Context<P: Protocol> {
-    /// The lab's settings.
     pub setup: P::Setup,
-    /// Names of the processes.
     pub names: Vec<String>,
-    /// Roles of the processes.
     pub roles: Vec<&'static str>,
 }
 
 impl<P: Protocol> Context<P> {
-    /// The name of a process.
     pub fn name(&self, node: NodeId) -> &str {
         &self.names[usize::from(node)]
     }
 
-    /// Number of processes.
     pub fn processes(&self) -> usize {
         self.names.len()
     }
 }
 
-/// A process as a lab's panels see it.
+/// A read-only view of a process, for panels and checks.
 #[derive(Debug)]
 pub struct Seen<'a, P: Protocol> {
-    /// What it holds in memory; `None` while it is down.
+    /// `None` while the process is down.
     pub state: Option<&'a P::State>,
-    /// What is on its disk.
     pub durable: &'a P::Durable,
 }
 
-/// How a protocol works: the processes of a run, what each does with what reaches it, and what survives a crash.
+/// The behaviour of a protocol: its processes, how they handle inputs, and what survives a crash.
 pub trait Protocol: Copy + Debug + 'static {
     /// The lab's settings, from a scenario's `setup`.
     type Setup: Clone + Debug;
@@ -89,39 +78,33 @@ pub trait Protocol: Copy + Debug + 'static {
     type State: Clone + Debug;
     /// What a process holds on disk.
     type Durable: Clone + Debug;
-    /// A change of what is on disk.
+    /// An update to the durable state.
     type Write: Clone + Debug;
-    /// What travels. Its canonical form, as that of a note, goes into the hash of the trace.
+    /// A message between processes. The Borsh encoding of messages and notes goes into the trace hash.
     type Message: Clone + Debug + BorshSerialize;
-    /// Names of timers; a protocol without any says [`Infallible`](std::convert::Infallible).
+    /// Identifies a timer. Use [`Infallible`](std::convert::Infallible) if there are none.
     type Timer: Copy + Eq + Debug;
-    /// What a person or a workload asks of a process.
+    /// A request from the user or a workload.
     type Request: Clone + Debug;
-    /// What the protocol says about an event: the `data` of its record.
+    /// An annotation of an event, rendered as its record's `data`.
     type Note: Clone + Debug + BorshSerialize;
 
     /// The lab's tables.
     fn spec() -> &'static LabSpec;
 
-    /// The settings from checked fields; `broken` holds names of the lab's switches.
-    ///
-    /// # Errors
-    /// The name of a field and a sentence, where fields that are fine alone do not fit together.
+    /// Builds the settings from validated fields and the active switches in `broken`. Fails if fields conflict.
     fn setup(given: Values<'_>, broken: &[&'static str]) -> Result<Self::Setup, Misfit>;
 
     /// The processes of a run.
     fn processes(setup: &Self::Setup) -> Vec<ProcessInfo>;
 
-    /// A request from checked arguments.
-    ///
-    /// # Errors
-    /// The name of an argument and a sentence.
+    /// Builds a request from arguments that were validated against the lab's table.
     fn request(ctx: &Context<Self>, node: NodeId, operation: &str, args: Values<'_>) -> Result<Self::Request, Misfit>;
 
-    /// What a fresh disk holds.
+    /// The initial contents of a process's disk.
     fn format(ctx: &Context<Self>, me: NodeId) -> Self::Durable;
 
-    /// Makes a change on disk.
+    /// Applies a write to the disk.
     fn write(durable: &mut Self::Durable, write: Self::Write);
 
     /// Starts a process, for the first time or after a crash, from what is on its disk.
@@ -137,21 +120,21 @@ pub trait Protocol: Copy + Debug + 'static {
         out: &mut Out<Self>,
     );
 
-    /// Name of a timer, for the trace and for acts that fire it; one alone needs none of its own.
+    /// A timer's name in traces and acts. The default is enough for a protocol with one timer.
     fn timer_name(_timer: Self::Timer) -> &'static str {
         "timer"
     }
 
-    /// Whether a timer only keeps periodic traffic going, which goes on for ever and means no progress.
+    /// Whether a timer only drives periodic traffic, which never ends and does not count as progress.
     fn is_periodic(_timer: Self::Timer) -> bool {
         false
     }
 
-    /// Whether messages travel over the reliable FIFO link layer instead of the plain links.
+    /// Whether messages use the reliable FIFO link layer instead of plain links.
     ///
-    /// The layer numbers frames, acknowledges them, sends them again, drops duplicates and hands messages up
-    /// in the order in which they were sent. What is not acknowledged yet, and what was handed up, is on disk.
-    /// A hand-up is the protocol's `receive`; the layer's own frames are records of kind `link`.
+    /// The layer numbers, acknowledges and retransmits frames, drops duplicates and delivers in order. Unacknowledged
+    /// frames and the delivery position survive crashes. A delivery is the protocol's `receive`; the layer's own events
+    /// are `link` records.
     fn reliable_links(_setup: &Self::Setup) -> bool {
         false
     }

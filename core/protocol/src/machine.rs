@@ -1,11 +1,10 @@
-//! A protocol as the simulator runs it, whatever its types.
+//! The type-erased interface between the simulator and a protocol.
 //!
-//! The simulator handles numbers: processes, records, messages, notes, timers. Every value of a type that a
-//! protocol brings along stays behind the two traits of this page, so the engine is there once, however many
-//! labs there are. The one implementation of both is `protocol/typed.rs`.
+//! The simulator handles only ids. Protocol-specific values stay behind this module's two traits, so the engine is
+//! compiled once for all labs. `typed.rs` implements both.
 //!
-//! A [`Machine`] belongs to a run and only grows: settings, and all messages and notes so far. An
-//! [`Interior`] belongs to a moment of the run and is copied with it: memories, disks, steps half done.
+//! A [`Machine`] holds a run's settings and its append-only logs of messages and notes. An [`Interior`] holds the state
+//! at one moment (memories, disks, pending effects) and is cloned with each snapshot.
 
 use super::{Broken, Crash, Misfit, Outlook, Situation, What};
 use dyn_clone::DynClone;
@@ -23,104 +22,88 @@ use std::rc::Rc;
 /// A request in the protocol's own type.
 pub type Request = Rc<dyn Any>;
 
-/// What a process takes in.
+/// The input of a step.
 #[derive(Debug)]
 pub enum Input<'a> {
-    /// A message.
     Message {
-        /// Who sent it.
         from: NodeId,
-        /// Its number.
         message: MessageId,
     },
-    /// A timer ran out.
+    /// A timer expired.
     Timeout(TimerId),
     /// Another process is down.
     Crash(Crash),
-    /// Somebody asks for something.
+    /// A request from the user or a workload.
     Request {
         /// The record of the request.
         id: RecordId,
-        /// What is asked for.
         request: &'a Request,
     },
 }
 
-/// What is left of a step.
+/// The kind of a step's next pending effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Left {
-    /// Nothing: the process is ready for the next input.
+    /// The step is complete and the process is ready for the next input.
     Nothing,
-    /// First of all a message to send.
     Send,
-    /// First of all some other effect.
     Other,
 }
 
-/// What came of a part of a step.
+/// The result of handling an input or applying an effect.
 #[derive(Clone, Copy, Debug)]
 pub struct Outcome {
-    /// What the protocol says about it.
     pub note: NoteId,
-    /// What is left of the step.
     pub left: Left,
 }
 
-/// A broken rule: at which record it was seen, its name, and what there is to say.
+/// A violation: the record at which it was detected, the rule's name, and the evidence.
 pub type Finding = (RecordId, &'static str, Broken);
 
-/// What a moment of a run holds in the protocol's own types: of each process its memory, its disk and what is
-/// left of its step; the memories of the checks; and positions in the machine's logs.
+/// The protocol-specific state at one moment: each process's memory, disk and pending effects, the state of the checks,
+/// and positions in the machine's logs.
 ///
-/// A copy is a part of a snapshot, so it copies no history.
+/// It is cloned with each snapshot, so it holds no history.
 pub trait Interior: Any + DynClone {
     /// Whether there are any checks.
     fn is_watched(&self) -> bool;
 
-    /// A process loses its memory and what is left of its step.
+    /// Discards a process's memory and pending effects.
     fn crash(&mut self, node: NodeId);
 }
 
 dyn_clone::clone_trait_object!(Interior);
 
-/// The protocol of a run, and everything that it has said.
+/// The protocol of a run, with its logs of messages and notes.
 ///
-/// In a replay, messages and notes that are in the logs already are not put there again.
-/// A copy shares the past: for branches.
+/// A replay does not append entries that are already logged. Clones share the logs, which keeps branches cheap.
 pub trait Machine: DynClone {
-    /// The lab's tables.
     fn spec(&self) -> &'static LabSpec;
-    /// Names of the processes.
     fn names(&self) -> &[String];
-    /// Roles of the processes.
     fn roles(&self) -> &[&'static str];
     /// Whether messages travel over the reliable link layer.
     fn reliable_links(&self) -> bool;
-    /// What clients find before anybody has written: keys, and their values as JSON.
+    /// The keys that exist before the first write, with their values as JSON.
     fn contents(&self) -> Vec<(Rc<str>, String)>;
 
-    /// The interior before anything has happened: fresh disks, and nobody runs.
+    /// The initial state: fresh disks, and no process booted.
     fn interior(&self) -> Box<dyn Interior>;
     /// Starts a process from its disk.
     fn boot(&mut self, interior: &mut dyn Interior, node: NodeId, now_us: u64) -> Outcome;
-    /// Lets a process take something in. Nothing must be left of its last step.
+    /// Handles one input. The process must have no pending effects.
     fn step(&mut self, interior: &mut dyn Interior, node: NodeId, now_us: u64, input: Input<'_>) -> Outcome;
-    /// The process that is told of crashes, if one is.
+    /// The crash detector's process, if the lab has one.
     fn watcher(&self) -> Option<NodeId>;
-    /// What dies with a process's memory, as notes.
+    /// Notes that describe the state a process loses if it crashes now.
     fn lost_state(&mut self, interior: &mut dyn Interior, node: NodeId) -> Vec<NoteId>;
-    /// Lets the next effect of a process's step take place, as far as it concerns the protocol: what it writes is
-    /// on disk, what it says and sends is in the logs.
+    /// Takes a process's next pending effect, applies its write, and logs its note and message.
     fn effect(&mut self, interior: &mut dyn Interior, node: NodeId) -> (What<(), TimerId>, Outcome);
-    /// Forgets what the logs know of the time after a moment.
+    /// Truncates the logs to the positions in `interior`.
     fn cut(&mut self, interior: &dyn Interior);
-    /// Forgets what the logs know of the time before a moment, but for these messages.
+    /// Discards log entries before the positions in `interior`, except for `messages`.
     fn discard_before(&mut self, interior: &dyn Interior, messages: &BTreeSet<usize>);
 
-    /// The protocol's own request.
-    ///
-    /// # Errors
-    /// The argument and a sentence, where it makes no sense.
+    /// Validates a request and converts it to the protocol's type.
     fn request(&self, request: &RequestAct) -> Result<Request, Misfit>;
     /// See [`Story::random_argument`](super::Story::random_argument).
     fn random_argument(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value>;
@@ -128,73 +111,71 @@ pub trait Machine: DynClone {
     fn timer_name(&self, timer: TimerId) -> &'static str;
     /// Whether a timer only keeps periodic traffic going.
     fn is_periodic(&self, timer: TimerId) -> bool;
-    /// Whether it is news when a timer runs out.
+    /// Whether the timer's expiry counts as progress while a run settles.
     fn is_progress(&self, timer: TimerId) -> bool;
 
-    /// Puts the canonical form of a message behind what is there.
+    /// Appends the encoded message to `out`.
     fn encode_message(&self, message: MessageId, out: &mut Vec<u8>);
-    /// Puts the canonical form of a note behind what is there.
+    /// Appends the encoded note to `out`.
     fn encode_note(&self, note: NoteId, out: &mut Vec<u8>);
-    /// Label of a message; its fields go into `data`.
+    /// Returns a message's label and writes its fields to `data`.
     fn describe_message(&self, message: MessageId, data: &mut JsonObject) -> String;
     /// Label of a message within a sentence, if that differs.
     fn quoted_label(&self, message: MessageId) -> Option<String>;
-    /// What sort of message this is, in a word.
+    /// The message's kind, in one word.
     fn message_kind(&self, message: MessageId) -> &'static str;
-    /// What a message says in an election.
+    /// The message's role in an election.
     fn ballot(&self, message: MessageId) -> Option<Ballot>;
-    /// Fields of a note go into `data`; its label, where it has one of its own.
+    /// Writes a note's fields to `data` and returns its label, if it has one.
     fn describe_note(&self, kind: Kind, note: NoteId, data: &mut JsonObject) -> Option<String>;
     /// Label of a note within a sentence, if the lab quotes anything in it.
     fn quoted_note_label(&self, kind: Kind, note: NoteId) -> Option<String>;
-    /// The protocol's own vector clock before and after the event of a note, where it keeps one.
+    /// The protocol's own clock before and after a note's event, if it keeps one.
     fn own_clock(&self, note: NoteId) -> Option<(&[u32], &[u32])>;
-    /// The observer's stamp of an event as the lab's own clocks count.
+    /// Offsets the observer's stamp by the initial values of the lab's clocks.
     fn observed(&self, node: NodeId, stamp: Vec<u32>) -> Vec<u32>;
-    /// Why an event turned out as it did, and where the literature says so.
+    /// An explanation of an event's outcome, and a literature reference.
     fn why(&self, kind: Kind, node: NodeId, note: NoteId) -> Option<(String, &'static str)>;
-    /// The application's message that a message carries.
+    /// The application message inside a message: origin and sequence number.
     fn item_sent(&self, message: MessageId) -> Option<(NodeId, u64)>;
-    /// The application's message that is delivered.
+    /// The application message that a note reports as delivered.
     fn item_delivered(&self, note: NoteId) -> Option<(NodeId, u64)>;
 
-    /// What makes the event of a note one that people look for, in a word, if anything does.
+    /// See [`Story::milestone`](super::Story::milestone).
     fn milestone(&self, note: NoteId) -> Option<&'static str>;
-    /// What the event of a note measures.
+    /// The note's samples for the lab's series.
     fn samples(&self, note: NoteId) -> Vec<Sample>;
 
-    /// What a process shows of itself.
+    /// The values displayed for a process.
     fn fields(&self, interior: &dyn Interior, node: NodeId) -> Vec<Field>;
-    /// Whether processes have states that matter.
+    /// Whether the lab draws bands along its lanes.
     fn has_bands(&self) -> bool;
-    /// The state of a process that matters, while it runs.
+    /// A process's band; `None` if it has none or is down.
     fn band(&self, interior: &dyn Interior, node: NodeId) -> Option<Band>;
-    /// Signs at the processes that have some.
+    /// Badges for the cluster view.
     fn badges(&self, interior: &dyn Interior) -> Vec<(NodeId, Vec<Badge>)>;
     /// The lab's own views.
     fn panels(&self, interior: &dyn Interior) -> Vec<Panel>;
-    /// What all that has happened before a record comes to, as a table.
+    /// The lab's summary table of the records before `until`.
     fn sheet(&self, records: Records<'_>, until: RecordId) -> Option<Sheet>;
-    /// Situations worth having in one click, at this moment.
+    /// The one-click situations offered in this state.
     fn situations(&self, interior: &dyn Interior) -> Vec<Situation>;
-    /// What the settings lead to where links behave like this.
+    /// Predicts how the settings behave on links with this rule.
     fn outlook(&self, rule: LinkRule) -> Option<Outlook>;
-    /// The lab's numbers.
+    /// The metrics of the lab and its checks.
     fn metrics(&self, interior: &dyn Interior, now_us: u64) -> Vec<(&'static str, u64)>;
 
-    /// Lets the checks look at records that were just written.
+    /// Runs the checks on newly written records.
     fn observe(&self, interior: &mut dyn Interior, records: Records<'_>, ids: Range<RecordId>) -> Vec<Finding>;
-    /// Lets the checks look at the system after it has settled.
+    /// Runs the liveness checks after settling.
     fn settled(&self, interior: &mut dyn Interior, records: Records<'_>) -> Vec<Finding>;
 }
 
 dyn_clone::clone_trait_object!(Machine);
 
-/// What has happened, without the protocol's own values: the machine adds them for the checks.
+/// The protocol-independent part of a history. The machine adds messages and notes for the checks.
 #[derive(Clone, Copy, Debug)]
 pub struct Records<'a> {
-    /// The records.
     pub trace: &'a Trace,
-    /// What they know beyond their numbers.
     pub details: &'a RunLog<Detail>,
 }

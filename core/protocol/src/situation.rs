@@ -1,39 +1,37 @@
-//! What a lab offers besides its operations: situations worth having in one click, and what its settings lead to.
+//! One-click situations, and predictions based on a lab's settings.
 
 use lightcone_trace::Act;
 use lightcone_trace::frame::{Field, Mark};
 
-/// A situation that can be brought about.
+/// A situation that the user can set up with one click.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Situation {
-    /// Its name, in a few words: what a button says.
+    /// The button's label.
     pub name: &'static str,
-    /// One sentence on what it is good for.
+    /// One sentence on its purpose.
     pub says: &'static str,
-    /// How it comes about.
     pub how: How,
 }
 
-/// How a situation comes about.
+/// How to set up a situation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum How {
-    /// By these acts, at this moment.
+    /// Perform these acts now.
     Acts(Vec<Act>),
-    /// By opening a built-in scenario of the lab, by its id.
+    /// Open the built-in scenario with this id.
     Opens(&'static str),
-    /// Not now: one sentence on why.
+    /// Currently unavailable, for this reason.
     Cannot(String),
 }
 
-/// What a lab's settings lead to on such a network.
+/// A prediction of how a lab's settings behave on a given network.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outlook {
-    /// What it is about, in a few words.
     pub title: &'static str,
-    /// The numbers that it follows from.
+    /// The numbers behind the prediction.
     pub numbers: Vec<Field>,
     /// One sentence on what to expect.
     pub says: String,
-    /// Plain where all is well.
+    /// [`Mark::Plain`] if no problem is expected.
     pub mark: Mark,
 }

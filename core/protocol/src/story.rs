@@ -1,4 +1,4 @@
-//! What is said about a protocol: words for its messages and events, views of its processes, checks.
+//! The presentation of a protocol: labels, views and checks.
 
 use super::{Context, Extensions, Guard, Outlook, Protocol, Seen, Situation};
 use lightcone_base::json::JsonObject;
@@ -6,27 +6,27 @@ use lightcone_tables::{LinkRule, Sample, Value};
 use lightcone_trace::frame::{Badge, Band, Field, Panel};
 use lightcone_trace::{Kind, NodeId};
 
-/// The band of a process's lane; none while there is nothing to say. Asked after every record of a process that runs: it only looks.
+/// Computes a process's band, if it has one. Called after every record of a running process, so it must be cheap.
 pub type BandOf<P> = fn(&Context<P>, NodeId, &Seen<'_, P>) -> Option<Band>;
 
-/// The story of a protocol, which makes a lab of it. Everything has a default: a protocol without a story runs as well, and
-/// its messages look as `Debug` has them.
+/// The labels, views and checks that turn a protocol into a lab. All items have defaults; messages fall back to their
+/// `Debug` output.
 pub trait Story: Protocol {
     /// Capabilities that only a few labs need.
     const EXTENSIONS: Extensions<Self> = Extensions::NONE;
 
-    /// Label of a message; its fields go into `data`.
+    /// Returns a message's label and writes its fields to `data`.
     fn describe_message(_ctx: &Context<Self>, message: &Self::Message, _data: &mut JsonObject) -> String {
         format!("{message:?}")
     }
 
-    /// The label with the user's text in quotes, for sentences: `P2 receives "hi" from P1`. `None` uses the plain label.
+    /// The label with the user's text in quotes, for sentences: `P2 receives "hi" from P1`. `None` uses the plain
+    /// label.
     fn quoted_label(_ctx: &Context<Self>, _message: &Self::Message) -> Option<String> {
         None
     }
 
-    /// What sort of message this is, in a word: for hiding sorts in the diagram. Messages of one sort look alike to a
-    /// person who wants them out of the way, such as acknowledgements or heartbeats.
+    /// The message's kind in one word, such as heartbeat. Users can hide messages by kind in the diagram.
     fn message_kind(_message: &Self::Message) -> &'static str {
         "message"
     }
@@ -36,53 +36,54 @@ pub trait Story: Protocol {
         None
     }
 
-    /// Fields of a note go into `data`; a label where the note has a better one than its kind's.
+    /// Writes a note's fields to `data`. May return a label to replace the default for its record kind.
     fn describe_note(_ctx: &Context<Self>, _kind: Kind, _note: &Self::Note, _data: &mut JsonObject) -> Option<String> {
         None
     }
 
     /// The protocol's own clock before and after an event, where it keeps one; a scalar clock has one component. Unless
-    /// [`LabSpec::own_clock`](lightcone_tables::LabSpec::own_clock) names it, it is a vector clock that must equal the observer's.
+    /// [`LabSpec::own_clock`](lightcone_tables::LabSpec::own_clock) names it, it is a vector clock that must equal the
+    /// observer's.
     fn own_clock(_note: &Self::Note) -> Option<(&[u32], &[u32])> {
         None
     }
 
-    /// Why an event turned out as it did: the rule in the protocol's own words, and where the literature says so.
+    /// Explains an event's outcome by the protocol's rules, with a literature reference.
     fn why(_ctx: &Context<Self>, _kind: Kind, _node: NodeId, _note: &Self::Note) -> Option<(String, &'static str)> {
         None
     }
 
-    /// The application's message that a message carries and that is delivered later, by origin and number there:
-    /// for delivery latency and hold-back time. `None` for acknowledgements and the like.
+    /// The application message inside a message, as origin and sequence number. Used to measure delivery latency and
+    /// hold-back time. `None` for acknowledgements and the like.
     fn item_sent(_message: &Self::Message) -> Option<(NodeId, u64)> {
         None
     }
 
-    /// The application's message that a `deliver` record is about.
+    /// The application message that a `deliver` record refers to.
     fn item_delivered(_note: &Self::Note) -> Option<(NodeId, u64)> {
         None
     }
 
-    /// What makes an event one that people look for, in a word, if anything does: a write that is rejected, a deadlock. The first of each
-    /// in a run is one of its moments.
+    /// A short name for a notable event, such as a rejected write or a deadlock. The first occurrence of each is a key
+    /// moment of the run.
     fn milestone(_note: &Self::Note) -> Option<&'static str> {
         None
     }
 
-    /// What an event measures, for the lab's own series.
+    /// An event's samples for the lab's series.
     fn samples(_note: &Self::Note) -> Vec<Sample> {
         Vec::new()
     }
 
-    /// What a process shows of itself: a few named values.
+    /// A few named values to display for a process.
     fn fields(_ctx: &Context<Self>, _me: NodeId, _seen: &Seen<'_, Self>) -> Vec<Field> {
         Vec::new()
     }
 
-    /// The state that matters in this lab, as a band along the lane, where it has one.
+    /// Computes the main state of a process, drawn as a band along its lane.
     const BAND: Option<BandOf<Self>> = None;
 
-    /// Signs at each process that has some, in the cluster's picture: the votes of a candidate, what a writer still needs.
+    /// Badges beside processes in the cluster view, such as a candidate's votes.
     fn badges(_ctx: &Context<Self>, _seen: &[Seen<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
         Vec::new()
     }
@@ -92,23 +93,23 @@ pub trait Story: Protocol {
         Vec::new()
     }
 
-    /// Numbers for `metrics` of a run at a time, in microseconds: name and value.
+    /// Names and values for the run's `metrics`.
     fn metrics(_ctx: &Context<Self>, _seen: &[Seen<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
         Vec::new()
     }
 
-    /// Situations worth having in one click, at this moment.
+    /// The one-click situations offered in this state.
     fn situations(_ctx: &Context<Self>, _seen: &[Seen<'_, Self>]) -> Vec<Situation> {
         Vec::new()
     }
 
-    /// What the settings lead to where links behave like this.
+    /// Predicts how the settings behave on links with this rule.
     fn outlook(_ctx: &Context<Self>, _rule: LinkRule) -> Option<Outlook> {
         None
     }
 
-    /// A value of an argument for a made-up request, where the general ones (another process, a short text) would
-    /// not do. `bits` are 64 uniform bits for this argument of this request.
+    /// Generates an argument of a random request from 64 uniform `bits`. `None` falls back to a generic value, such as
+    /// another process or a short text.
     fn random_argument(
         _ctx: &Context<Self>,
         _operation: &'static str,
@@ -118,7 +119,7 @@ pub trait Story: Protocol {
         None
     }
 
-    /// The lab's rules, each with what watches it from outside.
+    /// The lab's rules, each with its check.
     fn guards(_ctx: &Context<Self>) -> Vec<Guard<Self>> {
         Vec::new()
     }

@@ -1,8 +1,7 @@
-//! The typed part of the engine: the only one that is there once for each lab.
+//! The only part of the engine that is compiled per lab.
 //!
-//! It holds what has a type of the protocol's own, and hands it to the protocol. It decides nothing: what
-//! happens, when and in which order is the simulator's business. So it stays small, and that is the price of one
-//! more lab.
+//! It stores protocol-specific values and passes them to the protocol. All scheduling is left to the simulator, so each
+//! new lab adds little code.
 
 use super::machine::{Finding, Input, Interior, Left, Machine, Outcome, Records, Request};
 use super::{
@@ -20,20 +19,19 @@ use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 use std::rc::Rc;
 
-/// A protocol at work.
+/// The [`Machine`] of protocol `P`.
 #[derive(Clone)]
 pub(crate) struct Typed<P: Story> {
     ctx: Context<P>,
-    /// What each message says.
     messages: RunLog<P::Message>,
     notes: RunLog<P::Note>,
-    /// The timers that were armed in this run so far; a [`TimerId`] is a place here.
+    /// All timers used in this run so far, indexed by [`TimerId`].
     timers: Vec<P::Timer>,
-    /// Empty between two steps, and kept for its memory.
+    /// Empty between steps; kept to reuse its allocation.
     out: Out<P>,
 }
 
-/// The interior of a protocol's processes.
+/// The [`Interior`] of protocol `P`.
 #[derive(Clone)]
 struct Inner<P: Story> {
     processes: Vec<Process<P>>,
@@ -49,7 +47,7 @@ struct Process<P: Story> {
     /// `None` while it is down.
     state: Option<P::State>,
     durable: P::Durable,
-    /// What is left of its step.
+    /// Pending effects of the current step.
     undone: VecDeque<Effect<P>>,
 }
 
@@ -96,7 +94,7 @@ impl<P: Story> Interior for Inner<P> {
     }
 }
 
-/// Puts an item into a log, unless this is a replay and it is there already, and counts it.
+/// Appends an item, unless a replay finds it already logged. Advances `count` and returns the item's index.
 fn note_down<T: Clone>(log: &mut RunLog<T>, count: &mut usize, item: T) -> u32 {
     if *count == log.len() {
         log.push(item);
@@ -130,7 +128,7 @@ impl<P: Story> Typed<P> {
         place as TimerId
     }
 
-    /// The process has taken something in: what it says and writes with it counts, the effects wait.
+    /// Applies the input's write, logs its note and queues the step's effects.
     #[inline]
     fn taken_in(&mut self, inner: &mut Inner<P>, node: NodeId) -> Outcome {
         let process = &mut inner.processes[usize::from(node)];
@@ -144,7 +142,6 @@ impl<P: Story> Typed<P> {
         Outcome { note, left }
     }
 
-    /// What the checks look at.
     fn watch<'a>(&'a self, records: Records<'a>) -> Watch<'a, P> {
         let Records { trace, details } = records;
         let history = Past { trace, details, messages: &self.messages, notes: &self.notes };
