@@ -1,4 +1,4 @@
-//! Reading acts, strictly.
+//! Strict parsing of acts.
 
 use super::http;
 use lightcone_base::json::{Doc, InputError, Object, quote};
@@ -7,32 +7,28 @@ use lightcone_protocol::machine::Machine;
 use lightcone_tables::{DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, Param, TIME_US_MAX, read_node};
 use lightcone_trace::{Act, NodeId, RequestAct, Surgery, Which, Workload};
 
-/// Most requests of one workload.
+/// Maximum number of requests in a workload.
 pub const WORKLOAD_COUNT_MAX: u64 = 100_000;
 
-/// Most requests a second of one workload: time is counted in microseconds.
+/// Maximum requests per second: one per µs, the resolution of virtual time.
 pub const WORKLOAD_RATE_MAX: u64 = 1_000_000;
 
-/// What must be known of a lab under some settings to read what a person writes for it.
+/// The lab and the processes that user input is parsed against.
 #[derive(Clone, Copy)]
 pub struct Cast<'a> {
-    /// The lab's tables.
     pub spec: &'static LabSpec,
-    /// Names of the processes.
     pub names: &'a [String],
-    /// Roles of the processes.
     pub roles: &'a [&'static str],
-    /// The protocol, where there is one: it says whether a request makes sense, and which names are in use.
+    /// If present, validates requests and suggests names that are in use.
     pub machine: Option<&'a dyn Machine>,
 }
 
 impl<'a> Cast<'a> {
-    /// The cast of a protocol's processes.
     pub fn of(machine: &'a dyn Machine) -> Cast<'a> {
         Cast { spec: machine.spec(), names: machine.names(), roles: machine.roles(), machine: Some(machine) }
     }
 
-    /// Whether a request makes sense at all.
+    /// Lets the protocol validate a request. Other acts always pass.
     pub(super) fn check(&self, act: &Act) -> Result<(), Misfit> {
         match (self.machine, act) {
             (Some(machine), Act::Request(request)) => machine.request(request).map(drop),
@@ -58,10 +54,7 @@ impl<'a> Cast<'a> {
     }
 }
 
-/// Reads an act: an object with one key, the kind.
-///
-/// # Errors
-/// Names the path of what is wrong.
+/// Reads an act: an object whose only key is the act's kind.
 pub fn read_act(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
     let mut object = doc.object()?;
     let keys = object.keys();
@@ -118,7 +111,7 @@ pub fn read_act(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
     Ok(act)
 }
 
-/// The object `args`, empty where it is left out.
+/// The `args` object; empty if omitted.
 fn args_object<'a>(inner: &mut Object<'a>) -> Result<Object<'a>, InputError> {
     match inner.take("args") {
         Some(doc) => doc.object(),
@@ -209,12 +202,12 @@ fn read_workload(inner: &mut Object<'_>, cast: &Cast<'_>) -> Result<Act, InputEr
     let count = inner.need("count")?.int(1, WORKLOAD_COUNT_MAX)?;
     let every_us = match (inner.take("every_ms"), inner.take("rate")) {
         (Some(every), None) => every.millis(1, TIME_US_MAX / WORKLOAD_COUNT_MAX)?,
-        // Rounded up to whole microseconds: never more requests a second than asked for.
+        // Round the interval up, so that the rate is never exceeded.
         (None, Some(rate)) => WORKLOAD_RATE_MAX.div_ceil(rate.int(1, WORKLOAD_RATE_MAX)?),
         _ => return Err(InputError::new(inner.path(), "exactly one of every_ms and rate must be given")),
     };
     let mut object = args_object(inner)?;
-    // Here every argument may be left out: what is not given is made up.
+    // All arguments are optional here: missing ones are generated.
     let mut args = Fields::default();
     for param in operation.args {
         if let Some(value) = object.take(param.name) {

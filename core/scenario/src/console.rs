@@ -1,7 +1,7 @@
-//! Lines of a console: `P1 send P2 "hello"`, `crash P1`, `partition P1 P2 | P3`, or the HTTP form of a service.
+//! Console commands: `P1 send P2 "hello"`, `crash P1`, `partition P1 P2 | P3`, or an HTTP-style request.
 //!
-//! A line is put into the JSON form of an act and read as that, so that a console, a file and a link can never
-//! disagree about what is allowed. What is wrong is named with its column. [`complete`] says what may stand next.
+//! A line is translated to an act's JSON and parsed from that, so the console, files and links accept the same acts.
+//! [`complete`] provides completions.
 
 mod complete;
 #[cfg(test)]
@@ -20,10 +20,7 @@ use lightcone_trace::Act;
 use verbs::{Key, KeyTakes, Slot, SlotTakes};
 use words::{Word, words};
 
-/// Reads a line.
-///
-/// # Errors
-/// The column, and one sentence.
+/// Parses a console line. Errors give the column.
 pub fn parse(line: &str, cast: &Cast<'_>) -> Result<Act, InputError> {
     if is_http(line, cast) {
         let act = http::parse(line, cast)?;
@@ -35,7 +32,7 @@ pub fn parse(line: &str, cast: &Cast<'_>) -> Result<Act, InputError> {
     read_act(&doc, cast).map_err(|e| translated.blame(&e))
 }
 
-/// Whether a line begins with a method: a word in capitals that is no process.
+/// Whether a line starts with an HTTP method: an upper-case word that is not a process name.
 fn is_http(line: &str, cast: &Cast<'_>) -> bool {
     let first = line.split_whitespace().next().unwrap_or_default();
     first.len() > 2 && first.bytes().all(|b| b.is_ascii_uppercase()) && !cast.names.iter().any(|n| n == first)
@@ -44,7 +41,7 @@ fn is_http(line: &str, cast: &Cast<'_>) -> bool {
 /// A line as the JSON of an act.
 struct Translated {
     json: String,
-    /// Which path of the JSON stands in which column of the line.
+    /// Maps JSON paths to columns of the line.
     places: Vec<(String, usize)>,
 }
 
@@ -60,7 +57,7 @@ impl Translated {
     }
 }
 
-/// Puts a line together as JSON, remembering where everything stood.
+/// Translates a line to JSON, recording the column of each value.
 struct Writer<'a> {
     line: &'a str,
     places: Vec<(String, usize)>,
@@ -75,7 +72,7 @@ impl<'a> Writer<'a> {
         Err(InputError::new(format!("column {}", column(self.line, word.offset)), what))
     }
 
-    /// An error where something is missing: at the line's end.
+    /// Reports missing input at the end of the line.
     fn missing<T>(&self, what: impl Into<String>) -> Result<T, InputError> {
         Err(InputError::new(format!("column {}", self.end()), what))
     }
@@ -122,7 +119,7 @@ fn translate(line: &str, cast: &Cast<'_>) -> Result<Translated, InputError> {
     }
 }
 
-/// `P1 send P2 "hello"`: arguments by their place, or as `name=value`.
+/// Translates `P1 send P2 "hello"`. Arguments are positional or `name=value`.
 fn request<'a>(
     mut writer: Writer<'a>,
     node: &Word<'a>,
@@ -146,7 +143,7 @@ fn request<'a>(
     Ok(writer.finish("request", inner))
 }
 
-/// The operations that a process takes.
+/// The operations that a process accepts.
 fn operations_at<'a>(node: &str, cast: &Cast<'a>) -> impl Iterator<Item = &'static Operation> + use<'a> {
     let role = cast.names.iter().position(|name| name == node).map(|i| cast.roles[i]);
     let fits = move |o: &&Operation| role.is_some_and(|role| o.is_taken_by(role));
@@ -194,7 +191,7 @@ fn args<'a>(
     Ok(inner)
 }
 
-/// A value as JSON, by what is expected: names and texts may stand without quotes.
+/// Converts a word to JSON for the expected type. Names and strings need no quotes.
 fn value_json(takes: Takes, text: &str) -> String {
     match takes {
         Takes::Text { .. } | Takes::Choice(_) | Takes::Node(_) | Takes::NodeOr { .. } => text_json(text),
@@ -202,12 +199,12 @@ fn value_json(takes: Takes, text: &str) -> String {
     }
 }
 
-/// A text, with or without its quotes.
+/// Quotes the text unless it is already quoted.
 fn text_json(text: &str) -> String {
     if text.starts_with('"') { text.to_string() } else { quote(text) }
 }
 
-/// JSON where it is JSON, else a text.
+/// Keeps valid JSON and quotes anything else.
 fn any_json(text: &str) -> String {
     if Doc::parse(text).is_ok() { text.to_string() } else { quote(text) }
 }
@@ -241,7 +238,7 @@ fn partition<'a>(mut writer: Writer<'a>, verb: &Verb, rest: &[Word<'a>]) -> Resu
     Ok(writer.finish("partition", inner))
 }
 
-/// How a verb is used, with processes that there are.
+/// A verb's usage example, with this run's process names.
 fn usage(verb: &Verb, cast: &Cast<'_>) -> String {
     let word = |word: &str| {
         let place = word.strip_prefix('P').and_then(|n| n.parse::<usize>().ok()).and_then(|n| n.checked_sub(1));
@@ -250,7 +247,7 @@ fn usage(verb: &Verb, cast: &Cast<'_>) -> String {
     verb.usage.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// A verb with its slots and keys.
+/// Translates a verb with its positional and named arguments.
 fn act<'a>(
     mut writer: Writer<'a>,
     verb: &'static Verb,
@@ -308,7 +305,7 @@ fn act<'a>(
         inner.raw("args", &args(&mut writer, operation, &arguments, &path, false)?.end());
     }
     let end = writer.end();
-    // A key that is missing is missing at the end of the line.
+    // Report missing keys at the end of the line.
     writer.places.push((format!("$.{}", verb.act), end));
     Ok(writer.finish(verb.act, inner))
 }

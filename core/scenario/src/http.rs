@@ -1,12 +1,11 @@
-//! Requests in the HTTP form of the services that the labs model: `POST node1 /put {"key":"x","value":1}`.
+//! Parses HTTP-style requests such as `POST node1 /put {"key":"x","value":1}`.
 //!
-//! Whoever knows those services can type what they know. A lab lists its forms as data ([`HttpForm`]); a line is
-//! read strictly into the same [`Act::Request`] that the operation's own form gives, and nothing behind it knows
-//! which of the two it was. No HTTP is spoken: the line has a method, the process asked, a path with its query
-//! and, where the form has one, a body in JSON.
+//! The syntax mirrors the services that the labs model; no real HTTP is involved. A line has a method, a process, a
+//! path with a query, and an optional JSON body. It is matched against the lab's [`HttpForm`]s and becomes an ordinary
+//! [`Act::Request`].
 //!
-//! Values of path and query are percent-decoded (RFC 3986, §2.1), and in a query `+` is a space, as forms in HTML
-//! have it (WHATWG URL, `application/x-www-form-urlencoded`). That is a dozen lines here instead of a crate.
+//! Path and query values are percent-decoded (RFC 3986, §2.1). In a query, `+` is a space (WHATWG URL,
+//! `application/x-www-form-urlencoded`).
 
 use crate::Cast;
 use lightcone_base::json::{Doc, InputError, Object, quote};
@@ -18,7 +17,7 @@ fn all_forms(spec: &LabSpec) -> String {
     spec.http.iter().map(HttpForm::usage).collect::<Vec<_>>().join("; ")
 }
 
-/// A part of a line, and where it stands as an error names it.
+/// A part of a line, with its location for error messages.
 struct Part {
     text: String,
     place: String,
@@ -36,14 +35,11 @@ struct Asked<'a> {
     node: Part,
     target: Part,
     body: Option<Doc<'a>>,
-    /// Where a body stands that is not there.
+    /// The location to report if the body is missing.
     body_place: String,
 }
 
-/// Reads a line; errors name the column.
-///
-/// # Errors
-/// One sentence on what is wrong.
+/// Parses a request line. Errors give the column.
 pub fn parse(line: &str, cast: &Cast<'_>) -> Result<Act, InputError> {
     read_line(line, &|offset| format!("column {}", column(line, offset)), cast)
 }
@@ -53,10 +49,7 @@ pub(crate) fn column(line: &str, offset: usize) -> usize {
     line.char_indices().take_while(|(at, _)| *at < offset).count() + 1
 }
 
-/// Reads the value of `"http"` in a scenario: a line, or an object with `method`, `node`, `path` and perhaps `body`.
-///
-/// # Errors
-/// Names the path of what is wrong.
+/// Reads a scenario's `"http"` value: a line, or an object with `method`, `node`, `path` and an optional `body`.
 pub(crate) fn read(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
     if doc.is_string() {
         let path = doc.path().to_string();
@@ -103,7 +96,7 @@ fn read_line(line: &str, place: &dyn Fn(usize) -> String, cast: &Cast<'_>) -> Re
     request(Asked { method, node, target, body, body_place }, cast)
 }
 
-/// What follows the place of a line where its body is meant.
+/// Suffix of error locations in the body.
 const BODY: &str = ".body";
 
 fn request(asked: Asked<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
@@ -138,7 +131,7 @@ fn request(asked: Asked<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
     Ok(Act::Request(RequestAct { node: performer, operation, args }))
 }
 
-/// The value of an argument, where the line gives one.
+/// The value of an argument, if the line gives one.
 #[expect(clippy::too_many_arguments, reason = "an argument may come from any part of the line")]
 fn argument(
     form: &HttpForm,
@@ -172,7 +165,7 @@ fn argument(
     doc.map(|doc| param.takes.read(&doc, cast.names, cast.roles)).transpose()
 }
 
-/// Who performs the operation: the process in the line, or the client that is named, or the first one.
+/// The process that performs the operation: the one in the line, the named client, or the first client.
 fn performer(
     form: &HttpForm,
     server: NodeId,
@@ -193,13 +186,13 @@ fn performer(
     }
 }
 
-/// A table that lets somebody do what the operation's own form forbids would be a mistake in the lab.
+/// Panics if the performer's role does not accept the operation, which is a bug in the lab's table.
 fn check_performer(operation: &Operation, performer: NodeId, cast: &Cast<'_>) {
     let role = cast.roles[usize::from(performer)];
     assert!(operation.is_taken_by(role), "{role}s do not perform {}", operation.name);
 }
 
-/// A process by its name, in JSON.
+/// Resolves a process name given as a JSON string.
 fn named(json: &str, place: &str, allowed: &[&str], cast: &Cast<'_>) -> Result<NodeId, InputError> {
     read_node(&Doc::parse(json)?.at(place.to_string()), cast.names, cast.roles, allowed)
 }

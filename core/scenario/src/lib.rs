@@ -1,10 +1,10 @@
-//! Everything that a person writes, read strictly.
+//! Strict parsing of scenarios and other user input.
 //!
-//! A [`Scenario`] is at once the file a person writes, the file the page saves and the content of a link. Acts, requests in
-//! HTTP form ([`http`]) and lines of the console ([`console`]) are read into the same [`Act`]s, against a [`Cast`]; an input
-//! that makes no sense is one sentence with the path or the column of what is wrong, and never a panic.
+//! A [`Scenario`] is the format of hand-written files, saved files and shared links. JSON acts, [`http`] requests and
+//! [`console`] lines are all parsed against a [`Cast`] into the same [`Act`]s. Invalid input never panics: it gives a
+//! one-sentence error with a path or column.
 //!
-//! Deliberately knows no run and no list of labs: whoever reads a scenario says which labs there are.
+//! This crate depends on neither the engine nor the labs. Callers pass in the list of labs.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod acts;
@@ -22,29 +22,24 @@ use lightcone_trace::{Act, PlannedAct, When};
 
 /// The value of `format`.
 pub const FORMAT: &str = "lightcone/1";
-/// How long a run is when nobody says: 1 s of virtual time.
+/// Default length of a run: 1 s of virtual time.
 pub const UNTIL_US_DEFAULT: u64 = 1_000_000;
 /// Longest title, in bytes.
 pub const TITLE_BYTES_MAX: usize = 1_000;
-/// Most acts of one scenario: enough for hours of playing.
+/// Maximum number of acts in a scenario: enough for hours of interactive use.
 pub const ACTS_MAX: usize = 100_000;
 
-/// Everything that a run follows from.
+/// Everything needed to reproduce a run.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Scenario {
-    /// The lab.
     pub lab: &'static dyn Lab,
-    /// Its title.
     pub title: String,
-    /// Seed of all that is drawn.
     pub seed: u64,
-    /// Settings.
     pub setup: Setup,
-    /// What links do at the start.
+    /// The initial link settings.
     pub network: LinkRule,
-    /// What is done, in the order of the file.
+    /// In file order.
     pub acts: Vec<PlannedAct>,
-    /// When the run ends, in microseconds.
     pub until_us: u64,
 }
 
@@ -68,11 +63,11 @@ impl Scenario {
         }
     }
 
-    /// The built-in scenarios of its lab, each played for as long as this one: that is no part of what a scenario is.
+    /// The lab's built-in scenarios, given this scenario's end time so that comparisons ignore it.
     fn builtins(&self) -> impl Iterator<Item = (&'static Builtin, Scenario)> {
         self.lab.spec().scenarios.iter().filter_map(|builtin| {
             let mut found = Scenario::parse(&builtin.json(), &[self.lab]).ok()?;
-            // What the lanes show changes nothing that happens.
+            // Also ignore the display setting, which does not affect the run.
             let spec = self.lab.spec();
             if let Some(field) = spec.shows {
                 found.setup.fields.set_or_leave(spec.setup, field, self.setup.fields.value(spec.setup, field));
@@ -81,7 +76,7 @@ impl Scenario {
         })
     }
 
-    /// The built-in scenario that this is, if it is one unchanged.
+    /// The built-in scenario that equals this one, apart from end time and display setting.
     pub fn builtin(&self) -> Option<&'static Builtin> {
         self.builtins().find(|(_, found)| found == self).map(|(builtin, _)| builtin)
     }
@@ -92,10 +87,7 @@ impl Scenario {
         same.peek().is_some() && !same.any(|(_, found)| Scenario { seed: self.seed, ..found } == *self)
     }
 
-    /// Reads a scenario of one of these labs.
-    ///
-    /// # Errors
-    /// One sentence with the JSON path of what is wrong.
+    /// Parses a scenario for one of `labs`. Errors give the JSON path.
     pub fn parse(text: &str, labs: &[&'static dyn Lab]) -> Result<Scenario, InputError> {
         let doc = Doc::parse(text)?;
         let mut object = doc.object()?;
@@ -133,7 +125,7 @@ impl Scenario {
         }
         scenario.until_us = match until {
             Some(until) => until.millis(0, TIME_US_MAX)?,
-            // Where nobody says when it ends, an act that comes later than the usual end moves that.
+            // Extend the default end time to cover the last act.
             None => {
                 let at = |planned: &PlannedAct| if let When::At(us) = planned.when { Some(us) } else { None };
                 let last_us = scenario.acts.iter().filter_map(at).max().unwrap_or(0);
@@ -148,49 +140,41 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// The protocol under the scenario's settings, before anything has happened.
+    /// Creates the machine for a new run.
     ///
     /// # Panics
-    /// When the settings do not fit together: a scenario that was read has others.
+    /// If the settings conflict, which parsing rules out.
     pub fn machine(&self) -> Box<dyn Machine> {
         self.lab.machine(&self.setup).expect("settings are checked when they are read")
     }
 
-    /// The processes of the run.
     pub fn processes(&self) -> Vec<ProcessInfo> {
         let machine = self.machine();
         let both = machine.names().iter().zip(machine.roles());
         both.map(|(name, role)| ProcessInfo { name: name.clone(), role }).collect()
     }
 
-    /// Names of the processes.
     pub fn names(&self) -> Vec<String> {
         self.machine().names().to_vec()
     }
 
-    /// Reads one act for this scenario, as the page and its JavaScript interface take them.
-    ///
-    /// # Errors
-    /// Names the path of what is wrong.
+    /// Parses one JSON act for this scenario, as used by the page and its JavaScript API.
     pub fn read_act(&self, text: &str) -> Result<Act, InputError> {
         read_act(&Doc::parse(text)?, &Cast::of(&*self.machine()))
     }
 
-    /// Reads a line of the console for this scenario; see [`console`].
-    ///
-    /// # Errors
-    /// Names the column of what is wrong.
+    /// Parses a [`console`] line for this scenario.
     pub fn read_line(&self, line: &str) -> Result<Act, InputError> {
         console::parse(line, &Cast::of(&*self.machine()))
     }
 
-    /// What may stand at the cursor of a line of the console.
+    /// Completions for a console line at byte offset `cursor`.
     pub fn complete_line(&self, line: &str, cursor: usize) -> Vec<console::Completion> {
         console::complete(line, cursor, &Cast::of(&*self.machine()))
     }
 
-    /// Values for an argument as a person would type them, the first one to begin with and each once: what the scenario's requests
-    /// are about, and those that made-up requests use. None, where nothing is needed.
+    /// Distinct suggestions for an argument, best first: the value most used in this scenario, then generated ones.
+    /// Empty if the argument needs none.
     pub fn suggestions(&self, operation: &Operation, param: &Param) -> Vec<String> {
         let mut found = suggest::suggestions(&*self.machine(), operation, param);
         if let Some(name) = suggest::often_named(&self.acts, param) {
@@ -200,7 +184,7 @@ impl Scenario {
         found
     }
 
-    /// The file form, one act a line.
+    /// The file format, with one act per line.
     pub fn to_json(&self) -> String {
         let names = self.names();
         let acts: Vec<String> = self.acts.iter().map(|a| act_json(a, &names)).collect();
@@ -211,7 +195,7 @@ impl Scenario {
         o.raw("until_ms", &millis_text(self.until_us)).end()
     }
 
-    /// The same on one line, for links.
+    /// Single-line JSON, for links.
     pub fn to_json_line(&self) -> String {
         let names = self.names();
         let mut o = self.head();
@@ -221,10 +205,7 @@ impl Scenario {
         o.raw("until_ms", &millis_text(self.until_us)).end()
     }
 
-    /// The same scenario with one field of the set-up changed; acts that no longer make sense are left out.
-    ///
-    /// # Errors
-    /// When the value does not fit.
+    /// A copy with one set-up field changed. Drops acts that become invalid, and fails if the value is invalid.
     pub fn with_setup_field(&self, field: &str, json: &str) -> Result<Scenario, InputError> {
         if json.trim().is_empty() {
             return Err(InputError::new(field, "a value is needed"));
@@ -250,7 +231,7 @@ impl Scenario {
         Ok(next)
     }
 
-    /// What it is called, or its lab where it has no name of its own.
+    /// The scenario's title, or else the lab's.
     pub fn name(&self) -> &str {
         if self.title.is_empty() { self.lab.spec().title } else { &self.title }
     }
@@ -312,7 +293,7 @@ fn read_setup(doc: &Doc<'_>, lab: &'static dyn Lab) -> Result<Setup, InputError>
 }
 
 fn read_acts(doc: &Doc<'_>, scenario: &Scenario) -> Result<Vec<PlannedAct>, InputError> {
-    // One machine for all of them: a file may have a hundred thousand.
+    // Build the machine only once: a file can have 100,000 acts.
     let machine = scenario.machine();
     let cast = Cast::of(&*machine);
     let items = doc.list()?;

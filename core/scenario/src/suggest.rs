@@ -1,23 +1,23 @@
-//! Values for an argument that nobody has given yet.
+//! Suggests values for arguments.
 
 use lightcone_protocol::machine::Machine;
 use lightcone_tables::{Asked, Operation, Param, Takes, Value, made_up, typed};
 use lightcone_trace::{Act, NO_NODE, PlannedAct};
 
-/// Most values that are suggested for an argument.
+/// Maximum number of suggestions per argument.
 const SUGGESTIONS_MAX: usize = 8;
-/// So many values are made up to find them.
+/// Number of random values sampled to find them.
 const SUGGESTIONS_TRIED: u64 = 48;
-/// Numbers times this have bits of all sorts: 2^64 divided by the golden ratio.
+/// Multiplier that spreads a counter over all 64 bits: 2^64 divided by the golden ratio.
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
-/// Values for an argument as a person would type them, the first one to begin with and each once.
+/// Distinct values for an argument, as a user would type them. The first is the initial choice.
 pub(super) fn suggestions(machine: &dyn Machine, operation: &Operation, param: &Param) -> Vec<String> {
     let own = |number: u64| machine.random_argument(operation.name, param.name, number.wrapping_mul(SPREAD));
     let asked = Asked { roles: machine.roles(), node: NO_NODE };
     let first = own(0).or_else(|| made_up(param, asked, 0, 0));
     let mut found: Vec<String> = first.iter().map(|value| typed(param, value, machine.names())).collect();
     for number in 1..=SUGGESTIONS_TRIED {
-        // Of numbers one will do.
+        // One numeric suggestion is enough.
         let text = own(number).filter(|value| !matches!(value, Value::Int(_)));
         let text = text.map(|value| typed(param, &value, machine.names()));
         found.extend(text.filter(|text| found.len() < SUGGESTIONS_MAX && !found.contains(text)));
@@ -28,7 +28,7 @@ pub(super) fn suggestions(machine: &dyn Machine, operation: &Operation, param: &
     found
 }
 
-/// What several requests name as this argument, most of all: that is what they are about.
+/// The most frequent value of a required text argument, if it occurs more than once.
 pub(super) fn often_named(acts: &[PlannedAct], param: &Param) -> Option<String> {
     if !matches!(param.takes, Takes::Text { .. }) || param.default.is_some() {
         return None;

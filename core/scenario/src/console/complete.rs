@@ -1,4 +1,4 @@
-//! What may stand next in a line.
+//! Completion of console lines.
 
 use super::verbs::{Key, KeyTakes, SlotTakes};
 use super::words::{Word, words};
@@ -8,19 +8,18 @@ use crate::suggest::suggestions;
 use lightcone_base::json::{JsonObject, quote};
 use lightcone_tables::{HttpForm, Operation, Param, Performer, Takes};
 
-/// Something that may stand at the cursor.
+/// A suggestion for the word at the cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
-    /// What stands there then, from `from` to the cursor.
+    /// Replaces the text between `from` and the cursor.
     pub text: String,
-    /// Where it begins, in bytes of the line.
+    /// Byte offset in the line.
     pub from: usize,
-    /// What it is, in a word or a sentence.
+    /// A short description.
     pub says: &'static str,
 }
 
-/// What may stand at a cursor (a place in bytes), given what stands before it. Nothing, where nothing is known or the
-/// line is wrong already.
+/// Completions at byte offset `cursor`. Empty if there are none or the text before the cursor is invalid.
 pub fn complete(line: &str, cursor: usize, cast: &Cast<'_>) -> Vec<Completion> {
     let mut cursor = cursor.min(line.len());
     while !line.is_char_boundary(cursor) {
@@ -42,10 +41,10 @@ pub fn complete(line: &str, cursor: usize, cast: &Cast<'_>) -> Vec<Completion> {
     at.found
 }
 
-/// The word at the cursor, and what it may become.
+/// The word at the cursor and its completions.
 struct At<'w, 'a> {
     current: &'w Word<'a>,
-    /// Where the part of it that is completed begins.
+    /// Byte offset of the part being completed.
     from: usize,
     found: Vec<Completion>,
 }
@@ -67,7 +66,7 @@ impl At<'_, '_> {
         }
     }
 
-    /// Nothing before: processes, verbs, methods.
+    /// Completes the first word: a process, verb or HTTP method.
     fn first(&mut self, cast: &Cast<'_>) {
         if self.current.key.is_none() {
             self.nodes(cast, &[]);
@@ -97,7 +96,7 @@ impl At<'_, '_> {
         }
     }
 
-    /// The value of `key=`, if that is an argument.
+    /// Completes the value after `key=`, if the key is an argument.
     fn argument(&mut self, operation: &'static Operation, key: &str, cast: &Cast<'_>) {
         if let Some(param) = operation.args.iter().find(|p| p.name == key) {
             self.values(operation, param, cast);
@@ -172,7 +171,7 @@ impl At<'_, '_> {
         match key.takes {
             KeyTakes::Truth => ["true", "false"].iter().for_each(|word| self.offer(*word, "")),
             KeyTakes::Nodes => {
-                // The names before the last comma stand already.
+                // Complete only the name after the last comma.
                 self.from += self.current.text.rfind(',').map_or(0, |comma| comma + 1);
                 self.nodes(cast, workload.map_or(&[], |operation| operation.at));
             }
@@ -207,7 +206,7 @@ impl At<'_, '_> {
     }
 }
 
-/// A body that can be sent as it stands, except where an argument has no default.
+/// A request body with default values. Arguments without a default get an empty string.
 fn body(form: &HttpForm, cast: &Cast<'_>) -> String {
     let operation = cast.spec.operation(form.operation);
     let mut o = JsonObject::new();

@@ -238,7 +238,7 @@ fn what_is_offered_says_where_it_belongs() {
     assert_eq!(at("P1 send to=P"), Some(11));
     assert_eq!(at("workload send nodes=P1,P"), Some(23));
     assert_eq!(at("P1 "), Some(3));
-    // A cursor in the middle of a character, or behind the end, is moved.
+    // A cursor inside a character or past the end is moved back.
     assert!(empty("vector-clocks").complete_line("ü", 1).len() > 3);
     assert!(empty("vector-clocks").complete_line("", 9).len() > 3);
 }

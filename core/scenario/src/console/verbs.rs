@@ -1,28 +1,26 @@
 //! The verbs of the console, as data: the parser, the completion and help texts all read this table.
 
-/// A verb: what is done to the run besides an operation of the lab.
+/// A console command that works in every lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Verb {
-    /// Its name.
     pub name: &'static str,
-    /// How it is used.
     pub usage: &'static str,
-    /// One sentence for people.
+    /// One-sentence help text.
     pub says: &'static str,
-    /// The act that it makes.
+    /// The kind of act it produces.
     pub(super) act: &'static str,
-    /// What stands behind it, in this order.
+    /// Positional arguments.
     pub(super) slots: &'static [Slot],
-    /// What the act has besides.
+    /// A fixed key and JSON value to add to the act.
     pub(super) always: Option<(&'static str, &'static str)>,
-    /// What may follow as `name=value`.
+    /// Named arguments.
     pub(super) keys: &'static [Key],
 }
 
-/// A word behind a verb.
+/// A positional argument of a verb.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Slot {
-    /// Its key in the act; for a mere word the word itself.
+    /// Its key in the act's JSON, or the keyword for `SlotTakes::Word`.
     pub(super) key: &'static str,
     pub(super) takes: SlotTakes,
 }
@@ -33,15 +31,15 @@ pub(super) enum SlotTakes {
     Timer,
     Operation,
     Number,
-    /// The word itself, which only makes the line readable.
+    /// A keyword that only makes the line readable, such as `in`.
     Word,
 }
 
-/// A `name=value`.
+/// A `name=value` argument of a verb.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Key {
     pub(super) name: &'static str,
-    /// Its key in the act; the line may say this, too.
+    /// Its key in the act's JSON. Also accepted in place of `name`.
     pub(super) json: &'static str,
     pub(super) takes: KeyTakes,
 }
@@ -52,7 +50,7 @@ pub(super) enum KeyTakes {
     Truth,
     /// A number of milliseconds or `5..20`.
     Delay,
-    /// Names with commas between them.
+    /// Comma-separated process names.
     Nodes,
 }
 

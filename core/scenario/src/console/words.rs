@@ -1,4 +1,4 @@
-//! A line cut into words.
+//! Splits a console line into words.
 
 use crate::http::column;
 use lightcone_base::json::{Doc, InputError};
@@ -7,17 +7,14 @@ use lightcone_base::json::{Doc, InputError};
 #[derive(Clone, Debug)]
 pub(super) struct Word<'a> {
     pub(super) key: Option<&'a str>,
-    /// The value as it stands there, quotes and all.
+    /// The value as typed, including any quotes.
     pub(super) text: &'a str,
-    /// Where the word begins, in bytes.
+    /// In bytes from the start of the line, like `value_offset` and `end`.
     pub(super) offset: usize,
-    /// Where its value begins.
     pub(super) value_offset: usize,
-    /// Where it ends.
     pub(super) end: usize,
 }
 
-/// Cuts a line into words.
 pub(super) fn words(line: &str) -> Result<Vec<Word<'_>>, InputError> {
     let mut words = Vec::new();
     let mut offset = 0;
@@ -44,7 +41,7 @@ fn key(text: &str) -> Option<&str> {
     (key.starts_with(|c: char| c.is_ascii_alphabetic()) && key.chars().all(fits)).then_some(key)
 }
 
-/// The value that begins at a place: up to the next space, or to the end of a quotation or bracket.
+/// The value at `offset`: up to the next space, or to the closing quote or bracket.
 fn value(line: &str, offset: usize) -> Result<&str, InputError> {
     let text = &line[offset..];
     let error = |at: usize, what: String| Err(InputError::new(format!("column {}", column(line, at)), what));
@@ -60,12 +57,12 @@ fn value(line: &str, offset: usize) -> Result<&str, InputError> {
     }
     match Doc::parse(&text[..len]) {
         Ok(_) => Ok(&text[..len]),
-        // The position in the message would be that within the value.
+        // Drop the parser's position, which is relative to the value.
         Err(e) => error(offset, e.what.split(" at line ").next().unwrap_or_default().to_string()),
     }
 }
 
-/// Length of the quotation or bracket with which a text begins; `None` where it is not closed.
+/// Length of the quoted or bracketed value at the start of `text`; `None` if it is not closed.
 fn closed(text: &str) -> Option<usize> {
     let (mut depth, mut in_string, mut escaped) = (0usize, false, false);
     for (at, c) in text.char_indices() {

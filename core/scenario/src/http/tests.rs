@@ -30,8 +30,8 @@ const fn form(method: &'static str, path: &'static str, operation: &'static str)
     HttpForm { method, path, at: &["server"], operation, asked: None, performer, query: &[], body: &[] }
 }
 
-/// The shapes of the forms that the contract lists: a client named in the body, the server that is asked as an
-/// argument, the server itself, a piece of the path.
+/// One form of each shape: a client named in the body, the server as an argument, the server as the performer, and an
+/// argument in the path.
 static FORMS: [HttpForm; 5] = [
     HttpForm {
         performer: Performer::Client { role: "client", key: "client_id" },
@@ -96,7 +96,7 @@ fn every_shape_of_a_form_becomes_the_request_of_its_operation() {
     ] {
         let expected = format!("{{\"request\":{act}}}");
         assert_eq!(said(line), expected, "{line}");
-        // It is the very act that the operation's own form gives.
+        // The operation's JSON form gives the same act.
         with_cast(&SPEC, |cast| {
             let doc = Doc::parse(&expected).expect("JSON");
             assert_eq!(parse(line, cast), read_act(&doc, cast), "{line}");
@@ -191,7 +191,7 @@ fn a_scenario_takes_a_line_or_an_object_and_names_the_path() {
     }
 }
 
-/// What a form speaks of is there, and what an operation needs is given by every form of it.
+/// Every form names only existing arguments, and supplies all required ones.
 #[test]
 fn the_tables_of_all_labs_fit_their_operations() {
     for spec in LABS.iter().map(|lab| lab.spec()).chain([&SPEC]) {
