@@ -1,7 +1,7 @@
-//! Random runs: a workload and faults, biased to where protocols break, from a seed alone.
+//! Random runs, with workloads and faults biased towards breaking protocols.
 //!
-//! Faults come in pairs (a crash and its restart, a partition and its healing), overlap, and often fall into
-//! the middle of a step. What is drawn here depends on nothing but the seed and the lab's tables.
+//! Faults come in pairs (crash and restart, partition and heal), overlap, and often interrupt a step. A run depends
+//! only on the seed and the lab's tables.
 
 mod adversary;
 mod condition;
@@ -26,11 +26,11 @@ use lightcone_trace::{Act, NodeId, PlannedAct, When, Workload};
 
 /// Length of a random run before it settles, in microseconds.
 const SPAN_US: (u64, u64) = (150_000, 900_000);
-/// So many sorts of requests there are in a long run, on the average.
+/// Limit on the average number of different operations in a long run.
 const SORTS_MAX: u64 = 7;
-/// Most pairs of faults in one run.
+/// Maximum number of fault pairs in a run.
 const FAULTS_MAX: u64 = 7;
-/// Where messages take no longer than this, in microseconds, a network is as quick as any.
+/// `workable` stops halving delays once they are below this.
 const QUICK_US: u64 = 1_000;
 
 /// A random scenario of a lab under some settings.
@@ -38,7 +38,7 @@ pub fn random_scenario(lab: &'static dyn Lab, setup: &Setup, seed: u64) -> Scena
     random_within(lab, setup, seed, SPAN_US)
 }
 
-/// A random scenario whose length lies in a range of microseconds. A longer one asks for more.
+/// A random scenario with a length in `span_us`. Longer ones have more requests.
 fn random_within(lab: &'static dyn Lab, setup: &Setup, seed: u64, span_us: (u64, u64)) -> Scenario {
     let mut dice = Dice::new(seed);
     let mut scenario = Scenario::empty(lab);
@@ -51,7 +51,7 @@ fn random_within(lab: &'static dyn Lab, setup: &Setup, seed: u64, span_us: (u64,
     let mut acts = Vec::new();
     let operations = lab.spec().operations;
     for operation in operations {
-        // Where much is asked for, it is of few sorts: else clients would still be at it long after the last fault.
+        // Long runs use fewer operations, or clients would still be busy long after the last fault.
         let sorts = operations.len() as u64;
         if scenario.until_us > SPAN_US.1 && sorts > SORTS_MAX && dice.range(1, sorts) > SORTS_MAX {
             continue;
@@ -67,7 +67,7 @@ fn random_within(lab: &'static dyn Lab, setup: &Setup, seed: u64, span_us: (u64,
     scenario
 }
 
-/// A network on which the timing of the setup can work: where the lab says that it cannot, messages take half as long, as often as needed.
+/// Halves the delays until the lab's outlook says that the set-up's timing can work.
 fn workable(scenario: &Scenario, mut rule: LinkRule) -> LinkRule {
     let machine = scenario.machine();
     while machine.outlook(rule).is_some_and(|outlook| outlook.mark == Mark::Bad) {
@@ -118,7 +118,7 @@ fn random_fault(dice: &mut Dice, n: u64, span_us: u64, acts: &mut Vec<PlannedAct
     let node = dice.range(0, n - 1) as NodeId;
     let start_us = dice.range(0, span_us);
     let end = When::At(start_us + dice.range(1, span_us / 2));
-    // Half of the faults fall right behind some record, and so often into the middle of a step.
+    // Half of the faults follow a specific record, so they often interrupt a step.
     let start = if dice.percent(50) { When::After(dice.range(n, n + 250) as u32) } else { When::At(start_us) };
     let mut plan = |when, act| acts.push(PlannedAct { when, act });
     match dice.range(0, 9) {
@@ -154,8 +154,7 @@ pub fn run_and_settle(scenario: Scenario) -> Run {
     run
 }
 
-/// The `i`-th run to try for a scenario: one without acts gets a random workload and faults, one with acts another
-/// seed.
+/// The `i`-th variant of a scenario: a different seed, plus a random workload and faults if it has no acts.
 pub fn variant(scenario: &Scenario, i: u64) -> Scenario {
     let seed = scenario.seed.wrapping_add(i);
     if scenario.acts.is_empty() {
@@ -167,18 +166,18 @@ pub fn variant(scenario: &Scenario, i: u64) -> Scenario {
 /// A run that breaks a rule.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// Which of the runs it was.
+    /// The run's number in the search.
     pub number: u64,
-    /// The scenario before it settled: what a person runs again.
+    /// The scenario that reproduces it, without settling.
     pub scenario: Scenario,
-    /// What is violated first, of what counts.
+    /// The first violation of a watched rule.
     pub violation: ViolationReport,
-    /// Whether only settling shows it.
+    /// True if the violation appears only when the run settles.
     pub liveness: bool,
 }
 
-/// A scenario that breaks a safety rule only while it settles, as one that breaks it by itself: settling is an act of it, and its end is the
-/// violation. Any other is as it was. With it, whether it still needs to settle.
+/// Makes a safety violation that appears during settling reproducible by a plain run: adds the settle act and ends the
+/// scenario at the violation. Other scenarios are unchanged. Also returns whether settling is still needed.
 pub fn by_itself(scenario: &Scenario, rule: &str, settles: bool) -> (Scenario, bool) {
     let is_liveness = scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness);
     if !settles || is_liveness {
@@ -201,11 +200,11 @@ pub fn attempt(base: &Scenario, number: u64) -> Option<Found> {
     judge(number, scenario, &run, &Limits::default())
 }
 
-/// What a run that has settled has found, if anything.
+/// The first watched violation in a settled run.
 fn judge(number: u64, scenario: Scenario, run: &Run, limits: &Limits) -> Option<Found> {
     let violation = limits.first(run)?;
     let rule = scenario.lab.spec().rule(violation.rule);
-    // What breaks only after the end of the scenario needs settling to be seen again.
+    // A violation after the scenario's end can only be reproduced by settling.
     let late = run.trace().record(violation.id).at_us > scenario.until_us;
     let liveness = late || rule.is_some_and(|r| r.sort == RuleKind::Liveness);
     Some(Found { number, scenario, violation, liveness })

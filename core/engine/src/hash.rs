@@ -1,36 +1,35 @@
-//! The hash of a trace: XXH64 (seed 0) over every record in its canonical form.
+//! The hash of a trace: XXH64 (seed 0) over the canonical encoding of every record.
 //!
-//! The form is [Borsh](https://borsh.io): whole numbers of fixed width with the lowest byte first, lists and texts behind their
-//! length. First come the names of the processes; then for each record its numbers, its vector stamp where that is new, what the
-//! simulator knows besides (an act as JSON, with payloads as they were written), what the protocol said, and of a send each
-//! message. Labels and `data` follow from these, so nobody has to write them for a hash.
+//! The encoding is [Borsh](https://borsh.io): fixed-width little-endian integers, and length-prefixed lists and
+//! strings. The process names come first. Each record then adds its fields, its vector stamp if new, its detail (acts
+//! as JSON, with payloads verbatim), its note and, for a send, each message. Labels and `data` derive from these, so
+//! hashing does not render them.
 
 use super::history::History;
 use borsh::BorshSerialize;
 use lightcone_trace::{Detail, Kind, Record, RecordId, Trace};
 use xxhash_rust::xxh64::Xxh64;
 
-/// A hash that grows with its trace.
+/// An incremental hash of a trace.
 #[derive(Clone)]
 pub(crate) struct TraceHash {
     hasher: Xxh64,
-    /// The next record.
+    /// The first record not hashed yet.
     next: RecordId,
-    /// Vector stamps so far: the canonical form numbers them, from the one that nobody knows anything in.
+    /// Number of vector stamps so far, the all-zero one included.
     stamps: u32,
-    /// The number of each process's newest.
+    /// Index of each process's latest stamp.
     newest: Vec<u32>,
-    /// One record, kept for its memory.
+    /// Reused buffer for encoding one record.
     bytes: Vec<u8>,
 }
 
 impl TraceHash {
-    /// The hash of nothing.
     pub(crate) fn new() -> TraceHash {
         TraceHash { hasher: Xxh64::new(0), next: 0, stamps: 0, newest: Vec::new(), bytes: Vec::new() }
     }
 
-    /// Takes in what has come up to a record.
+    /// Hashes the new records before `until`.
     pub(crate) fn take(&mut self, history: &History, until: RecordId) {
         for id in self.next..until {
             self.add(history, id);
@@ -71,7 +70,7 @@ impl TraceHash {
         self.hasher.update(&self.bytes);
     }
 
-    /// A record's numbers, and each vector stamp once, with the first record that has it.
+    /// Encodes a record's fields, and its vector stamp on first use.
     fn put_stamped(&mut self, trace: &Trace, record: &Record) {
         let Some(vector) = trace.vector(record) else { return self.put(record) };
         let first = self.stamps == 0;
@@ -94,7 +93,6 @@ impl TraceHash {
         }
     }
 
-    /// The hash of all that was taken in.
     pub(crate) fn value(&self) -> u64 {
         self.hasher.digest()
     }

@@ -1,4 +1,4 @@
-//! The trace together with what the protocol said, and how a record is put into words.
+//! The full history of a run, and the rendering of records as labels and JSON.
 
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_base::log::RunLog;
@@ -10,15 +10,13 @@ use lightcone_trace::{
 use std::collections::BTreeMap;
 use std::iter;
 
-/// Everything that has happened.
+/// The trace with its details, messages and notes.
 #[derive(Clone)]
 pub(crate) struct History {
-    /// The part that views read.
     pub(crate) trace: Trace,
     pub(crate) details: RunLog<Detail>,
-    /// The protocol, with what it said.
     pub(crate) machine: Box<dyn Machine>,
-    /// Requests whose records were let go, with what was asked for: somebody may still answer them.
+    /// The operations of unanswered requests whose records were discarded.
     open: BTreeMap<RecordId, &'static str>,
 }
 
@@ -27,7 +25,7 @@ impl History {
         History { trace: Trace::new(machine.names().len()), details: RunLog::default(), machine, open: BTreeMap::new() }
     }
 
-    /// Remembers what was asked for before a record, where nobody has answered it before that: the records will be let go.
+    /// Saves requests still open at `before`, since their records will be discarded.
     pub(crate) fn keep_open_requests(&mut self, before: RecordId) {
         for id in self.trace.first()..before {
             let record = self.trace.record(id);
@@ -39,7 +37,7 @@ impl History {
         }
     }
 
-    /// What was asked for with a request.
+    /// The name of a request's operation.
     fn operation(&self, request: RecordId) -> Option<&'static str> {
         if let Some(name) = self.open.get(&request) {
             return Some(name);
@@ -53,12 +51,10 @@ impl History {
         }
     }
 
-    /// The name of a process.
     pub(crate) fn name(&self, node: NodeId) -> &str {
         &self.machine.names()[usize::from(node)]
     }
 
-    /// What the protocol said about a record.
     pub(crate) fn note(&self, record: &Record) -> Option<NoteId> {
         self.detail(record)?.note()
     }
@@ -67,7 +63,7 @@ impl History {
         Detail::of(&self.details, record)
     }
 
-    /// The other end of what the link layer did.
+    /// The peer of a `link` record.
     pub(crate) fn link_peer(&self, record: &Record) -> Option<NodeId> {
         match self.detail(record)? {
             Detail::Link(note) => Some(note.peer),
@@ -75,7 +71,7 @@ impl History {
         }
     }
 
-    /// The name of the timer that ran out.
+    /// The timer of a `timeout` record.
     pub(crate) fn timer_name(&self, record: &Record) -> Option<&'static str> {
         match self.detail(record)? {
             Detail::Timer(timer, _) => Some(self.machine.timer_name(*timer)),
@@ -83,12 +79,10 @@ impl History {
         }
     }
 
-    /// What has happened, as far as it is written here.
     pub(crate) fn records(&self) -> Records<'_> {
         Records { trace: &self.trace, details: &self.details }
     }
 
-    /// A broken rule.
     pub(crate) fn violation(&self, record: &Record) -> Option<&Violation> {
         match self.detail(record)? {
             Detail::Violation(violation) => Some(violation),
@@ -96,7 +90,7 @@ impl History {
         }
     }
 
-    /// The act that a record speaks of.
+    /// The act that a record refers to.
     pub(crate) fn act(&self, record: &Record) -> Option<&Act> {
         match self.detail(record)? {
             Detail::Act(act) | Detail::Request(act, _) => Some(act),
@@ -105,7 +99,6 @@ impl History {
         }
     }
 
-    /// The label of a message.
     pub(crate) fn message_label(&self, id: MessageId) -> String {
         self.machine.describe_message(id, &mut JsonObject::new())
     }
@@ -205,7 +198,7 @@ impl History {
         let to: Vec<&str> = ids.clone().map(|id| self.name(self.trace.message(id).to)).collect();
         let others: Vec<String> = ids.skip(1).map(named).collect();
         if others.iter().any(|other| *other != label) {
-            // Several answers leave in one event.
+            // The event sends different messages, so label each one.
             let labels = iter::once(&label).chain(&others);
             return labels.zip(to).map(|(label, to)| format!("{label} to {to}")).collect::<Vec<_>>().join(", ");
         }
@@ -215,7 +208,7 @@ impl History {
         format!("{label} to {}", to.join(", "))
     }
 
-    /// An act in words, with messages named as everywhere.
+    /// Describes an act, using `named` for messages that exist.
     fn act_words(&self, act: &Act, named: &dyn Fn(MessageId) -> String) -> String {
         let named = |id| if id < self.trace.message_count() { named(id) } else { id.to_string() };
         act.words_with(self.machine.names(), &named)

@@ -1,12 +1,11 @@
-//! Makes a run out of a scenario.
+//! The simulator: turns a scenario into a run.
 //!
-//! The world (`sim`) pops the next event, lets a process take its step and lets the step's effects take place one by
-//! one; the network decides what becomes of each message; the history keeps what has happened; a [`Run`] has all of it
-//! with a cursor: seek, act, fork. [`explore`] makes many runs and looks for a broken rule, and [`shrink`]
-//! makes such a run as small as it can.
+//! The world (`sim`) pops the next event, runs a process's step and applies its effects one by one. The network decides
+//! each message's fate, and the history records the results. A [`Run`] adds a cursor to seek, act and fork. [`explore`]
+//! searches many runs for a violation, and [`shrink`] minimises a failing run.
 //!
-//! Deliberately knows no protocol: whatever has a type of a protocol's own stays behind
-//! [`Machine`](lightcone_protocol::machine::Machine) and [`Interior`](lightcone_protocol::machine::Interior). Knows no lab by name, and no picture.
+//! This crate depends on no lab or view. Protocol-specific types stay behind
+//! [`Machine`](lightcone_protocol::machine::Machine) and [`Interior`](lightcone_protocol::machine::Interior).
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 pub mod explore;

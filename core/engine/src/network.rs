@@ -1,19 +1,19 @@
-//! One-way links as they are at a moment of a run: what is set, what is cut, and what becomes of each message.
+//! The state of the one-way links: settings, partitions, and the fate of each message.
 
 use lightcone_base::random::{Purpose, chance, draw, in_range};
 use lightcone_tables::{DELAY_US_MIN, Delay, LinkChange, LinkRule};
 
-/// Draws for frames of the link layer are counted from here, apart from those for messages.
+/// Counter offset that keeps the draws for link-layer frames separate from those for messages.
 const FRAMES: u64 = 1 << 40;
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Link {
     own: LinkChange,
-    /// What holds here: the network's rule with the link's own settings, kept because every message asks for it.
+    /// The network's rule with `own` applied, cached because every message needs it.
     rule: LinkRule,
     sent: u32,
     copies: u32,
-    /// Frames of the link layer besides first transmissions.
+    /// Number of link-layer retransmissions and acknowledgements.
     frames: u32,
     last_arrival_us: u64,
 }
@@ -21,17 +21,16 @@ struct Link {
 /// What the network has decided about a message that was just sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Fate {
-    /// When it reaches the other side.
     pub(super) arrive_us: u64,
-    /// When it is lost instead, if it is.
+    /// If set, the message is lost at this time and never arrives.
     pub(super) lost_us: Option<u64>,
     /// When a second copy arrives, if there is one.
     pub(super) copy_us: Option<u64>,
-    /// It is the n-th message on its link, counted from 1.
+    /// Sequence number on its link, counted from 1.
     pub(super) n: u32,
 }
 
-/// All links, and who is cut off from whom.
+/// All links and the current partition.
 #[derive(Clone, Debug)]
 pub(super) struct Network {
     processes: usize,
@@ -50,12 +49,12 @@ impl Network {
         network
     }
 
-    /// The rule that holds where a link has none of its own.
+    /// The default rule for all links.
     pub(super) fn rule(&self) -> LinkRule {
         self.rule
     }
 
-    /// What was set for one link alone.
+    /// The overrides of one link.
     pub(super) fn link_own(&self, from: usize, to: usize) -> LinkChange {
         self.links[from * self.processes + to].own
     }
@@ -65,37 +64,36 @@ impl Network {
         self.groups.as_deref()
     }
 
-    /// Changes the rule of all links that have none of their own.
+    /// Changes the default rule. Overrides stay in place.
     pub(super) fn change(&mut self, change: &LinkChange) {
         self.rule = change.apply(self.rule);
         self.apply();
     }
 
-    /// Works out what holds on each link.
+    /// Recomputes each link's effective rule.
     fn apply(&mut self) {
         for (i, link) in self.links.iter_mut().enumerate() {
             link.rule = link.own.apply(self.rule);
             if i / self.processes == i % self.processes {
-                // A process's message to itself takes its time, and never leaves the machine.
+                // A message to oneself is delayed, but never lost or duplicated.
                 (link.rule.loss_ppm, link.rule.duplicate_ppm) = (0, 0);
             }
         }
     }
 
-    /// Changes one link.
     pub(super) fn change_link(&mut self, from: usize, to: usize, change: &LinkChange) {
         let link = &mut self.links[from * self.processes + to];
         link.own = link.own.then(change);
         self.apply();
     }
 
-    /// Cuts the network into groups.
+    /// Partitions the network, given each process's group.
     pub(super) fn partition(&mut self, groups: Vec<u16>) {
         assert_eq!(groups.len(), self.processes, "every process is in a group");
         self.groups = Some(groups);
     }
 
-    /// Ends the partition and opens every blocked link. False when nothing was cut.
+    /// Ends the partition and unblocks all links. Returns false if there was nothing to heal.
     pub(super) fn heal(&mut self) -> bool {
         let mut cut = self.groups.take().is_some();
         for link in &mut self.links {
@@ -105,7 +103,7 @@ impl Network {
         cut
     }
 
-    /// Ends every fault of every link: nothing is cut, lost or doubled any more.
+    /// Ends all partitions, blocks, loss and duplication.
     pub(super) fn settle(&mut self) {
         self.groups = None;
         (self.rule.loss_ppm, self.rule.duplicate_ppm) = (0, 0);
@@ -115,20 +113,20 @@ impl Network {
         self.apply();
     }
 
-    /// What a message seldom exceeds on any link, in microseconds.
+    /// 95th percentile of the delay on the slowest link.
     pub(super) fn slowest_us(&self) -> u64 {
         let own = self.links.iter().filter_map(|link| link.own.delay);
         own.chain([self.rule.delay]).map(Delay::slow_us).max().unwrap_or(0)
     }
 
-    /// Whether a message from one process reaches another just now.
+    /// Whether `from` can currently reach `to`.
     #[inline]
     pub(super) fn is_open(&self, from: usize, to: usize) -> bool {
         let same_side = self.groups.as_ref().is_none_or(|g| g[from] == g[to]);
         same_side && self.links[from * self.processes + to].own.blocked != Some(true)
     }
 
-    /// Decides what becomes of a message that leaves now.
+    /// Decides the fate of a message sent now.
     #[inline]
     pub(super) fn send(&mut self, seed: u64, from: usize, to: usize, now_us: u64) -> Fate {
         let link = &mut self.links[from * self.processes + to];
@@ -137,8 +135,7 @@ impl Network {
         self.decide(seed, from, to, now_us, u64::from(n))
     }
 
-    /// Decides what becomes of a frame that the link layer adds: it takes no number from the messages, nor a
-    /// draw.
+    /// Decides the fate of an extra link-layer frame, without affecting the numbers or draws of messages.
     pub(super) fn send_frame(&mut self, seed: u64, from: usize, to: usize, now_us: u64) -> Fate {
         let link = &mut self.links[from * self.processes + to];
         link.frames += 1;
@@ -155,7 +152,7 @@ impl Network {
         let mut arrive_us = now_us + rule.delay.sample(ask(Purpose::Delay)).max(DELAY_US_MIN);
         let lost = rule.loss_ppm > 0 && chance(ask(Purpose::Loss), rule.loss_ppm);
         if lost {
-            // Lost somewhere between a third and two thirds of its way: the picture shows where.
+            // Lose it in the middle third of its flight, where the diagram marks the loss.
             let flight_us = arrive_us - now_us;
             let point = in_range(ask(Purpose::LossPoint), flight_us / 3, flight_us - flight_us / 3);
             return Fate { arrive_us, lost_us: Some(now_us + point.max(1)), copy_us: None, n };
@@ -169,15 +166,15 @@ impl Network {
         if let Some(copy_us) = &mut copy_us
             && *copy_us < arrive_us
         {
-            // Which of the two is the copy nobody can tell before they arrive: the second one is.
+            // The two are identical, so the later arrival counts as the copy.
             std::mem::swap(copy_us, &mut arrive_us);
         }
-        // Also of a link that keeps no order: it may begin to.
+        // Track this on non-FIFO links too, since they may become FIFO later.
         link.last_arrival_us = link.last_arrival_us.max(arrive_us).max(copy_us.unwrap_or(0));
         Fate { arrive_us, lost_us: None, copy_us, n }
     }
 
-    /// When one more copy, asked for by a person, arrives.
+    /// Draws the arrival time of a duplicate that the user requested.
     pub(super) fn send_copy(&mut self, seed: u64, from: usize, to: usize, now_us: u64) -> u64 {
         let link = &mut self.links[from * self.processes + to];
         let rule = link.rule;

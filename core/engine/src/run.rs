@@ -13,29 +13,27 @@ use lightcone_scenario::Scenario;
 use lightcone_trace::{Act, Kind, PlannedAct, RecordId, Trace, Violation, When};
 use std::rc::Rc;
 
-/// Records between two snapshots at first. A replay of so many takes well under a millisecond. Tests have more of them.
+/// Initial number of records between snapshots. Replaying them takes well under a millisecond.
 const SNAPSHOT_EVERY: u32 = if cfg!(test) { 64 } else { 1024 };
-/// Records that [`Run::play`] makes at a time.
+/// Records per batch in [`Run::play`].
 const STRETCH: u32 = if cfg!(test) { 90 } else { 65_536 };
-/// With more snapshots than this, every other one goes and the distance doubles: the number of copies of
-/// the world stays bounded however long a run gets.
+/// Above this count, every other snapshot is dropped and their spacing doubles, which bounds their memory.
 const SNAPSHOTS_MAX: usize = 256;
 
-/// A recorded run with a cursor. Everything before the cursor has happened; what stands behind it in the
-/// trace is the known future, which an act in the past replaces.
+/// A recorded run with a cursor. Records after the cursor are the known future; acting at the cursor replaces them.
 #[derive(Clone)]
 pub struct Run {
     scenario: Scenario,
     plan: Plan,
     history: History,
-    /// The end of what was recorded.
+    /// The state after the last record.
     head: World,
-    /// Where the cursor is, unless it is at the head.
+    /// The state at the cursor; `None` if the cursor is at the head.
     past: Option<World>,
     snapshots: Vec<World>,
     every: u32,
     acts_made: u32,
-    /// The hash of what was let go.
+    /// The hash of the discarded records.
     let_go: TraceHash,
 }
 
@@ -44,9 +42,7 @@ pub struct Run {
 pub struct ViolationReport {
     /// The record of kind `violation`.
     pub id: RecordId,
-    /// The rule's name.
     pub rule: &'static str,
-    /// One sentence.
     pub explain: String,
     /// The records that show it.
     pub events: Vec<RecordId>,
@@ -70,22 +66,21 @@ impl Run {
         }
     }
 
-    /// What the run follows from, acts made so far included.
+    /// The scenario that reproduces this run, including acts made so far.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
 
-    /// Names of the processes.
     pub fn names(&self) -> &[String] {
         self.history.machine.names()
     }
 
-    /// What clients find before anybody has written: keys, and their values as JSON.
+    /// The keys that exist before the first write, with their values as JSON.
     pub fn contents(&self) -> Vec<(Rc<str>, String)> {
         self.history.machine.contents()
     }
 
-    /// All records that were made so far, also behind the cursor.
+    /// All records so far, including those after the cursor.
     pub fn trace(&self) -> &Trace {
         &self.history.trace
     }
@@ -100,17 +95,17 @@ impl Run {
         self.cursor().now_us
     }
 
-    /// The first position that the cursor can go to: 0, unless something was [let go](Run::let_go).
+    /// The earliest position of the cursor: 0, unless records were [discarded](Run::discard_before).
     pub fn first(&self) -> u32 {
-        // Behind a snapshot, so that an act there finds one before it.
+        // One past the first snapshot, because acting needs an earlier snapshot to replay from.
         match self.snapshots[0].records {
             0 => 0,
             records => records + 1,
         }
     }
 
-    /// Lets go of what happened before a position, but for what is still needed. The cursor cannot go back there any more; the run goes on as
-    /// it would have, with the same hash in the end. A little more may be kept than was asked for.
+    /// Discards history up to the last snapshot at or before `before`, except for what is still referenced. The cursor
+    /// can no longer go there. The rest of the run and its hash are unaffected.
     pub fn discard_before(&mut self, before: u32) {
         let before = before.min(self.position().saturating_sub(1));
         let start = self.snapshots.iter().rposition(|s| s.records <= before).unwrap_or(0);
@@ -123,18 +118,15 @@ impl Run {
         snapshots[0].discard_before(history);
     }
 
-    /// Makes snapshots so rarely that a few lie among so many records: what is enough where nobody goes back.
+    /// Takes only a few snapshots per `keep` records, which is enough for runs that never seek backwards.
     pub fn space_out_snapshots(&mut self, keep: u32) {
         if keep < u32::MAX {
             self.every = self.every.max((keep / 4).next_power_of_two());
         }
     }
 
-    /// Plays to the end of the scenario, a stretch at a time. `look` sees the run after each of them, with all records of the stretch; then all
-    /// but the last `keep` records, or a few more, are [let go](Run::let_go).
-    ///
-    /// # Errors
-    /// What `look` says: the run stands still there.
+    /// Plays to the end of the scenario in batches. After each batch, calls `look` and then
+    /// [discards](Run::discard_before) old records, keeping at least `keep`. Stops at the first error from `look`.
     pub fn play<E>(&mut self, keep: u32, mut look: impl FnMut(&Run) -> Result<(), E>) -> Result<(), E> {
         self.space_out_snapshots(keep);
         loop {
@@ -147,7 +139,7 @@ impl Run {
         }
     }
 
-    /// Moves the cursor to just behind so many records, as far as there are any.
+    /// Moves the cursor to just after the first `position` records, clamped to the available range.
     pub fn seek(&mut self, position: u32) {
         self.play_head(u64::MAX, position);
         let position = position.min(self.head.records).max(self.first());
@@ -167,8 +159,8 @@ impl Run {
         self.past = Some(self.replay(start, position));
     }
 
-    /// Moves the cursor, forward or back, behind everything that happens until a time.
-    /// At most `budget` new records are made; false when the budget was not enough.
+    /// Moves the cursor to just after the last record at or before `at_us`. Simulates at most `budget` new records, and
+    /// returns false if that was not enough.
     pub fn seek_time(&mut self, at_us: u64, budget: u32) -> bool {
         let goal = self.head.records.saturating_add(budget);
         let complete = self.head.now_us > at_us || !self.play_head(at_us, goal);
@@ -178,9 +170,9 @@ impl Run {
             return complete;
         }
         self.seek(position);
-        // Where that time was let go, the cursor stands behind it already.
+        // If that time was discarded, the cursor is already past it.
         if let Some(mut world) = self.past.take_if(|world| world.records == position) {
-            // What happens without a record until then, such as an arrival at a paused process.
+            // Apply events that write no record, such as an arrival at a paused process.
             let Run { plan, history, .. } = self;
             let moved = world.advance(&mut Stage { plan, history }, at_us);
             assert!(!moved, "every record until this time is made already");
@@ -189,7 +181,7 @@ impl Run {
         complete
     }
 
-    /// Moves the cursor one record forward. False when nothing happens any more.
+    /// Moves the cursor one record forward. Returns false if there are no more events.
     pub fn step(&mut self) -> bool {
         let before = self.position();
         if self.past.is_none() && self.advance_head(u64::MAX) {
@@ -199,7 +191,7 @@ impl Run {
         self.position() > before
     }
 
-    /// When the next record comes, if one does: in microseconds.
+    /// The time of the next record, if there is one.
     pub fn next_us(&mut self) -> Option<u64> {
         let position = self.position();
         if position == self.head.records {
@@ -214,18 +206,17 @@ impl Run {
         Some(self.history.trace.record(position).at_us)
     }
 
-    /// Does something at the cursor, at a time not before it. What stood behind the cursor is replaced.
+    /// Performs an act at the cursor, at `at_us` or the cursor's time if that is later. Replaces all later records.
     pub fn act(&mut self, act: Act, at_us: u64) {
         let at_us = at_us.max(self.now_us());
         self.acts_made += 1;
         let when = self.when(at_us);
-        // Whatever was looked up ahead of the cursor is made anew with the act in it.
+        // Records after the cursor must be recomputed with the act.
         self.forget_future();
         let planned = PlannedAct { when, act };
         let position = self.head.records;
-        // Acts of the forgotten future that have a time stay planned; those that waited for one of its records
-        // cannot: the records will be others. An act in the middle of a step also replaces those that waited
-        // for the record at the cursor.
+        // Future acts with a time stay planned. Acts anchored to future records are dropped, because the record ids
+        // will change. An act in the middle of a step also replaces those anchored to the record at the cursor.
         let kept = if let When::After(id) = when { id } else { position };
         self.plan.drop_anchored_from(kept);
         self.scenario.acts.retain(|a| !matches!(a.when, When::After(id) if id >= kept));
@@ -235,8 +226,7 @@ impl Run {
         if let When::After(_) = when {
             self.snapshots.retain(|s| s.records < position);
             if !self.head.interrupt(index) {
-                // The moment is made again from the plan with the act in it: what happened since the record without
-                // a record of its own comes after the act.
+                // Replay with the new plan, so that the act precedes any unrecorded progress since the last record.
                 let start = self.snapshots.last().expect("the cursor stays behind the first one").clone();
                 self.head = self.replay(start, position);
             }
@@ -244,7 +234,7 @@ impl Run {
         self.advance_head(at_us);
     }
 
-    /// Acts with a time that the cursor has not come to: their places in the scenario, in the order in which they will be made.
+    /// Indices into the scenario's acts of the timed acts after the cursor, in execution order.
     pub fn planned(&self) -> Vec<usize> {
         let timed =
             |(place, act): (usize, &PlannedAct)| if let When::At(us) = act.when { Some((us, place)) } else { None };
@@ -253,7 +243,7 @@ impl Run {
         timed.into_iter().skip(self.cursor().timed_done()).map(|(_, place)| place).collect()
     }
 
-    /// Lets go of some of the [`planned`](Run::planned) acts, and of all that is known behind the cursor.
+    /// Removes the given [`planned`](Run::planned) acts, and all records after the cursor.
     pub fn unplan(&mut self, places: &[usize]) {
         let done = self.cursor().timed_done();
         let planned = self.planned();
@@ -268,20 +258,21 @@ impl Run {
         });
     }
 
-    /// Lets the run end no earlier than this, in microseconds.
+    /// Extends the scenario to at least `until_us`.
     pub fn extend(&mut self, until_us: u64) {
         self.scenario.until_us = self.scenario.until_us.max(until_us);
     }
 
-    /// Ends all faults at the cursor, but not before the scenario's end, and goes on until nothing moves any more but periodic traffic,
-    /// at most 120 s of virtual time, or 20 min while there is news (longer where messages take longer than seconds); then liveness
-    /// rules are checked. Acts that were still planned are dropped.
-    /// False when something still moved at the cap.
+    /// Ends all faults, runs until only periodic traffic remains, then checks liveness.
+    ///
+    /// Starts at the cursor or the scenario's end, whichever is later, and drops acts planned after that. Returns false
+    /// if the system is still active at the deadline: 120 s of virtual time, 20 min while there is progress, or more on
+    /// very slow links.
     pub fn settle(&mut self) -> bool {
         self.settle_from(self.now_us().max(self.scenario.until_us))
     }
 
-    /// The same with faults that end at a time of one's own, in microseconds, at the cursor or behind it.
+    /// Like [`Run::settle`], but ends the faults at `now_us`, which must not be before the cursor.
     pub fn settle_from(&mut self, now_us: u64) -> bool {
         let position = self.position();
         let done = |a: &PlannedAct| match a.when {
@@ -289,24 +280,24 @@ impl Run {
             When::After(id) => id < position,
         };
         self.scenario.acts.retain(done);
-        // The others keep their numbers: a snapshot may have one on its agenda.
+        // The remaining acts keep their indices, because a snapshot's agenda may refer to them.
         self.plan.drop_timed_after(now_us);
         self.plan.drop_anchored_from(position);
         self.act(Act::Settle, now_us);
         while self.head.settling.is_on() && self.advance_head(u64::MAX) {}
-        // The verdict falls before some periodic event: its instant is played to the end, as a replay will play it.
+        // Finish the instant of the verdict, as a replay would.
         let end_us = self.head.now_us;
         while self.advance_head(end_us) {}
         self.scenario.until_us = self.scenario.until_us.max(self.head.now_us);
         !matches!(self.head.settling, Settling::Done { still_moves: true })
     }
 
-    /// How often somebody has acted on this run since it was made.
+    /// Number of calls to [`Run::act`] so far.
     pub fn acts_made(&self) -> u32 {
         self.acts_made
     }
 
-    /// The records that rules broken before the cursor name.
+    /// The records cited by violations before the cursor.
     pub fn blamed(&self) -> Vec<RecordId> {
         self.violations().into_iter().flat_map(|violation| violation.events).collect()
     }
@@ -333,7 +324,7 @@ impl Run {
         self.clone()
     }
 
-    /// Bytes that the snapshots and the trace of this run take, roughly.
+    /// Number of snapshots kept.
     pub fn snapshots(&self) -> usize {
         self.snapshots.len()
     }
@@ -347,7 +338,7 @@ impl Run {
         self.play_head(limit_us, self.head.records.saturating_add(1))
     }
 
-    /// Makes records at the head until there are so many. False when there are fewer until `limit_us`.
+    /// Simulates until there are `goal` records. Returns false if there are fewer up to `limit_us`.
     fn play_head(&mut self, limit_us: u64, goal: u32) -> bool {
         let mut due = self.next_snapshot();
         while self.head.records < goal {
@@ -366,7 +357,7 @@ impl Run {
         true
     }
 
-    /// So many records begin the next block with a snapshot of its own. A block's length is a power of two.
+    /// The record count at which the next snapshot is due. Relies on `every` being a power of two.
     fn next_snapshot(&self) -> u32 {
         (self.snapshots.last().map_or(0, |s| s.records) | (self.every - 1)).saturating_add(1)
     }
@@ -383,7 +374,7 @@ impl Run {
         });
     }
 
-    /// Moves a world of the past forward, up to a position.
+    /// Replays an earlier state up to `position`.
     fn replay(&mut self, mut world: World, position: u32) -> World {
         let Run { plan, history, .. } = self;
         while world.records < position {
@@ -393,7 +384,7 @@ impl Run {
         world
     }
 
-    /// The form of an act's time that replays exactly.
+    /// Chooses a time or an anchor record for an act, so that a replay puts it at the same point.
     fn when(&mut self, at_us: u64) -> When {
         let world = self.cursor();
         let at_us = at_us.max(world.now_us);

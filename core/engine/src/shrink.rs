@@ -1,12 +1,11 @@
-//! A bad run, made as small as it can be: delta debugging (Zeller and Hildebrandt, "Simplifying and isolating
-//! failure-inducing input", IEEE Transactions on Software Engineering 28(2), 2002).
+//! Minimises a failing run by delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing
+//! input", IEEE Transactions on Software Engineering 28(2), 2002).
 //!
-//! First what chance did is written down as acts of their own: each request of a workload, each late or lost message.
-//! Then acts go, in halves, quarters and so on down to single ones; then processes, settings, odd times and values; and
-//! all of that again until nothing more can go. What counts is one thing alone: that the same rule is the first to break, of those that
-//! are watched.
+//! Random choices first become explicit acts: each request of a workload, each late or lost message. Acts are then
+//! removed in ever smaller chunks, and processes, settings, times and values are simplified, until nothing changes. A
+//! candidate is accepted if the first watched rule that it violates is still the same.
 //!
-//! A [`Shrinker`] makes one run for each step, so whoever has other things to do can stop after any.
+//! A [`Shrinker`] tries one candidate per step, so callers can pause or stop at any point.
 
 mod draft;
 mod passes;
@@ -19,35 +18,35 @@ use draft::{Draft, Moment, Played, Step};
 use lightcone_scenario::{Scenario, TITLE_BYTES_MAX};
 use lightcone_trace::{RecordId, When};
 
-/// Runs that shrinking makes at most, when nobody says otherwise.
+/// Default limit on the number of runs.
 pub const BUDGET: u32 = 4_000;
-/// With so many acts a run is small enough, and single requests are kept though workloads would be fewer.
+/// Up to this many acts, individual requests are kept even if workloads would be shorter.
 const ACTS_FEW: usize = 12;
-/// So many acts more an explicit network may need than a random one, to be kept.
+/// An explicit network is kept if it needs at most this many more acts than the random one.
 const EXPLICIT_ACTS: usize = 2;
 
 /// A way to make a scenario smaller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pass {
-    /// The scenario as it came.
+    /// The original scenario.
     Start,
-    /// Acts go, in chunks and one by one.
+    /// Removes acts, in chunks and then one by one.
     Acts,
-    /// Each request of a workload becomes an act.
+    /// Expands workloads into individual requests.
     Requests,
-    /// What chance did to messages becomes acts.
+    /// Turns random delays, losses and duplicates into acts.
     Messages,
-    /// Acts that belong together go together.
+    /// Removes pairs of related acts.
     Pairs,
-    /// Processes go.
+    /// Removes processes.
     Processes,
-    /// Settings, network and seed become plain.
+    /// Simplifies settings, network and seed.
     Settings,
-    /// Times become round and early.
+    /// Rounds times and moves them earlier.
     Times,
-    /// Arguments and delays become simple.
+    /// Simplifies arguments and delays.
     Values,
-    /// The end comes earlier.
+    /// Ends the run earlier.
     End,
 }
 
@@ -69,69 +68,62 @@ impl Pass {
     }
 }
 
-/// What a pass came to.
+/// The result of a pass.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stage {
-    /// Which pass.
     pub pass: Pass,
-    /// Runs that it made.
+    /// Number of candidates tried.
     pub tried: u32,
-    /// How many of those were smaller and still bad.
+    /// Number of candidates accepted.
     pub kept: u32,
-    /// Sizes behind it.
+    /// The size after the pass.
     pub size: Size,
 }
 
-/// How large a bad run is.
+/// The size of a failing run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Size {
-    /// Acts, where a workload counts as one.
+    /// A workload counts as one act.
     pub acts: usize,
-    /// Processes.
     pub processes: usize,
-    /// Records until the violation, its own included.
+    /// Number of records up to and including the violation.
     pub events: u32,
 }
 
-/// A bad run that was made small.
+/// A minimised failing run.
 #[derive(Clone, Debug)]
 pub struct Small {
-    /// The scenario: an ordinary one.
     pub scenario: Scenario,
-    /// What it violates.
     pub violation: ViolationReport,
-    /// Whether only settling shows it.
+    /// True if the violation appears only when the run settles.
     pub settle: bool,
-    /// How large it was.
     pub before: Size,
-    /// How large it is.
     pub after: Size,
-    /// Runs that were made for that.
+    /// Number of runs that shrinking took.
     pub runs: u32,
-    /// What each pass came to, in their order.
+    /// The results of the passes, in order.
     pub stages: Vec<Stage>,
 }
 
-/// What is done once, and what is done again until nothing changes.
+/// The initial passes. Those in `AGAIN` then repeat until nothing changes.
 const ONCE: [Pass; 7] =
     [Pass::Acts, Pass::Requests, Pass::Acts, Pass::Processes, Pass::Settings, Pass::Messages, Pass::Acts];
 const AGAIN: [Pass; 8] =
     [Pass::Messages, Pass::Acts, Pass::Pairs, Pass::Processes, Pass::Settings, Pass::Times, Pass::Values, Pass::End];
-/// What came of a round.
+/// The progress made in a round of passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Gain {
-    /// Nothing.
     None,
-    /// Plainer times and values.
+    /// Only times or values were simplified.
     Plainer,
-    /// Something went.
+    /// Something was removed.
     Less,
 }
 
 /// How often the network is made explicit: once early, and once more when little is left.
 const EXPLICIT_MAX: u32 = 2;
 
-/// A bad run that is being made smaller, one run a step.
+/// Minimises a failing run, one candidate per step.
 pub struct Shrinker {
     rule: &'static str,
     limits: Limits,
@@ -142,20 +134,20 @@ pub struct Shrinker {
     budget: u32,
     tried: u32,
     stages: Vec<Stage>,
-    /// Which pass it is at, and how many of its runs are made and kept.
+    /// Index of the current pass. `here` counts its tried and accepted candidates.
     place: usize,
     here: (u32, u32),
-    /// What came of the last round, and of this one until now.
+    /// Progress of the previous round and of the current one.
     gains: (Gain, Gain),
-    /// Drafts that the pass has still to try, the next one last; worked out when needed.
+    /// The pass's untried candidates, next one last. Computed lazily.
     options: Option<Vec<Draft>>,
-    /// How many of the pass's options were tried in vain.
+    /// Number of candidates rejected in this pass.
     vain: usize,
-    /// Acts that go at once, and the first of them.
+    /// Size and start of the next chunk of acts to remove.
     chunk: (usize, usize),
-    /// What there was before the network became explicit.
+    /// The draft before the network was made explicit.
     chance: Option<Draft>,
-    /// What there was before each request became an act.
+    /// The draft before workloads were expanded.
     loaded: Option<Draft>,
     /// How often the network was made explicit.
     explicit: u32,
@@ -163,13 +155,12 @@ pub struct Shrinker {
 }
 
 impl Shrinker {
-    /// Begins with a scenario that breaks a rule; `None` where it breaks none, at once or after settling.
+    /// Returns `None` if the scenario violates no rule, even after settling.
     pub fn new(scenario: &Scenario, budget: u32) -> Option<Shrinker> {
         Shrinker::keeping(scenario, Limits::default(), budget)
     }
 
-    /// Begins with a scenario that is bad for a search within these limits: a condition holds in it, where there is one, and else it
-    /// breaks a rule that counts.
+    /// Like [`Shrinker::new`], but preserves the condition in `limits` or, without one, a violation of a watched rule.
     pub fn keeping(scenario: &Scenario, mut limits: Limits, budget: u32) -> Option<Shrinker> {
         let whole = run(scenario.clone());
         let draft = Draft::of(scenario, &whole);
@@ -223,18 +214,18 @@ impl Shrinker {
         self.tried
     }
 
-    /// How large the smallest bad run so far is.
+    /// The size of the smallest failing run so far.
     pub fn size(&self) -> Size {
         let processes = self.draft.base.processes().len();
         Size { acts: self.draft.steps.len(), processes, events: self.played.records }
     }
 
-    /// What the passes so far came to.
+    /// The results of the passes so far.
     pub fn stages(&self) -> &[Stage] {
         &self.stages
     }
 
-    /// Tries one more run. False when nothing more can go, or the budget is used up.
+    /// Tries one candidate. Returns false when the run is minimal or the budget is used up.
     pub fn step(&mut self) -> bool {
         while !self.done {
             if self.tried >= self.budget {
@@ -252,13 +243,13 @@ impl Shrinker {
         false
     }
 
-    /// Steps until nothing more can go.
+    /// Runs all remaining steps.
     pub fn finish(mut self) -> Small {
         while self.step() {}
         self.small()
     }
 
-    /// The smallest bad run so far.
+    /// The smallest failing run so far.
     pub fn small(&self) -> Small {
         let (mut scenario, settle) = by_itself(&self.played.scenario, self.rule, self.played.settle);
         let mut after = self.size();
@@ -282,7 +273,7 @@ impl Shrinker {
         }
     }
 
-    /// The next draft of the pass that is not the one at hand.
+    /// The pass's next candidate that differs from the current draft.
     fn candidate(&mut self) -> Option<Draft> {
         if self.pass() == Pass::Acts {
             return self.without_chunk();
@@ -317,7 +308,7 @@ impl Shrinker {
         }
     }
 
-    /// When the acts that wait for a record took place, in microseconds.
+    /// The time of each act in µs, including anchored acts.
     fn times(&self) -> Vec<u64> {
         let run = run(self.played.scenario.clone());
         let time = |(step, id): (&Step, Option<RecordId>)| match (step.moment, id) {
@@ -327,7 +318,7 @@ impl Shrinker {
         self.draft.steps.iter().zip(self.anchors(&run)).map(time).collect()
     }
 
-    /// For each act that waits for a record, which one that was in the run.
+    /// The record that each act is anchored to in `run`; `None` for timed acts.
     fn anchors(&self, run: &Run) -> Vec<Option<RecordId>> {
         let waited = self.played.scenario.acts.iter().filter_map(|a| match a.when {
             When::After(id) if id < run.trace().len() => Some((id, &a.act)),
@@ -341,7 +332,7 @@ impl Shrinker {
         self.draft.steps.iter().map(anchor).collect()
     }
 
-    /// Names the records that acts wait for anew: by their time where acts go, by their place where times change.
+    /// Re-anchors acts for the current pass: by time if it removes acts, by count if it changes timing.
     fn rename(&mut self) {
         if !self.draft.steps.iter().any(|s| matches!(s.moment, Moment::Behind { .. })) {
             return;
@@ -356,7 +347,7 @@ impl Shrinker {
         }
     }
 
-    /// Without the next chunk of acts: all of them first, then halves, and so on down to single ones.
+    /// The draft without the next chunk of acts. Chunks halve in size, from all acts down to one.
     fn without_chunk(&mut self) -> Option<Draft> {
         let n = self.draft.steps.len();
         let (mut size, mut from) = self.chunk;
@@ -404,7 +395,7 @@ impl Shrinker {
         self.trim();
     }
 
-    /// What comes behind the violation goes. A little time stays, since what is smaller may take longer.
+    /// Drops acts after the violation. Leaves some spare time, since a smaller run may fail later.
     fn trim(&mut self) {
         if self.played.settle {
             return;
@@ -435,7 +426,7 @@ impl Shrinker {
         }
         if self.place == ONCE.len() + AGAIN.len() {
             let (last, this) = self.gains;
-            // Times and values can go on changing for ever: two rounds of nothing else are enough.
+            // Times and values could keep changing forever, so stop after two rounds without other progress.
             let over = this == Gain::None || this.max(last) == Gain::Plainer;
             self.done = over && !self.takes_loads_back();
             (self.place, self.gains) = (ONCE.len(), (this, Gain::None));
@@ -443,20 +434,20 @@ impl Shrinker {
         self.enter();
     }
 
-    /// An explicit network that needs more than a few acts explains nothing: then chance is left its work.
+    /// Reverts to the random network if the explicit one needs too many acts to be readable.
     fn judge_explicit(&mut self) {
         let before = self.chance.take();
         let most = before.as_ref().map_or(0, |before| before.steps.len() + EXPLICIT_ACTS);
         self.takes_back(before, most);
     }
 
-    /// Nor do many single requests, where a few workloads make them. Then all else is tried once more with these.
+    /// Reverts to workloads if too many individual requests remain. The passes then run again.
     fn takes_loads_back(&mut self) -> bool {
         let before = self.loaded.take();
         self.takes_back(before, ACTS_FEW)
     }
 
-    /// Goes back to what there was before, if more acts than so many have come of it. Whether it did.
+    /// Reverts to `before` if the draft has grown and has more than `most` acts. Returns whether it did.
     fn takes_back(&mut self, before: Option<Draft>, most: usize) -> bool {
         let n = self.draft.steps.len();
         let Some(before) = before.filter(|before| n > most && n > before.steps.len()) else { return false };
@@ -468,12 +459,12 @@ impl Shrinker {
     }
 }
 
-/// Makes a bad run small, within a number of runs; `None` where no rule breaks.
+/// Minimises a failing scenario within `budget` runs; `None` if it violates no rule.
 pub fn shrink(scenario: &Scenario, budget: u32) -> Option<Small> {
     Shrinker::new(scenario, budget).map(Shrinker::finish)
 }
 
-/// What a small scenario shows, in one sentence.
+/// A one-sentence title for a minimised scenario.
 fn title(scenario: &Scenario, rule: &str, condition: Option<&Condition>) -> String {
     let spec = scenario.lab.spec();
     let broken = match scenario.setup.broken.as_slice() {

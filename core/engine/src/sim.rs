@@ -1,11 +1,10 @@
-//! The simulated world: virtual time, processes, and the one queue of what is still to come.
+//! The simulated world: virtual time, processes and the event queue.
 //!
-//! The simulator knows no protocol. It pops the next event, lets the process take its step, and then lets
-//! the step's effects take place one after the other; each is a record. Between any two records an act can
-//! fall: that is how a crash hits the middle of a step.
+//! The simulator pops the next event, runs the process's step, then applies and records its effects one at a time. An
+//! act can fall between any two records, so a crash can interrupt a step.
 //!
-//! Cloning a [`World`] is a snapshot. It holds positions in the [`History`] and none of its content. What has a
-//! type of the protocol's own stays inside: see [`lightcone_protocol`].
+//! A clone of a [`World`] is a snapshot. It holds positions in the [`History`], not its contents. Protocol-specific
+//! state is opaque here: see [`lightcone_protocol`].
 
 mod acts;
 mod agenda;
@@ -31,7 +30,7 @@ use queue::{Due, Event, Queue};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// Most records of one run: all numbers stay well inside 32 bits.
+/// Maximum number of records in a run, so that all ids fit easily into 32 bits.
 pub const RECORDS_MAX: u32 = 100_000_000;
 
 /// What a flight carries.
@@ -39,16 +38,16 @@ pub const RECORDS_MAX: u32 = 100_000_000;
 pub(crate) enum Frame {
     /// A protocol's message on a plain link.
     Message,
-    /// A frame of the link layer with a protocol's message in it.
+    /// A protocol's message in a link-layer frame.
     Data,
     /// An acknowledgement of everything up to a frame.
     Ack(u32),
 }
 
-/// A message (or a copy of one) under way.
+/// A message, or a copy of one, in transit.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flight {
-    /// Matches the event that ends it; 0 when the slot is free.
+    /// The `order` of the queue event that ends this flight; 0 if the slot is free.
     order: u64,
     pub(crate) message: MessageId,
     pub(crate) copy: u16,
@@ -59,7 +58,7 @@ pub(crate) struct Flight {
     pub(crate) frame: Frame,
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
-    /// The record of its sending: a `send`, or the link layer's.
+    /// The `send` or `link` record that sent it.
     pub(crate) origin: RecordId,
 }
 
@@ -73,29 +72,29 @@ pub(crate) struct Armed {
     draws: u32,
 }
 
-/// Something that a process takes in.
+/// An input for a process.
 #[derive(Clone, Debug)]
 enum Intake {
     Message {
         message: MessageId,
         copy: u16,
     },
-    /// A frame of the link layer with a message in it.
+    /// A link-layer frame that carries a message.
     Frame {
         message: MessageId,
         origin: RecordId,
     },
-    /// An acknowledgement of the link layer.
+    /// A link-layer acknowledgement.
     Ack {
         peer: NodeId,
         n: u32,
         origin: RecordId,
     },
-    /// The link layer is to send again.
+    /// The link layer's retransmission timer expired.
     Resend {
         to: NodeId,
     },
-    /// `order` tells whether the timer was disarmed or armed anew since it ran out.
+    /// `order` detects whether the timer was restarted since it expired.
     Timeout {
         timer: TimerId,
         order: u64,
@@ -105,17 +104,17 @@ enum Intake {
         act: Arc<Act>,
         request: Request,
     },
-    /// The watcher is told of a crash, which has a record of its own where it has just happened.
+    /// A notification for the crash detector, with the crash's record if it has just happened.
     Crash(Crash, RecordId),
 }
 
-/// What the current instant has still to do, in order.
+/// A unit of pending work at the current instant.
 #[derive(Clone, Debug)]
 enum Job {
     Act(u32),
     Intake(NodeId, Intake),
     Step(Step),
-    /// The link layer acknowledges what `to` has from `from`.
+    /// `to` acknowledges the frames it has received from `from`.
     Acknowledge {
         from: NodeId,
         to: NodeId,
@@ -123,25 +122,24 @@ enum Job {
 }
 
 impl Job {
-    /// What a process is to take in, if that is the job.
     fn intake(&self) -> Option<&Intake> {
         if let Job::Intake(_, intake) = self { Some(intake) } else { None }
     }
 }
 
-/// A process as the simulator sees it. What is inside has the [`Interior`].
+/// The simulator's state for a process. The protocol's state is in the [`Interior`].
 #[derive(Clone, Debug)]
 pub(crate) struct Process {
     pub(crate) status: Status,
     pub(crate) timers: Vec<Armed>,
-    /// What has arrived while it is paused.
+    /// Inputs that arrived during a pause.
     inbox: VecDeque<Intake>,
-    /// What a pause left undone of a step.
+    /// Jobs interrupted by a pause.
     undone: VecDeque<Job>,
-    /// Row of what it knows of the others.
+    /// Its current stamp row in the trace.
     stamp: u32,
     lamport: u32,
-    /// Its state that matters, after its last record.
+    /// Its band after its last record.
     pub(crate) band: Option<Band>,
 }
 
@@ -160,7 +158,7 @@ impl Process {
     }
 }
 
-/// The acts of a run, ready to be looked up.
+/// The acts of a run, indexed by time or by anchor record.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Plan {
     acts: Vec<Arc<Act>>,
@@ -177,7 +175,7 @@ impl Plan {
         plan
     }
 
-    /// Adds an act behind those of the same time.
+    /// Adds an act after any others with the same time, and returns its index.
     pub(crate) fn push(&mut self, planned: &PlannedAct) -> u32 {
         let index = self.acts.len() as u32;
         self.acts.push(Arc::new(planned.act.clone()));
@@ -191,25 +189,25 @@ impl Plan {
         index
     }
 
-    /// Adds an act that has no time of its own: whoever holds its number says when.
+    /// Adds an unscheduled act. The caller performs it by the returned index.
     pub(crate) fn hold(&mut self, act: Act) -> u32 {
         self.acts.push(Arc::new(act));
         self.acts.len() as u32 - 1
     }
 
-    /// Forgets some of the acts that have a time: those at these places among them, in order.
+    /// Removes timed acts by their indices in `timed`, which must be ascending.
     pub(crate) fn drop_timed(&mut self, places: &[usize]) {
         for &place in places.iter().rev() {
             self.timed.remove(place);
         }
     }
 
-    /// Forgets the acts of a later time.
+    /// Removes the acts scheduled after `at_us`.
     pub(crate) fn drop_timed_after(&mut self, at_us: u64) {
         self.timed.retain(|(us, _)| *us <= at_us);
     }
 
-    /// Forgets the acts that wait for records from `id` on.
+    /// Removes the acts anchored to record `id` or later.
     pub(crate) fn drop_anchored_from(&mut self, id: RecordId) {
         self.anchored.split_off(&id);
     }
@@ -222,7 +220,7 @@ struct Load {
     done: u64,
 }
 
-/// A moment of a run, complete: what comes next follows from it alone.
+/// The complete simulation state at one moment.
 #[derive(Clone)]
 pub(crate) struct World {
     pub(crate) now_us: u64,
@@ -231,9 +229,9 @@ pub(crate) struct World {
     messages: u32,
     details: u32,
     stamps: u32,
-    /// Changes of bands so far.
+    /// Number of band changes so far.
     bands: u32,
-    /// Something has happened since the last record that wrote none, such as an arrival at a paused process.
+    /// True if something happened since the last record without producing one, such as an arrival at a paused process.
     pub(crate) unrecorded_progress: bool,
     booted: u16,
     agenda: Agenda,
@@ -242,7 +240,7 @@ pub(crate) struct World {
     free: Vec<u32>,
     pub(crate) processes: Vec<Process>,
     pub(crate) interior: Box<dyn Interior>,
-    /// Whether any check watches, and whether there are bands: kept here because it is asked at every record.
+    /// Whether the lab has checks. Cached, like `banded`, because every record needs it.
     watched: bool,
     banded: bool,
     clocks: Vec<u32>,
@@ -251,12 +249,12 @@ pub(crate) struct World {
     loads: Vec<Load>,
     pub(crate) violated: Vec<(&'static str, RecordId)>,
     seed: u64,
-    /// Links of the reliable layer; none where the protocol uses plain ones.
+    /// State of the reliable link layer. Empty if the protocol uses plain links.
     channels: Vec<link::Channel>,
     pub(crate) settling: settle::Settling,
 }
 
-/// What the simulator works with besides the world itself.
+/// The parts of a run that all its snapshots share.
 pub(crate) struct Stage<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) history: &'a mut History,
@@ -304,28 +302,28 @@ impl World {
         }
     }
 
-    /// The vector clock that the observer keeps of a process.
+    /// The observer's vector clock for a process.
     pub(crate) fn clock(&self, index: usize) -> &[u32] {
         let n = self.processes.len();
         &self.clocks[index * n..(index + 1) * n]
     }
 
-    /// Whether the current instant has more to do.
+    /// Whether jobs are pending at the current instant.
     pub(crate) fn mid_step(&self) -> bool {
         !self.agenda.is_empty()
     }
 
-    /// How many of the acts that have a time were made.
+    /// Number of timed acts performed so far.
     pub(crate) fn timed_done(&self) -> usize {
         self.timed_done
     }
 
-    /// Messages under way.
+    /// Messages in transit.
     pub(crate) fn in_flight(&self) -> impl Iterator<Item = &Flight> {
         self.flights.iter().filter(|f| f.order != 0)
     }
 
-    /// Makes the next record (and those that belong to it). False when nothing is left until `limit_us`.
+    /// Runs until at least one record is written. Returns false if there is none up to `limit_us`.
     pub(crate) fn advance(&mut self, stage: &mut Stage<'_>, limit_us: u64) -> bool {
         let before = self.records;
         if before >= RECORDS_MAX {
@@ -342,7 +340,7 @@ impl World {
         true
     }
 
-    /// What follows from the records from `before` on: bands, what the checks say, and acts that waited for them.
+    /// Updates bands, runs checks and schedules anchored acts for the records from `before` on.
     #[inline(always)]
     fn look(&mut self, stage: &mut Stage<'_>, before: u32) {
         if self.banded {
@@ -356,8 +354,8 @@ impl World {
         }
     }
 
-    /// Lets an act of the plan come right behind the last record, before everything else. False where the moment has to be
-    /// made again for that: something has happened since, or other acts wait for the same record.
+    /// Schedules an act directly after the last record. Returns false if that needs a replay, because there is
+    /// unrecorded progress or another act is anchored to the same record.
     pub(crate) fn interrupt(&mut self, index: u32) -> bool {
         if self.unrecorded_progress || self.agenda.begins_with_act() {
             return false;
@@ -476,7 +474,7 @@ impl World {
         self.write(stage, record);
     }
 
-    /// Hands something to a process: at once, or when it goes on.
+    /// Passes an input to a process, or queues it if the process is paused.
     #[inline]
     fn offer(&mut self, stage: &mut Stage<'_>, node: NodeId, intake: Intake) {
         match self.processes[usize::from(node)].status {
@@ -518,7 +516,7 @@ impl World {
             let armed = self.processes[usize::from(node)].timers.iter_mut().find(|t| t.timer == timer);
             let armed = armed.expect("it was armed once");
             if !armed.live || armed.order != order {
-                // What was handled since it ran out, in a pause, has disarmed it or armed it anew.
+                // The timer expired during a pause, and an earlier queued input has cancelled or restarted it.
                 return;
             }
             armed.live = false;
@@ -544,8 +542,7 @@ impl World {
         stage.history.machine.step(&mut *self.interior, node, self.now_us, input)
     }
 
-    /// Writes the record that begins a step; what is left of the step comes before everything else that this
-    /// instant has to do.
+    /// Writes a step's first record and puts its effects at the front of the agenda.
     #[inline(always)]
     fn begin_step(&mut self, stage: &mut Stage<'_>, record: Record, left: Left) {
         let cause = self.write(stage, record);
@@ -565,7 +562,7 @@ impl World {
         self.begin_step(stage, record, left);
     }
 
-    /// Puts the acts that are to happen right after the records from `before` on before everything else.
+    /// Puts the acts anchored to records from `before` on at the front of the agenda.
     fn call_anchored(&mut self, stage: &Stage<'_>, before: u32) {
         let called = stage.plan.anchored.range(before..self.records).flat_map(|(_, acts)| acts);
         for index in called.rev() {

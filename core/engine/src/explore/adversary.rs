@@ -1,8 +1,8 @@
-//! Faults where they hurt: an adversary that looks at the run as it goes.
+//! An adversary that watches a run and injects faults at critical moments.
 //!
-//! It knows no protocol. A `persist` record says that a process has just written and has perhaps still to send; the bands
-//! say who leads; messages under way say what could come late. Each run has its own temper, so that some runs see many
-//! faults of one sort. What it does are ordinary acts, and what comes out is an ordinary scenario.
+//! It works for any protocol: a `persist` record shows that a process has written and may not have sent yet, bands show
+//! the leader, and messages in transit can be delayed. Each run draws its own fault probabilities, so some runs get
+//! many faults of one kind. The result is an ordinary scenario.
 
 use super::{Limits, SPAN_US, random_within};
 use crate::Run;
@@ -12,47 +12,47 @@ use lightcone_scenario::Scenario;
 use lightcone_tables::LinkRule;
 use lightcone_trace::{Act, Kind, NO_NODE, NodeId, PlannedAct, Record, Surgery, Which};
 
-/// Most acts of one run besides workloads.
+/// Maximum number of faults that the adversary starts in a run.
 const ACTS_MAX: u32 = 24;
-/// How often another fault is drawn where one is not allowed.
+/// Attempts to draw a fault that the limits allow.
 const DRAWS_MAX: u32 = 8;
-/// How long things take at most, in microseconds: from the way of a message to a session.
+/// Upper bounds for random durations, from a message delay to a session timeout.
 const WHILE_US: [u64; 5] = [2_000, 20_000, 150_000, 600_000, 1_500_000];
-/// Of so many of a hundred runs the length lies in this range of microseconds, for what needs two leaders or sessions one after the other.
+/// Percentage of long runs, and their length in µs. Some bugs need two successive leaders or sessions.
 const LONG: (u64, (u64, u64)) = (60, (2_000_000, 6_500_000));
-/// In so many of a hundred runs only one sort of thing goes wrong: where all do, none has the time to do its own damage.
+/// Percentage of runs with only one kind of fault, since mixed faults can mask each other.
 const SINGLE: u64 = 50;
-/// In so many of a hundred runs each process asks only for some of what it could ask for.
+/// Percentage of runs in which each process requests only some of its operations.
 const FEW: u64 = 50;
-/// So many of a hundred leaders that are struck are cut off until somebody else leads.
+/// Percentage of attacks on a leader that isolate it until another is elected.
 const DEPOSED: u64 = 70;
-/// Purposes of dice: a run's temper is drawn apart from its workload.
+/// Mixed into the seed, so that the adversary's draws are independent of the workload's.
 const TEMPER: u64 = 0x6164_7665_7273_6172;
 
-/// How likely an adversary does what, in parts of a thousand for each occasion.
+/// Probability of each fault, per mille, at each opportunity.
 #[derive(Clone, Copy, Debug)]
 struct Temper {
-    /// A process crashes right behind a `persist`, before it sends.
+    /// Crash right after a `persist`, `state` or `deliver` record, before the process sends.
     crash_at_persist: u64,
-    /// A process crashes right behind a `send`: others know what it has said, and its memory does not.
+    /// Crash right after a `send`, so the process forgets what it has told others.
     crash_at_send: u64,
-    /// A process crashes behind a `receive`, at once or while it may still be at work on it.
+    /// Crash shortly after a `receive`, while the process may still be working on it.
     crash_at_receive: u64,
-    /// Whoever has just got an answer is cut off, paused or crashed: it counts on what it was told.
+    /// Isolate, pause or crash a process that has just got a reply and relies on it.
     strike_answered: u64,
-    /// What the lab calls a situation worth having comes about.
+    /// Trigger one of the lab's one-click situations.
     situation: u64,
-    /// Whoever has begun to lead is paused, crashed or cut off.
+    /// Isolate, pause or crash a new leader.
     strike_leader: u64,
-    /// A message that was just sent comes late, twice or never.
+    /// Delay, duplicate or drop a message that was just sent.
     message: u64,
-    /// Anything happens to anybody.
+    /// Isolate, pause or crash a random process.
     anything: u64,
     /// Percent of crashes that are followed by a restart at once.
     at_once: u64,
 }
 
-/// How likely each of the first eight may be: never, now and then, often.
+/// Possible values for the first eight fields of `Temper`, from never to often.
 const ODDS: [[u64; 4]; 8] = [
     [0, 0, 40, 200],
     [0, 0, 30, 200],
@@ -89,17 +89,17 @@ impl Temper {
 
 struct Adversary<'a> {
     limits: &'a Limits,
-    /// So many faults may still come.
+    /// Remaining fault budget.
     left: u32,
     dice: Dice,
     temper: Temper,
-    /// What is to follow, and when, in microseconds.
+    /// Scheduled acts, with their times in µs.
     later: Vec<(u64, Act)>,
-    /// A leader is cut off, and nobody else has begun to lead yet.
+    /// True while a leader is isolated and has no successor yet.
     deposed: bool,
-    /// When one of the lab's situations is to come about, so that others take over from a leader that was struck.
+    /// When to trigger one of the lab's situations, so that others take over from an attacked leader.
     rouse_us: Option<u64>,
-    /// The longest time that a fault may take.
+    /// Maximum duration of a fault.
     longest_us: u64,
     acts: u32,
     leads: Option<&'static str>,
@@ -112,11 +112,11 @@ pub(super) enum Start<'a> {
     Random,
     /// These requests, on a random network.
     Requests(&'a [PlannedAct]),
-    /// The acts of a run that saw something new.
+    /// The acts of a run that added coverage.
     Kept(&'a Scenario),
 }
 
-/// A run of a lab with an adversary, no shorter than `base` says.
+/// Plays a run against the adversary. Unless it continues a kept run, it is at least as long as `base`.
 pub(super) fn play(base: &Scenario, seed: u64, start: &Start<'_>, limits: &Limits) -> Run {
     let mut dice = Dice::new(seed ^ TEMPER);
     let mut scenario = match start {
@@ -155,13 +155,13 @@ pub(super) fn play(base: &Scenario, seed: u64, start: &Start<'_>, limits: &Limit
     run
 }
 
-/// Only the requests of a random scenario, and more often than there a network that loses little.
+/// Removes the faults from a random scenario, and usually makes its network lossless.
 fn calmer(mut scenario: Scenario, dice: &mut Dice) -> Scenario {
     scenario.acts.retain(|a| matches!(a.act, Act::Workload(_)));
     if dice.percent(60) {
         scenario.network = LinkRule { loss_ppm: 0, duplicate_ppm: 0, ..LinkRule::default() };
     }
-    // Who waits for one thing asks for no other: now and then each asks for a few things only.
+    // A blocked client makes no other requests, so sometimes give each process only a few operations.
     if dice.percent(FEW) {
         for act in &mut scenario.acts {
             if let Act::Workload(load) = &mut act.act {
@@ -177,7 +177,7 @@ fn calmer(mut scenario: Scenario, dice: &mut Dice) -> Scenario {
     scenario
 }
 
-/// A scenario that saw something new, without some of its last acts: the adversary goes on from there.
+/// Drops a random number of a kept scenario's last acts, for the adversary to continue from there.
 fn shortened(kept: &Scenario, dice: &mut Dice) -> Scenario {
     let mut scenario = kept.clone();
     let loads = scenario.acts.iter().filter(|a| matches!(a.act, Act::Workload(_))).count();
@@ -208,7 +208,7 @@ impl Adversary<'_> {
             while looked < run.trace().len() {
                 let record = *run.trace().record(looked);
                 looked += 1;
-                // Only what was just written can still be interfered with.
+                // A fault can only be injected after the newest record.
                 if looked == run.trace().len() && self.acts < ACTS_MAX && self.left > 0 {
                     self.consider(run, record);
                 }
@@ -234,7 +234,7 @@ impl Adversary<'_> {
             if self.dice.percent(DEPOSED) {
                 return self.depose(run, leader);
             }
-            // Now, or when it has led for a while.
+            // Strike now, or after it has led for a while.
             self.strike(run, leader);
             if self.dice.percent(50) {
                 self.rouse_us = Some(run.now_us() + self.while_us());
@@ -263,7 +263,7 @@ impl Adversary<'_> {
         }
     }
 
-    /// Who has begun to lead since the last look.
+    /// The process that has become leader since the last call.
     fn new_leader(&mut self, run: &Run) -> Option<NodeId> {
         let bands = &run.trace().bands;
         let mut leader = None;
@@ -288,7 +288,7 @@ impl Adversary<'_> {
         self.left = self.left.saturating_sub(1);
     }
 
-    /// Some time, short or long.
+    /// A random duration of random magnitude.
     fn while_us(&mut self) -> u64 {
         let place = self.dice.range(0, WHILE_US.len() as u64) as usize;
         let most = WHILE_US.get(place).copied().unwrap_or(self.longest_us);
@@ -304,7 +304,7 @@ impl Adversary<'_> {
         self.later.push((run.now_us() + after_us, Act::Restart(node)));
     }
 
-    /// A crash within some milliseconds, and a restart after it.
+    /// Schedules a crash within 20 ms, and a restart.
     fn crash_soon(&mut self, run: &Run, node: NodeId) {
         if node != NO_NODE && self.limits.allows(&Act::Crash(node)) {
             self.count();
@@ -314,8 +314,8 @@ impl Adversary<'_> {
         }
     }
 
-    /// Cuts a leader off from its like, and some of the others with it, who go on believing in it. That ends a while after somebody else
-    /// has begun to lead.
+    /// Isolates a leader from its peers, together with some processes of other roles, which keep trusting it. The
+    /// partition heals some time after a new leader is elected.
     fn depose(&mut self, run: &mut Run, leader: NodeId) {
         let others = (0..run.names().len() as NodeId).filter(|node| run.role(*node) != run.role(leader));
         let mut side: Vec<NodeId> = others.filter(|_| self.dice.percent(50)).collect();
@@ -328,7 +328,7 @@ impl Adversary<'_> {
         }
     }
 
-    /// A crash, a pause or a cut of a process, with its end.
+    /// A random crash, pause or partition for a process, and the act that ends it.
     fn blow(&mut self, node: NodeId, n: NodeId) -> (Act, Act) {
         match self.dice.range(0, 9) {
             0..=2 => (Act::Crash(node), Act::Restart(node)),
@@ -343,7 +343,8 @@ impl Adversary<'_> {
         }
     }
 
-    /// One of the lab's own situations, such as all timers set to the same instant. Its faults end as all others do.
+    /// Triggers a random one of the lab's situations, such as simultaneous timeouts, and schedules the end of its
+    /// faults.
     fn bring_about(&mut self, run: &mut Run) {
         let possible = |how| match how {
             How::Acts(acts) if acts.iter().all(|act| self.limits.allows(act)) => Some(acts),
@@ -369,7 +370,7 @@ impl Adversary<'_> {
         }
     }
 
-    /// Crashes, pauses or cuts off a process, now or in a while, for a while.
+    /// Temporarily crashes, pauses or isolates a process, now or later.
     fn strike(&mut self, run: &mut Run, node: NodeId) {
         let n = run.names().len() as NodeId;
         if node == NO_NODE {
@@ -389,7 +390,7 @@ impl Adversary<'_> {
         }
     }
 
-    /// What becomes of a message.
+    /// Draws a random fault for a message.
     fn fate(&mut self, late_us: u64) -> Vec<Surgery> {
         match self.dice.range(0, 9) {
             0..=4 => vec![Surgery::DeliverIn(late_us)],
@@ -399,7 +400,7 @@ impl Adversary<'_> {
         }
     }
 
-    /// Lets a message that was just sent come late, twice, late and twice, or never.
+    /// Drops a message that was just sent, or delays and/or duplicates it.
     fn message(&mut self, run: &mut Run, record: Record) {
         let message = record.message + self.dice.range(0, u64::from(record.count.max(1)) - 1) as u32;
         let which = Which::Id(message);

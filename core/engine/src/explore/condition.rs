@@ -1,8 +1,8 @@
-//! A condition of one's own that a run is searched for, in place of a broken rule.
+//! User-defined conditions to search for instead of rule violations.
 //!
-//! Ready ones are `2 candidate` (so many processes stand so in one term, where a lab has terms), `2 down`, `3 lost`,
-//! `message over 500 ms`, `answer over 1000 ms`, and the name of each rule of the lab, which holds where that rule breaks. They are
-//! combined with `and`, `or`, `not` and parentheses; behind an `and` may stand `within 300 ms`.
+//! Basic conditions are `2 candidate` (two candidates in the same term), `2 down`, `3 lost`, `message over 500 ms`,
+//! `answer over 1000 ms`, and the name of a rule, which holds when that rule is violated. Combine them with `and`,
+//! `or`, `not` and parentheses. `a and b` may be followed by `within 300 ms`.
 
 use crate::{Run, ViolationReport};
 use lightcone_base::json::InputError;
@@ -10,14 +10,14 @@ use lightcone_tables::LabSpec;
 use lightcone_trace::{Kind, NodeId, RecordId};
 use std::collections::BTreeMap;
 
-/// The rule that stands in a report where a condition holds.
+/// The rule name reported when a condition holds.
 pub const CONDITION: &str = "condition";
-/// Longest text of a condition, in bytes: so deep can parentheses be.
+/// Maximum length of a condition. Also bounds the parser's recursion.
 const TEXT_BYTES_MAX: usize = 300;
 /// Longest time in a condition, in milliseconds.
 const MS_MAX: u64 = 3_600_000;
 
-/// A condition, read and checked against a lab.
+/// A parsed condition, validated against a lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     text: String,
@@ -26,32 +26,29 @@ pub struct Condition {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Tree {
-    /// A rule breaks.
+    /// This rule is violated.
     Breaks(&'static str),
-    /// So many processes are in one state of the lab's phases, in the same phase.
+    /// `n` processes have this band word in the same phase.
     Stand(u32, &'static str),
-    /// So many processes are down at once.
+    /// `n` processes are down at once.
     Down(u32),
-    /// So many messages were lost.
+    /// `n` messages have been lost.
     Lost(u32),
-    /// A message takes longer, in microseconds.
+    /// A message takes longer than this many µs.
     Message(u64),
-    /// An answer takes longer, in microseconds.
+    /// A reply takes longer than this many µs.
     Answer(u64),
     Not(Box<Tree>),
     Or(Box<Tree>, Box<Tree>),
-    /// Both, at most so many microseconds apart, where that is said.
+    /// Both hold, optionally within this many µs of each other.
     And(Box<Tree>, Box<Tree>, Option<u64>),
 }
 
-/// Where something holds: time and record.
+/// Time in µs, and record.
 type Moment = (u64, RecordId);
 
 impl Condition {
-    /// Reads a condition.
-    ///
-    /// # Errors
-    /// What cannot be read, and what could stand there.
+    /// Parses a condition. Errors say what was expected.
     pub fn parse(text: &str, spec: &'static LabSpec) -> Result<Condition, InputError> {
         let wrong = |what: String| InputError::new("condition", what);
         if text.len() > TEXT_BYTES_MAX {
@@ -67,12 +64,11 @@ impl Condition {
         }
     }
 
-    /// It as text.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// Conditions that are ready for a lab, its rules left out, each with what it means.
+    /// Example conditions for a lab, with descriptions. Does not include its rules.
     pub fn ready(spec: &LabSpec) -> Vec<(String, String)> {
         let phases = spec.phases.iter().flat_map(|phases| {
             let says = |word: &str| (format!("2 {word}"), format!("two processes are “{word}” in one {}", phases.word));
@@ -87,7 +83,7 @@ impl Condition {
         phases.chain(others.map(|(text, says)| (text.into(), says.into()))).collect()
     }
 
-    /// Where it holds first in a run, up to the cursor.
+    /// The first record before the cursor at which the condition holds.
     pub fn find(&self, run: &Run) -> Option<ViolationReport> {
         let (_, id) = moments(&self.tree, run).into_iter().min()?;
         Some(ViolationReport {
@@ -196,7 +192,7 @@ impl Reader<'_> {
     }
 }
 
-/// Where something holds: each time that it begins to.
+/// The moments at which a condition becomes true. For `and`, only the earliest.
 fn moments(tree: &Tree, run: &Run) -> Vec<Moment> {
     let trace = run.trace();
     let records = || (0..run.position()).map(|id| (id, trace.record(id)));
@@ -250,7 +246,7 @@ fn moments(tree: &Tree, run: &Run) -> Vec<Moment> {
     }
 }
 
-/// Where so many processes begin to be in one state with one number.
+/// The moments at which `n` processes come to have band `word` with the same number.
 fn stand(run: &Run, n: u32, word: &str) -> Vec<Moment> {
     let trace = run.trace();
     let mut now: BTreeMap<NodeId, Option<u32>> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! What a run has seen, without knowing what it is: kinds of transitions, and states in the large.
+//! Protocol-independent coverage of a run: kinds of transitions, and abstract states.
 
 use crate::Run;
 use lightcone_base::ids::{NONE, RecordId};
@@ -6,22 +6,20 @@ use lightcone_trace::{Act, Kind, NO_NODE};
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh64::xxh64;
 
-/// Features that were seen: each is the hash of a transition or of a state.
+/// A set of features, each the hash of a transition or a state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coverage(BTreeSet<u64>);
 
 impl Coverage {
-    /// How many features there are.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether nothing was seen.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Adds what another run has seen; how much of it is new.
+    /// Merges `other` and returns the number of new features.
     pub fn add(&mut self, other: &Coverage) -> usize {
         let before = self.0.len();
         self.0.extend(&other.0);
@@ -34,14 +32,14 @@ impl Coverage {
     }
 }
 
-/// What a run is seeing, taken down while its records are there.
+/// Collects coverage incrementally, before records are discarded.
 ///
-/// A transition is two neighbouring records of a process, each as its kind with the sort of message, timer or request, and the band that
-/// the process is in; a state is how many processes are in which band, up or not.
+/// A transition is two consecutive records of a process, each reduced to its kind, its type of message, timer or
+/// request, and the process's band. A state is the number of processes per band, with down and paused as bands.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Covering {
     seen: BTreeSet<u64>,
-    /// The band of each process, and its last record as a word.
+    /// The band word of each process. `before` has the hash of its last record.
     bands: Vec<&'static str>,
     before: Vec<u64>,
     next_band: usize,
@@ -49,7 +47,7 @@ pub(super) struct Covering {
 }
 
 impl Covering {
-    /// Takes down what has come since the last time.
+    /// Adds the records written since the last call.
     pub(super) fn take(&mut self, run: &Run) {
         self.bands.resize(run.trace().width(), "");
         self.before.resize(run.trace().width(), 0);
@@ -90,7 +88,6 @@ impl Covering {
         }
     }
 
-    /// All that was seen.
     pub(super) fn coverage(self) -> Coverage {
         Coverage(self.seen)
     }
@@ -106,7 +103,7 @@ fn mix(a: u64, b: u64) -> u64 {
     xxh64(&b.to_le_bytes(), a)
 }
 
-/// A record as a kind of event in a kind of state.
+/// Hashes a record's kind and subtype with its process's role and band.
 fn word(run: &Run, id: u32, band: &str) -> u64 {
     let record = run.trace().record(id);
     let sort = match record.kind {

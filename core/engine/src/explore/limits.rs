@@ -1,4 +1,4 @@
-//! What a search may do to a run, and what it looks for.
+//! The faults that a search may use, and what it looks for.
 
 use super::Condition;
 use crate::{Run, ViolationReport};
@@ -7,21 +7,16 @@ use lightcone_tables::{LinkChange, LinkRule};
 use lightcone_trace::{Act, Surgery};
 use strum::VariantArray;
 
-/// A sort of fault that a search may use.
+/// A kind of fault that a search may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Fault {
-    /// Processes crash and restart.
     Crash,
-    /// Processes pause and resume.
     Pause,
     /// Groups of processes, or single links, are cut off from one another.
     Partition,
-    /// Messages are lost.
     Loss,
-    /// Messages arrive twice.
     Duplication,
-    /// Messages take longer than usual.
     Delay,
     /// A message overtakes an earlier one on the same link.
     #[strum(serialize = "reordering")]
@@ -29,10 +24,8 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// All of them.
     pub const ALL: [Fault; Fault::VARIANTS.len()] = *Fault::VARIANTS.first_chunk().unwrap();
 
-    /// The word for it.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
@@ -50,22 +43,21 @@ impl Fault {
         }
     }
 
-    /// The fault of a name.
     pub fn named(name: &str) -> Option<Fault> {
         Fault::ALL.into_iter().find(|f| f.name() == name)
     }
 }
 
-/// What a search keeps to. As it comes, everything is allowed and every rule counts.
+/// Constraints on a search. The default allows all faults and watches all rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Sorts of faults that a run may have.
+    /// The allowed kinds of faults.
     pub faults: Vec<Fault>,
-    /// Most faults of one run, where what ends a fault does not count; `None` leaves that to chance.
+    /// Maximum number of faults per run, not counting repairs. `None` sets no limit.
     pub most: Option<u32>,
-    /// Rules that count, by their names: a run is bad where one of them breaks, whatever else does. None at all: every rule.
+    /// Names of the rules whose violation makes a run fail. Empty means all rules.
     pub watched: Vec<&'static str>,
-    /// A condition of one's own: then a run is bad where it holds, and rules count only as parts of it.
+    /// If set, the search looks for this condition instead of rule violations.
     pub condition: Option<Condition>,
 }
 
@@ -76,7 +68,7 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// The first violation of a run that counts.
+    /// The first violation of a watched rule.
     pub fn first(&self, run: &Run) -> Option<ViolationReport> {
         if !run.is_violated() {
             return None;
@@ -84,7 +76,7 @@ impl Limits {
         run.violations().into_iter().find(|v| self.counts(v.rule))
     }
 
-    /// Whether a run is bad that breaks this rule.
+    /// Whether this rule is watched.
     pub fn counts(&self, rule: &str) -> bool {
         self.watched.is_empty() || self.watched.contains(&rule)
     }
@@ -102,7 +94,7 @@ impl Limits {
             Act::Link { change, .. } => self.allows_change(change),
             Act::Message { surgery: Surgery::Drop, .. } => self.has(Fault::Loss),
             Act::Message { surgery: Surgery::Duplicate, .. } => self.has(Fault::Duplication),
-            // One late message is overtaken by those behind it, whatever the link does.
+            // A delayed message can be overtaken even on a FIFO link.
             Act::Message { .. } => self.has(Fault::Delay) && self.has(Fault::Overtaking),
             _ => true,
         }
@@ -112,7 +104,7 @@ impl Limits {
         (change.delay.is_none() || self.has(Fault::Delay)) && (change.blocked.is_none() || self.has(Fault::Partition))
     }
 
-    /// Takes from a random scenario what is not allowed. Its faults stand in pairs, what begins one before what ends it.
+    /// Removes disallowed faults from a random scenario. Expects each fault to be followed by the act that ends it.
     pub(super) fn tame(&self, scenario: &mut Scenario) {
         self.calm(&mut scenario.network);
         let most = self.most.map_or(usize::MAX, |n| n as usize);
@@ -124,7 +116,7 @@ impl Limits {
         scenario.acts.extend(kept);
     }
 
-    /// Takes from the network of a scenario what is not allowed. False where its acts are not allowed either.
+    /// Removes disallowed faults from a scenario's network. Returns false if its acts exceed the limits.
     pub(super) fn fit(&self, scenario: &mut Scenario) -> bool {
         self.calm(&mut scenario.network);
         let begun = scenario.acts.iter().filter(|a| begins_fault(&a.act)).count();
@@ -147,7 +139,7 @@ impl Limits {
         }
     }
 
-    /// How many more faults a run may have that has these acts.
+    /// The fault budget left after a scenario's acts.
     pub(super) fn left(&self, scenario: &Scenario) -> u32 {
         let Some(most) = self.most else { return u32::MAX };
         let begun = scenario.acts.iter().filter(|a| begins_fault(&a.act)).count();

@@ -1,8 +1,8 @@
-//! One message is lost, and nothing else goes wrong: the smallest fault there is, tried message by message.
+//! Systematically tries the loss of each single message, with no other fault.
 //!
-//! Random faults do many things at once, and hide what a single loss does: whoever crashes next or is asked again finds out
-//! what it was not told. So some runs are the same run again and again, each without another of its messages. What is said seldom goes
-//! first: somebody may count on that one message, as on no heartbeat.
+//! Random faults can mask a single loss, because a later restart or request recovers the missing information. So some
+//! runs repeat one scenario and lose a different message each time. Rare messages go first: a protocol is more likely
+//! to depend on one of them than on one heartbeat.
 
 use super::Limits;
 use crate::{Run, run};
@@ -10,8 +10,8 @@ use lightcone_scenario::Scenario;
 use lightcone_trace::{Act, PlannedAct, Surgery, When, Which};
 use std::collections::BTreeMap;
 
-/// The run of a scenario without its `turn`-th message, counted from 0 in the order in which they are tried. When each had its turn, the
-/// same begins with the next seed. `None` where there are no messages, or none may be lost.
+/// Runs a scenario without its `turn`-th message (from 0, rarest first). After the last message, it starts over with
+/// the next seed. Returns `None` if there are no messages or loss is not allowed.
 pub(super) fn play(mut scenario: Scenario, turn: u64, limits: &Limits) -> Option<Run> {
     let lose = |message| Act::Message { which: Which::Id(message), surgery: Surgery::Drop };
     if !limits.allows(&lose(0)) || limits.left(&scenario) == 0 {
@@ -35,7 +35,7 @@ pub(super) fn play(mut scenario: Scenario, turn: u64, limits: &Limits) -> Option
     Some(run(scenario))
 }
 
-/// The messages between processes of a run: first those whose words are used by the fewest others.
+/// The messages between different processes, those with the rarest labels first.
 fn seldom_first(run: &Run) -> Vec<u32> {
     let trace = run.trace();
     let sent = (0..trace.message_count()).filter(|&id| trace.message(id).from != trace.message(id).to);

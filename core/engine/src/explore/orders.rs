@@ -1,12 +1,12 @@
-//! Every order in which the messages of a small run can arrive, and its requests can come.
+//! Exhaustive search over the orders of message arrivals and requests in a small run.
 //!
-//! From each state all next events are tried: any message under way arrives, any process takes in its next request, and,
-//! where nothing is under way, time goes on. A state is known by what each process has been through: which messages,
-//! requests and faults, in which order. So two orders that differ only in events of different processes, neither of which
-//! knows of the other, lead to one state, and it is visited once. Whether a state was seen is known before it is made.
+//! From each state, every next event is tried: a message arrives, a process gets its next request or, if no message is
+//! in transit, time advances. A state is identified by each process's sequence of messages, requests and faults. Orders
+//! that differ only in concurrent events therefore reach the same state, which is visited once. Duplicates are detected
+//! before the state is computed.
 //!
-//! Time stands still while messages are under way, and no timer runs out meanwhile. What is found is played once more on an
-//! ordinary network, and counts only if the same rule breaks there.
+//! Time is frozen while messages are in transit, so no timer expires then. A violation is reported only if a replay on
+//! an ordinary network breaks the same rule.
 
 mod known;
 mod play;
@@ -24,50 +24,54 @@ use lightcone_scenario::Scenario;
 use lightcone_tables::LinkRule;
 use lightcone_trace::{Act, Kind, MessageId, NodeId, PlannedAct, When};
 
-/// Events of one order, when nobody says otherwise.
+/// Default limit on the events in one order.
 pub const DEPTH: usize = 60;
-/// Most acts of a scenario whose orders are tried.
+/// Maximum number of acts in the scenario: one bit each in a `u64`.
 pub const ACTS_MAX: usize = 64;
-/// Requests of a run that is made up.
+/// Number of requests generated for a scenario without acts.
 const REQUESTS: usize = 4;
-/// A run that is made up has its requests within this, in microseconds.
+/// Time span of the generated requests.
 const SPAN_US: u64 = 300_000;
 
-/// What sets the events of a process's past apart.
+/// Tags that distinguish kinds of events in a process's history hash.
 const LOST: u64 = 1;
 const CRASHED: u64 = 2;
 const ACTED: u64 = 3;
 const WAITED: u64 = 4;
 
-/// What can come next.
+/// A transition of the search.
 #[derive(Clone, Copy, Debug)]
 enum Event {
-    /// A message arrives.
-    Arrive { slot: u32, message: MessageId },
-    /// A message is lost.
-    Lose { slot: u32, message: MessageId },
+    Arrive {
+        slot: u32,
+        message: MessageId,
+    },
+    Lose {
+        slot: u32,
+        message: MessageId,
+    },
     /// A process crashes and starts again at once.
     Crash(NodeId),
-    /// An act of the scenario takes place.
+    /// The scenario's act with this index.
     Act(usize),
-    /// Time goes on.
+    /// Time advances.
     Wait,
 }
 
-/// How far an exploration has come.
+/// Statistics of an exploration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Seen {
     /// States that were visited.
     pub states: u64,
-    /// How often an event led to a state that was known.
+    /// Transitions that led to an already visited state.
     pub again: u64,
-    /// Orders that came to an end.
+    /// Orders explored to their end.
     pub ends: u64,
-    /// Orders that were cut off because they were too long.
+    /// Orders cut off at the depth limit.
     pub cut: u64,
-    /// Events of the longest order.
+    /// Length of the longest order, in events.
     pub longest: usize,
-    /// Orders in which a rule broke that holds on an ordinary network.
+    /// Violations that could not be reproduced on an ordinary network.
     pub unreal: u64,
 }
 
@@ -88,7 +92,7 @@ impl Seen {
     }
 }
 
-/// What came of a step.
+/// The result of [`Orders::step`].
 #[derive(Debug)]
 pub enum Next {
     /// There is more to try.
@@ -99,42 +103,39 @@ pub enum Next {
     Over,
 }
 
-/// A state on the way, and what is still to be tried from there.
+/// An entry of the depth-first stack: a state and its untried events.
 struct Place {
-    /// It is gone when the last event has taken it over.
+    /// `None` once the last event has taken it, which saves a clone.
     world: Option<World>,
-    /// What each process has been through, as a hash.
+    /// The history hash of each process.
     pasts: Vec<u64>,
-    /// Acts that have taken place, a bit each.
+    /// Bit set of the acts performed.
     done: u64,
     faults: u32,
     left: Vec<Event>,
 }
 
-/// An exploration of all orders, which makes one state a step.
+/// A depth-first search over all orders that visits one state per step.
 pub struct Orders {
     base: Scenario,
     limits: Limits,
     depth: usize,
     history: History,
     plan: Plan,
-    /// Where the acts of the scenario end in the plan: a crash and a restart for each process follow, and what settles.
+    /// Number of scenario acts in `plan`. They are followed by a crash and a restart per process, then `Settle`.
     acts: usize,
     places: Vec<Place>,
-    /// The events between the places.
+    /// The events that lead from each of `places` to the next.
     path: Vec<Event>,
     known: Known,
-    /// What its sender had been through when it sent a message.
+    /// An order-independent id per message, derived from its sender's history hash.
     born: Vec<u64>,
     seen: Seen,
 }
 
 impl Orders {
-    /// The orders of a scenario's acts and messages, up to so many events. Of the limits count the watched rules, and, where
-    /// they say how many there may be, losses and crashes.
-    ///
-    /// # Errors
-    /// One sentence, where there are too many acts.
+    /// Starts a search over orders of up to `depth` events. `limits` selects the watched rules and, if `most` is set,
+    /// allows losses and crashes. Fails if there are more than [`ACTS_MAX`] acts.
     pub fn new(scenario: &Scenario, limits: Limits, depth: usize) -> Result<Orders, String> {
         let base = single(scenario);
         if base.acts.len() > ACTS_MAX {
@@ -179,12 +180,10 @@ impl Orders {
         Ok(orders)
     }
 
-    /// What it keeps to.
     pub fn limits(&self) -> &Limits {
         &self.limits
     }
 
-    /// How far it has come.
     pub fn seen(&self) -> Seen {
         self.seen
     }
@@ -217,7 +216,7 @@ impl Orders {
         Next::Over
     }
 
-    /// What the processes have been through once an event has taken place.
+    /// The history hashes of the processes after `event`.
     fn after(&self, event: Event) -> Vec<u64> {
         let place = self.places.last().expect("an event has a place");
         let mut pasts = place.pasts.clone();
@@ -239,7 +238,7 @@ impl Orders {
         pasts
     }
 
-    /// Makes a state, and lists what can come next.
+    /// Applies an event, checks the new state and pushes it onto the stack.
     fn visit(&mut self, event: Event, pasts: Vec<u64>, last: bool) -> Next {
         let Place { world, done, faults, .. } = self.places.last_mut().expect("an event has a place");
         let (mut done, mut faults) = (*done, *faults);
@@ -289,7 +288,7 @@ impl Orders {
         Next::More
     }
 
-    /// Nothing moves any more: liveness is judged.
+    /// Checks liveness at the end of an order.
     fn end(&mut self, mut world: World, done: u64) -> Next {
         let all = done.count_ones() as usize == self.acts;
         if all {
@@ -306,12 +305,12 @@ impl Orders {
         Next::More
     }
 
-    /// The first rule that has broken and counts.
+    /// The first watched rule that was violated.
     fn broken(&self, world: &World) -> Option<&'static str> {
         world.violated.iter().map(|&(rule, _)| rule).find(|rule| self.limits.counts(rule))
     }
 
-    /// What has broken, if it breaks on an ordinary network, too.
+    /// Confirms a violation by replaying it on an ordinary network.
     fn judge(&mut self, rule: &'static str, settled: bool) -> Option<Box<Found>> {
         let found = self.played(rule, settled);
         self.seen.unreal += u64::from(found.is_none());
@@ -325,7 +324,7 @@ impl Orders {
         }
     }
 
-    /// What can come next. The last one is tried first.
+    /// The enabled events. The last one is tried first.
     fn events(&mut self, world: &World, done: u64, faults: u32) -> Vec<Event> {
         if self.path.len() >= self.depth {
             self.seen.cut += 1;
@@ -350,7 +349,7 @@ impl Orders {
         events
     }
 
-    /// Whether an act can come next: requests of one process keep their order, and so does everything else.
+    /// Whether an act is enabled. Only requests to different processes may be reordered.
     fn is_due(&self, act: usize, done: u64) -> bool {
         let is_done = |act: usize| done >> act & 1 == 1;
         let acts = &self.base.acts;
@@ -363,12 +362,12 @@ impl Orders {
     }
 }
 
-/// What all processes have been through.
+/// Combines the processes' history hashes into the state's hash.
 fn sum(pasts: &[u64]) -> u64 {
     pasts.iter().fold(0, |sum, past| sum.wrapping_add(*past))
 }
 
-/// Who is asked, where an act is a request.
+/// The target process, if the act is a request.
 fn asked(act: &Act) -> Option<NodeId> {
     match act {
         Act::Request(request) => Some(request.node),
@@ -376,7 +375,7 @@ fn asked(act: &Act) -> Option<NodeId> {
     }
 }
 
-/// The same scenario with each request of a workload as an act; one without acts gets a few random requests.
+/// Expands workloads into individual requests. A scenario without acts gets a few random ones.
 fn single(scenario: &Scenario) -> Scenario {
     let mut single = scenario.clone();
     if scenario.acts.is_empty() {

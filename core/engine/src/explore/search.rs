@@ -1,7 +1,7 @@
-//! A search through many runs, guided by what they see.
+//! A coverage-guided search over many runs.
 //!
-//! Runs are made in batches. What a run does depends on its number and on what the batches before it have seen, never on
-//! the runs beside it: so the answer is the same whoever makes the runs, and however many at a time.
+//! Runs are made in batches. A run depends only on its number and on earlier batches, so the result does not depend on
+//! how a batch is parallelised.
 
 use super::coverage::{Coverage, Covering};
 use super::{Found, Limits, adversary, judge, one_lost, random_scenario, variant};
@@ -13,39 +13,36 @@ use lightcone_tables::{Builtin, RuleKind, Setup};
 use lightcone_trace::{Act, PlannedAct};
 use std::convert::Infallible;
 
-/// Runs of a batch.
+/// Runs per batch.
 pub const BATCH: u64 = 16;
-/// Records of a long run that are kept.
+/// A long run keeps only this many records in memory.
 const KEPT_RECORDS: u32 = 200_000;
-/// Most runs that are kept to go on from; the oldest goes first.
+/// Maximum number of runs kept as starting points. The oldest is dropped first.
 const KEPT_MAX: usize = 64;
-/// One run in so many only loses one message, where the lab says when a broken rule shows.
+/// If a liveness switch is set, one run in this many loses just one message.
 const ONE_LOST: u64 = 10;
-/// Sets the dice that choose what is gone on from apart from those of the run.
+/// Mixed into the seed, so that the choice of starting point is independent of the run's own draws.
 const CHOICE: u64 = 0x6368_6f69_6365;
 
-/// What came of one run.
+/// The result of one run.
 #[derive(Clone, Debug)]
 pub struct Tried {
-    /// Which run it was.
     pub number: u64,
-    /// What it has found.
     pub found: Option<Found>,
-    /// What it has seen.
     pub coverage: Coverage,
     scenario: Scenario,
 }
 
-/// A search and what it has seen so far.
+/// The state of a coverage-guided search.
 #[derive(Clone, Debug)]
 pub struct Search {
     base: Scenario,
-    /// For each broken rule what the lab says of when it shows.
+    /// A hint for each active switch.
     telling: Vec<Telling>,
-    /// Sound scenarios of the lab, to go on from: what people thought worth showing is where a search does well to begin.
+    /// The lab's unbroken built-in scenarios, which make good starting points.
     known: Vec<Scenario>,
     limits: Limits,
-    /// Random faults alone, and nothing is learned.
+    /// Use only random faults, without guidance.
     plain: bool,
     next: u64,
     seen: Coverage,
@@ -53,42 +50,40 @@ pub struct Search {
 }
 
 impl Search {
-    /// A search that has tried nothing. A scenario without acts gets random requests and an adversary, one with acts
-    /// other seeds.
+    /// Starts a search. A scenario without acts gets random requests and an adversary; otherwise only the seed varies.
     pub fn new(base: Scenario) -> Search {
         Search::at(base, 0, Coverage::default(), Vec::new())
     }
 
-    /// The same search within limits. What faults there may be holds for random runs, and not for acts of the scenario.
+    /// Sets the limits. Fault limits apply to generated runs, not to the scenario's own acts.
     pub fn within(mut self, limits: Limits) -> Search {
         self.known.retain_mut(|known| limits.fit(known));
         self.limits = limits;
         self
     }
 
-    /// The same search without an adversary, and without going on from runs that saw something new: to compare with.
+    /// Turns off the adversary and coverage guidance, as a baseline for comparison.
     pub fn plain(mut self) -> Search {
         self.plain = true;
         self
     }
 
-    /// The search goes on from a run, with what was seen before it and the runs that were kept.
+    /// Resumes a search at run `next`, with its coverage and kept runs.
     pub fn at(base: Scenario, next: u64, seen: Coverage, kept: Vec<Scenario>) -> Search {
         let (telling, known, limits) = (telling(&base), known(&base), Limits::default());
         Search { telling, known, base, limits, plain: false, next, seen, kept }
     }
 
-    /// Runs that saw something new, to go on from.
+    /// Runs that added coverage and serve as starting points.
     pub fn kept(&self) -> &[Scenario] {
         &self.kept
     }
 
-    /// What it keeps to.
     pub fn limits(&self) -> &Limits {
         &self.limits
     }
 
-    /// Leaves runs to others.
+    /// Skips run numbers that other workers handle.
     pub fn skip(&mut self, runs: u64) {
         self.next += runs;
     }
@@ -98,7 +93,6 @@ impl Search {
         self.next
     }
 
-    /// What all runs so far have seen.
     pub fn coverage(&self) -> &Coverage {
         &self.seen
     }
@@ -121,14 +115,14 @@ impl Search {
         Tried { number, found, coverage, scenario }
     }
 
-    /// Makes a run. Where it may be long, it is covered on the way, and what is long past is let go.
+    /// Plays run `number`. Potentially long runs collect coverage as they go and discard old records.
     fn made(&self, number: u64, covering: &mut Covering) -> Run {
         let seed = self.base.seed.wrapping_add(number);
         let mut dice = Dice::new(seed ^ CHOICE);
-        // With acts of its own, and now and then without, the run takes its course.
+        // A scenario with its own acts runs without an adversary.
         if !self.base.acts.is_empty() {
             let mut run = Run::new(variant(&self.base, number));
-            // A condition is looked for in the whole run.
+            // Conditions need the whole trace.
             let keep = if self.limits.condition.is_some() { u32::MAX } else { KEPT_RECORDS };
             let Ok(()) = run.play(keep, |run| {
                 covering.take(run);
@@ -160,7 +154,7 @@ impl Search {
             self.limits.tame(&mut scenario);
             return run(scenario);
         }
-        // Where the lab says when a broken rule shows, that leads further than what was new.
+        // Hints find violations sooner than coverage does, so prefer them.
         let kept = if self.telling.is_empty() { 85 } else { 25 };
         if !self.kept.is_empty() && dice.percent(kept) {
             start = Start::Kept(&self.kept[dice.range(0, self.kept.len() as u64 - 1) as usize]);
@@ -168,8 +162,8 @@ impl Search {
         adversary::play(&base, seed, &start, &self.limits)
     }
 
-    /// Each tenth run, where a broken rule keeps somebody waiting: what is asked for where that shows, with one message lost, another one each
-    /// time. What two believe at once takes more than that.
+    /// For every tenth run, replays the requests of a liveness hint and loses one message, a different one each time.
+    /// Safety violations need more than a single loss.
     fn one_lost(&self, number: u64) -> Option<Run> {
         if self.plain || number % ONE_LOST != ONE_LOST - 1 {
             return None;
@@ -181,7 +175,7 @@ impl Search {
         one_lost::play(scenario, turn / rules, &self.limits)
     }
 
-    /// Takes in what came of a batch, in any order. The first bad run, if there is one.
+    /// Merges a batch's results, given in any order. Returns the first failing run.
     pub fn take(&mut self, mut batch: Vec<Tried>) -> Option<Found> {
         batch.sort_by_key(|t| t.number);
         self.next = batch.last().map_or(self.next, |t| t.number + 1);
@@ -198,15 +192,14 @@ impl Search {
     }
 }
 
-/// When a broken rule shows, as the lab says by the scenario that it names for it. Its faults do not count: those are to be
-/// found.
+/// A hint on how to expose a switch, taken from its example scenario. Omits the faults, which the search must find.
 #[derive(Clone, Debug)]
 struct Telling {
-    /// What the rule is good for.
+    /// The kind of rule that the switch breaks.
     sort: RuleKind,
-    /// The scenario that is searched, with the settings added under which the rule shows, where none was chosen; and as long.
+    /// The searched scenario with the example's length, and its settings for fields that the user left unset.
     base: Scenario,
-    /// What is asked for, and the timers that run out at times the scenario names.
+    /// The example's requests, workloads and forced timeouts.
     requests: Vec<PlannedAct>,
 }
 
@@ -216,7 +209,7 @@ fn telling(base: &Scenario) -> Vec<Telling> {
         let switch = spec.switches.iter().find(|s| s.name == *name)?;
         let scenario = Scenario::parse(&spec.scenario(switch.scenario)?.json(), &[base.lab]).ok()?;
         let told = Scenario { setup: setup_of(base, &scenario), until_us: scenario.until_us, ..base.clone() };
-        // Requests to processes that are not there with the settings that were chosen make no sense.
+        // The requests are only valid if the chosen settings give the same processes.
         let same = has_its_cast(&told, &scenario);
         let mut requests = scenario.acts;
         requests.retain(|a| same && matches!(a.act, Act::Request(_) | Act::Workload(_) | Act::Timeout { .. }));
@@ -225,8 +218,8 @@ fn telling(base: &Scenario) -> Vec<Telling> {
     base.setup.broken.iter().filter_map(shown).collect()
 }
 
-/// The scenarios of the lab in which nothing is broken, with the rules that are broken in this search. Those that only ask for much take
-/// long and show little.
+/// The lab's unbroken built-in scenarios, with this search's switches set. Skips those with workloads, which are slow
+/// and reveal little.
 fn known(base: &Scenario) -> Vec<Scenario> {
     let read = |builtin: &Builtin| Scenario::parse(&builtin.json(), &[base.lab]).ok();
     let tells = |s: &Scenario| s.setup.broken.is_empty() && !s.acts.iter().any(|a| matches!(a.act, Act::Workload(_)));
@@ -237,7 +230,7 @@ fn known(base: &Scenario) -> Vec<Scenario> {
     base.lab.spec().scenarios.iter().filter_map(read).filter(tells).filter_map(ours).collect()
 }
 
-/// The settings of a search, and those of another scenario where none were chosen.
+/// The settings of `base`, with unset fields taken from `scenario`.
 fn setup_of(base: &Scenario, scenario: &Scenario) -> Setup {
     let (params, mut setup) = (base.lab.spec().setup, base.setup.clone());
     for name in scenario.setup.fields.names() {
@@ -248,7 +241,7 @@ fn setup_of(base: &Scenario, scenario: &Scenario) -> Setup {
     setup
 }
 
-/// Whether a scenario has the processes of another one.
+/// Whether two scenarios have the same processes.
 fn has_its_cast(ours: &Scenario, other: &Scenario) -> bool {
     ours.lab.machine(&ours.setup).is_ok_and(|machine| machine.names() == other.machine().names())
 }

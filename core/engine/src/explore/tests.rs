@@ -63,7 +63,7 @@ fn the_order_in_which_a_batch_is_made_does_not_matter() {
         assert_eq!(a.kept(), b.kept());
     }
     println!("{news} of {} batches saw something new", 2 * LABS.len());
-    // Of a small lab the first batch may have seen everything.
+    // In a small lab, the first batch may already cover everything.
     assert!(news >= 2 * LABS.len() - 1);
 }
 
@@ -91,7 +91,7 @@ fn a_search_keeps_to_its_limits() {
     }
 }
 
-/// What each lab's first runs have seen, added up: guided, and by plain random runs.
+/// Compares the coverage of the first batches, summed over all labs.
 #[test]
 fn a_guided_search_sees_more_than_plain_random_runs() {
     let seen = |search: Search| {
@@ -148,7 +148,7 @@ fn each_switch_whose_damage_is_to_safety_is_found_within_two_hundred_runs() {
     assert_eq!(missed, [""; 0]);
 }
 
-/// A client waits for what it was told once: with more faults it would ask, and find out.
+/// A client waits for a notification that is sent only once. More faults would make it ask again and hide the bug.
 #[test]
 fn what_depends_on_one_message_is_found_by_losing_that_one_alone() {
     let mut base = Scenario::empty(labs::find("raft-lock").expect("the lab"));

@@ -1,4 +1,4 @@
-//! The moment at a run's cursor as plain data.
+//! The state at a run's cursor, as plain data.
 
 use super::Run;
 use crate::sim::World;
@@ -10,7 +10,7 @@ use lightcone_trace::frame::{
 };
 use lightcone_trace::{Kind, NONE, NodeId};
 
-/// Rows of the lab's table that are shown: what one can look over. All of them are in what is exported.
+/// Maximum number of rows shown of the lab's table. Exports contain all rows.
 const ROWS_MAX: usize = 40;
 
 /// The end of a table as a panel.
@@ -34,7 +34,7 @@ fn last_rows(sheet: Sheet) -> Panel {
 }
 
 impl Run {
-    /// The moment at the cursor, without the lab's own views: those are [`panels`](Run::panels).
+    /// The state at the cursor, without the lab's [`panels`](Run::panels).
     pub fn frame(&self) -> Frame {
         let world = self.cursor();
         let machine = &self.history.machine;
@@ -58,30 +58,29 @@ impl Run {
         }
     }
 
-    /// The lab's own views at the cursor: worked out anew at each call, so ask when they are shown. The lab's table is among
-    /// them, with its last rows.
+    /// The lab's panels at the cursor, including the last rows of its table. Not cached: call it only for display.
     pub fn panels(&self) -> Vec<Panel> {
         let mut panels = self.history.machine.panels(&*self.cursor().interior);
         panels.extend(self.sheet().map(last_rows));
         panels
     }
 
-    /// What all that has happened before the cursor comes to, as a table, in a lab that has one.
+    /// The lab's summary table up to the cursor, if it has one.
     pub fn sheet(&self) -> Option<Sheet> {
         self.history.machine.sheet(self.history.records(), self.position())
     }
 
-    /// Situations worth having in one click, at the cursor.
+    /// The one-click situations offered at the cursor.
     pub fn situations(&self) -> Vec<Situation> {
         self.history.machine.situations(&*self.cursor().interior)
     }
 
-    /// What the settings lead to on the network at the cursor.
+    /// Predicts how the settings behave on the network at the cursor.
     pub fn outlook(&self) -> Option<Outlook> {
         self.history.machine.outlook(self.cursor().network.rule())
     }
 
-    /// The lab's numbers at the cursor.
+    /// The lab's metrics at the cursor.
     pub fn metrics(&self) -> Vec<(&'static str, u64)> {
         self.history.machine.metrics(&*self.cursor().interior, self.now_us())
     }

@@ -1,4 +1,4 @@
-//! Letting go of the past changes nothing of what comes.
+//! Tests that discarding old records does not change the rest of a run.
 
 use super::{Run, run};
 use crate::explore::random_scenario;
@@ -7,7 +7,7 @@ use lightcone_scenario::Scenario;
 use lightcone_tables::Setup;
 use std::convert::Infallible;
 
-/// Plays a scenario and lets go of all but the newest records again and again; each record is told while it is there.
+/// Plays a scenario while discarding old records, and collects each record's line before it is discarded.
 fn discard_before(scenario: Scenario, keep: u32) -> (Run, Vec<String>) {
     let (mut run, mut lines) = (Run::new(scenario), Vec::new());
     let Ok(()) = run.play(keep, |run| {
@@ -27,7 +27,7 @@ fn compare(scenario: &Scenario, keep: u32) {
     assert!(lines.iter().cloned().eq((0..whole.position()).map(|id| whole.line(id))), "{name}");
     assert_eq!((whole.hash(), whole.violations()), (rest.hash(), rest.violations()), "{name}");
     assert_eq!((whole.first(), whole.metrics()), (0, rest.metrics()), "{name}");
-    // What was kept can still be gone back to.
+    // Seeking still works within the kept records.
     for position in [0, rest.first() + 70, rest.first()] {
         rest.seek(position);
         whole.seek(position.max(rest.first()));

@@ -1,4 +1,4 @@
-//! What a run's records and messages say, in words and numbers.
+//! Labels, explanations and data of a run's records and messages.
 
 use super::Run;
 use lightcone_tables::Sample;
@@ -6,7 +6,6 @@ use lightcone_trace::frame::Ballot;
 use lightcone_trace::{Act, Kind, MessageId, NONE, NodeId, Record, RecordId};
 
 impl Run {
-    /// Label of a record.
     pub fn label(&self, id: RecordId) -> String {
         self.history.describe(self.history.trace.record(id)).0
     }
@@ -16,25 +15,25 @@ impl Run {
         self.history.describe(self.history.trace.record(id)).1
     }
 
-    /// The name of the timer that ran out in a record.
+    /// The name of the timer in a `timeout` record.
     pub fn timer_of(&self, record: &Record) -> Option<&'static str> {
         self.history.timer_name(record)
     }
 
-    /// The protocol's own vector clock before and after a record, where it keeps one.
+    /// The protocol's own clock before and after a record, if it keeps one.
     pub fn own_clock(&self, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
         let note = self.history.note(self.history.trace.record(id))?;
         self.history.machine.own_clock(note).map(|(before, after)| (before.to_vec(), after.to_vec()))
     }
 
-    /// The observer's vector stamp of a record as the lab's own clocks count: they may start elsewhere than at zero.
+    /// The observer's vector stamp of a record, offset by the initial values of the lab's clocks.
     pub fn observed(&self, id: RecordId) -> Option<Vec<u32>> {
         let record = self.history.trace.record(id);
         let stamp = self.history.trace.vector(record)?;
         Some(self.history.machine.observed(record.node, stamp))
     }
 
-    /// Why a record turned out as it did, and where the literature says so. Of a timer that ran out, what it is for.
+    /// An explanation of a record, and a literature reference. Timeouts fall back to the timer's description.
     pub fn why(&self, id: RecordId) -> Option<(String, &'static str)> {
         let record = self.history.trace.record(id);
         let note = self.history.note(record);
@@ -45,14 +44,15 @@ impl Run {
         })
     }
 
-    /// What makes a record one that people look for, in a word, if anything does.
+    /// The lab's short name for a notable record.
     pub fn milestone(&self, record: &Record) -> Option<&'static str> {
         self.history.machine.milestone(self.history.note(record)?)
     }
 
-    /// Why a record turned out as it did, told from both ends of a message: the record's own reason; where it has none,
-    /// that of the input it answers; and for a receive also why its sender answered so, or, where nothing else is
-    /// said, why it sent. Each with the record whose reason it is.
+    /// Explanations of a record, each with the record it belongs to and a literature reference.
+    ///
+    /// The first is the record's own, or else that of the input that caused it. A receive also gets the sender's side:
+    /// that of the send (only if the receiver has none) or, if the send has none, that of the sender's input.
     pub fn reasons(&self, id: RecordId) -> Vec<(RecordId, String, &'static str)> {
         let record = self.history.trace.record(id);
         let cause = (record.cause != NONE).then_some(record.cause);
@@ -65,14 +65,14 @@ impl Run {
         let of_input = |of: RecordId| reason(input_of(of)?);
         let here = reason(id).or_else(|| of_input(id));
         let there = cause.filter(|_| record.kind == Kind::Receive).and_then(|send| match reason(send) {
-            // What a sender does whenever it sends is no news beside what the receiver has to say.
+            // The explanation of a send is generic and adds nothing to the receiver's.
             Some(own) => Some(own).filter(|_| here.is_none()),
             None => of_input(send),
         });
         here.into_iter().chain(there).collect()
     }
 
-    /// The application's message that a send, receive or deliver record is about, by origin and number there.
+    /// The application message of a send, receive or deliver record: origin and sequence number.
     pub fn item(&self, id: RecordId) -> Option<(u16, u64)> {
         let record = self.history.trace.record(id);
         match record.kind {
@@ -82,18 +82,17 @@ impl Run {
         }
     }
 
-    /// What a record measures, for the lab's own series.
+    /// A record's samples for the lab's series.
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
         let note = self.history.note(self.history.trace.record(id));
         note.map(|note| self.history.machine.samples(note)).unwrap_or_default()
     }
 
-    /// The act that a record of an act, a request or a refusal speaks of.
+    /// The act that an act, request or refusal record refers to.
     pub fn act_of(&self, id: RecordId) -> Option<&Act> {
         self.history.act(self.history.trace.record(id))
     }
 
-    /// The role of a process.
     pub fn role(&self, node: NodeId) -> &'static str {
         self.history.machine.roles()[usize::from(node)]
     }
@@ -103,7 +102,6 @@ impl Run {
         self.history.line(id)
     }
 
-    /// Label of a message.
     pub fn message_label(&self, id: MessageId) -> String {
         self.history.message_label(id)
     }
@@ -118,22 +116,22 @@ impl Run {
         self.history.quoted_label(self.trace().record(id))
     }
 
-    /// What sort of message this is, in a word.
+    /// The message's kind, in one word.
     pub fn message_kind(&self, id: MessageId) -> &'static str {
         self.history.machine.message_kind(id)
     }
 
-    /// What a message says in an election, if it says anything.
+    /// The message's role in an election, if any.
     pub fn ballot(&self, id: MessageId) -> Option<Ballot> {
         self.history.machine.ballot(id)
     }
 
-    /// The other end of what the link layer did, for a record of kind `link`.
+    /// The peer of a `link` record.
     pub fn link_peer(&self, id: RecordId) -> Option<NodeId> {
         self.history.link_peer(self.history.trace.record(id))
     }
 
-    /// XXH64 over the whole trace, with what was let go of it.
+    /// XXH64 of the whole trace, including discarded records.
     pub fn hash(&self) -> u64 {
         let mut hash = self.let_go.clone();
         hash.take(&self.history, self.history.trace.len());

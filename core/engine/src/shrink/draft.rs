@@ -1,9 +1,9 @@
-//! A scenario while it is being made smaller, and how it is tried.
+//! Drafts: scenarios in a form that is stable under shrinking.
 //!
-//! An act that waits for a record names it by its number, and every number changes when something before it goes. So a
-//! draft names the moment by what it is: "right behind the third `persist` of S2", or "the first since 20 ms" while acts
-//! go, because what stays then keeps its time and not its place. Playing a draft finds those moments as they come, and
-//! gives back an ordinary scenario in which they have numbers again.
+//! Scenarios anchor acts to record ids, which shift when anything earlier is removed. A draft describes the record
+//! instead: "the third `persist` of S2". While acts are being removed it uses "the first since 20 ms", because the
+//! remaining records keep their times but not their counts. Playing a draft resolves these descriptions and yields an
+//! ordinary scenario.
 
 use crate::explore::{Condition, Limits};
 use crate::{Run, ViolationReport};
@@ -12,9 +12,9 @@ use lightcone_tables::{Delay, LinkRule, RuleKind};
 use lightcone_trace::{Act, Kind, NO_NODE, NodeId, PlannedAct, Record, RecordId, Surgery, When, Which};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Records that are made at once while no act waits for one of them.
+/// Records to simulate per batch when no anchored act is pending.
 const STRIDE: u32 = 64;
-/// What every message takes once delays are explicit, in microseconds.
+/// The default delay once the network is explicit.
 pub(super) const PLAIN_DELAY_US: u64 = 10_000;
 
 /// When an act of a draft takes place.
@@ -22,17 +22,8 @@ pub(super) const PLAIN_DELAY_US: u64 = 10_000;
 pub(super) enum Moment {
     /// After every event at or before this time, in microseconds.
     At(u64),
-    /// Right behind the n-th record (from 1) of this kind at this process since a time, even in the middle of a step.
-    Behind {
-        /// Where.
-        node: NodeId,
-        /// What.
-        kind: Kind,
-        /// Which.
-        nth: u32,
-        /// From when on they count, in microseconds.
-        since_us: u64,
-    },
+    /// Right after the `nth` record (from 1) of `kind` at `node` since `since_us`, even in the middle of a step.
+    Behind { node: NodeId, kind: Kind, nth: u32, since_us: u64 },
 }
 
 /// An act of a draft.
@@ -42,7 +33,7 @@ pub(super) struct Step {
     pub(super) act: Act,
 }
 
-/// A scenario while it is being made smaller.
+/// A scenario that is being minimised.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Draft {
     /// Everything but the acts.
@@ -50,29 +41,29 @@ pub(super) struct Draft {
     pub(super) steps: Vec<Step>,
 }
 
-/// What came of playing a draft.
+/// The result of playing a draft.
 pub(super) struct Played {
-    /// The draft as an ordinary scenario, which ends right behind the violation, or where settling begins.
+    /// The draft as an ordinary scenario, ending at the violation or where settling begins.
     pub(super) scenario: Scenario,
-    /// What is violated first, if anything is.
+    /// The first watched violation.
     pub(super) violation: Option<ViolationReport>,
-    /// When, in microseconds.
+    /// Time of the violation, or else of the run's end.
     pub(super) at_us: u64,
-    /// Whether only settling shows it.
+    /// Whether the run had to settle.
     pub(super) settle: bool,
-    /// How many records there are until then.
+    /// Number of records up to and including the violation.
     pub(super) records: u32,
 }
 
 impl Draft {
-    /// A scenario as a draft. Acts that wait for a record are looked up in a run of it.
+    /// Converts a scenario to a draft, looking up its anchor records in `run`.
     pub(super) fn of(scenario: &Scenario, run: &Run) -> Draft {
         let base = Scenario { acts: Vec::new(), ..scenario.clone() };
         let steps = scenario.acts.iter().filter_map(|planned| {
             let moment = match planned.when {
                 When::At(us) => Moment::At(us),
                 When::After(id) if id < run.trace().len() => moment(run, id, false),
-                // It waits for what never comes.
+                // The anchor record never occurs.
                 When::After(_) => return None,
             };
             Some(Step { moment, act: on_its_link(&planned.act, run) })
@@ -80,18 +71,18 @@ impl Draft {
         Draft { base, steps: steps.collect() }
     }
 
-    /// Whether requests are made up in it.
+    /// Whether the draft contains a workload.
     pub(super) fn has_loads(&self) -> bool {
         self.steps.iter().any(|s| matches!(s.act, Act::Workload(_)))
     }
 
-    /// Whether chance decides what becomes of messages.
+    /// Whether the network has random delays, loss or duplication.
     pub(super) fn is_random(&self) -> bool {
         let LinkRule { delay, loss_ppm, duplicate_ppm, .. } = self.base.network;
         !matches!(delay, Delay::Constant(_)) || loss_ppm > 0 || duplicate_ppm > 0
     }
 
-    /// Plays a draft until a condition holds, which its end must show.
+    /// Plays the whole draft, then cuts the scenario off where the condition first holds.
     pub(super) fn play_for(&self, condition: &Condition) -> Played {
         let mut run = self.begun();
         self.go(&mut run, self.base.until_us, None);
@@ -105,7 +96,7 @@ impl Draft {
         Played { scenario, violation, at_us, settle: false, records }
     }
 
-    /// A run of the draft with those acts that have a time.
+    /// A new run with only the timed acts.
     fn begun(&self) -> Run {
         let mut scenario = self.base.clone();
         let timed = |s: &Step| match s.moment {
@@ -116,7 +107,7 @@ impl Draft {
         Run::new(scenario)
     }
 
-    /// Plays a draft until a rule breaks that counts, at most to its end and, where that is asked for, until it has settled.
+    /// Plays the draft until a watched rule is violated or it ends. Then settles, if `settle` is set and none was.
     pub(super) fn play(&self, settle: bool, limits: &Limits) -> Played {
         let mut run = self.begun();
         self.go(&mut run, self.base.until_us, Some(limits));
@@ -163,13 +154,13 @@ impl Draft {
     }
 }
 
-/// What comes behind a time goes.
+/// Ends a scenario at `at_us` and drops later acts.
 fn end_at(scenario: &mut Scenario, at_us: u64) {
     scenario.until_us = at_us;
     scenario.acts.retain(|a| !matches!(a.when, When::At(us) if us > at_us));
 }
 
-/// The same act with a message named by its place on its link: its number changes with whatever goes before it.
+/// Refers to an act's message by link and sequence number, which is more stable than its id.
 fn on_its_link(act: &Act, run: &Run) -> Act {
     match act {
         Act::Message { which: Which::Id(id), surgery } if *id < run.trace().message_count() => {
@@ -180,11 +171,12 @@ fn on_its_link(act: &Act, run: &Run) -> Act {
     }
 }
 
-/// What names a record in a draft: its place among its like, or its place among those of its own instant.
+/// Describes a record by counting those of the same process and kind: from the start, or within its instant if
+/// `by_time` is set.
 pub(super) fn moment(run: &Run, id: RecordId, by_time: bool) -> Moment {
     let Record { node, kind, at_us, .. } = *run.trace().record(id);
     if node == NO_NODE {
-        // An act has none of its own: what waits for it comes behind what it waited for itself, as the next one there.
+        // This record has no process, so anchor to the previous record of the same instant, or else to the time.
         let before = id.checked_sub(1).filter(|&before| run.trace().record(before).at_us == at_us);
         return before.map_or(Moment::At(at_us), |before| moment(run, before, by_time));
     }
@@ -196,13 +188,13 @@ pub(super) fn moment(run: &Run, id: RecordId, by_time: bool) -> Moment {
     Moment::Behind { node, kind, nth: (0..=id).filter(same).count() as u32, since_us }
 }
 
-/// The same draft with each workload replaced by the requests that it made until a time.
+/// Replaces each workload with the requests that it made up to `until_us`.
 pub(super) fn single_requests(draft: &Draft, run: &Run, until_us: u64) -> Draft {
     let mut steps: Vec<Step> = Vec::new();
     let is_load = |s: &&Step| matches!(s.act, Act::Workload(_));
     let given: Vec<&Act> = draft.steps.iter().map(|s| &s.act).filter(|a| matches!(a, Act::Request(_))).collect();
     let mut given_left: Vec<&Act> = given;
-    // A request of a paused process has a record when it is asked and one when it is taken in.
+    // A request to a paused process has two records: when it is made and when it is handled.
     let mut told: BTreeSet<*const Act> = BTreeSet::new();
     for id in 0..run.trace().count_until(until_us) {
         let record = run.trace().record(id);
@@ -210,7 +202,7 @@ pub(super) fn single_requests(draft: &Draft, run: &Run, until_us: u64) -> Draft 
         if record.kind == Kind::Refused || !told.insert(std::ptr::from_ref(act)) {
             continue;
         }
-        // Requests that stood in the scenario one by one stay where they are.
+        // Skip requests that are already acts of the draft.
         if let Some(place) = given_left.iter().position(|g| *g == act) {
             given_left.remove(place);
             continue;
@@ -222,7 +214,7 @@ pub(super) fn single_requests(draft: &Draft, run: &Run, until_us: u64) -> Draft 
     Draft { base: draft.base.clone(), steps }
 }
 
-/// The same draft on a plain network, with what chance did to each message written as acts of their own.
+/// Switches to a constant-delay network, with an act for each random delay, loss and duplicate.
 pub(super) fn explicit_network(draft: &Draft, run: &Run, until_us: u64) -> Draft {
     let mut base = draft.base.clone();
     base.network = LinkRule { delay: Delay::Constant(PLAIN_DELAY_US), loss_ppm: 0, duplicate_ppm: 0, fifo: false };
@@ -265,7 +257,7 @@ pub(super) fn explicit_network(draft: &Draft, run: &Run, until_us: u64) -> Draft
     Draft { base, steps }
 }
 
-/// Puts acts with a time into its order; the others keep their place behind the one before them.
+/// Sorts timed acts by time. Anchored acts go last, in their original order.
 pub(super) fn sort(steps: &mut [Step]) {
     steps.sort_by_key(|s| match s.moment {
         Moment::At(us) => us,
@@ -273,7 +265,7 @@ pub(super) fn sort(steps: &mut [Step]) {
     });
 }
 
-/// Whether a rule is judged in the end.
+/// Whether `rule` is a liveness rule.
 pub(super) fn needs_settling(scenario: &Scenario, rule: &str) -> bool {
     scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness)
 }

@@ -1,4 +1,4 @@
-//! The ways in which a draft is made smaller: each lists drafts that are a little simpler than the one it is given.
+//! The shrinking passes. Each lists slightly simpler variants of a draft.
 
 use super::draft::{Draft, Moment, PLAIN_DELAY_US, Step, sort};
 use lightcone_protocol::ProcessInfo;
@@ -6,15 +6,15 @@ use lightcone_tables::{Delay, LinkChange, LinkRule, Takes, Value};
 use lightcone_trace::{Act, NodeId, Surgery};
 use std::collections::BTreeMap;
 
-/// Seeds that are tried in place of the one at hand, the simplest first.
+/// Replacement seeds, simplest first.
 const SEEDS: [u64; 4] = [0, 1, 2, 3];
-/// With fewer processes everybody draws other numbers: where few acts are left, so many seeds are tried for those who stay.
+/// Seeds to try after removing processes from a small draft, since the removal changes the random draws.
 const SEEDS_FOR_FEWER: u64 = 32;
 /// Times are rounded to multiples of these, in microseconds, the coarsest first.
 const GRIDS_US: [u64; 6] = [100_000, 50_000, 10_000, 5_000, 1_000, 100];
-/// Most acts, and most processes, at which each link is tried in place of a fault.
+/// Maximum number of acts, and of processes, for the expensive searches over links and seeds.
 const LATE_MAX: usize = 8;
-/// Words that stand in place of longer ones.
+/// Replacements for text arguments.
 const PLAIN_WORDS: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 
 /// Whether an act ends the fault that another one began.
@@ -26,7 +26,7 @@ fn ends(fault: &Act, act: &Act) -> bool {
     }
 }
 
-/// Two acts that belong together go together: a crash and its restart, a pause and its end, a cut and its healing.
+/// Removes two related acts at once: a fault and its repair, or two requests to the same process.
 pub(super) fn without_pairs(draft: &Draft) -> Vec<Draft> {
     let mut drafts = Vec::new();
     for (i, first) in draft.steps.iter().enumerate() {
@@ -44,7 +44,7 @@ pub(super) fn without_pairs(draft: &Draft) -> Vec<Draft> {
     drafts
 }
 
-/// In place of two acts that belong together one that a textbook would show: from one process to another messages take longer than both.
+/// Replaces a fault and its repair with one slow link, as in a textbook example. The delay outlasts the fault.
 pub(super) fn slow_link_in_place_of_pairs(draft: &Draft) -> Vec<Draft> {
     let count = draft.base.processes().len() as NodeId;
     if draft.steps.len() > LATE_MAX || usize::from(count) > LATE_MAX {
@@ -69,7 +69,7 @@ pub(super) fn slow_link_in_place_of_pairs(draft: &Draft) -> Vec<Draft> {
     drafts
 }
 
-/// Fewer processes: each number in the settings lower, and in place of whoever goes another one of its role.
+/// Removes processes by lowering each integer setting. Also tries removing another process of the same role instead.
 pub(super) fn fewer_processes(draft: &Draft) -> Vec<Draft> {
     let spec = draft.base.lab.spec();
     let here = draft.base.processes();
@@ -102,7 +102,8 @@ pub(super) fn fewer_processes(draft: &Draft) -> Vec<Draft> {
     drafts
 }
 
-/// The acts with those who stay in the places of those who go: as it is first, then for each one who could go instead.
+/// The acts renumbered for the smaller process list: first as they are, then with the removed process swapped with each
+/// remaining one of its role.
 fn castings<'a>(
     draft: &'a Draft,
     here: &'a [ProcessInfo],
@@ -139,7 +140,7 @@ fn castings<'a>(
     })
 }
 
-/// Settings back at their defaults, a plainer network, a simpler seed.
+/// Resets settings to their defaults, and simplifies the network and the seed.
 pub(super) fn plainer_settings(draft: &Draft) -> Vec<Draft> {
     let mut bases = Vec::new();
     let base = &draft.base;
@@ -176,7 +177,7 @@ pub(super) fn plainer_settings(draft: &Draft) -> Vec<Draft> {
     bases.into_iter().map(|base| Draft { base, steps: draft.steps.clone() }).collect()
 }
 
-/// Acts that wait for a record at a time of their own; rounder times, and earlier ones.
+/// Turns anchored acts into timed ones, rounds times and moves them earlier.
 pub(super) fn rounder_times(draft: &Draft, times_us: &[u64]) -> Vec<Draft> {
     let mut drafts = Vec::new();
     let mut put = |change: &dyn Fn(&mut Vec<Step>)| {
@@ -201,7 +202,7 @@ pub(super) fn rounder_times(draft: &Draft, times_us: &[u64]) -> Vec<Draft> {
                 put(&|steps| steps[i].moment = Moment::At(us));
             }
         }
-        // This one and all behind it come earlier by the whole gap before it, or by half of it.
+        // Move this act and all later ones earlier, by all or half of the gap before it.
         let gap_us = at_us.saturating_sub(before_us);
         for by_us in [gap_us, gap_us / 200_000 * 100_000].into_iter().filter(|us| *us >= 50_000) {
             put(&|steps| {
@@ -217,8 +218,7 @@ pub(super) fn rounder_times(draft: &Draft, times_us: &[u64]) -> Vec<Draft> {
     drafts
 }
 
-/// Arguments left out where they have a default, short words for long ones, whole milliseconds for the delays of
-/// messages.
+/// Omits optional arguments, shortens text arguments and rounds delays.
 pub(super) fn simpler_values(draft: &Draft) -> Vec<Draft> {
     let mut drafts = Vec::new();
     let mut put = |i: usize, act: Act| {
@@ -259,7 +259,7 @@ pub(super) fn simpler_values(draft: &Draft) -> Vec<Draft> {
     drafts
 }
 
-/// All words of the requests' text arguments replaced at once, the same by the same.
+/// Consistently renames all text arguments to short words.
 fn plain_words(draft: &Draft) -> Option<Draft> {
     let mut next = draft.clone();
     let mut words: BTreeMap<(&str, String), &str> = BTreeMap::new();
@@ -279,7 +279,7 @@ fn plain_words(draft: &Draft) -> Option<Draft> {
     changed.then_some(next)
 }
 
-/// An earlier end, for what is judged when everything has settled.
+/// Ends the scenario earlier, for violations that need settling.
 pub(super) fn earlier_end(draft: &Draft) -> Vec<Draft> {
     let until_us = draft.base.until_us;
     let last = |s: &Step| match s.moment {

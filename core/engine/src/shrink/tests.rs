@@ -6,7 +6,7 @@ use lightcone_labs::{self as labs, LABS};
 use lightcone_scenario::Scenario;
 use lightcone_trace::Act;
 
-/// Whether a small scenario, saved and read again, breaks the same rule at the same record.
+/// Asserts that a minimised scenario, saved and reloaded, breaks the same rule at the same record.
 fn shows_it_again(small: &Small) {
     let scenario = labs::parse(&small.scenario.to_json()).expect("it was saved");
     assert_eq!(scenario, small.scenario);
@@ -65,7 +65,7 @@ fn a_fault_goes_where_a_slow_link_does_the_same_damage() {
         {"at_ms":0,"act":{"request":{"node":"P3","op":"multicast"}}},{"at_ms":0,"act":{"partition":{"groups":[["P2","P3"]]}}},
         {"at_ms":100,"act":{"request":{"node":"P2","op":"multicast"}}},{"at_ms":200,"act":{"heal":{}}}],"until_ms":300}"#;
     let small = shrink(&labs::parse(fault).expect("a scenario"), BUDGET).expect("it is bad");
-    // As textbooks have it: two multicasts, and the first comes late to one process.
+    // The textbook example: two multicasts, and the first reaches one process late.
     assert_eq!(small.after.acts, 3, "{}", small.scenario.to_json());
     shows_it_again(&small);
 }
@@ -102,7 +102,7 @@ fn acts_that_wait_for_one_another_keep_their_places() {
     assert_eq!(again.hash(), whole.hash());
 }
 
-/// In Figure 8 of the Raft paper a leader counts replicas of an old entry; what comes of that, a later leader overwrites it.
+/// In Figure 8 of the Raft paper, a leader commits an old entry by counting replicas, and a later leader overwrites it.
 #[test]
 fn figure_8_comes_down_to_its_own_steps_where_what_comes_of_it_is_watched() {
     let lab = labs::find("raft-lock").expect("the lab");

@@ -1,4 +1,4 @@
-//! What a person does to the world.
+//! Applies acts to the world.
 
 use super::queue::Due;
 use super::{Armed, Flight, Frame, Intake, Job, Load, Stage, World};
@@ -125,7 +125,7 @@ impl World {
         Ok(())
     }
 
-    /// Tells the watcher of a crash, unless it is down itself: then it finds out when it starts.
+    /// Notifies the crash detector. If it is down, it finds out when it restarts.
     fn tell_of_crash(&mut self, stage: &mut Stage<'_>, crash: Crash, cause: RecordId) {
         let watcher = stage.history.machine.watcher();
         if let Some(watcher) = watcher.filter(|&watcher| watcher != crash.node && !self.is_down(watcher)) {
@@ -133,7 +133,7 @@ impl World {
         }
     }
 
-    /// What a process had not taken in yet when it crashed.
+    /// Drops an input that was still queued when its process crashed.
     fn forget(&mut self, stage: &mut Stage<'_>, node: NodeId, intake: Intake) {
         match intake {
             Intake::Message { message, copy } => {
@@ -145,9 +145,9 @@ impl World {
                     Flight { order: 0, message, copy, lost, sent_us, end_us, arrive_us, frame, from, to, origin };
                 self.lose(stage, &flight, DropReason::Crashed);
             }
-            // The peer hears nothing and sends it again.
+            // These need no record. The link layer retransmits unacknowledged frames.
             Intake::Timeout { .. } | Intake::Frame { .. } | Intake::Ack { .. } | Intake::Resend { .. } => {}
-            // It finds out when it starts.
+            // The detector is notified again when it restarts.
             Intake::Crash(..) => {}
             Intake::Request { act, .. } => {
                 let reason = format!("{} crashed before it took this in", stage.history.name(node));
@@ -169,7 +169,7 @@ impl World {
         Ok(())
     }
 
-    /// A watcher that starts finds out who is down.
+    /// If `watcher` is the crash detector, notifies it of every process that is down.
     pub(super) fn tell_of_the_dead(&mut self, stage: &mut Stage<'_>, watcher: NodeId) {
         if stage.history.machine.watcher() != Some(watcher) {
             return;
@@ -270,7 +270,7 @@ impl World {
         Ok(())
     }
 
-    /// Lets a running timer run out at another time.
+    /// Reschedules a running timer.
     fn wind(
         &mut self,
         stage: &mut Stage<'_>,
@@ -299,27 +299,27 @@ impl World {
         }
         let missing = |p: &&Param| p.default.is_none() && request.args.given(p.name).is_none();
         if let Some(param) = request.operation.args.iter().find(missing) {
-            // Only a made-up request lacks one, such as a receiver where there is one process alone.
+            // Only generated requests can lack an argument, such as a receiver in a one-process run.
             return Err(format!("nothing fits the argument {} of {}", param.name, request.operation.name));
         }
         let request = stage.history.machine.request(request).map_err(|misfit| misfit.what)?;
         let intake = Intake::Request { act: Arc::clone(act), request };
         if self.processes[usize::from(node)].status == Status::Paused {
-            // It is taken in, and recorded as a request, when the process goes on.
+            // The `request` record is written when the process resumes.
             self.accept(stage, Kind::Act, act);
         }
         self.enqueue(stage, node, intake);
         Ok(())
     }
 
-    /// Hands something to a process behind what its running step has still to do.
+    /// Passes an input to a process after its pending jobs.
     fn enqueue(&mut self, stage: &mut Stage<'_>, node: NodeId, intake: Intake) {
         if let Some(intake) = self.agenda.put_behind(node, intake) {
             self.offer(stage, node, intake);
         }
     }
 
-    /// The next request of a workload.
+    /// Issues a workload's next request.
     pub(super) fn next_request(&mut self, stage: &mut Stage<'_>, index: usize) {
         let load = &mut self.loads[index];
         if load.done >= load.workload.count {
@@ -340,7 +340,7 @@ impl World {
     }
 }
 
-/// The arguments of a made-up request: those given, and for each other one a value that makes sense.
+/// The workload's fixed arguments, plus generated values for the rest.
 fn random_argument(
     machine: &dyn Machine,
     workload: &Workload,

@@ -1,21 +1,20 @@
-//! What the current instant has still to do, in order.
+//! The pending work of the current instant.
 
 use super::{Intake, Job};
 use lightcone_trace::{NO_NODE, NodeId, RecordId};
 use std::collections::VecDeque;
 
-/// The effects that are left of a process's step, which record `cause` began.
+/// The remaining effects of the step that began with record `cause`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Step {
     pub(super) node: NodeId,
     pub(super) cause: RecordId,
 }
 
-/// Jobs, the next one first.
+/// A queue of jobs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
-    /// Comes before all the others. Most jobs are the rest of a step that has just begun: it waits here, apart, because a job of any kind is
-    /// six times as large and takes its time to be moved.
+    /// The front of the queue, if set. A fast path for the most common job, since a `Job` is six times as large.
     step: Option<Step>,
     jobs: VecDeque<Job>,
 }
@@ -26,19 +25,19 @@ impl Agenda {
         self.step.is_none() && self.jobs.is_empty()
     }
 
-    /// Takes the next job, if it is the rest of a step that waits apart.
+    /// Takes the step in the fast-path slot.
     #[inline]
     pub(super) fn take_step(&mut self) -> Option<Step> {
         self.step.take()
     }
 
-    /// Takes the next job, where no step waits apart.
+    /// Takes the next job. Call `take_step` first.
     #[inline]
     pub(super) fn take(&mut self) -> Option<Job> {
         self.jobs.pop_front()
     }
 
-    /// Puts the rest of a step before everything else.
+    /// Pushes a step to the front.
     #[inline]
     pub(super) fn put_step(&mut self, step: Step) {
         if self.step.is_some() {
@@ -47,12 +46,12 @@ impl Agenda {
         self.step = Some(step);
     }
 
-    /// Puts a job before everything else.
+    /// Pushes a job to the front.
     pub(super) fn put(&mut self, job: Job) {
         self.all().push_front(job);
     }
 
-    /// Puts something that a process is to take in behind all that it has still to do. Gives it back where that is nothing.
+    /// Queues an input behind the process's pending jobs; returns it if there are none.
     pub(super) fn put_behind(&mut self, node: NodeId, intake: Intake) -> Option<Intake> {
         let jobs = self.all();
         let Some(last) = jobs.iter().rposition(|job| job_node(job) == Some(node)) else { return Some(intake) };
@@ -60,7 +59,7 @@ impl Agenda {
         None
     }
 
-    /// Takes away what a process has to do.
+    /// Removes and returns all jobs of a process.
     pub(super) fn take_all_of(&mut self, node: NodeId) -> VecDeque<Job> {
         let jobs = std::mem::take(self.all());
         let (mine, others) = jobs.into_iter().partition(|job| job_node(job) == Some(node));
@@ -68,17 +67,15 @@ impl Agenda {
         mine
     }
 
-    /// What processes have still to take in.
     pub(super) fn intakes(&self) -> impl Iterator<Item = &Intake> {
         self.jobs.iter().filter_map(Job::intake)
     }
 
-    /// Whether an act comes next.
     pub(super) fn begins_with_act(&self) -> bool {
         self.step.is_none() && matches!(self.jobs.front(), Some(Job::Act(_)))
     }
 
-    /// All jobs in one list.
+    /// Moves the fast-path step into `jobs` and returns the whole queue.
     fn all(&mut self) -> &mut VecDeque<Job> {
         if let Some(step) = self.step.take() {
             self.jobs.push_front(Job::Step(step));

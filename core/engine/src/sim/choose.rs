@@ -1,6 +1,6 @@
-//! One event after the other in an order that is chosen from outside, for whoever tries all of them.
+//! Lets the caller choose the order of events, for exhaustive search.
 //!
-//! Time stands still while messages are under way, so a moment does not depend on the order in which they came.
+//! Time is frozen while messages are in transit, so timestamps do not depend on the order of arrival.
 
 use super::{Flight, Frame, Job, Stage, World};
 use lightcone_trace::{DropReason, NodeId};
@@ -12,8 +12,8 @@ impl World {
         self.acknowledge_all(stage);
     }
 
-    /// What could arrive next: every message under way, on links that keep their order only the first. The link layer hands
-    /// messages up in order, whatever order they come in: there, too, the first one is enough.
+    /// The flights that could arrive next, with their slots. With FIFO links or the link layer, which restores order
+    /// anyway, only the first message of each link.
     pub(crate) fn arrivals(&self) -> Vec<(u32, Flight)> {
         let ordered = !self.channels.is_empty() || self.network.rule().fifo;
         let under_way = || (0..).zip(&self.flights).filter(|(_, f)| f.order != 0);
@@ -24,14 +24,14 @@ impl World {
         under_way().filter(|(_, f)| !ordered || is_first(f)).map(|(slot, f)| (slot, *f)).collect()
     }
 
-    /// A message arrives.
+    /// Delivers the flight in `slot`.
     pub(crate) fn arrive(&mut self, stage: &mut Stage<'_>, slot: u32) {
         let before = self.records;
         self.land(stage, slot, self.flights[slot as usize]);
         self.complete(stage, before);
     }
 
-    /// A message is lost.
+    /// Drops the flight in `slot`.
     pub(crate) fn lose_one(&mut self, stage: &mut Stage<'_>, slot: u32) {
         let before = self.records;
         let flight = self.flights[slot as usize];
@@ -41,21 +41,21 @@ impl World {
         self.complete(stage, before);
     }
 
-    /// An act of the plan takes place.
+    /// Performs the plan's act with this index.
     pub(crate) fn perform(&mut self, stage: &mut Stage<'_>, index: u32) {
         let before = self.records;
         self.run(stage, Job::Act(index));
         self.complete(stage, before);
     }
 
-    /// Nothing is under way: time goes on to whatever comes next by itself. False when nothing does until `until_us`.
+    /// Advances time to the next event when nothing is in transit. Returns false if there is none up to `until_us`.
     pub(crate) fn wait(&mut self, stage: &mut Stage<'_>, until_us: u64) -> bool {
         let moved = self.advance(stage, until_us);
         self.complete(stage, self.records);
         moved
     }
 
-    /// Faults end, time goes on, and liveness is judged; `index` is the act that asks for it.
+    /// Performs the settle act at `index` and runs until liveness is checked.
     pub(crate) fn come_to_rest(&mut self, stage: &mut Stage<'_>, index: u32) {
         self.perform(stage, index);
         while self.settling.is_on() && self.advance(stage, u64::MAX) {}
@@ -66,12 +66,11 @@ impl World {
         self.messages
     }
 
-    /// Whether a process is up.
     pub(crate) fn is_up(&self, node: NodeId) -> bool {
         !self.is_down(node)
     }
 
-    /// The rest of this instant: what the last records led to, steps to their end, and what only the link layer hears of.
+    /// Finishes the current instant: checks, pending effects and link-layer acknowledgements.
     fn complete(&mut self, stage: &mut Stage<'_>, before: u32) {
         if self.records > before {
             self.look(stage, before);
@@ -80,7 +79,7 @@ impl World {
         self.acknowledge_all(stage);
     }
 
-    /// Acknowledgements of the link layer arrive at once: no protocol hears of them, so their order does not matter.
+    /// Delivers link-layer acknowledgements at once. Protocols never see them, so their order does not matter.
     fn acknowledge_all(&mut self, stage: &mut Stage<'_>) {
         let acknowledges = |f: &Flight| f.order != 0 && matches!(f.frame, Frame::Ack(_));
         while let Some(slot) = self.flights.iter().position(acknowledges) {

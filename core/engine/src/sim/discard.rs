@@ -1,4 +1,4 @@
-//! What a history forgets: the time after a moment, when another future begins there, and the time before it, when nobody goes back.
+//! Trims a history: its future when a run branches, or its past to save memory.
 
 use super::{Intake, Job, World};
 use crate::history::History;
@@ -6,7 +6,7 @@ use lightcone_trace::NONE;
 use std::collections::BTreeSet;
 
 impl World {
-    /// Forgets what a history knows of the time after this world.
+    /// Truncates the history to this state.
     pub(crate) fn cut(&self, history: &mut History) {
         history.trace.truncate(self.records, self.messages, self.stamps);
         history.trace.bands.truncate(self.bands as usize);
@@ -14,8 +14,8 @@ impl World {
         history.machine.cut(&*self.interior);
     }
 
-    /// Lets a history go of the time before this world, but for what may still be asked for: messages that are under way or wait, where
-    /// they were sent, the processes' stamps, and broken rules.
+    /// Discards the history before this state. Keeps pending messages with their send records, the processes' stamps,
+    /// and violations.
     pub(crate) fn discard_before(&self, history: &mut History) {
         history.keep_open_requests(self.records);
         let flights = self.in_flight().filter(|flight| flight.message != NONE);

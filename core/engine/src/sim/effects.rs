@@ -1,4 +1,4 @@
-//! How the effects of a step take place.
+//! Applies the effects of a step.
 
 use super::agenda::Step;
 use super::queue::Due;
@@ -10,7 +10,7 @@ use lightcone_tables::{DELAY_US_MIN, TIME_US_MAX};
 use lightcone_trace::{Kind, Message, NONE, NodeId, NoteId, Record, RecordId, TimerId};
 
 impl World {
-    /// Lets the next effect of a step take place.
+    /// Applies a step's next effect.
     #[inline]
     pub(super) fn go_on(&mut self, stage: &mut Stage<'_>, step: Step) {
         let Step { node, cause } = step;
@@ -33,7 +33,7 @@ impl World {
         self.write(stage, record);
     }
 
-    /// Sends a message, and those that are to follow it directly: they are one event. Tells what is left then.
+    /// Sends a message and all directly following ones as one event. Returns what is left of the step.
     fn send(
         &mut self,
         stage: &mut Stage<'_>,
@@ -125,8 +125,7 @@ impl World {
     }
 }
 
-/// A timer's number in the key of its draws: its place in the lab's table, so that the order in which a
-/// process happens to arm its timers does not matter.
+/// The key for a timer's random draws: its index in the lab's table, which does not depend on the order of arming.
 fn timer_key(machine: &dyn Machine, timer: TimerId) -> u32 {
     let name = machine.timer_name(timer);
     machine.spec().timers.iter().position(|t| t.name == name).expect("every timer is in the lab's table") as u32

@@ -1,13 +1,11 @@
-//! The reliable FIFO link layer, below protocols that the literature defines over such channels.
+//! The reliable FIFO link layer, for protocols that assume such channels.
 //!
-//! Each link numbers its messages (the n-th message of a link is frame n), acknowledges cumulatively, sends
-//! again what stays unacknowledged with a wait that doubles up to a cap, and hands messages up in order and
-//! once. On disk are: at the sender what is not acknowledged, at the receiver how far was handed up. A crash
-//! forgets frames that came early; they come again.
+//! Each link numbers its messages (the n-th is frame n), acknowledges cumulatively, retransmits with capped exponential
+//! backoff, and delivers exactly once and in order. The sender's unacknowledged messages and the receiver's position
+//! survive crashes. Buffered out-of-order frames do not, and are retransmitted.
 //!
-//! The first transmission of a message is carried by the protocol's own `send` record, the hand-up is its
-//! `receive`. Everything else the layer does is a record of kind `link`, which neither ticks nor is stamped:
-//! hiding those records changes nothing of what happened before what.
+//! A message's first transmission is the protocol's `send` record, and its delivery is the `receive`. The layer's other
+//! events are `link` records. They have no stamps, so hiding them does not affect happened-before.
 
 use super::queue::Due;
 use super::{Flight, Frame, Intake, Job, Stage, World};
@@ -17,13 +15,13 @@ use lightcone_trace::{
 };
 use std::collections::{BTreeMap, VecDeque};
 
-/// Wait for an acknowledgement before anything was measured, in microseconds.
+/// Retransmission timeout before the first round trip is measured.
 const WAIT_US_FIRST: u64 = 100_000;
-/// Shortest wait: several times a usual delay, so that a slow answer is not mistaken for a lost one.
+/// Minimum timeout: several typical delays, so that a slow acknowledgement is not taken for a lost one.
 const WAIT_US_MIN: u64 = 40_000;
-/// Longest wait between two tries: a peer that is up again hears of it within a second.
+/// Maximum timeout, so that a restarted peer is retried within a second.
 const WAIT_US_MAX: u64 = 1_000_000;
-/// Most frames sent again at one time; the others follow when these are acknowledged.
+/// Maximum number of frames per retransmission burst. The rest follow once these are acknowledged.
 const RESEND_MAX: usize = 16;
 /// One direction between two processes.
 #[derive(Clone, Debug, Default)]
@@ -32,22 +30,22 @@ pub(super) struct Channel {
     outstanding: VecDeque<MessageId>,
     /// Number of the last acknowledged frame.
     acked: u32,
-    /// Tries since the last progress.
+    /// Retransmissions since the last progress.
     tries: u32,
-    /// Last frame of the newest burst that was sent again, and the last frame there was at that time.
+    /// The last frame of the latest retransmission burst, and the last frame outstanding at that time.
     burst: (u32, u32),
-    /// Matches the event that sends again; 0 when none is due.
+    /// The `order` of the pending retransmission event; 0 if there is none.
     alarm: u64,
-    /// Smoothed time from a frame to its acknowledgement, in microseconds; 0 before the first.
+    /// Smoothed round-trip time; 0 before the first measurement.
     round_us: u64,
-    /// Number of the last frame handed up.
+    /// Number of the last frame delivered to the protocol.
     handed_up: u32,
-    /// Frames that came before an earlier one.
+    /// Buffered out-of-order frames.
     early: BTreeMap<u32, MessageId>,
 }
 
 impl Channel {
-    /// Messages that may travel again, or wait for an earlier one.
+    /// Messages that are unacknowledged or buffered.
     pub(super) fn held(&self) -> impl Iterator<Item = MessageId> {
         self.outstanding.iter().chain(self.early.values()).copied()
     }
@@ -65,7 +63,7 @@ impl World {
         self.write(stage, record)
     }
 
-    /// Takes a message over that its `send` record carries for the first time.
+    /// Tracks a newly sent message until it is acknowledged.
     pub(super) fn link_send(&mut self, from: NodeId, to: NodeId, message: MessageId) {
         let now_us = self.now_us;
         let channel = self.channel(from, to);
@@ -85,7 +83,7 @@ impl World {
         self.channel(from, to).alarm = order;
     }
 
-    /// The wait for an acknowledgement is over.
+    /// Handles a retransmission timeout.
     pub(super) fn resend_due(&mut self, stage: &mut Stage<'_>, index: u32, order: u64, at_us: u64) {
         let n = self.processes.len();
         let (from, to) = ((index as usize / n) as NodeId, (index as usize % n) as NodeId);
@@ -137,7 +135,7 @@ impl World {
         }
     }
 
-    /// A frame is lost.
+    /// Records the loss of a frame.
     pub(super) fn lose_frame(&mut self, stage: &mut Stage<'_>, flight: &Flight, reason: DropReason) {
         let record = Record {
             cause: flight.origin,
@@ -149,7 +147,7 @@ impl World {
         self.write(stage, record);
     }
 
-    /// A frame has arrived at a process that runs.
+    /// Handles a frame that arrives at a running process.
     pub(super) fn take_frame(&mut self, stage: &mut Stage<'_>, message: MessageId, origin: RecordId) {
         let (from, to, n) = {
             let m = stage.history.trace.message(message);
@@ -160,7 +158,7 @@ impl World {
         if n == next {
             channel.handed_up = n;
             let follows = channel.early.remove(&(n + 1));
-            // After the step that this hand-up makes: whatever came early, else the acknowledgement.
+            // After this delivery's step, deliver the next buffered frame or else acknowledge.
             self.agenda.put(match follows {
                 Some(message) => Job::Intake(to, Intake::Frame { message, origin }),
                 None => Job::Acknowledge { from, to },
@@ -176,7 +174,7 @@ impl World {
         self.agenda.put(Job::Acknowledge { from, to });
     }
 
-    /// Acknowledges what was handed up on a link.
+    /// Acknowledges all frames delivered on a link.
     pub(super) fn acknowledge(&mut self, stage: &mut Stage<'_>, from: NodeId, to: NodeId) {
         let n = self.channel(from, to).handed_up;
         let note = LinkNote { event: LinkEvent::Ack, peer: from, n, message: NONE };
@@ -184,7 +182,7 @@ impl World {
         self.fly_frame(to, from, NONE, Frame::Ack(n), origin);
     }
 
-    /// An acknowledgement has arrived: `node` sent the frames, `peer` has them.
+    /// Handles `peer`'s acknowledgement of `node`'s frames up to `n`.
     pub(super) fn take_ack(&mut self, stage: &mut Stage<'_>, node: NodeId, peer: NodeId, n: u32, origin: RecordId) {
         self.link_record(stage, node, origin, LinkNote { event: LinkEvent::Acked, peer, n, message: NONE });
         let now_us = self.now_us;
@@ -200,7 +198,7 @@ impl World {
         if channel.tries == 0
             && let Some(message) = newest
         {
-            // Karn's rule: what was sent again says nothing about the time that an answer takes.
+            // Karn's rule: do not measure round trips of retransmitted frames.
             let round_us = now_us - stage.history.trace.message(message).sent_us;
             let old_us = if channel.round_us == 0 { round_us } else { channel.round_us };
             channel.round_us = (7 * old_us + round_us) / 8;
@@ -209,15 +207,15 @@ impl World {
         channel.alarm = 0;
         let (burst, last) = channel.burst;
         if (burst..last).contains(&n) {
-            // The whole burst has arrived, and what stood behind it then is missing too: at once, not at the next
-            // alarm, or the backlog of a long crash would take minutes.
+            // The burst has arrived, so send the next one now. Waiting for each timeout would take minutes to clear the
+            // backlog of a long crash.
             self.resend(stage, node, peer);
         } else if !channel.outstanding.is_empty() {
             self.set_alarm(node, peer, now_us);
         }
     }
 
-    /// What a crash does to a process's links: frames that came early are forgotten, nothing is sent again.
+    /// Drops a crashed process's out-of-order frames and stops its retransmission timers.
     pub(super) fn links_crash(&mut self, node: NodeId) {
         if self.channels.is_empty() {
             return;
@@ -228,7 +226,7 @@ impl World {
         }
     }
 
-    /// After a restart the disk knows what is not acknowledged: it is sent again.
+    /// Restarts the retransmission timers of a restarted process.
     pub(super) fn links_restart(&mut self, node: NodeId) {
         if self.channels.is_empty() {
             return;
@@ -246,7 +244,6 @@ impl World {
         self.channels.iter().any(|c| !c.outstanding.is_empty())
     }
 
-    /// Whether frames can be handed to this process.
     pub(super) fn is_down(&self, node: NodeId) -> bool {
         self.processes[usize::from(node)].status == Status::Crashed
     }

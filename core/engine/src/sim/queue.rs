@@ -1,23 +1,23 @@
-//! The one queue of what is still to come.
+//! The event queue.
 
 use lightcone_trace::NodeId;
 use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 
-/// What an entry stands for.
+/// The kind of a scheduled event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Due {
-    /// A message under way, by its slot.
+    /// A message in transit, by its slot.
     Flight(u32),
     /// An armed timer: process and slot.
     Timer(NodeId, u16),
     /// The next request of a workload.
     Workload(u32),
-    /// The link layer's wait for an acknowledgement is over, on a channel.
+    /// A retransmission timeout, by channel index.
     Resend(u32),
 }
 
-/// An entry of the queue: 24 bytes. The greatest is the next: the earliest, and of those the one that was put there first.
+/// A queue entry (24 bytes). Ordered in reverse by time, then insertion, so that the max-heap pops the earliest.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Event {
     pub(super) at_us: u64,
@@ -26,7 +26,7 @@ pub(super) struct Event {
 }
 
 impl Event {
-    /// Time and order as one number: comparing two takes no branch, which a processor would guess wrong half of the time.
+    /// Packs time and order into one number, so that comparisons avoid an unpredictable branch.
     fn rank(&self) -> u128 {
         !(u128::from(self.at_us) << 64 | u128::from(self.order))
     }
@@ -52,11 +52,11 @@ impl PartialEq for Event {
 
 impl Eq for Event {}
 
-/// What is still to come, in order.
+/// A priority queue of future events.
 #[derive(Clone, Default)]
 pub(super) struct Queue {
     events: BinaryHeap<Event>,
-    /// Entries put there so far.
+    /// Number of entries ever added.
     count: u64,
 }
 
@@ -75,7 +75,6 @@ impl Queue {
         self.events.peek().map(|event| event.at_us)
     }
 
-    /// Takes the next entry.
     #[inline]
     pub(super) fn take(&mut self) -> Option<Event> {
         self.events.pop()

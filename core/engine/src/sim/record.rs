@@ -1,4 +1,4 @@
-//! How a record comes about: stamped, put into the history (or held against it in a replay), and checked.
+//! Stamps, stores and checks records. A replay compares them with the history instead of storing them.
 
 use super::{Stage, World};
 use lightcone_protocol::Broken;
@@ -7,7 +7,7 @@ use lightcone_trace::{BandChange, Detail, Kind, NO_NODE, NONE, NoteId, Record, R
 use std::sync::Arc;
 
 impl World {
-    /// A process learns what the sender of a message knew.
+    /// Merges the clocks of a send into the receiver's clocks.
     #[inline]
     pub(super) fn learn(&mut self, stage: &mut Stage<'_>, index: usize, send: RecordId) {
         let n = self.processes.len();
@@ -56,13 +56,13 @@ impl World {
         self.details - 1
     }
 
-    /// Puts the protocol's own words into the history, if it said any.
+    /// Stores a note as a detail, unless it is `NONE`.
     #[inline]
     pub(super) fn note_detail(&mut self, stage: &mut Stage<'_>, note: NoteId) -> u32 {
         if note == NONE { NONE } else { self.detail(stage, Detail::Note(note)) }
     }
 
-    /// Stamps a record and puts it into the history; in a replay, holds it against what stands there.
+    /// Stamps a record and appends it to the history. In a replay, asserts that it equals the stored one.
     #[inline(always)]
     pub(super) fn write(&mut self, stage: &mut Stage<'_>, mut record: Record) -> RecordId {
         if record.node != NO_NODE && record.kind != Kind::Link {
@@ -86,7 +86,7 @@ impl World {
         id
     }
 
-    /// Notes where the state that matters has changed at the processes of the records from `from` on.
+    /// Logs the band changes caused by the records from `from` on.
     pub(super) fn note_bands(&mut self, stage: &mut Stage<'_>, from: RecordId) {
         for id in from..self.records {
             let node = stage.history.trace.record(id).node;
@@ -99,7 +99,7 @@ impl World {
                 continue;
             }
             *known = band;
-            // In a replay it stands there already.
+            // In a replay, the change is already logged.
             if self.bands as usize == stage.history.trace.bands.len() {
                 stage.history.trace.bands.push(BandChange { record: id, node, band });
             }
@@ -107,15 +107,14 @@ impl World {
         }
     }
 
-    /// Lets the checks look at the records from `from` on.
+    /// Runs the checks on the records from `from` on.
     pub(super) fn check(&mut self, stage: &mut Stage<'_>, from: RecordId) {
         let history = &*stage.history;
         let findings = history.machine.observe(&mut *self.interior, history.records(), from..self.records);
         self.accuse(stage, findings);
     }
 
-    /// Records violations, each unless its rule was violated before: the first one tells the story; what follows
-    /// from it would drown it.
+    /// Records only the first violation of each rule, since later ones are mostly its consequences.
     pub(super) fn accuse(&mut self, stage: &mut Stage<'_>, findings: Vec<Finding>) {
         for (cause, rule, Broken { explain, events }) in findings {
             if self.violated.iter().any(|(known, _)| *known == rule) {

@@ -1,30 +1,28 @@
-//! Settling: faults end, and when nothing moves any more but periodic traffic, liveness is judged.
+//! Settling: ends all faults, waits until only periodic traffic remains, then checks liveness.
 
 use super::{Stage, World};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Act, Kind, NodeId};
 use std::sync::Arc;
 
-/// Periodic traffic may still bring news: so long nothing may have happened, in microseconds.
+/// Time without progress after which a run counts as quiet. Until then, periodic traffic may still cause some.
 const QUIET_US: u64 = 3_000_000;
-/// Where messages take long, so many of their ways must have been possible without news.
+/// On slow links, quiet must last this many times the longest delay.
 const QUIET_WAYS: u64 = 4;
-/// Whoever still moves so long after the faults have ended is judged as he is, in microseconds.
+/// Time after the last fault at which liveness is judged even if the system is still active.
 const SETTLE_US_MAX: u64 = 120_000_000;
-/// Where messages take long, that is after so many of their ways.
+/// On slow links, the deadline is this many times the longest delay.
 const SETTLE_WAYS: u64 = 24;
-/// As long as there is news, it is so many times as long: whoever has much to do is not stuck.
+/// The deadline is extended by this factor while there is progress.
 const SETTLE_BUSY: u64 = 10;
 
-/// How far settling has come.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) enum Settling {
-    /// Nobody has asked for it.
     #[default]
     Off,
-    /// Faults have ended; the last news came then.
+    /// Faults ended at `since_us`; the last progress was at `news_us`.
     On { since_us: u64, news_us: u64 },
-    /// Liveness was judged, and whether something still moved.
+    /// Liveness was checked. `still_moves` is true if the deadline was reached first.
     Done { still_moves: bool },
 }
 
@@ -33,14 +31,14 @@ impl Settling {
         matches!(self, Settling::On { .. })
     }
 
-    /// A timer has run out that was armed for once: what comes of it is news.
+    /// Counts a timeout as progress.
     pub(super) fn ran_out(&mut self, at_us: u64) {
         if let Settling::On { news_us, .. } = self {
             *news_us = at_us;
         }
     }
 
-    /// Takes in that something happened at a process.
+    /// Counts a process's record as progress, unless it could be periodic traffic.
     pub(super) fn saw(&mut self, kind: Kind, at_us: u64) {
         let news = !matches!(kind, Kind::Send | Kind::Receive | Kind::Timeout);
         if let (Settling::On { news_us, .. }, true) = (self, news) {
@@ -64,12 +62,12 @@ impl World {
                 Status::Paused => self.resume(stage, node),
                 Status::Crashed => self.restart(stage, node),
             };
-            // A process that has not started yet will.
+            // This only fails for a process that has not booted yet, which it will do anyway.
             drop(done);
         }
     }
 
-    /// Judges liveness, once, when the next event would only be periodic traffic. True when it did.
+    /// Checks liveness if the run is quiet or past its deadline. Returns whether it did.
     pub(super) fn judge_if_settled(&mut self, stage: &mut Stage<'_>, event_us: Option<u64>, limit_us: u64) -> bool {
         let Settling::On { since_us, news_us } = self.settling else { return false };
         let still_moves = match event_us {
@@ -92,19 +90,19 @@ impl World {
         true
     }
 
-    /// Whether somebody has a timer for once: a piece of work takes its time.
+    /// Whether any non-periodic timer is running, which means that work is in progress.
     fn is_at_work(&self, stage: &Stage<'_>) -> bool {
         let mut timers = self.processes.iter().flat_map(|p| p.armed());
         timers.any(|t| !stage.history.machine.is_periodic(t.timer))
     }
 
-    /// Whether something may still come of what was begun before the last news: on a link, or by a timer that was armed then.
+    /// Whether frames are unacknowledged, or a timer armed by the time of the last progress is still running.
     fn is_busy(&self, news_us: u64) -> bool {
         let mut timers = self.processes.iter().flat_map(|p| p.armed());
         self.links_busy() || timers.any(|t| t.armed_us <= news_us)
     }
 
-    /// `moves_us`: for how long something has moved since the last fault, where it still does.
+    /// Runs the liveness checks. `moves_us` is the time since the faults ended, if the system is still active.
     fn judge(&mut self, stage: &mut Stage<'_>, moves_us: Option<u64>) {
         let history = &*stage.history;
         let mut findings = history.machine.settled(&mut *self.interior, history.records());

@@ -1,18 +1,18 @@
-//! A set of hashes that is only ever asked whether something is in it.
+//! An insert-only set of state hashes.
 
-/// Places at first; a power of two, as ever after.
+/// Initial capacity. The capacity is always a power of two.
 const PLACES: usize = 1 << 10;
 
-/// Hashes in a table with open addressing: their own bits say where they stand.
+/// An open-addressing table, indexed by the low bits of each hash.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
-    /// 0 where nothing stands.
+    /// 0 marks an empty slot.
     places: Vec<u64>,
     taken: usize,
 }
 
 impl Known {
-    /// Puts a hash in. False when it was there.
+    /// Returns false if the hash was already present.
     pub(super) fn insert(&mut self, hash: u64) -> bool {
         if self.taken * 2 >= self.places.len() {
             let size = (self.places.len() * 2).max(PLACES);

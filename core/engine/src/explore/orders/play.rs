@@ -1,4 +1,4 @@
-//! An order as an ordinary scenario: each message takes as long as it must to arrive in its place.
+//! Turns an order into an ordinary scenario by giving each message the delay that it needs.
 
 use super::{Event, Found, Orders};
 use crate::Run;
@@ -7,14 +7,13 @@ use lightcone_tables::{Delay, LinkRule, RuleKind};
 use lightcone_trace::{Act, NodeId, Surgery, Which};
 use std::collections::BTreeMap;
 
-/// Time from one event to the next, in microseconds: the longest first, since it is easiest to look at. What a longer one
-/// does to timers a shorter one may not.
+/// Intervals between events to try. Longer ones are easier to read, but may let timers expire.
 const PACES_US: [u64; 4] = [10_000, 1_000, 100, 1];
 
 type OnLink = (NodeId, NodeId, u32);
 
 impl Orders {
-    /// Plays the order at hand, so that the same rule breaks; `None` where it breaks only while time stands still.
+    /// Replays the current order. Returns `None` if `rule` is violated only while time is frozen.
     pub(super) fn played(&self, rule: &str, settled: bool) -> Option<Found> {
         PACES_US.into_iter().find_map(|pace_us| {
             let mut run = self.paced(pace_us);
@@ -30,7 +29,7 @@ impl Orders {
     }
 
     fn paced(&self, pace_us: u64) -> Run {
-        // When each message arrives or is lost: behind so many events.
+        // Per message: its position in the order (from 1), and whether it is lost.
         let mut ends: BTreeMap<OnLink, (usize, bool)> = BTreeMap::new();
         for (i, event) in self.path.iter().enumerate() {
             if let Event::Arrive { message, .. } | Event::Lose { message, .. } = event {
@@ -87,7 +86,7 @@ impl Orders {
                 run.act(Act::Restart(node), next_us);
             }
         }
-        // An act makes one record; what it leads to in the same instant belongs to the event, too.
+        // `act` writes only one record, so play the rest of this instant too.
         run.seek_time(run.now_us(), u32::MAX);
     }
 }

@@ -14,7 +14,7 @@ fn request(at_ms: u32, node: &str, op: &str, args: &str) -> String {
     format!("{{\"at_ms\":{at_ms},\"act\":{{\"request\":{{\"node\":\"{node}\",\"op\":\"{op}\",\"args\":{{{args}}}}}}}}}")
 }
 
-/// Goes on until something is found or all is tried.
+/// Runs until a violation is found or all orders are tried.
 fn explore(scenario: &Scenario, limits: Limits) -> (Seen, Option<Found>) {
     let mut orders = Orders::new(scenario, limits, DEPTH).expect("there are few acts");
     loop {
@@ -26,7 +26,7 @@ fn explore(scenario: &Scenario, limits: Limits) -> (Seen, Option<Found>) {
     }
 }
 
-/// Two caches with so many accesses each to one line.
+/// Two caches that each access the same line `accesses` times.
 fn caches(switches: &str, accesses: u32) -> Scenario {
     let all: Vec<String> = (0..accesses)
         .flat_map(|i| {
@@ -41,8 +41,7 @@ fn caches(switches: &str, accesses: u32) -> Scenario {
 
 #[test]
 fn two_messages_to_two_processes_have_as_many_states_as_their_orders_allow() {
-    // P1 sends to P2 and to P3. Each request comes before its message, and all else is free: a grid of what P1, P2 and P3
-    // have seen.
+    // P1 sends to P2 and then to P3. The messages can arrive at any point after they are sent.
     let sends = [
         request(1, "P1", "send", "\"to\":\"P2\",\"message\":\"a\""),
         request(2, "P1", "send", "\"to\":\"P3\",\"message\":\"b\""),
