@@ -2,23 +2,23 @@
 
 use super::{Access, Escape};
 
-/// Most processors of a trace: more are on no bus.
+/// Maximum number of processors in a trace; more than any real bus has.
 pub const PROCESSORS_MAX: usize = 64;
-/// Most accesses that are kept.
+/// Maximum number of accesses held in memory.
 pub const ACCESSES_MAX: usize = 1_000_000;
 
-/// Accesses in little room: ten bytes each.
+/// A compact list of accesses: ten bytes each.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Accesses {
     addresses: Vec<u64>,
-    /// Processor, and in the lowest bit whether it writes.
+    /// `processor << 1 | write`.
     who: Vec<u8>,
     escapes: Vec<Option<Escape>>,
     processors: usize,
 }
 
 impl Accesses {
-    /// Takes one more. False when there is no room for it, or no such processor.
+    /// Appends an access. Returns false if the list is full or the processor is out of range.
     pub fn push(&mut self, access: Access) -> bool {
         if self.len() == ACCESSES_MAX || access.processor >= PROCESSORS_MAX {
             return false;
@@ -30,22 +30,19 @@ impl Accesses {
         true
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
         self.addresses.len()
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.addresses.is_empty()
     }
 
-    /// How many processors they name: one more than the highest.
+    /// The highest processor number plus one.
     pub fn processors(&self) -> usize {
         self.processors
     }
 
-    /// One of them, counted from 0.
     pub fn get(&self, index: usize) -> Access {
         let who = self.who[index];
         Access {
@@ -56,12 +53,11 @@ impl Accesses {
         }
     }
 
-    /// All of them, in order.
     pub fn iter(&self) -> impl Iterator<Item = Access> + '_ {
         (0..self.len()).map(|index| self.get(index))
     }
 
-    /// The whole as a trace file.
+    /// Formats the accesses as a trace file.
     pub fn text(&self) -> String {
         let line = |a: Access| format!("{} {} {:x}\n", a.processor, a.label(), a.address);
         self.iter().map(line).collect()

@@ -1,21 +1,20 @@
-//! A set-associative cache: ways of sets, the least recently used one goes first.
+//! A set-associative cache with LRU replacement.
 
 use super::{Family, Rules, State, Supplier};
 
-/// A place for a line.
+/// A slot for one cache line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Way<K, V> {
-    /// Which line: also of one that has become invalid, until another takes the place.
+    /// Identifies the line. Kept after invalidation, until the slot is reused.
     pub key: K,
-    /// Its state; I where there was never one.
+    /// I if the slot was never used.
     pub state: State,
-    /// What is in it.
     pub value: V,
-    /// When it was used last, counted in uses of the cache; 0 where it never was.
+    /// The cache's use counter at the last access; 0 if never used.
     used: u64,
 }
 
-/// Sets of ways. A set holds as many lines as it has ways.
+/// A set-associative cache. Slots are numbered `set * ways + way`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Cache<K, V> {
     ways: usize,
@@ -24,22 +23,18 @@ pub struct Cache<K, V> {
 }
 
 impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
-    /// An empty cache.
-    ///
-    /// # Panics
-    /// When it has no place at all.
+    /// An empty cache. Panics if `sets` or `ways` is 0.
     pub fn new(sets: usize, ways: usize) -> Cache<K, V> {
         assert!(sets > 0 && ways > 0, "a cache has a place for one line at least");
         let empty = Way { key: K::default(), state: State::I, value: V::default(), used: 0 };
         Cache { ways, slots: vec![empty; sets * ways], uses: 0 }
     }
 
-    /// Its sets, in order.
     pub fn sets(&self) -> impl Iterator<Item = &[Way<K, V>]> {
         self.slots.chunks(self.ways)
     }
 
-    /// Where a line is, if the cache has it.
+    /// The slot that holds a valid copy of the line.
     #[inline]
     pub fn find(&self, set: usize, key: &K) -> Option<usize> {
         let first = set * self.ways;
@@ -47,7 +42,7 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
         here.map(|way| first + way)
     }
 
-    /// The place for a new line: one that is invalid (that of the same line before others), else the least recently used.
+    /// The slot for a new line: its own invalidated slot, else any invalid one, else the least recently used.
     pub fn victim(&self, set: usize, key: &K) -> usize {
         let first = set * self.ways;
         let ways = &self.slots[first..first + self.ways];
@@ -57,96 +52,87 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
         first + own.or_else(|| ways.iter().position(free)).unwrap_or_else(oldest)
     }
 
-    /// What is at a place.
     #[inline]
     pub fn at(&self, slot: usize) -> &Way<K, V> {
         &self.slots[slot]
     }
 
-    /// Changes the state of what is at a place.
     #[inline]
     pub fn set_state(&mut self, slot: usize, state: State) {
         self.slots[slot].state = state;
     }
 
-    /// Changes the value of what is at a place.
     pub fn set_value(&mut self, slot: usize, value: V) {
         self.slots[slot].value = value;
     }
 
-    /// Puts a line to a place.
+    /// Stores a line and marks it as most recently used.
     #[inline]
     pub fn put(&mut self, slot: usize, key: K, state: State, value: V) {
         self.slots[slot] = Way { key, state, value, used: self.slots[slot].used };
         self.touch(slot);
     }
 
-    /// The line at a place was used.
+    /// Marks a slot as most recently used.
     #[inline]
     pub fn touch(&mut self, slot: usize) {
         self.uses += 1;
         self.slots[slot].used = self.uses;
     }
 
-    /// Whether there was ever a line at a place.
+    /// Whether the slot has ever held a line.
     pub fn was_used(&self, slot: usize) -> bool {
         self.slots[slot].used > 0
     }
 
-    /// How many lines of the same set were used after the one at a place: 0 is the latest.
+    /// The slot's LRU rank in its set: 0 is the most recently used.
     pub fn rank(&self, slot: usize) -> usize {
         let set = slot / self.ways * self.ways;
         let used = self.slots[slot].used;
         self.slots[set..set + self.ways].iter().filter(|w| w.state.is_valid() && w.used > used).count()
     }
 
-    /// The lines that the cache has.
+    /// All valid lines.
     pub fn valid(&self) -> impl Iterator<Item = &Way<K, V>> {
         self.slots.iter().filter(|w| w.state.is_valid())
     }
 
-    /// Places for lines.
+    /// Total number of slots.
     pub fn places(&self) -> usize {
         self.slots.len()
     }
 }
 
-/// Most bytes of a cache: more than any that was built.
+/// Maximum cache size.
 pub const SIZE_BYTES_MAX: u64 = 1 << 30;
-/// Most lines of a cache: 64 MB in lines of 64 bytes, and the tables of 64 such caches fit into memory.
+/// Maximum lines per cache (64 MB with 64-byte lines), so that 64 simulated caches fit into memory.
 pub const LINES_MAX: u64 = 1 << 20;
 
-/// Size and protocol of caches that are all alike.
+/// The size and protocol shared by all caches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Shape {
-    /// Bytes of a cache.
+    /// Bytes per cache.
     pub size: u64,
-    /// Lines of a set.
+    /// Lines per set.
     pub ways: u64,
-    /// Bytes of a line.
+    /// Bytes per line.
     pub line: u64,
-    /// MESI or one of its relatives.
     pub family: Family,
-    /// Who gives a clean line.
     pub supplier: Supplier,
 }
 
 impl Shape {
-    /// How addresses fall into its lines and sets.
-    ///
-    /// # Errors
-    /// One sentence, where its numbers do not fit together.
+    /// Validates the sizes with [`Geometry::new`].
     pub fn geometry(&self) -> Result<Geometry, String> {
         Geometry::new(self.size, self.ways, self.line)
     }
 
-    /// How the caches keep coherent.
     pub const fn rules(&self) -> Rules {
         Rules { family: self.family, supplier: self.supplier }
     }
 }
 
-/// How addresses fall into lines and sets.
+/// Maps addresses to lines and sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Geometry {
     line_bits: u32,
@@ -155,10 +141,8 @@ pub struct Geometry {
 }
 
 impl Geometry {
-    /// A cache of so many bytes, with so many ways of lines of so many bytes.
-    ///
-    /// # Errors
-    /// One sentence, where these do not fit together.
+    /// `size` and `line` are in bytes. Fails if the cache is too large, or the line size or set count is not a power of
+    /// two.
     pub fn new(size: u64, ways: u64, line: u64) -> Result<Geometry, String> {
         if !line.is_power_of_two() {
             return Err(format!("a line has a power of two of bytes, not {line}"));
@@ -183,7 +167,7 @@ impl Geometry {
         self.sets as usize
     }
 
-    /// Lines of a set.
+    /// Lines per set.
     pub const fn ways(&self) -> usize {
         self.ways as usize
     }

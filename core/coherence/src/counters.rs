@@ -1,55 +1,50 @@
-//! What is counted, each at one cache.
+//! Per-cache statistics.
 
 use super::{Family, State, Transaction};
 use lightcone_base::json::JsonObject;
 
-/// Counters of a cache.
+/// The counters of one cache.
 ///
-/// Counted at the cache that asks: accesses, misses, cache-to-cache transfers, memory transactions and what it asked the
-/// bus for. Counted at the cache that is snooped: interventions, invalidations and flushes.
+/// The requesting cache counts accesses, misses, cache-to-cache transfers, memory transactions and bus requests. The
+/// snooping cache counts interventions, invalidations and flushes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Counters {
-    /// Reads of the processor.
     pub reads: u64,
-    /// Reads that missed.
     pub read_misses: u64,
-    /// Writes of the processor.
     pub writes: u64,
-    /// Writes that missed. A write to a line that is shared is none.
+    /// A write to a shared line is not a miss.
     pub write_misses: u64,
-    /// Write-backs: flushes, and modified lines that were evicted.
+    /// Flushes, and evictions of dirty lines.
     pub write_backs: u64,
-    /// Misses that another cache served: where caches give clean lines, too, all those while another cache had the line.
+    /// Misses served by another cache. Includes clean lines if caches supply them.
     pub cache_to_cache: u64,
     /// Misses that memory served, write-backs, and words that were written through.
     pub memory: u64,
-    /// It shared what it had for itself alone: M or E → S, or M → O.
+    /// Downgrades of an exclusive line: M or E → S, or M → O.
     pub interventions: u64,
-    /// It gave up a line because somebody else writes.
+    /// Lines invalidated by another cache's write.
     pub invalidations: u64,
-    /// It put a modified line on the bus because it was snooped.
+    /// Modified lines flushed in response to a snoop.
     pub flushes: u64,
-    /// BusRdX that it asked for.
+    /// BusRdX requests issued.
     pub rdx: u64,
-    /// BusUpgr that it asked for.
+    /// BusUpgr requests issued.
     pub upgr: u64,
-    /// Words that it wrote through to memory.
+    /// Words written through to memory.
     pub through: u64,
 }
 
-/// Where the line of a miss came from.
+/// The source of the data on a miss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fetched {
-    /// Another cache gave it.
     Cache,
-    /// Memory gave it.
     Memory,
-    /// It was not fetched: the word alone went to memory.
+    /// Not fetched: the write went straight to memory.
     No,
 }
 
 impl Counters {
-    /// The processor was served; on a miss with where the line came from.
+    /// Counts an access. `miss` is `None` for a hit.
     #[inline]
     pub fn served(&mut self, write: bool, miss: Option<Fetched>) {
         self.reads += u64::from(!write);
@@ -62,10 +57,10 @@ impl Counters {
         }
     }
 
-    /// The bus did what this cache had asked for.
+    /// Counts a completed bus request of this cache.
     pub fn asked(&mut self, transaction: Transaction) {
         match transaction {
-            // What the bus does for itself is nobody's.
+            // BusRd is already counted as a miss, and a rescue belongs to no cache.
             Transaction::BusRd | Transaction::Rescue => {}
             Transaction::BusRdX => self.rdx += 1,
             Transaction::BusUpgr => self.upgr += 1,
@@ -77,7 +72,7 @@ impl Counters {
         }
     }
 
-    /// Another cache's transaction changed a line here, or flushed it.
+    /// Counts the effect of another cache's transaction on this one.
     pub fn snooped(&mut self, from: State, to: State, flushed: bool) {
         self.interventions += u64::from(from.is_only() && to.is_valid());
         self.invalidations += u64::from(from.is_valid() && to == State::I);
@@ -110,7 +105,7 @@ impl Counters {
         ]
     }
 
-    /// The same with what else a family counts: `wt`, words that were written through.
+    /// Like [`Counters::named`], plus `wt` (words written through) for write-through protocols.
     pub fn named_in(&self, family: Family) -> Vec<(&'static str, u64)> {
         let mut named = self.named().to_vec();
         if family.writes_through() {
@@ -119,7 +114,7 @@ impl Counters {
         named
     }
 
-    /// The same as a JSON object.
+    /// [`Counters::named_in`] as a JSON object.
     pub fn json(&self, family: Family) -> String {
         let mut o = JsonObject::new();
         for (name, value) in self.named_in(family) {
@@ -128,7 +123,7 @@ impl Counters {
         o.end()
     }
 
-    /// Adds what another cache has counted.
+    /// Adds another cache's counters.
     pub fn add(&mut self, other: &Counters) {
         self.reads += other.reads;
         self.read_misses += other.read_misses;

@@ -1,51 +1,47 @@
-//! The protocols, each as a table: what becomes of a line in a state when something happens to it.
+//! The state transition tables of the coherence protocols.
 //!
 //! - MSI and MESI: Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.1 and §5.3.2.
 //! - MOESI: Sweazey & Smith 1986 ("A Class of Compatible Cache Consistency Protocols and their Support by the IEEE
-//!   Futurebus"), with the invalidating choice in each cell, as in AMD's "AMD64 Architecture Programmer's Manual", volume
-//!   2, §7.3. Memory is not written when a modified line is read by another cache: who had it owns it from then on.
-//! - MESIF: Goodman & Hum 2009 ("MESIF: A Two-Hop Cache Coherency Protocol for Point-to-Point Interconnects"), on a bus.
-//!   Of those that share a line one is in F, the last that asked, and only it gives the line to others.
-//! - Write-through with invalidation, states V and I: Culler & Singh 1999, §5.3.1; with and without a place for a line
-//!   whose write misses.
+//!   Futurebus"), with the invalidating choice in each cell, as in AMD's "AMD64 Architecture Programmer's Manual",
+//!   volume 2, §7.3. When another cache reads a modified line, its holder becomes the owner and memory is not written.
+//! - MESIF: Goodman & Hum 2009 ("MESIF: A Two-Hop Cache Coherency Protocol for Point-to-Point Interconnects"), on a
+//!   bus. The most recent requester of a shared line holds it in F and is its only supplier.
+//! - Write-through with invalidation, states V and I: Culler & Singh 1999, §5.3.1; with and without write-allocate.
 
 use super::{Event, State, Transaction};
 
-/// Which states there are, and whether writes wait for an eviction or go to memory at once.
+/// A coherence protocol with its write policy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Family {
     /// Modified, exclusive, shared, invalid.
     #[default]
     Mesi,
-    /// No E: a line that was read is shared, also where nobody else has it.
+    /// No E: a read miss loads the line as shared, even if no other cache has it.
     Msi,
     /// With O: a modified line is shared without writing memory.
     Moesi,
-    /// With F: one of those that share a line gives it to who asks.
+    /// With F: one designated sharer supplies the line.
     Mesif,
-    /// V and I alone: each write goes to memory, and a line whose write misses is not fetched.
+    /// Write-through without write-allocate, with states V and I.
     Through,
-    /// V and I alone: each write goes to memory, and a line whose write misses is fetched first.
+    /// Write-through with write-allocate: a write miss first fetches the line.
     ThroughAllocate,
 }
 
-/// Who gives a line that is as in memory.
+/// The source of clean lines on a miss.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Supplier {
-    /// A cache that has it, as in the Illinois protocol. In MESIF that is the one in E or F alone.
+    /// Any cache that holds the line, as in the Illinois protocol. In MESIF, only the one in E or F.
     #[default]
     Cache,
-    /// Memory.
     Memory,
 }
 
-/// How caches keep coherent.
+/// The coherence settings of a system.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// Their states.
     pub family: Family,
-    /// Who gives a clean line.
     pub supplier: Supplier,
 }
 
@@ -55,17 +51,17 @@ impl From<Family> for Rules {
     }
 }
 
-/// The families whose writes wait: the first is the usual one. Settings have their names in small letters.
+/// The write-back protocols, default first. Settings use their names in lower case.
 pub const PROTOCOLS: [Family; 4] = [Family::Mesi, Family::Msi, Family::Moesi, Family::Mesif];
-/// Names of what a write does to memory: the first is the usual one.
+/// Names of the write policies, default first.
 pub const WRITES: [&str; 3] = ["back", "through", "through-allocate"];
-/// Names of who gives a clean line: the first is the usual one.
+/// Names of the suppliers, default first.
 pub const SUPPLIERS: [&str; 2] = ["cache", "memory"];
 
-/// The rules of three names, each of its list.
+/// Builds rules from names in [`PROTOCOLS`], [`WRITES`] and [`SUPPLIERS`].
 ///
 /// # Errors
-/// Which of the three does not fit, counted from 0, and one sentence.
+/// The index of the conflicting argument (from 0), and a message.
 pub fn rules_of(protocol: &str, write: &str, supplier: &str) -> Result<Rules, (usize, String)> {
     let named = |family: &Family| family.name().eq_ignore_ascii_case(protocol);
     let family = PROTOCOLS.into_iter().find(named).unwrap_or_default();
@@ -86,11 +82,9 @@ pub fn rules_of(protocol: &str, write: &str, supplier: &str) -> Result<Rules, (u
 }
 
 impl Family {
-    /// All of them.
     pub const ALL: [Family; 6] =
         [Family::Msi, Family::Mesi, Family::Moesi, Family::Mesif, Family::Through, Family::ThroughAllocate];
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Family::Msi => "MSI",
@@ -102,7 +96,7 @@ impl Family {
         }
     }
 
-    /// The names of protocol and of what a write does, as settings have them.
+    /// The names of the protocol and the write policy, as used in settings.
     pub fn settings(self) -> (String, &'static str) {
         let family = if self.writes_through() { Family::default() } else { self };
         let write = match self {
@@ -135,7 +129,7 @@ impl Family {
         }
     }
 
-    /// The state of a line that others have, too, and that this cache has not to answer for.
+    /// The state of a plain shared copy: S, or V with write-through.
     pub const fn shared(self) -> State {
         if self.writes_through() { State::V } else { State::S }
     }
@@ -147,7 +141,7 @@ impl Family {
 }
 
 impl Supplier {
-    /// Its name, as settings have it.
+    /// The name used in settings.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
@@ -158,22 +152,21 @@ impl Supplier {
 pub enum Does {
     /// Serves the processor at once.
     Hit,
-    /// Nothing; where the line is as in memory and has to come, it may give it: see [`supplies`].
+    /// No action, except that it may supply a clean line: see [`supplies`].
     Nothing,
-    /// Puts the line on the bus; memory takes it, too.
+    /// Puts the line on the bus and updates memory.
     Flush,
-    /// Puts the line on the bus; memory stays as it is.
+    /// Puts the line on the bus without updating memory.
     Supply,
-    /// Asks the bus; the state changes when the transaction is through.
+    /// Requests a bus transaction. The state changes when it completes.
     Ask(Transaction),
 }
 
-/// A cell of the table.
+/// An entry of the transition table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cell {
-    /// The state after it. After a read miss that is where nobody else has the line: see [`Family::after_read`].
+    /// The next state. For a read miss, assumes that no other cache has the line: see [`Family::after_read`].
     pub to: State,
-    /// What else is done.
     pub does: Does,
 }
 
@@ -181,7 +174,7 @@ const fn cell(to: State, does: Does) -> Option<Cell> {
     Some(Cell { to, does })
 }
 
-/// The table. `None`: this cannot happen. A family uses the rows of its own states; MSI is MESI without the row E.
+/// The transition table; `None` for impossible cases. Each family uses only the rows of its own states.
 ///
 /// | state | PrRd | PrWr | BusRd | BusRdX | BusUpgr | BusWr | evict |
 /// | --- | --- | --- | --- | --- | --- | --- | --- |
@@ -191,7 +184,10 @@ const fn cell(to: State, does: Does) -> Option<Cell> {
 /// | F | hit | BusUpgr → M | → S, supply | → I, supply | → I | – | silent |
 /// | S | hit | BusUpgr → M | stays S | → I | → I | – | silent |
 /// | V | hit | BusWr, stays V | stays V | – | – | → I | silent |
-/// | I | BusRd → E if nobody else has it, else S; MESIF: else F; write-through: → V | BusRdX → M; write-through: BusWr, or BusRd → V and then BusWr | – | – | – | – | – |
+/// | I | BusRd → E or S | BusRdX → M | – | – | – | – | – |
+///
+/// A read miss ends in E if no other cache has the line, otherwise in S (MESIF: F). MSI always uses S, and
+/// write-through V. With write-through, a write miss issues BusWr; write-allocate issues BusRd → V first.
 #[inline]
 pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
     use Does::{Ask, Flush, Hit, Nothing, Supply};
@@ -227,7 +223,7 @@ pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
         },
         (E, Evict) => cell(I, Nothing),
 
-        // An upgrade comes from a cache that has the line, so nobody has it for himself alone.
+        // The upgrading cache has a copy, so no other cache can be in M or E.
         (M | E, BusUpgr) => None,
 
         (F, PrRd) => cell(F, Hit),
@@ -249,18 +245,18 @@ pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
         (I, PrRd) => cell(family.after_read(false), Ask(Transaction::BusRd)),
         (I, PrWr) => match family {
             Family::Through => cell(I, Ask(Transaction::BusWr)),
-            // The word goes to memory when the line has come.
+            // The word is written through once the line has arrived.
             Family::ThroughAllocate => cell(V, Ask(Transaction::BusRd)),
             _ => cell(M, Ask(Transaction::BusRdX)),
         },
         (I, BusRd | BusRdX | BusUpgr | BusWr | Evict) => cell(I, Nothing),
 
-        // Words are written through where all caches do so.
+        // Write-through and write-back caches never share a bus.
         (M | O | E | F | S, BusWr) | (V, BusRdX | BusUpgr) => None,
     }
 }
 
-/// Whether a cache that has a line in a state gives it to one that asks for it.
+/// Whether a cache in `state` supplies the line when it snoops `event`.
 #[inline]
 pub const fn supplies(rules: Rules, state: State, event: Event) -> bool {
     if !matches!(event, Event::BusRd | Event::BusRdX) || !state.is_valid() {

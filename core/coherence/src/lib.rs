@@ -1,12 +1,11 @@
-//! Cache coherence on a snooping bus, without a simulator: states, the table, caches, counters.
+//! Snooping cache coherence, independent of the simulator: states, transitions, caches and counters.
 //!
-//! MESI is the protocol of Papamarcos & Patel 1984 ("A Low-Overhead Coherence Solution for Multiprocessors with
-//! Private Cache Memories"), with the names of Culler & Singh 1999, §5.3.2, and with the bus upgrade: a cache that has
-//! a line shared and wants to write needs no data, only that all others give it up. Its relatives, and where they are
-//! told of, are the variants of [`Family`]; who gives a line that is as in memory is a choice of its own ([`Supplier`]).
+//! MESI follows Papamarcos & Patel 1984 ("A Low-Overhead Coherence Solution for Multiprocessors with Private Cache
+//! Memories"), with the names of Culler & Singh 1999, §5.3.2. It includes the bus upgrade: a write to a shared line
+//! invalidates the other copies without fetching data. [`Family`] lists the variants, and [`Supplier`] selects the
+//! source of clean lines.
 //!
-//! Whoever runs caches, whether a simulated bus with messages or a trace of a million accesses, decides by [`table`],
-//! keeps lines in a [`Cache`] and counts with [`Counters`].
+//! The simulated bus and the trace analysis share the same [`table`], [`Cache`] and [`Counters`].
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod accesses;
@@ -37,31 +36,29 @@ use strum::VariantArray;
 /// State of a line in a cache.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub enum State {
-    /// Invalid: it is not there.
+    /// Invalid: not in the cache.
     #[default]
     I,
-    /// Shared: as in memory; others may have it, too.
+    /// Shared: read-only; other caches may have copies.
     S,
-    /// Exclusive: as in memory; nobody else has it.
+    /// Exclusive: clean, and the only copy.
     E,
-    /// Modified: newer than memory; nobody else has it.
+    /// Modified: dirty, and the only copy.
     M,
-    /// Owned: newer than memory; others may have it shared, and this cache answers for it (MOESI).
+    /// Owned (MOESI): dirty and possibly shared. This cache supplies it and writes it back.
     O,
-    /// Forward: as in memory; others may have it shared, and this cache gives it to who asks (MESIF).
+    /// Forward (MESIF): clean and possibly shared. This cache supplies it.
     F,
-    /// Valid: as in memory; others may have it, too (write-through).
+    /// Valid (write-through): clean and possibly shared.
     V,
 }
 
 impl State {
-    /// How many there are.
     pub const COUNT: usize = 7;
 
     /// All states, in the order of the table.
     pub const ALL: [State; State::COUNT] = [State::M, State::O, State::E, State::F, State::S, State::V, State::I];
 
-    /// Its letter.
     pub const fn letter(self) -> &'static str {
         match self {
             State::M => "M",
@@ -74,7 +71,6 @@ impl State {
         }
     }
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             State::M => "modified",
@@ -92,7 +88,6 @@ impl State {
         !matches!(self, State::I)
     }
 
-    /// The state of a letter.
     pub fn of_letter(letter: &str) -> Option<State> {
         State::ALL.into_iter().find(|state| state.letter() == letter)
     }
@@ -102,13 +97,13 @@ impl State {
         matches!(self, State::M | State::O)
     }
 
-    /// Whether nobody else may have it.
+    /// Whether this must be the only copy.
     pub const fn is_only(self) -> bool {
         matches!(self, State::M | State::E)
     }
 }
 
-/// What happens to a line: two come from the processor, four from the bus, one from the cache itself.
+/// An input to a line's state machine: a processor access, a snooped transaction or an eviction.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, VariantArray, strum::IntoStaticStr,
 )]
@@ -118,15 +113,15 @@ pub enum Event {
     PrRd,
     /// The processor writes.
     PrWr,
-    /// Somebody else wants to read.
+    /// Another cache wants to read.
     BusRd,
-    /// Somebody else wants to write, and needs the data.
+    /// Another cache wants to write, and needs the data.
     BusRdX,
-    /// Somebody else wants to write, and has the data.
+    /// Another cache wants to write, and has the data.
     BusUpgr,
-    /// Somebody else writes a word through to memory.
+    /// Another cache writes a word through to memory.
     BusWr,
-    /// Another line needs the place.
+    /// Another line needs the slot.
     #[strum(serialize = "evict")]
     Evict,
 }
@@ -135,45 +130,42 @@ impl Event {
     /// All events, in the order of the table.
     pub const ALL: [Event; Event::VARIANTS.len()] = *Event::VARIANTS.first_chunk().unwrap();
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
 }
 
-/// What a cache asks the bus for.
+/// A bus transaction.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, VariantArray, strum::IntoStaticStr,
 )]
 #[strum(const_into_str)]
 pub enum Transaction {
-    /// The line, to read.
+    /// Fetches a line for reading.
     BusRd,
-    /// The line, to write; all others give it up.
+    /// Fetches a line for writing and invalidates other copies.
     BusRdX,
-    /// To write what it has; all others give it up.
+    /// Invalidates other copies without fetching data.
     BusUpgr,
-    /// To take a modified line into memory.
+    /// Writes a dirty line to memory.
     WriteBack,
-    /// To write a word into memory; all others give the line up.
+    /// Writes a word to memory and invalidates other copies.
     BusWr,
-    /// What the bus itself asks for when the owner of a line has crashed: whether anybody still has it.
+    /// Issued by the bus after a line's owner has crashed, to find a surviving copy.
     Rescue,
 }
 
 impl Transaction {
-    /// All kinds.
     pub const ALL: [Transaction; Transaction::VARIANTS.len()] = *Transaction::VARIANTS.first_chunk().unwrap();
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
 
-    /// What the other caches see of it; nothing of a write-back.
+    /// The event that other caches see; `None` for a write-back.
     pub const fn snooped(self) -> Option<Event> {
         match self {
-            // Who still has the line stays as it is, as for a reader: an owner, who would not, is what there is none of.
+            // In a rescue, the other holders keep their state; only an owner would change, and there is none.
             Transaction::BusRd | Transaction::Rescue => Some(Event::BusRd),
             Transaction::BusWr => Some(Event::BusWr),
             Transaction::BusRdX => Some(Event::BusRdX),
@@ -182,7 +174,7 @@ impl Transaction {
         }
     }
 
-    /// Whether the line itself has to come.
+    /// Whether the transaction fetches the line.
     pub const fn needs_data(self) -> bool {
         matches!(self, Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue)
     }

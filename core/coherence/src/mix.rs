@@ -1,38 +1,38 @@
-//! Traces that are made up: patterns of sharing that courses tell of, the same for the same seed.
+//! Generates traces with textbook sharing patterns from a seed.
 
 use super::{Access, Accesses};
 use lightcone_base::random::Dice;
 
-/// Bytes of a word.
+/// Bytes per word.
 const WORD: u64 = 8;
-/// Bytes from one padded word to the next: a usual line.
+/// Bytes between padded words: a typical line size.
 const PADDED: u64 = 64;
 /// Where shared and private data begin.
 const SHARED_BASE: u64 = 0x1_0000;
 const PRIVATE_BASE: u64 = 0x100_0000;
-/// Lines of data that move from processor to processor, and words that are touched while one has them.
+/// Number of migrating lines. Each processor accesses `TOUCHED` words per turn.
 const MIGRATING: u64 = 16;
 const TOUCHED: u64 = 4;
-/// Words of the ring between who produces and who consumes, and how far ahead the former is.
+/// Size of the producer's ring buffer.
 const RING_WORDS: u64 = 64;
 
-/// How processors share.
+/// A pattern of data sharing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pattern {
-    /// Reads and writes at random, to data of one's own and to shared data.
+    /// Random reads and writes to private and shared data.
     Mixed,
-    /// Each processor counts in a word of its own, and the words lie side by side: false sharing.
+    /// Each processor increments its own counter. The counters are adjacent, which causes false sharing.
     Counters,
-    /// The same with each word in a line of its own.
+    /// Like `Counters`, with each counter in its own line.
     Padded,
-    /// Data that are read and then written by one processor after the other, as under a lock.
+    /// Processors take turns to read and write the same data, as under a lock.
     Migratory,
     /// The first processor writes a ring of words, the others read it.
     Producer,
 }
 
 impl Pattern {
-    /// All patterns, with a name and what they are.
+    /// All patterns, with names and descriptions.
     pub const ALL: [(Pattern, &'static str, &'static str); 5] = [
         (Pattern::Mixed, "mixed", "Reads and writes at random, to own data and to shared data."),
         (
@@ -58,27 +58,25 @@ impl Pattern {
     ];
 }
 
-/// A trace to be made up.
+/// Parameters of a generated trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mix {
-    /// How processors share.
     pub pattern: Pattern,
-    /// How many accesses.
+    /// Number of accesses.
     pub count: usize,
-    /// How many processors, at least 1.
+    /// At least 1.
     pub processors: usize,
-    /// Of a hundred accesses, how many write; [`Pattern::Mixed`] only.
+    /// For [`Pattern::Mixed`] only.
     pub write_percent: u64,
-    /// Of a hundred accesses, how many are to shared data; [`Pattern::Mixed`] only.
+    /// Percentage of accesses to shared data; [`Pattern::Mixed`] only.
     pub shared_percent: u64,
-    /// How many words of shared data, and of own data for each processor; [`Pattern::Mixed`] only.
+    /// Size of the shared region and of each private one; [`Pattern::Mixed`] only.
     pub words: u64,
-    /// Numbers follow from it.
     pub seed: u64,
 }
 
 impl Mix {
-    /// Makes the trace up.
+    /// Generates the trace.
     pub fn accesses(&self) -> Accesses {
         let mut dice = Dice::new(self.seed);
         let mut all = Accesses::default();
@@ -86,11 +84,11 @@ impl Mix {
         for n in 0..self.count as u64 {
             let (processor, write, address) = match self.pattern {
                 Pattern::Mixed => self.mixed(&mut dice, processors),
-                // A count is read and then written.
+                // An increment is a read followed by a write.
                 Pattern::Counters => (n / 2 % processors, n % 2 == 1, SHARED_BASE + n / 2 % processors * WORD),
                 Pattern::Padded => (n / 2 % processors, n % 2 == 1, SHARED_BASE + n / 2 % processors * PADDED),
                 Pattern::Migratory => {
-                    // One has the data for as many accesses as it needs to read and write some words of it.
+                    // In each turn, one processor reads and writes `TOUCHED` words.
                     let turn = n / (2 * TOUCHED);
                     let word = n % (2 * TOUCHED) / 2;
                     (turn % processors, n % 2 == 1, SHARED_BASE + turn / processors % MIGRATING * PADDED + word * WORD)

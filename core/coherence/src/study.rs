@@ -1,11 +1,12 @@
-//! A recorded trace run through caches, with the way to any access of it and the reason for each miss.
+//! Runs a memory trace through caches, classifies each miss, and seeks to any access.
 //!
-//! Why a line was missing follows how it left the cache, as in Culler & Singh 1999, §5.4: never there (cold), thrown out
-//! for another line (replaced), or taken away because somebody else wrote. In the last case the miss is *true sharing* if
-//! the word that is accessed now was written by another processor since then, and *false sharing* if only other words of
-//! the line were (Eggers & Jeremiassen, "Eliminating False Sharing", ICPP 1991). A word is what has the same address: a
-//! trace says where an access begins, not how long it is. A line that was taken away is remembered for ever here; caches
-//! on the simulated bus tell both sorts apart only while the old content is still in its place.
+//! A miss is classified by how the line left the cache (Culler & Singh 1999, §5.4): never loaded (cold), evicted
+//! (replaced) or invalidated. After an invalidation, it is *true sharing* if another processor has since written the
+//! accessed word, and *false sharing* if only other words were written (Eggers & Jeremiassen, "Eliminating False
+//! Sharing", ICPP 1991). Words are identified by address, since traces give no access sizes.
+//!
+//! Invalidations are remembered forever here. Caches on the simulated bus can classify a sharing miss only until the
+//! line's slot is reused.
 
 use super::{
     ACCESSES_MAX, Access, Accesses, Counters, Does, Escape, Event, Geometry, Held, Outcome, PROCESSORS_MAX, Rules,
@@ -15,31 +16,29 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use strum::VariantArray;
 
-/// Most places of all caches together: what a page has room for.
+/// Maximum number of slots in all caches together, to fit into a browser's memory.
 const PLACES_MAX: usize = 1 << 20;
-/// Room for states on the way, in places of caches.
+/// Memory budget for snapshots, in cache slots.
 const SNAPSHOT_PLACES: usize = 1 << 20;
-/// Fewest accesses from one kept state to the next.
+/// Minimum number of accesses between snapshots.
 const SPACING_MIN: usize = 4_096;
 
-/// Why a line was not there.
+/// The cause of a miss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 pub enum Cause {
     /// It was never in this cache.
     Cold,
-    /// Another line took its place.
+    /// It was evicted.
     Replaced,
-    /// Another processor wrote the very word.
+    /// Another processor wrote the same word.
     TrueSharing,
     /// Other processors wrote other words of the line only.
     FalseSharing,
 }
 
 impl Cause {
-    /// All causes.
     pub const ALL: [Cause; Cause::VARIANTS.len()] = *Cause::VARIANTS.first_chunk().unwrap();
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Cause::Cold => "cold",
@@ -49,7 +48,7 @@ impl Cause {
         }
     }
 
-    /// What it says of a miss, as a sentence about "the line".
+    /// An explanation for the user.
     pub const fn says(self) -> &'static str {
         match self {
             Cause::Cold => "This cache never had the line.",
@@ -66,7 +65,7 @@ impl Cause {
     }
 }
 
-/// What came of an access, in a byte.
+/// The outcome of an access, packed into a byte.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Course(u8);
 
@@ -82,12 +81,12 @@ impl Course {
         Course(cause.map_or(0, |cause| cause as u8 + 1) | set)
     }
 
-    /// Why it missed; `None`: a hit.
+    /// The cause of the miss; `None` for a hit.
     pub fn cause(self) -> Option<Cause> {
         usize::from(self.0 & Course::CAUSE).checked_sub(1).map(|i| Cause::ALL[i])
     }
 
-    /// Whether it is of a sort that somebody looks for.
+    /// Whether the access matches a filter.
     pub fn is(self, sort: Sort) -> bool {
         match sort {
             Sort::Any => true,
@@ -101,27 +100,23 @@ impl Course {
     }
 }
 
-/// Sorts of accesses that one may look for.
+/// Kinds of accesses to search for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sort {
-    /// Each one.
     Any,
-    /// It missed.
     Miss,
-    /// It missed by false sharing.
     FalseSharing,
-    /// It missed by true sharing.
     TrueSharing,
-    /// It had the line shared and wrote.
+    /// A write to a shared line.
     Upgrade,
-    /// It took the line from another cache.
+    /// An access that invalidated another cache's copy.
     Invalidation,
-    /// It brought a modified line into memory: its own, or that of another cache.
+    /// An access that made any cache write a dirty line to memory.
     WriteBack,
 }
 
 impl Sort {
-    /// All sorts, with their names.
+    /// All kinds, with their names.
     pub const ALL: [(Sort, &'static str); 7] = [
         (Sort::Any, "any access"),
         (Sort::Miss, "miss"),
@@ -133,81 +128,71 @@ impl Sort {
     ];
 }
 
-/// Accesses that one looks for.
+/// A search filter for accesses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wanted {
-    /// Their sort.
     pub sort: Sort,
-    /// The line that they are to, by an address in it; none: any.
+    /// An address in the line to match; `None` matches all lines.
     pub line: Option<u64>,
 }
 
-/// What a line costs.
+/// The misses and invalidations of one line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LineTally {
-    /// Misses on it, by their cause.
+    /// Indexed by [`Cause`].
     pub misses: [u32; 4],
-    /// How often a cache lost it to another's write.
     pub invalidations: u32,
 }
 
 impl LineTally {
-    /// Misses of a cause.
     pub fn of(&self, cause: Cause) -> u32 {
         self.misses[cause as usize]
     }
 
-    /// All misses on it.
     pub fn all(&self) -> u32 {
         self.misses.iter().sum()
     }
 }
 
-/// What a processor does to a word.
+/// One processor's access counts for one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WordUse {
-    /// The word.
     pub address: u64,
-    /// The processor.
     pub processor: usize,
-    /// Its reads.
     pub reads: u32,
-    /// Its writes.
     pub writes: u32,
 }
 
 /// What an access did.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// The access.
     pub access: Access,
     /// The first address of its line.
     pub line: u64,
-    /// The set that the line falls into.
     pub set: usize,
     /// Hit or miss.
     pub course: Course,
-    /// What the bus was asked for.
+    /// The bus transaction, if one was needed.
     pub asked: Option<Transaction>,
-    /// What it was asked for then.
+    /// The second bus transaction, if one was needed.
     pub then: Option<Transaction>,
-    /// The cache that gave the line; none: memory did, or nothing had to come.
+    /// The cache that supplied the line; `None` if memory did or no data was needed.
     pub from: Option<usize>,
-    /// The line that had to go, by its first address, with its state.
+    /// Base address and state of the evicted line.
     pub evicted: Option<(u64, State)>,
     /// Caches whose line changed, with its state before and after.
     pub changes: Vec<(usize, State, State)>,
 }
 
-/// How a line left a cache: at which access, and whether by another's write.
+/// The access at which a line left a cache, and whether it was invalidated.
 #[derive(Clone, Copy, Debug)]
 struct Left {
     at: u32,
     taken: bool,
 }
 
-/// The last writes of a word: the last one, and the last one by somebody else than who made that one. Who writes past
-/// his cache may have been the last himself.
+/// The last write to a word, and the last one by a different processor. Without write-allocate, the processor that
+/// misses may itself be the last writer.
 #[derive(Clone, Copy, Debug, Default)]
 struct Written {
     last: Option<(u32, u8)>,
@@ -222,7 +207,7 @@ impl Written {
         self.last = Some((index, processor as u8));
     }
 
-    /// Whether somebody else has written it at an access or after it.
+    /// Whether another processor wrote the word at access `at` or later.
     fn since(self, at: u32, processor: usize) -> bool {
         let index = match self.last {
             Some((index, by)) if usize::from(by) != processor => Some(index),
@@ -236,10 +221,10 @@ impl Written {
 #[derive(Clone, Debug)]
 pub struct Study {
     geometry: Geometry,
-    /// After all that was run.
+    /// The state after all accesses run so far.
     system: System,
     courses: Vec<Course>,
-    /// Per processor: how lines that are not there any more have left.
+    /// Per processor: how each absent line left its cache.
     left: Vec<BTreeMap<u64, Left>>,
     /// When each word was last written, and by whom.
     written: BTreeMap<u64, Written>,
@@ -247,16 +232,13 @@ pub struct Study {
     spacing: usize,
     /// States after 0, `spacing`, 2 × `spacing`… accesses.
     snapshots: Vec<System>,
-    /// Where somebody looks.
+    /// The cursor. `there` is the state at the cursor.
     position: usize,
     there: System,
 }
 
 impl Study {
-    /// Empty caches.
-    ///
-    /// # Errors
-    /// One sentence, when there would be too many lines.
+    /// Starts with empty caches. Fails if there are too many lines or processors.
     pub fn new(processors: usize, geometry: Geometry, rules: impl Into<Rules>) -> Result<Study, String> {
         let places = processors.max(1) * geometry.sets() * geometry.ways();
         if processors > PROCESSORS_MAX || places > PLACES_MAX {
@@ -281,10 +263,10 @@ impl Study {
         })
     }
 
-    /// Runs up to so many accesses more. True when all were run.
+    /// Runs up to `budget` more accesses, and returns true when all are done.
     ///
     /// # Panics
-    /// When they name a processor that there is not.
+    /// If an access's processor is out of range.
     pub fn run(&mut self, accesses: &Accesses, budget: usize) -> bool {
         let end = accesses.len().min(self.courses.len() + budget);
         for index in self.courses.len()..end {
@@ -316,13 +298,13 @@ impl Study {
         course
     }
 
-    /// Notes what an access did that needed the bus, before its own write is noted.
+    /// Classifies an access that used the bus. Call it before recording the access's own write.
     fn note(&mut self, index: u32, access: Access, own: State, others: Others, outcome: Outcome) -> Course {
         let Access { processor, write, address, .. } = access;
         let line = self.geometry.line(address);
         let cause = (!own.is_valid()).then(|| self.cause(processor, line, address));
         if let Some(cause) = cause {
-            // What is written past the cache comes in at a later miss, with the same cause.
+            // Without write-allocate the line stays absent, so keep the entry for the next miss.
             if self.system.state(processor, address).is_valid() {
                 self.left[processor].remove(&line);
             }
@@ -378,27 +360,25 @@ impl Study {
         self.courses.len()
     }
 
-    /// Whether nothing was run yet.
     pub fn is_empty(&self) -> bool {
         self.courses.is_empty()
     }
 
-    /// How addresses fall into lines and sets.
     pub fn geometry(&self) -> Geometry {
         self.geometry
     }
 
-    /// What each cache has counted over all that was run.
+    /// Each cache's counters after all accesses run so far.
     pub fn counters(&self) -> &[Counters] {
         self.system.counters()
     }
 
-    /// What came of an access, counted from 0.
+    /// The outcome of an access, counted from 0.
     pub fn course(&self, index: usize) -> Course {
         self.courses[index]
     }
 
-    /// How often each cause, in so many stretches of the trace of the same length; the last may be shorter.
+    /// Miss counts by cause in `count` roughly equal parts of the trace.
     pub fn stretches(&self, count: usize) -> Vec<[u32; 4]> {
         let mut sums = vec![[0; 4]; count];
         let all = self.len().max(1);
@@ -410,7 +390,7 @@ impl Study {
         sums
     }
 
-    /// The lines that cost most, by their first addresses: those with sharing misses first, then by all misses.
+    /// The `most` costliest lines with their base addresses, ranked by sharing misses, then by all misses.
     pub fn costly(&self, most: usize) -> Vec<(u64, LineTally)> {
         let mut lines: Vec<(u64, LineTally)> = self.lines.iter().map(|(line, tally)| (*line, *tally)).collect();
         let shared = |t: &LineTally| t.of(Cause::TrueSharing) + t.of(Cause::FalseSharing);
@@ -419,7 +399,7 @@ impl Study {
         lines.iter().map(|(line, tally)| (self.geometry.base(*line), *tally)).collect()
     }
 
-    /// Who uses which words of a line, in the order of the words; a look through all accesses that were run.
+    /// Access counts per word and processor for one line, sorted by address. Scans the whole trace.
     pub fn words(&self, accesses: &Accesses, base: u64) -> Vec<WordUse> {
         let line = self.geometry.line(base);
         let mut words: BTreeMap<(u64, usize), (u32, u32)> = BTreeMap::new();
@@ -433,8 +413,7 @@ impl Study {
         words.into_iter().map(word).collect()
     }
 
-    /// The number of the next or last access that is looked for, seen from behind so many accesses; accesses are counted
-    /// from 1.
+    /// The nearest matching access after or before access `from`. Accesses are counted from 1.
     pub fn find(&self, accesses: &Accesses, from: usize, forward: bool, wanted: Wanted) -> Option<usize> {
         let on_it =
             |base: u64, index: usize| self.geometry.line(accesses.get(index).address) == self.geometry.line(base);
@@ -448,12 +427,12 @@ impl Study {
         index.map(|index| index + 1)
     }
 
-    /// How many accesses lie before where one looks.
+    /// Number of accesses before the cursor.
     pub fn position(&self) -> usize {
         self.position
     }
 
-    /// Goes to just behind so many accesses, as far as that many were run.
+    /// Moves the cursor to just after the first `position` accesses, clamped to those run so far.
     pub fn seek(&mut self, accesses: &Accesses, position: usize) {
         let position = position.min(self.len());
         let kept = (position / self.spacing).min(self.snapshots.len() - 1);
@@ -467,7 +446,7 @@ impl Study {
         self.position = position;
     }
 
-    /// Goes to just behind an access, counted from 1, and tells what it did. `None` at the beginning, or past the end.
+    /// Seeks to just after access `number` (from 1) and describes it. Returns `None` for 0 or past the end.
     pub fn step_to(&mut self, accesses: &Accesses, number: usize) -> Option<Step> {
         let index = number.checked_sub(1).filter(|index| *index < self.len());
         let Some(index) = index else {
@@ -497,22 +476,22 @@ impl Study {
         })
     }
 
-    /// What each cache has counted until where one looks.
+    /// Each cache's counters at the cursor.
     pub fn counters_here(&self) -> &[Counters] {
         self.there.counters()
     }
 
-    /// The places of a set of a cache where one looks; `None` where there was never a line.
+    /// The ways of a cache set at the cursor; `None` for a way that was never used.
     pub fn set(&self, processor: usize, set: usize) -> Vec<Option<Held>> {
         self.there.set(processor, set)
     }
 }
 
-/// What the other caches have of a line: a bit for each that has it.
+/// The other caches' copies of a line. `holders` has one bit per cache.
 #[derive(Clone, Copy, Debug, Default)]
 struct Others {
     holders: u64,
-    /// One of them puts a modified line on the bus, for memory, too.
+    /// Whether one of them flushes the line to memory.
     flushes: bool,
 }
 

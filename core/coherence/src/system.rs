@@ -1,4 +1,4 @@
-//! Several caches on one bus, one access after the other: no time, no messages, no data.
+//! Caches on a shared bus that serve one access at a time. Models no timing, messages or data.
 
 use super::{
     Access, Cache, Counters, Does, Escape, Event, Fetched, Geometry, Rules, State, Transaction, supplies, table,
@@ -13,49 +13,48 @@ pub struct System {
     counters: Vec<Counters>,
 }
 
-/// A line in a place of a cache.
+/// A line stored in a cache slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Held {
     /// Its first address.
     pub line: u64,
-    /// Its state: also invalid, until another line takes the place.
+    /// An invalid line stays until its slot is reused.
     pub state: State,
-    /// How many lines of the set were used after it.
+    /// LRU rank in the set: 0 is the most recently used.
     pub rank: usize,
 }
 
-/// What came of an access.
+/// The result of an access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outcome {
-    /// What the access asked the bus for, if anything, after making room.
+    /// The bus transaction, if any, not counting a write-back to make room.
     pub asked: Option<Transaction>,
-    /// What it asked for then: a word written through to a line that had to be fetched.
+    /// The second bus transaction: the write-through after a write-allocate fetch.
     pub then: Option<Transaction>,
-    /// The line that had to go, by its number, and its state then.
+    /// Line number and state of the evicted line.
     pub evicted: Option<(u64, State)>,
-    /// The cache that gave the line; none: memory did, or nothing had to come.
+    /// The cache that supplied the line; `None` if memory did or no data was needed.
     pub from: Option<usize>,
 }
 
 const HIT: Outcome = Outcome { asked: None, then: None, evicted: None, from: None };
 
-/// What the other caches had of a line.
+/// The result of snooping the other caches.
 #[derive(Clone, Copy, Debug, Default)]
 struct Others {
     had_it: bool,
-    /// The one that gives it: who must before who may.
+    /// The supplier. A cache that must supply the line takes precedence over one that may.
     from: Option<usize>,
 }
 
 impl System {
-    /// Empty caches, one for each processor; of a family alone: its clean lines come from caches.
+    /// One empty cache per processor. If `rules` is just a family, caches supply clean lines.
     pub fn new(processors: usize, geometry: Geometry, rules: impl Into<Rules>) -> System {
         let empty = Cache::new(geometry.sets(), geometry.ways());
         let (caches, counters) = (vec![empty; processors], vec![Counters::default(); processors]);
         System { geometry, rules: rules.into(), caches, counters }
     }
 
-    /// How they keep coherent.
     pub fn rules(&self) -> Rules {
         self.rules
     }
@@ -65,12 +64,11 @@ impl System {
         self.geometry.base(line)
     }
 
-    /// What each cache has counted.
+    /// The counters of each cache.
     pub fn counters(&self) -> &[Counters] {
         &self.counters
     }
 
-    /// Number of processors.
     pub fn processors(&self) -> usize {
         self.caches.len()
     }
@@ -82,7 +80,7 @@ impl System {
         cache.find(self.geometry.set(line), &line).map_or(State::I, |slot| cache.at(slot).state)
     }
 
-    /// The places of a set of a cache; `None` where there was never a line.
+    /// The ways of a cache set; `None` for a way that was never used.
     pub fn set(&self, processor: usize, set: usize) -> Vec<Option<Held>> {
         let cache = &self.caches[processor];
         let ways = self.geometry.ways();
@@ -117,10 +115,7 @@ impl System {
         (0..self.caches[processor].places()).filter_map(|slot| self.evict(processor, slot)).collect()
     }
 
-    /// A processor reads or writes.
-    ///
-    /// # Panics
-    /// When there is no such processor.
+    /// Performs a read or write. Panics if the processor is out of range.
     #[inline]
     pub fn access(&mut self, processor: usize, write: bool, address: u64) -> Outcome {
         let line = self.geometry.line(address);
@@ -147,7 +142,7 @@ impl System {
         let cell = table(self.rules.family, State::I, event).expect(ANY);
         let Does::Ask(transaction) = cell.does else { unreachable!("a miss asks the bus") };
         if !cell.to.is_valid() {
-            // The word goes to memory, and the line stays where it is.
+            // No write-allocate: write the word to memory without fetching the line.
             self.snoop(processor, transaction, line, set);
             self.counters[processor].served(write, Some(Fetched::No));
             self.counters[processor].asked(transaction);

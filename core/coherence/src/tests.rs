@@ -1,4 +1,4 @@
-//! The table cell by cell, caches against a plain model, and traces that are none.
+//! Tests the transition table, the caches against a reference model, and trace parsing.
 
 use super::*;
 
@@ -90,7 +90,7 @@ fn the_table_is_the_one_of_the_literature() {
     assert_eq!(Family::Msi.after_read(false), State::S);
 }
 
-/// A number that follows from a seed.
+/// A xorshift random number generator.
 fn next(bits: &mut u64) -> u64 {
     *bits ^= *bits << 13;
     *bits ^= *bits >> 7;
@@ -98,7 +98,7 @@ fn next(bits: &mut u64) -> u64 {
     *bits
 }
 
-/// Caches as lists, the least recently used line first; lines that were invalidated stay where they are, as free places.
+/// A reference model in which each set is a list of valid lines, least recently used first.
 struct Plain {
     ways: usize,
     sets: u64,
@@ -220,7 +220,7 @@ fn sizes_that_do_not_fit_together_are_refused() {
     }
 }
 
-/// All accesses of a trace, read in pieces of so many bytes.
+/// Parses a trace in chunks of `piece` bytes.
 fn read(text: &[u8], piece: usize) -> Result<Vec<(usize, bool, u64)>, BadLine> {
     let (mut reader, mut found, mut held) = (TraceReader::new(4), Vec::new(), Vec::new());
     let mut each = |a: Access| found.push((a.processor, a.write, a.address));
@@ -308,7 +308,7 @@ fn the_forms_of_teaching_simulators_are_read_alike() {
     for text in ["r 1000\nw 1008\n2 40\n", "0 1000 4\n1 0x1008 4 # a size\n2 40"] {
         assert_eq!(read_as(TraceReader::new(2).of(1), text), one, "{text}");
     }
-    // With one processor alone a line needs not to say which.
+    // With a single processor, lines may omit its number.
     assert_eq!(read_as(TraceReader::new(1), "0 1000\n0 w 8\n"), [(0, false, 0x1000), (0, true, 8)]);
 
     let bad = |mut reader: TraceReader, text: &str| reader.end(text.as_bytes(), |_| ()).expect_err(text).what;

@@ -1,14 +1,13 @@
-//! Memory traces: a line for each access, `cpu r|w hexaddress`.
+//! Parses memory traces: one access per line, `cpu r|w hexaddress`.
 //!
-//! Teaching simulators have more ways to write the same, and all of them are read:
-//! - `P0`, `cpu0` or `core0` for the processor 0;
-//! - the labels of Dinero (Hill & Smith 1989): 0 read, 1 write, 2 instruction fetch (a read here), 3 and 4 an [`Escape`];
+//! The variants used by teaching simulators are accepted too:
+//! - `P0`, `cpu0` or `core0` for processor 0;
+//! - Dinero's labels (Hill & Smith 1989): 0 read, 1 write, 2 instruction fetch (a read here), 3 and 4 an [`Escape`];
 //! - the labels of Valgrind's lackey: `I`, `L`, `S`, and `M` for a read followed by a write;
 //! - lines without a processor, `label hexaddress`, in which anything after the address is ignored;
 //! - commas as separators, and a header row;
-//! - decimal addresses, where that is asked for ([`TraceReader::decimal`]); with `0x` before it an address is hexadecimal
-//!   all the same;
-//! - `#`, `//` or `;` and what follows it on a line is a comment.
+//! - decimal addresses with [`TraceReader::decimal`], where a `0x` prefix still means hexadecimal;
+//! - comments that start with `#`, `//` or `;`.
 
 mod line;
 
@@ -16,23 +15,20 @@ pub use line::read_address;
 
 use line::{Label, is_header, read_decimal, read_processor, words};
 
-/// Most lines that are held back while they fit both kinds of [`Columns`].
+/// Maximum number of lines buffered while they fit both kinds of [`Columns`].
 const UNDECIDED_MAX: usize = 1_000;
 
-/// What some editors put before the first line of a text in UTF-8.
 const BYTE_ORDER_MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
 
-/// Longest line of a trace in bytes: what is read at a time has an end.
+/// Maximum line length, which bounds the read buffer.
 pub const LINE_BYTES_MAX: usize = 1_000;
 
-/// One access.
+/// A memory access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Access {
     /// The processor, counted from 0.
     pub processor: usize,
-    /// Whether it writes.
     pub write: bool,
-    /// Where.
     pub address: u64,
     /// Set if this is neither a read nor a write.
     pub escape: Option<Escape>,
@@ -75,16 +71,15 @@ impl Access {
 enum Columns {
     /// Processor, label and address.
     WithProcessor,
-    /// Label and address, all of this processor.
+    /// Label and address. All accesses belong to this processor.
     Of(usize),
 }
 
-/// A line that is no access.
+/// A line that could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLine {
     /// Its number, counted from 1.
     pub number: u64,
-    /// One sentence.
     pub what: String,
 }
 
@@ -95,28 +90,23 @@ pub struct TraceReader {
     columns: Option<Columns>,
     /// Lines that wait until the columns are known, with their numbers.
     undecided: Vec<(u64, String)>,
-    /// Whether addresses are decimal.
     decimal: bool,
-    /// Lines that were read.
+    /// Number of lines read so far.
     lines: u64,
 }
 
 impl TraceReader {
-    /// A reader for so many processors.
     pub fn new(processors: usize) -> TraceReader {
         TraceReader { processors, columns: None, undecided: Vec::new(), decimal: false, lines: 0 }
     }
 
-    /// The same for a file of one processor alone, whose lines do not name it.
-    ///
-    /// # Panics
-    /// When there is no such processor.
+    /// Reads a file without a processor column as the accesses of `processor`. Panics if that is out of range.
     pub fn of(self, processor: usize) -> TraceReader {
         assert!(processor < self.processors, "it is one of the processors");
         TraceReader { columns: Some(Columns::Of(processor)), ..self }
     }
 
-    /// The same with decimal addresses.
+    /// Sets whether addresses are decimal.
     pub fn decimal(self, decimal: bool) -> TraceReader {
         TraceReader { decimal, ..self }
     }
@@ -144,13 +134,9 @@ impl TraceReader {
         matches!(self.columns, Some(Columns::Of(_)))
     }
 
-    /// Takes the whole lines of a piece, and hands each access over. Tells how many bytes were read; the rest is the
-    /// beginning of a line and belongs before the next piece.
-    ///
-    /// # Errors
-    /// At the first line that is no access.
+    /// Parses the complete lines in `piece` and calls `each` for every access, stopping at the first invalid line.
+    /// Returns the number of bytes consumed. The caller must prepend the rest to the next piece.
     pub fn read(&mut self, piece: &[u8], mut each: impl FnMut(Access)) -> Result<usize, BadLine> {
-        // Some editors put a mark before the first line.
         let mut start = if self.lines == 0 && piece.starts_with(&BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len() } else { 0 };
         while start < piece.len() {
             let usual = if self.columns == Some(Columns::WithProcessor) && !self.decimal {
@@ -159,7 +145,7 @@ impl TraceReader {
                 None
             };
             let Some((access, length)) = usual.filter(|(a, _)| a.processor < self.processors) else {
-                // Blanks, a mistake, or half a line: slower, with words.
+                // Slow path for other formats, errors and incomplete lines.
                 let Some(length) = piece[start..].iter().position(|b| *b == b'\n') else {
                     return self.half(start, &piece[start..]);
                 };
@@ -174,10 +160,7 @@ impl TraceReader {
         Ok(start)
     }
 
-    /// Takes what is left at the end: a last line without a line end.
-    ///
-    /// # Errors
-    /// When it is no access.
+    /// Finishes the trace. `rest` is the unterminated last line, if any.
     pub fn end(&mut self, rest: &[u8], mut each: impl FnMut(Access)) -> Result<(), BadLine> {
         if !rest.is_empty() {
             self.line(rest, &mut each)?;
@@ -284,7 +267,7 @@ impl TraceReader {
     }
 }
 
-/// The line at the beginning of a text in its usual form, `1 w 7fff0040`, and its length with the line end.
+/// Fast path for a line in the usual form, `1 w 7fff0040`. Returns the access and the length including the newline.
 #[inline]
 fn usual(text: &[u8]) -> Option<(Access, usize)> {
     let digit = |b: u8| b.wrapping_sub(b'0');
@@ -316,14 +299,14 @@ fn usual(text: &[u8]) -> Option<(Access, usize)> {
         address = address << 4 | u64::from(nibble);
         at += 1;
     }
-    // Up to 16 digits fit; a longer one may have zeros before it, or be wrong.
+    // Leave addresses of more than 16 digits to the slow path: they may have leading zeros.
     if text[at] != b'\n' || at == first || at - first > 16 {
         return None;
     }
     Some((Access { processor, write, address, escape: None }, at + 1))
 }
 
-/// The value of each byte as a hexadecimal digit; 16 where it is none.
+/// The value of each byte as a hexadecimal digit; 16 for other bytes.
 static NIBBLES: [u8; 256] = {
     let mut table = [16; 256];
     let mut byte = 0;

@@ -30,10 +30,7 @@ impl TraceFile {
         TraceFile { decoder: Decoder::default(), reader, text: String::new() }
     }
 
-    /// Hands over the accesses in the next piece.
-    ///
-    /// # Errors
-    /// At the first byte or line that cannot be read.
+    /// Calls `each` for every access in the next piece, stopping at the first error.
     pub fn push(&mut self, bytes: &[u8], last: bool, mut each: impl FnMut(Access)) -> Result<(), TraceError> {
         for slice in bytes.chunks(SLICE_BYTES).chain(last.then_some(&[][..])) {
             self.decoder.push(slice, slice.is_empty(), &mut self.text).map_err(TraceError::File)?;

@@ -1,34 +1,34 @@
-//! What caches do, as courses print it: a row for each access, with the states of its line after it.
+//! A textbook-style table with one row per access.
 //!
-//! The columns are those of Culler & Singh 1999, Figure 5.13, and of Solihin 2015, §7: the access, the state in each cache,
-//! the bus transactions, and where the data come from.
+//! The columns follow Culler & Singh 1999, Figure 5.13, and Solihin 2015, §7: the access, the line's resulting state in
+//! each cache, the bus transactions, and the source of the data.
 
 use super::{Outcome, State, System, Transaction};
 use lightcone_base::sheet::Sheet;
 
-/// A row.
+/// One access and its effects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Row {
-    /// When it was done, or its number.
+    /// The access's time or number.
     pub when: String,
     /// The access, such as `C1 reads x`.
     pub access: String,
-    /// The state of the line in each cache after it; none: the cache is down.
+    /// The line's resulting state in each cache; `None` if the cache is down.
     pub states: Vec<Option<State>>,
-    /// What the bus did for it, in order.
+    /// The bus transactions, in order.
     pub bus: Vec<&'static str>,
-    /// Where the line came from: a cache, or `memory`; empty where it was there, or had not to come.
+    /// The supplier: a cache or `memory`. Empty if no data was fetched.
     pub from: String,
-    /// What else there is to say: the line that had to go first.
+    /// A remark, such as the line that was evicted.
     pub also: String,
-    /// The value read or written, and what memory has after it, where values are known.
+    /// The value read or written, and the value in memory afterwards, if known.
     pub values: Option<(String, String)>,
 }
 
-/// What stands where the bus was not asked, and where no data came.
+/// Placeholder for no bus transaction or no supplier.
 const NOTHING: &str = "none";
 
-/// A table of such rows: with values, or without.
+/// Builds the table. `when` is the first column's header, and `values` adds the value columns.
 pub fn sheet(when: &str, caches: &[String], values: bool, rows: &[Row]) -> Sheet {
     let mut columns = vec![when.to_string(), "access".into()];
     columns.extend(caches.iter().cloned());
@@ -47,7 +47,7 @@ pub fn sheet(when: &str, caches: &[String], values: bool, rows: &[Row]) -> Sheet
 }
 
 impl Row {
-    /// The row of an access that was just made, counted from 1.
+    /// The row for the access that `system` has just served. `number` counts from 1.
     pub fn of_access(system: &System, number: u64, access: super::Access, outcome: Outcome) -> Row {
         let super::Access { processor, address, .. } = access;
         let states = (0..system.processors()).map(|p| Some(system.state(p, address))).collect();
@@ -70,7 +70,6 @@ impl Row {
         }
     }
 
-    /// Its cells.
     pub fn cells(&self) -> Vec<String> {
         let state = |state: &Option<State>| state.map_or("down", State::letter).to_string();
         let or_nothing = |text: String| if text.is_empty() { NOTHING.into() } else { text };
@@ -84,7 +83,7 @@ impl Row {
     }
 }
 
-/// That a line had to go.
+/// Describes an eviction.
 pub fn gone(line: &str, state: State) -> String {
     format!("{line} goes from {}", state.letter())
 }

@@ -1,4 +1,4 @@
-//! Causes of misses against a judge that looks at all states and all writes, and ways through a trace.
+//! Tests miss classification against a brute-force oracle, and seeking.
 
 use super::*;
 use crate::{Family, Mix, Pattern};
@@ -169,7 +169,7 @@ fn a_step_says_who_changed_and_why_it_missed() {
             (Some(Cause::FalseSharing), rd, vec![(0, M, S), (1, I, S)], None),
             (None, None, vec![], None),
             (None, upgr, vec![(0, S, I), (1, S, M)], None),
-            // That very word was written.
+            // The same word was written.
             (Some(Cause::TrueSharing), rd, vec![(0, I, S), (1, M, S)], None),
             (Some(Cause::Cold), rd, vec![(0, I, E)], Some((0, S))),
             (Some(Cause::Cold), rd, vec![(0, I, E)], Some((0x40, E))),

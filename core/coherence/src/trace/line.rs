@@ -1,6 +1,6 @@
 //! The words of one line of a memory trace.
 
-/// What a line asks for.
+/// The type of an access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Label {
     Read,
@@ -53,11 +53,11 @@ pub(super) fn read_processor(text: &str) -> Option<usize> {
     let lower = text.to_ascii_lowercase();
     let named = ["p", "cpu", "core"].into_iter().find_map(|name| lower.strip_prefix(name));
     let digits = named.unwrap_or(&lower);
-    // The parser would take a sign.
+    // `parse` would accept a sign.
     digits.bytes().all(|b| b.is_ascii_digit()).then(|| digits.parse().ok()).flatten()
 }
 
-/// An address in decimal digits, or with `0x` in hexadecimal ones.
+/// Parses a decimal address, or a hexadecimal one with `0x`.
 pub(super) fn read_decimal(text: &str) -> Option<u64> {
     if text.starts_with("0x") || text.starts_with("0X") {
         return read_address(text);
@@ -65,9 +65,9 @@ pub(super) fn read_decimal(text: &str) -> Option<u64> {
     text.bytes().all(|b| b.is_ascii_digit()).then(|| text.parse().ok()).flatten()
 }
 
-/// An address in hexadecimal digits, with or without `0x`; `None` where it is none of at most 64 bits.
+/// Parses a hexadecimal address of at most 64 bits, with or without `0x`.
 pub fn read_address(text: &str) -> Option<u64> {
     let digits = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")).unwrap_or(text);
-    // The parser would take a sign.
+    // `from_str_radix` would accept a sign.
     digits.bytes().all(|b| b.is_ascii_hexdigit()).then(|| u64::from_str_radix(digits, 16).ok()).flatten()
 }
