@@ -1,12 +1,11 @@
-//! Causal consistency: causal memory, checked by what would contradict it.
+//! Checks causal consistency (causal memory) by searching for a contradiction.
 //!
-//! Where it is known which write each read has seen, causality is the order of each process together with these pairs. A
-//! history is causal if for each process there is an order of all writes and its own reads that keeps causality and in which
-//! each read sees the write that it has seen. Such an order exists exactly when saturation finds no contradiction (Bouajjani,
-//! Enea, Guerraoui and Hamza 2017, section 5): a write to the same key that must come before a read must come before the write
-//! that the read has seen, too.
+//! Causal order is program order plus the reads-from relation. A history is causal if, for each process, all writes and
+//! its own reads have an order that respects causality and explains those reads. Such an order exists exactly when
+//! saturation finds no contradiction (Bouajjani, Enea, Guerraoui and Hamza 2017, section 5). The saturation rule is: if
+//! a read sees write w, every other write to that key that precedes the read must also precede w.
 //!
-//! A text may leave it open which of several writes of one value a read has seen. Then all choices are tried.
+//! If several writes have the value that a read returned, all choices are tried.
 
 mod relation;
 
@@ -17,11 +16,11 @@ use relation::Relation;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// What contradicts causality, in words, and for whom.
+/// A violation of causality, as seen by one process.
 struct Contradiction {
     process: Rc<str>,
     words: String,
-    /// The operations that it is about, as the places of their calls.
+    /// The operations involved, by the positions of their calls.
     about: Vec<usize>,
 }
 
@@ -31,10 +30,7 @@ enum Outcome {
     TooMuch,
 }
 
-/// Whether a history can be judged at all.
-///
-/// # Errors
-/// When it has other operations than reads and writes: what does both at once has no place in the definition.
+/// Fails unless the history has only reads and writes, since causal memory defines no other operations.
 pub(super) fn fits(history: &History) -> Result<(), LineError> {
     let other = history.operations.iter().find(|o| !matches!(o.call, Call::Read(_) | Call::Write(_)));
     if let Some(other) = other {
@@ -46,7 +42,7 @@ pub(super) fn fits(history: &History) -> Result<(), LineError> {
 
 /// Judges a history of reads and writes.
 pub(super) fn judge(history: &History, limits: Limits) -> Judgement {
-    // The operations in the order of their returns; those without one may have happened at any time since their call.
+    // Completed operations in order of return. The others may take effect at any time after their call.
     let mut returns: Vec<usize> =
         (0..history.operations.len()).filter(|n| history.operations[*n].returned.is_some()).collect();
     returns.sort_by_key(|n| history.operations[*n].returned.map(|mark| mark.place));
@@ -96,15 +92,15 @@ fn shortest_bad(history: &History, returns: &[usize], limits: Limits, whole: Con
 /// The operations of a prefix, and which write each read may have seen.
 struct Prefix<'a> {
     operations: Vec<&'a Operation>,
-    /// For each process its operations, as places in `operations`, in its own order.
+    /// Each process's operations in program order, as indices into `operations`.
     processes: BTreeMap<&'a str, Vec<usize>>,
-    /// Reads, each with the writes that it may have seen; none stands for the beginning.
+    /// Each read with the writes it may have seen. `None` is the initial value.
     choices: Vec<(usize, Vec<Option<usize>>)>,
 }
 
-/// Checks what was called before a cut, of which so much had returned.
+/// Checks the operations called before position `cut`. `returns` lists those that have completed.
 fn check(history: &History, returns: &[usize], cut: usize, limits: Limits) -> Outcome {
-    // The relation has a bit for each pair, and each process a copy of it.
+    // The relation needs one bit per pair, and saturation clones it.
     if (history.operations.len() / 8).saturating_mul(history.operations.len()) > limits.bytes / 4 {
         return Outcome::TooMuch;
     }
@@ -119,12 +115,12 @@ fn check(history: &History, returns: &[usize], cut: usize, limits: Limits) -> Ou
             None => return Outcome::Fine,
             Some(contradiction) => first = first.or(Some(contradiction)),
         }
-        // Each try goes over all operations.
+        // Each attempt costs one state per operation.
         tried += prefix.operations.len().max(1);
         if tried >= limits.states {
             return Outcome::TooMuch;
         }
-        // The next choice, as one counts.
+        // Advance to the next combination, like an odometer.
         let wheel = chosen.iter().zip(&prefix.choices).position(|(at, (_, writes))| at + 1 < writes.len());
         let Some(wheel) = wheel else { break };
         chosen[wheel] += 1;
@@ -137,7 +133,7 @@ impl<'a> Prefix<'a> {
     fn of(history: &'a History, returns: &[usize], cut: usize) -> Result<Prefix<'a>, Contradiction> {
         let last = returns.last().and_then(|n| history.operations[*n].returned).map_or(0, |mark| mark.place);
         let called = history.operations.iter().filter(|o| o.invoked.place < cut);
-        // Whoever has not returned by then says nothing, but its write may have been seen.
+        // Pending reads constrain nothing, but pending writes may have been seen.
         let operations: Vec<&Operation> = called
             .filter(|o| matches!(o.call, Call::Write(_)) || o.returned.is_some_and(|mark| mark.place <= last))
             .collect();
@@ -157,15 +153,15 @@ impl<'a> Prefix<'a> {
         Ok(Prefix { operations, processes, choices })
     }
 
-    /// What contradicts causality, where each read has seen the write that was chosen.
+    /// Finds a contradiction, assuming that each read saw its chosen write.
     fn contradiction(&self, chosen: &[usize]) -> Option<Contradiction> {
         let seen: BTreeMap<usize, Option<usize>> =
             self.choices.iter().zip(chosen).map(|((read, writes), at)| (*read, writes[*at])).collect();
         let mut causality = Relation::new(self.operations.len());
         for own in self.processes.values() {
             for (place, &n) in own.iter().enumerate() {
-                // What did not return may take effect later than what its process asks for afterwards.
-                // The last first: with it come those before it.
+                // An operation that never returned may take effect after later ones of its process. Add the latest
+                // predecessor first, since it implies the earlier ones.
                 let returned = |before: &&usize| self.operations[**before].returned.is_some();
                 for &before in own[..place].iter().rev().filter(returned) {
                     causality.add(before, n);
@@ -187,7 +183,7 @@ impl<'a> Prefix<'a> {
         })
     }
 
-    /// A read of one process that cannot have been, with all that follows from its own reads, and the newer write that it hid.
+    /// Saturates the order for one process. Returns a stale read, if any, and the newer write that it missed.
     fn saturate(
         &self,
         causality: &Relation,
@@ -235,7 +231,7 @@ impl<'a> Prefix<'a> {
 fn candidates(operations: &[&Operation], read: &Operation, value: &Value) -> Vec<Option<usize>> {
     let fits = |write: &Operation| {
         let Call::Write(written) = &write.call else { return false };
-        // The text may name the write.
+        // The history may identify the write.
         let named = match (&read.write, &write.write) {
             (Some(seen), Some(own)) => seen == own,
             _ => true,

@@ -1,4 +1,4 @@
-//! The verdict on a history: split into parts that have nothing to do with each other, and each searched.
+//! Checks a history by splitting it into independent parts and searching each.
 
 use super::causal;
 use super::model::Model;
@@ -10,16 +10,16 @@ use super::verdict::{Consistency, Judgement, Limits, Verdict};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Steps of a search between two chances to stop it: some milliseconds.
+/// Search steps per time slice: a few milliseconds.
 const STEPS: usize = 20_000;
-/// So many such stretches each part has in the first round, and so many times as many in the next one.
+/// Time slices per part in the first round. Each later round has `NEXT_ROUND` times as many.
 const FIRST_ROUND: usize = 1;
 const NEXT_ROUND: usize = 16;
 
-/// Judges a history.
+/// Checks a history against a model and a consistency level.
 ///
 /// # Errors
-/// One sentence with the line, where an operation has no place in what is asked: see [`Consistency::Causal`].
+/// If [`Consistency::Causal`] is requested for operations other than reads and writes.
 pub fn judge(
     history: &History,
     model: Model,
@@ -31,24 +31,24 @@ pub fn judge(
     Ok(judging.judgements(history).swap_remove(0))
 }
 
-/// Operations that may be judged without the others: their key, and their numbers.
+/// A key and the indices of its operations, which can be checked independently.
 type Part = (Option<Rc<str>>, Vec<usize>);
 
-/// A history that is being judged, a little at a time.
+/// An incremental check of a history.
 ///
-/// One part that breaks is enough, and another can take for ever: so in each round every part has the same time, and those
-/// that need more go on in the next one, which is longer; a search that holds much by then begins again instead. Behind the round in
-/// which a part breaks the others stay unknown.
+/// One failing part decides the verdict, while another might take forever. So parts take turns, in rounds of growing
+/// length. A search that uses much memory is restarted in the next round instead of resumed. After a round in which a
+/// part fails, the unfinished parts are reported as unknown.
 pub struct Judging {
     model: Model,
     consistency: Consistency,
     limits: Limits,
-    /// How many parts there are, and those still to be judged, the next one last.
+    /// Total number of parts. `left` has those still due in this round, next one last.
     parts: usize,
     left: Vec<(Part, Option<Search>)>,
-    /// Those that this round was too short for.
+    /// Parts postponed to the next round.
     later: Vec<(Part, Option<Search>)>,
-    /// Stretches that a part has in this round, and that the one at hand has had.
+    /// Time slices per part in this round. The current part has used `had` of them.
     round: usize,
     had: usize,
     search: Option<(Part, Search)>,
@@ -56,10 +56,7 @@ pub struct Judging {
 }
 
 impl Judging {
-    /// Begins.
-    ///
-    /// # Errors
-    /// As [`judge()`].
+    /// Starts a check. Fails like [`judge()`].
     pub fn new(
         history: &History,
         model: Model,
@@ -82,7 +79,7 @@ impl Judging {
         Ok(Judging { model, consistency, limits, parts, left, later, round: FIRST_ROUND, had: 0, search: None, done })
     }
 
-    /// Goes on a little with the same history; false when all is judged.
+    /// Runs one time slice and returns false when done. Pass the same history as to `new`.
     pub fn step(&mut self, history: &History) -> bool {
         let (part, mut search) = match self.search.take() {
             Some(search) => search,
@@ -139,7 +136,7 @@ impl Judging {
         self.done.iter().any(|judgement| judgement.verdict == Verdict::No)
     }
 
-    /// The parts that need more time have it now, unless another one has broken. Whether there are any.
+    /// Starts a round for the postponed parts. Returns false if there are none or a part has failed.
     fn begin_round(&mut self, history: &History) -> bool {
         let mut later = std::mem::take(&mut self.later);
         if self.is_broken() {
@@ -153,21 +150,21 @@ impl Judging {
         !self.left.is_empty()
     }
 
-    /// How far it is, in thousandths of the way to a verdict or to the limit.
+    /// Progress towards a verdict or the state limit, per mille.
     pub fn progress(&self) -> u64 {
         let kept = self.search.as_ref().map_or(0, |(_, search)| search.kept());
         let part = kept as u64 * 1_000 / self.limits.states.max(1) as u64;
         (self.done.len() as u64 * 1_000 + part) / self.parts as u64
     }
 
-    /// A judgement for each part, at least one, and the one that says most against the history first.
+    /// One judgement per part (at least one), worst first.
     pub fn judgements(mut self, history: &History) -> Vec<Judgement> {
         self.done.sort_by_key(|judgement| rank(history, judgement));
         self.done
     }
 }
 
-/// No before unknown before yes; and of two no, the earlier.
+/// Sort key: failures (earliest first), then unknown results, then passes.
 fn rank(history: &History, judgement: &Judgement) -> (u8, usize) {
     match judgement.verdict {
         Verdict::No => {
@@ -179,8 +176,8 @@ fn rank(history: &History, judgement: &Judgement) -> (u8, usize) {
     }
 }
 
-/// Parts that may be judged apart, since a history is linearizable if that of each object is (Herlihy and Wing 1990, theorem 1).
-/// A look at all locks, or a transaction, makes one object of them.
+/// Splits by key: a history is linearizable if each object's history is (Herlihy and Wing 1990, theorem 1). A read of
+/// the whole lock table, or a transaction, ties all keys into one part.
 fn split(history: &History) -> BTreeMap<Option<Rc<str>>, Vec<usize>> {
     let whole = history.operations.iter().any(|o| o.key.is_none() && matches!(o.call, Call::Table(..) | Call::Txn(_)));
     let mut parts: BTreeMap<Option<Rc<str>>, Vec<usize>> = BTreeMap::new();

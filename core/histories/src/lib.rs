@@ -1,11 +1,10 @@
-//! Histories of operations, and whether an object that acts at one instant could have made them.
+//! Consistency checking for histories of operations.
 //!
-//! A [`History`] is a list of operations with the places of their calls and returns. [`read()`] makes one out of a text, whatever
-//! program wrote it; [`judge()`] looks for an order in which a [`Model`] allows all of them: one that keeps real time
-//! (linearizability, Herlihy and Wing 1990), one that keeps only each process's own order (sequential consistency, Lamport
-//! 1979), or one for each process that keeps causality (causal memory, Ahamad et al. 1995).
+//! A [`History`] lists operations with their calls and returns. [`read()`] parses one from text. [`judge()`] searches
+//! for an order that a [`Model`] allows and that respects real time (linearizability, Herlihy and Wing 1990), program
+//! order (sequential consistency, Lamport 1979) or, per process, causality (causal memory, Ahamad et al. 1995).
 //!
-//! Deliberately knows no simulator, no lab and no file: a history comes as text and leaves as a verdict with words.
+//! This crate does no I/O and depends on neither the simulator nor the labs.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod causal;

@@ -1,6 +1,6 @@
-//! What an object would do if all operations happened one after the other.
+//! Sequential specifications of the objects under test.
 //!
-//! States are numbered as they come up, so that the search compares numbers; a step from a state is worked out once.
+//! States are interned, so the search compares only numbers. Transitions are cached.
 
 mod locks;
 mod queues;
@@ -22,7 +22,7 @@ pub const KNOSSOS_DIFFERENCES: &str = "Verdicts can differ from Knossos. Here a 
     while Knossos accepts it in any state. Here only the holder may release a lock, and may acquire it again, while Knossos' \
     mutex has no owner.";
 
-/// The objects that histories are held against.
+/// The sequential object that a history is checked against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Model {
@@ -41,10 +41,9 @@ pub enum Model {
 }
 
 impl Model {
-    /// All of them.
     pub const ALL: [Model; Model::VARIANTS.len()] = *Model::VARIANTS.first_chunk().unwrap();
 
-    /// The questions that can be asked about its histories, the usual one first.
+    /// The consistency levels that apply to this model, default first.
     pub const fn consistencies(self) -> &'static [Consistency] {
         match self {
             Model::TotalQueue => &[Consistency::TotalQueue],
@@ -59,26 +58,26 @@ impl Model {
     }
 }
 
-/// About how much memory a state takes, and a step between two, in bytes: measured with a few keys or locks.
+/// Approximate sizes of a state and of a cached transition, measured with a few keys or locks.
 const STATE_BYTES: usize = 400;
 const STEP_BYTES: usize = 24;
 /// What each further key or queued value adds to a state.
 const ITEM_BYTES: usize = 80;
-/// Most steps that are remembered for one state. A long history returns to a state often, each time with other operations.
+/// Maximum number of cached transitions per state. A long history keeps revisiting states with new operations.
 const STEPS_MAX: usize = 1_024;
 
-/// What an object holds.
+/// The state of a model.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum State {
     Store(Store),
     Locks(Locks),
     Queues(Queues),
-    /// Of one key: whatever it holds, nobody has seen it, and it will be overwritten.
+    /// A single key whose value is irrelevant, because it is overwritten before any read.
     Overwritten,
 }
 
 impl State {
-    /// Whether the object would have answered a read like this.
+    /// Whether the read's result is correct in this state.
     fn answers(&self, read: &Operation) -> bool {
         match self {
             State::Store(store) => store.answers(read),
@@ -88,7 +87,7 @@ impl State {
         }
     }
 
-    /// The state after an operation; none where the object would have answered otherwise.
+    /// The state after an operation; `None` if its result is impossible in this state.
     fn after(&self, operation: &Operation) -> Option<State> {
         match self {
             State::Store(store) => store.after(operation).map(State::Store),
@@ -103,21 +102,21 @@ impl State {
     }
 }
 
-/// States by number, with the steps between them.
+/// Interned states and cached transitions.
 pub(super) struct States {
     all: Vec<State>,
-    /// The number of each state by its hash: states hold long texts, which are compared only where their hashes are equal.
+    /// State numbers by hash, to avoid comparing long values.
     numbers: BTreeMap<u64, u32>,
-    /// For each state the operations that were tried in it and may change it, in the order of their numbers, each with the state behind it.
+    /// Per state: the mutating operations tried so far, sorted by index, each with its resulting state.
     steps: Vec<Vec<(u32, Option<u32>)>>,
-    /// How many steps there are in all.
+    /// Total number of entries in `steps`.
     count: usize,
     /// Keys and queued values in all states, beyond the few that `STATE_BYTES` covers.
     items: usize,
 }
 
 impl States {
-    /// The states of a model; number 0 is the first one.
+    /// Starts with the model's initial state as number 0.
     pub(super) fn new(model: Model) -> States {
         let first = match model {
             Model::Register | Model::CasRegister | Model::Kv => State::Store(Store::default()),
@@ -129,7 +128,7 @@ impl States {
         states
     }
 
-    /// About how much memory all of this takes, in bytes.
+    /// Approximate memory use.
     pub(super) fn bytes(&self) -> usize {
         STATE_BYTES * self.all.len() + STEP_BYTES * self.count + ITEM_BYTES * self.items
     }
@@ -153,10 +152,10 @@ impl States {
         next
     }
 
-    /// The number of a state, a fresh one where it has none.
+    /// Interns a state and returns its number.
     fn number(&mut self, state: State) -> u32 {
         let fresh = self.all.len() as u32;
-        // Of two states with one hash the second gets the next hash.
+        // On a hash collision, rehash with the next seed.
         for seed in 0.. {
             let mut hasher = Xxh64::new(seed);
             state.hash(&mut hasher);
@@ -179,7 +178,7 @@ impl States {
         fresh
     }
 
-    /// Whether what a read has found may be what is there, or the same with texts behind it.
+    /// Whether zero or more appends could turn the current value into the read's result.
     pub(super) fn may_grow_into(&self, state: u32, read: &Operation) -> bool {
         match &self.all[state as usize] {
             State::Store(store) => store.may_grow_into(read),
@@ -188,23 +187,23 @@ impl States {
         }
     }
 
-    /// Whether it may make a difference to an operation what is there, or what becomes of it with texts behind it.
+    /// Whether an operation could observe the current value, possibly after appends.
     pub(super) fn may_be_seen_by(&self, state: u32, operation: &Operation) -> bool {
         match operation.call {
             Call::Write(_) => false,
-            // Behind a number nothing can be put.
+            // An append depends on the value only if it fails, as on a number.
             Call::Append(_) => self.all[state as usize].after(operation).is_none(),
             Call::Read(_) => self.may_grow_into(state, operation),
             _ => true,
         }
     }
 
-    /// The state whose value will be overwritten before anybody reads it.
+    /// The number of `State::Overwritten`.
     pub(super) fn overwritten(&mut self) -> u32 {
         self.number(State::Overwritten)
     }
 
-    /// Whether a read may have found what an operation has written, or the same with texts behind it.
+    /// Whether the read could have seen the operation's value, possibly after appends.
     pub(super) fn may_lead_to(operation: &Operation, read: &Operation) -> bool {
         store::may_lead_to(operation, read)
     }
@@ -219,13 +218,13 @@ impl States {
         }
     }
 
-    /// Whether an operation leaves a state as it is, whichever it is.
+    /// Whether an operation never changes the state.
     pub(super) fn only_reads(operation: &Operation) -> bool {
         operation.call.only_reads()
     }
 }
 
-/// Whether a model has such an operation at all.
+/// Whether the model supports this operation.
 pub(super) fn knows(model: Model, call: &Call) -> bool {
     match call {
         Call::Read(_) | Call::Write(_) | Call::Txn(_) => {

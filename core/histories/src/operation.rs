@@ -1,4 +1,4 @@
-//! Operations: who asked for what, when, and what came of it.
+//! Operations and histories.
 
 use std::fmt;
 use std::rc::Rc;
@@ -9,9 +9,8 @@ pub enum Value {
     /// Nothing was written yet, or it was deleted.
     #[default]
     Nil,
-    /// A text.
     Text(Rc<str>),
-    /// Anything else, by its source: a number, a word, a list.
+    /// Any other value, such as a number or a list, as source text.
     Plain(Rc<str>),
 }
 
@@ -28,52 +27,46 @@ impl fmt::Display for Value {
 /// How a lock is held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Mode {
-    /// With others.
     Shared,
-    /// Alone.
     Exclusive,
 }
 
-/// Who holds a lock, as a look at the whole table saw it.
+/// One entry in a snapshot of the lock table.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Held {
-    /// Which lock.
     pub resource: Rc<str>,
-    /// Who.
     pub process: Rc<str>,
-    /// How.
     pub mode: Mode,
-    /// The fencing token of the grant, where it is known.
+    /// The fencing token, if known.
     pub token: Option<u64>,
 }
 
-/// A lock whose holder a history does not always tell, because it is taken within a longer piece of work.
+/// A lock that is taken inside a `work` operation, so the history does not show when it is held.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hidden {
-    /// Who does the work.
     pub process: Rc<str>,
-    /// Which lock; any, where the work does not say.
+    /// `None` matches any lock.
     pub resource: Option<Rc<str>>,
 }
 
 impl Hidden {
-    /// Whether it is about a lock of a process.
+    /// Whether this entry covers the given process and lock.
     pub fn is_of(&self, process: &str, resource: Option<&str>) -> bool {
         *self.process == *process
             && (resource.is_none() || self.resource.is_none() || self.resource.as_deref() == resource)
     }
 }
 
-/// What was asked for, together with the answer as far as there is one.
+/// An operation's arguments, and its result if known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call {
-    /// Reads; what it found.
+    /// A read and its result.
     Read(Value),
     /// Writes a value; [`Value::Nil`] deletes.
     Write(Value),
     /// Writes the second value if it finds the first.
     Cas(Value, Value),
-    /// Puts a text behind what is there.
+    /// Appends text to the value.
     Append(Rc<str>),
     /// Reads and writes of several registers that take effect together, each with its key.
     Txn(Vec<(Rc<str>, Call)>),
@@ -81,21 +74,21 @@ pub enum Call {
     Enqueue(Value),
     /// Removes the head of a queue: [`Value::Nil`] if the queue was empty, `None` if no answer came.
     Dequeue(Option<Value>),
-    /// Gets a lock, under a fencing token where there is one.
+    /// Acquires a lock, with its fencing token if known.
     Acquire(Mode, Option<u64>),
-    /// Gives a lock back: under which token, and how often it is held still.
+    /// Releases a lock: the token, and the remaining hold count.
     Release(Option<u64>, u32),
-    /// Asks to give a lock back and hears that it holds none.
+    /// A release that failed because the process did not hold the lock.
     NotHeld,
-    /// The lock service takes a lock away, because a lease, a session or a transaction is over.
+    /// The service revokes the grant with this token, because a lease, session or transaction ended.
     Expire(Option<u64>),
-    /// Looks at all locks, but for those named last, of which the history does not tell all.
+    /// Reads the whole lock table. The hidden locks are not compared.
     Table(Vec<Held>, Vec<Hidden>),
-    /// Adds one to a counter, which is this afterwards, where that is known.
+    /// Increments a counter. Holds the new value, if known.
     Increment(Option<u64>),
     /// Reads a counter.
     Counter(u64),
-    /// From now on a counter may be anything: what was done with it before is not told.
+    /// Marks a counter's value as unknown, because operations on it were left out.
     Lost,
 }
 
@@ -109,31 +102,28 @@ impl Call {
     }
 }
 
-/// An instant of a history.
+/// The position of a call or return in a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// Its place in the order of all calls and returns.
+    /// Index in the sequence of all calls and returns.
     pub place: usize,
     /// The line of the text, counted from 1.
     pub line: usize,
-    /// When, in microseconds, where the text says so.
+    /// The timestamp, if the input has one.
     pub at_us: Option<u64>,
 }
 
-/// An operation. One that did not happen is none.
+/// An operation that took effect or may have. Failed operations are not represented.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Who asked.
     pub process: Rc<str>,
-    /// About which key or lock; none where there is only one object.
+    /// The key or lock; `None` if there is only one object.
     pub key: Option<Rc<str>>,
-    /// What, and the answer.
     pub call: Call,
-    /// When it was asked for.
     pub invoked: Mark,
-    /// When the answer came. Where none came, the operation may have happened at any time since, or not at all.
+    /// If `None`, the operation may have taken effect at any time after its call, or never.
     pub returned: Option<Mark>,
-    /// Which write a read has seen, or which one this write is, where the text says so.
+    /// The id of this write, or of the write that this read saw, if the input has one.
     pub write: Option<Rc<str>>,
 }
 
@@ -179,26 +169,25 @@ impl fmt::Display for Operation {
     }
 }
 
-/// Something that was done to the system under test, for a while.
+/// A fault injected into the system under test.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// What, in a few words.
+    /// A short description.
     pub words: String,
-    /// Since which place in the order of all calls and returns.
+    /// Its start, as a [`Mark::place`].
     pub from: usize,
-    /// Until which; none where it never ended.
+    /// `None` if it never ended.
     pub to: Option<usize>,
 }
 
 /// Operations in the order of their calls.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
-    /// All that happened, or may have.
     pub operations: Vec<Operation>,
-    /// Faults meanwhile, as far as the text tells of them.
     pub faults: Vec<Fault>,
-    /// What the text has beyond that: one sentence each.
+    /// Warnings about input that was left out, one sentence each.
     pub notes: Vec<String>,
-    /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated run can stop at any time.
+    /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated run can stop at any
+    /// time.
     pub undrained: bool,
 }

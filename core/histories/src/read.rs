@@ -1,11 +1,11 @@
-//! Histories from texts. The form is known by its content:
+//! Parses histories, detecting the format from the content:
 //!
-//! - EDN as Jepsen writes it: a map for each call and return, one behind the other or in a vector (`{:process 0, :type :invoke,
-//!   :f :write, :value 3}`); with `:key` it is the form in which porcupine has its key-value histories.
-//! - Jepsen's `history.txt` and its logs: `0 :invoke :write 3`, perhaps after a logger's prefix.
-//! - JSON as `lightcone run --history` writes it, or with the keys of the EDN form: lines, pretty-printed objects or an array.
+//! - Jepsen's EDN: one map per call or return, optionally in a vector, such as `{:process 0, :type :invoke, :f :write,
+//!   :value 3}`. Porcupine's key-value histories add `:key`.
+//! - Jepsen's `history.txt` and its logs: `0 :invoke :write 3`, optionally after a logger's prefix.
+//! - JSON from `lightcone run --history`, or with the EDN keys: lines, pretty-printed objects or an array.
 //!
-//! A return that says `:fail` means that the operation did not happen, `:info` and no return that nobody knows.
+//! `:fail` means that the operation did not happen. With `:info` or no return, its outcome is unknown.
 
 mod datum;
 mod edn;
@@ -19,18 +19,17 @@ use super::operation::History;
 use lightcone_base::text::{head, plain_lines, without_colours};
 use std::fmt;
 
-/// What is wrong with a text, and in which line, counted from 1.
+/// A one-sentence error in a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LineError {
-    /// The line; 0 where it is the whole text.
+    /// Counted from 1; 0 for an error about the whole text.
     pub line: usize,
-    /// One sentence.
     pub what: String,
 }
 
 impl LineError {
     pub(super) fn new(line: usize, what: impl Into<String>) -> LineError {
-        // Names out of the text may hold anything, and a sentence stands on one line.
+        // Keep the message on one line, even if quoted names contain control characters.
         let what = what.into().chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
         LineError { line, what }
     }
@@ -47,7 +46,7 @@ impl std::error::Error for LineError {}
 /// Reads a history for a model.
 ///
 /// # Errors
-/// One sentence with the line, where the text is in none of the forms, is cut off, or has an operation that the model lacks.
+/// If the text is malformed, is in an unknown format, or has an operation that the model lacks.
 pub fn read(text: &str, model: Model) -> Result<History, LineError> {
     let text = plain_lines(text);
     let text = &*without_colours(&text).map_or(text, Into::into);
@@ -95,10 +94,10 @@ pub fn is_history(text: &str) -> bool {
     }
 }
 
-/// Reads a history of whatever model has most of its operations.
+/// Reads a history with the model that leaves out the fewest kinds of operations.
 ///
 /// # Errors
-/// As [`read()`], for the model that comes furthest.
+/// If all models fail, the error of the one that got furthest.
 pub fn guess(text: &str) -> Result<(Model, History), LineError> {
     let mut best: Option<(Model, History)> = None;
     let mut wrong: Option<LineError> = None;
@@ -118,7 +117,7 @@ pub fn guess(text: &str) -> Result<(Model, History), LineError> {
         }
     }
     match (best, wrong) {
-        // Registers with names are keys.
+        // Named registers form a key-value store.
         (Some((Model::Register, history)), _) if history.operations.iter().any(|o| o.key.is_some()) => {
             Ok((Model::Kv, history))
         }

@@ -1,9 +1,9 @@
-//! A judgement in words, a line for each thing to say.
+//! Formats judgements as text.
 
 use super::operation::{Call, History, Mark, Operation};
 use super::verdict::{Consistency, Judgement, Verdict};
 
-/// The verdict on the first line; then, where there is no order, the longest prefix that has one, and what breaks it.
+/// The verdict on the first line. A failure adds the longest valid prefix and the operation that cannot follow it.
 pub fn report(history: &History, judgement: &Judgement) -> String {
     let is = judgement.consistency.verdict();
     match judgement.verdict {
@@ -16,13 +16,13 @@ pub fn report(history: &History, judgement: &Judgement) -> String {
     }
 }
 
-/// An operation as a chart has it: short, and without who asked.
+/// A short label for charts, without the process.
 pub fn named(operation: &Operation) -> String {
     let text = operation.to_string();
     if operation.key.is_some() { text.replacen(" of ", " ", 1) } else { text.trim().to_string() }
 }
 
-/// What a judgement comes to, in one or two sentences for somebody who sees the operations.
+/// A summary of one or two sentences, to show beside the chart of the operations.
 pub fn sentence(history: &History, judgement: &Judgement) -> String {
     let by = |operation: &Operation| format!("“{}” by {}", named(operation), operation.process);
     match (judgement.verdict, judgement.consistency) {
@@ -100,7 +100,7 @@ fn broken(history: &History, judgement: &Judgement) -> String {
     out
 }
 
-/// What, by whom, and when.
+/// Describes an operation with its process, call and return.
 pub fn in_words(operation: &Operation) -> String {
     let when = match operation.returned {
         Some(returned) if returned.line == operation.invoked.line => at(operation.invoked, ""),

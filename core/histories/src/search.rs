@@ -1,13 +1,13 @@
-//! The search for an order: Wing and Gong (1993), with the memory of Lowe (2017): a set of operations that were placed, and the
-//! state after them, need to be looked at only once.
+//! The backtracking search of Wing and Gong (1993), with the memoisation of Lowe (2017): each combination of placed
+//! operations and resulting state is explored only once.
 //!
-//! Calls and returns stand in lists, in order; an operation that is placed is taken out of its list. What may come next is
-//! whatever was called before the first return that is left, since who has returned comes before who is called afterwards.
-//! With one list for all, this is real time; with a list for each process, it is the order of each process alone.
+//! Calls and returns are kept in linked lists, and placing an operation unlinks it. Any call before a list's first
+//! remaining return may come next. A single list enforces real-time order; one list per process enforces program order.
 //!
-//! Three things spare most of the work and lose nothing. A read that fits is placed at once: it changes nothing, so whatever could
-//! come before it can as well come after it. An operation that never returned is left out where it would change nothing. And where
-//! the next read can no longer find what it has found, nothing further is tried (see `aim`).
+//! Three optimisations save most of the work without affecting the result:
+//! - A read that matches the state is placed at once, since it changes nothing.
+//! - An operation that never returned is skipped where it would change nothing.
+//! - A state that cannot lead to the next read's result is pruned (see `aim`).
 
 mod aim;
 mod cache;
@@ -21,91 +21,90 @@ use super::verdict::Limits;
 use aim::Aim;
 use visited::Visited;
 
-/// No node of a list.
+/// Marks the end of a list.
 const END: u32 = u32::MAX;
-/// Most states that are kept to say why an operation cannot be placed.
+/// Maximum number of states reported to explain why an operation cannot be placed.
 const WHY_MAX: usize = 6;
 /// A set of placed operations up to this many words is stored whole, which is quicker than finding its frontier.
 const SHORT_SET_WORDS: usize = 16;
 
-/// What a search has found.
+/// The result of a search.
 pub(super) enum Found {
     /// An order of all operations that have returned, and of some of the others.
     Order(Vec<usize>),
-    /// There is none.
+    /// No valid order exists.
     None(Stuck),
-    /// More states than allowed.
+    /// The state or memory limit was reached.
     TooMany,
 }
 
-/// How far one comes; empty where that took more states than allowed.
+/// The longest valid prefix. Empty if finding it exceeded the limits.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stuck {
-    /// The operations that can be placed, in such an order.
+    /// The prefix's operations, in a valid order.
     pub(super) order: Vec<usize>,
-    /// The operations of which none can follow.
+    /// The operations that are due next but cannot be placed.
     pub(super) breaks: Vec<usize>,
-    /// What the first of them would have found instead, at each place where it could stand, in words.
+    /// Descriptions of the results that the first of `breaks` could have had.
     pub(super) states: Vec<String>,
 }
 
-/// How operations are ordered beforehand.
+/// The order that the search must respect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
-    /// All, by real time.
     RealTime,
-    /// Those of each process.
+    /// Program order within each process.
     Process,
 }
 
-/// Something that was placed.
+/// An entry of the backtracking stack.
 struct Placed {
     operation: usize,
     /// The state before.
     before: u32,
-    /// The list in which it stood.
+    /// The list that it was taken from.
     group: usize,
-    /// It was placed because that cannot be wrong, so nothing else is tried instead.
+    /// True for an eagerly placed read, which needs no alternatives on backtracking.
     forced: bool,
 }
 
-/// A search that can stand still.
+/// A resumable search.
 pub(super) struct Search {
     operations: Vec<Operation>,
     states: States,
-    /// Node 2n is the call of operation n, 2n + 1 its return; behind them the head of each list.
+    /// Node 2n is the call of operation n, and 2n + 1 its return. The list heads follow after those.
     next: Vec<u32>,
     previous: Vec<u32>,
     groups: usize,
     bits: Vec<u64>,
-    /// A number for the set of what was placed; changes by one word with each operation.
+    /// Incremental XOR hash of the set of placed operations.
     mix: u64,
     visited: Visited,
     /// A reused buffer for [`Search::find_frontier`].
     frontier: Vec<u64>,
     aim: Aim,
     placed: Vec<Placed>,
-    /// Operations that have returned and are not placed.
+    /// Number of completed operations not yet placed.
     left: usize,
     by_time: bool,
-    /// There is no order: what is looked for is how far one comes.
+    /// True once no order can exist, and the search only looks for the longest valid prefix.
     refuted: bool,
     best: Option<(usize, Stuck, Vec<u32>)>,
     /// The length of the prefix that `placed` shares with the order in `best`.
     shared: usize,
-    /// Where it goes on: the state, the list, and the node in it.
+    /// Where to resume: state, list and node.
     at: (u32, usize, u32),
 }
 
-/// How far a stretch of the search has come.
+/// Why a time slice of the search ended.
 enum Reached {
-    /// An order, in `placed`.
+    /// `placed` holds a valid order.
     Order,
-    /// All was tried.
+    /// The search is exhausted.
     End,
-    /// The limit.
+    /// The state or memory limit was reached.
     Limit,
-    /// Only the end of the stretch.
+    /// The slice's steps are used up.
     Further,
 }
 
@@ -118,7 +117,7 @@ fn mixed(n: u64) -> u64 {
 }
 
 impl Search {
-    /// Begins to look for an order in which a model allows all operations.
+    /// Starts a search for an order of `operations` that the model allows.
     pub(super) fn new(model: Model, operations: Vec<Operation>, order: Order) -> Search {
         let n = operations.len();
         let mut names: Vec<&str> = operations.iter().map(|o| &*o.process).collect();
@@ -130,7 +129,7 @@ impl Search {
         for (i, operation) in operations.iter().enumerate() {
             let called = operation.invoked.place;
             nodes.push((called, 2 * i as u32));
-            // A process's own order is that in which it asks, even if it does not wait for the answers.
+            // Program order is the order of calls, even if a process does not wait for replies.
             let ended = operation.returned.map(|mark| if by_time { mark.place } else { called });
             nodes.extend(ended.map(|place| (place, 2 * i as u32 + 1)));
         }
@@ -168,17 +167,17 @@ impl Search {
         search
     }
 
-    /// From the beginning, where nothing is placed.
+    /// Starts from the initial state. No operation may be placed yet.
     fn start(&mut self) {
         self.place_reads(0);
         self.at = (0, 0, self.head(0));
     }
 
-    /// Goes on for so many steps; none where that was not enough.
+    /// Runs up to `steps` steps. Returns `None` if the search is not finished.
     pub(super) fn go_on(&mut self, limits: Limits, steps: usize) -> Option<Found> {
         match self.run(limits, steps) {
             Reached::Order => Some(Found::Order(self.placed.iter().map(|p| p.operation).collect())),
-            // How far one comes is not known yet where the search gave up before it came there.
+            // Pruning may have hidden the longest prefix, so search again to find it.
             Reached::End if self.aim.is_to_be_told(self.best.as_ref().map_or(0, |(far, ..)| *far)) => {
                 (self.visited, self.best, self.refuted) = (Visited::new(self.operations.len()), None, true);
                 self.start();
@@ -196,7 +195,7 @@ impl Search {
         self.visited.len()
     }
 
-    /// About how much memory it takes.
+    /// Approximate memory use.
     pub(super) fn bytes(&self) -> usize {
         self.visited.bytes() + self.states.bytes()
     }
@@ -209,7 +208,6 @@ impl Search {
         self.next[2 * self.operations.len() + group]
     }
 
-    /// Whether a node is a call, which may come next; a return may not be passed.
     fn is_call(node: u32) -> bool {
         node != END && node.is_multiple_of(2)
     }
@@ -276,7 +274,7 @@ impl Search {
                 if self.refuted && self.is_told() {
                     return Reached::End;
                 }
-                // Back to the last choice.
+                // Backtrack to the last choice.
                 let choice = loop {
                     let Some(placed) = self.take_back() else { return Reached::End };
                     if !placed.forced {
@@ -308,7 +306,7 @@ impl Search {
         Reached::Order
     }
 
-    /// The state after a call, if it fits and leads to something new.
+    /// The state after operation `n`, if it is valid here and the configuration is new.
     fn try_call(&mut self, state: u32, n: usize) -> Option<u32> {
         let operation = &self.operations[n];
         let next = self.states.step(state, n, operation)?;
@@ -334,8 +332,9 @@ impl Search {
         self.visited.insert(self.placed.len(), hash, if is_short { &self.bits } else { &self.frontier }, state)
     }
 
-    /// Collects the words of `bits`, with their indices, that hold the operations that may follow `chosen`. They identify the whole
-    /// set: any other operation is placed exactly if it was called before the first of these returns.
+    /// Collects the words of `bits`, with their indices, that hold the operations that may follow `chosen`. They
+    /// identify the whole set: any other operation is placed exactly if it was called before the first of these
+    /// returns.
     fn find_frontier(&mut self, chosen: usize) {
         self.frontier.clear();
         let mut last = None;
@@ -351,9 +350,9 @@ impl Search {
         }
     }
 
-    /// The state that a search goes on with in place of another one; none where it leads nowhere. Where the next read that returns found
-    /// something else, which what is there does not become, somebody has to write that before. If nobody can, the state is of no use; and if
-    /// no other read can have seen what is there, it does not matter what it is.
+    /// Looks ahead to the next read. If appends cannot turn `state` into its result, a write must come first. Returns
+    /// `None` if there is no such write. Returns the shared "overwritten" state if there is one and no operation can
+    /// observe the current value.
     fn outlook(&mut self, state: u32, chosen: usize) -> Option<u32> {
         let bits = &self.bits;
         let is_placed = |operation: usize| bits[operation / 64] >> (operation % 64) & 1 == 1;
@@ -393,7 +392,7 @@ impl Search {
                 if fits {
                     self.flip(n);
                     self.place(n, state, group, true);
-                    // A return that is gone may let more calls come next.
+                    // Removing its return may enable more calls.
                     node = self.head(group);
                 } else {
                     node = self.next[node as usize];
@@ -402,7 +401,7 @@ impl Search {
         }
     }
 
-    /// Takes down how far one has come, where nothing can follow.
+    /// At a dead end, updates the longest prefix found so far.
     fn note(&mut self, state: u32) {
         let reached = if self.by_time {
             let Some(first) = self.first_return(0) else { return };
@@ -428,7 +427,7 @@ impl Search {
         }
     }
 
-    /// Whether one came as far as one can, and as many states were found there as are told.
+    /// Whether the longest possible prefix has been found, with `WHY_MAX` states to report.
     fn is_told(&self) -> bool {
         let furthest = self.aim.furthest();
         self.best.as_ref().is_some_and(|(far, _, states)| Some(*far) == furthest && states.len() == WHY_MAX)

@@ -1,19 +1,20 @@
-//! What is asked of a history, and what comes out.
+//! Consistency levels, search limits and verdicts.
 
 use std::rc::Rc;
 
-/// What kind of order is looked for.
+/// The consistency level to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Consistency {
-    /// One order of all operations that keeps real time (Herlihy and Wing 1990).
+    /// A total order that respects real time (Herlihy and Wing 1990).
     Linearizable,
-    /// One order of all operations that keeps the order of each process (Lamport 1979).
+    /// A total order that respects program order (Lamport 1979).
     Sequential,
-    /// For each process an order of all writes and its own reads that keeps causality (causal memory: Ahamad, Neiger, Burns,
-    /// Kohli and Hutto 1995). Causality is the order of each process together with which write each read has seen.
+    /// For each process, an order of all writes and its own reads that respects program order and reads-from (causal
+    /// memory: Ahamad, Neiger, Burns, Kohli and Hutto 1995).
     Causal,
-    /// No order at all: a queue loses nothing and delivers nothing unexpected. The model `total-queue` always checks this.
+    /// No order at all: a queue loses nothing and delivers nothing unexpected. The model `total-queue` always checks
+    /// this.
     TotalQueue,
 }
 
@@ -26,7 +27,7 @@ impl Consistency {
         self.into_str()
     }
 
-    /// What it asks for, in a sentence for somebody who has never heard of it.
+    /// A one-sentence definition for beginners.
     pub const fn means(self) -> &'static str {
         match self {
             Consistency::Linearizable => {
@@ -46,7 +47,7 @@ impl Consistency {
         }
     }
 
-    /// What a history is that keeps to it.
+    /// The adjective for a history that passes.
     pub const fn verdict(self) -> &'static str {
         match self {
             Consistency::Linearizable => "linearizable",
@@ -57,17 +58,17 @@ impl Consistency {
     }
 }
 
-/// So many states are kept when nobody says; a history of 1,000 operations then takes about 700 MB at most.
+/// Default state limit. A history of 1,000 operations then needs at most about 700 MB.
 pub const STATES_DEFAULT: usize = 5_000_000;
-/// So much memory a search takes at most when nobody says, in bytes.
+/// Default memory limit.
 const BYTES_DEFAULT: usize = 2 << 30;
 
-/// Where a search gives up.
+/// Resource limits of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Most states that are kept, of each part of a history.
+    /// Maximum number of stored states, per part of the history.
     pub states: usize,
-    /// About how much memory they may take, in bytes.
+    /// Approximate memory limit.
     pub bytes: usize,
 }
 
@@ -77,36 +78,32 @@ impl Default for Limits {
     }
 }
 
-/// What came out.
+/// Whether a history is consistent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// There is such an order.
     Yes,
-    /// There is none.
     No,
-    /// The limit was reached before one was found, or none.
+    /// The search reached a limit before it could decide.
     Unknown,
 }
 
-/// A verdict with what shows it. Operations are named by their numbers in the history.
+/// The verdict on one part of a history, with evidence. Operations are indices into the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judgement {
-    /// The verdict on the whole history.
     pub verdict: Verdict,
-    /// Which order was looked for.
     pub consistency: Consistency,
-    /// The part that breaks it, or about which nothing is known, where the history has several: its key or lock.
+    /// The part's key or lock, if the history was split.
     pub part: Option<Rc<str>>,
-    /// The process that cannot have seen an order, for causal consistency.
+    /// For causal consistency: the process that saw a contradiction.
     pub process: Option<Rc<str>>,
-    /// Operations of that part.
+    /// The part's operations.
     pub operations: Vec<usize>,
-    /// All of them in an order that is possible, or as many as can be placed: the longest prefix.
+    /// A valid order of the operations, or the longest valid prefix.
     pub order: Vec<usize>,
-    /// The operation that cannot be placed; in a sequential order, the next one of each process that is not finished.
+    /// The operation that cannot be placed. For sequential consistency, the next one of each unfinished process.
     pub breaks: Vec<usize>,
-    /// What the first of these would have found, wherever it could stand.
+    /// The results that the first of `breaks` could have had.
     pub instead: Vec<String>,
-    /// The operations that leave it no place, where that can be said: the last change before it, or what it should have seen.
+    /// The conflicting operations, if known: the last change before it, or the write that it should have seen.
     pub against: Vec<usize>,
 }

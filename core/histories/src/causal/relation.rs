@@ -1,14 +1,13 @@
-//! What must come before what: a relation that is kept transitive.
+//! A precedence relation that maintains its transitive closure.
 
 /// A transitive relation over 0 to n − 1, a bit for each pair.
 #[derive(Clone)]
 pub(super) struct Relation {
-    /// For each, all that must come before it.
+    /// A bit set of predecessors for each element.
     before: Vec<Vec<u64>>,
 }
 
 impl Relation {
-    /// Nothing must come before anything.
     pub(super) fn new(n: usize) -> Relation {
         let width = n.div_ceil(64);
         Relation { before: vec![vec![0; width]; n] }
@@ -19,7 +18,7 @@ impl Relation {
         self.before[b][a / 64] & (1 << (a % 64)) != 0
     }
 
-    /// Lets `a` come before `b`, with all that follows.
+    /// Adds `a` before `b`, and all pairs that follow by transitivity.
     pub(super) fn add(&mut self, a: usize, b: usize) {
         if self.has(a, b) {
             return;
@@ -33,7 +32,7 @@ impl Relation {
         }
     }
 
-    /// All that must come before one.
+    /// All predecessors of `n`.
     pub(super) fn all_before(&self, n: usize) -> Vec<usize> {
         let bits = |(word, bits): (usize, &u64)| {
             let bits = *bits;

@@ -1,11 +1,10 @@
-//! Locks, exclusive or shared, that may be held more than once, with fencing tokens that rise with each grant; and a counter
-//! that is guarded by one.
+//! Reentrant exclusive and shared locks with increasing fencing tokens, and counters guarded by them.
 
 use crate::operation::{Call, Held, Hidden, Mode, Operation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// A grant that holds. The token is none where the answer with it never came.
+/// An active grant. `token` is `None` if the reply never arrived.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Holder {
     process: Rc<str>,
@@ -16,14 +15,14 @@ struct Holder {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 struct Lock {
     holders: Vec<Holder>,
-    /// The highest token that was given.
+    /// The highest token issued.
     highest: u64,
-    /// Grants that the service ended: to give them back is still answered as if they had been there.
+    /// Tokens of expired grants. Releasing them still succeeds.
     ended: BTreeSet<u64>,
 }
 
 impl Lock {
-    /// The grant of a process under a token, or under one that was never told.
+    /// The index of a process's grant with this token. Failing that, an unknown token matches any.
     fn place(&self, process: &str, token: Option<u64>) -> Option<usize> {
         let own = |h: &&Holder| *h.process == *process;
         let exact = |h: &Holder| *h.process == *process && h.token == token;
@@ -39,7 +38,7 @@ impl Lock {
         if again.is_some() {
             return Some(());
         }
-        // An upgrade takes the place of the grant that it extends.
+        // An upgrade replaces the process's shared grant.
         let upgrades = |h: &Holder| h.process == *process && h.mode == Mode::Shared && mode == Mode::Exclusive;
         let fits = |h: &Holder| h.mode == Mode::Shared && mode == Mode::Shared || upgrades(h) || told_late(h, process);
         if !self.holders.iter().all(fits) || token.is_some_and(|token| token <= self.highest) {
@@ -52,14 +51,14 @@ impl Lock {
         Some(())
     }
 
-    /// Takes a grant away; false where there is none.
+    /// Removes a grant. Returns false if there is none.
     fn release(&mut self, process: &str, token: Option<u64>) -> bool {
         let place = self.place(process, token);
         place.map(|at| self.holders.remove(at)).is_some()
     }
 }
 
-/// Whether a grant may be the same as a later one of its process whose token was told.
+/// Whether `held` is a grant to `process` with an unknown token, which a later reply may reveal.
 fn told_late(held: &Holder, process: &Rc<str>) -> bool {
     held.process == *process && held.token.is_none()
 }
@@ -68,7 +67,7 @@ fn told_late(held: &Holder, process: &Rc<str>) -> bool {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 pub(super) struct Locks {
     locks: BTreeMap<Option<Rc<str>>, Lock>,
-    /// What a counter was when it was last seen: at first it may be anything.
+    /// The last known value of each counter. An absent counter may have any value.
     counters: BTreeMap<Option<Rc<str>>, u64>,
 }
 
@@ -79,7 +78,7 @@ impl Locks {
         let mut lock = next.locks.remove(key).unwrap_or_default();
         match &operation.call {
             Call::Acquire(mode, token) => lock.acquire(process, *mode, *token)?,
-            // Held still: one acquisition less is none for the others.
+            // A nested release: the process still holds the lock.
             Call::Release(token, left) if *left > 0 => lock.place(process, *token).map(|_| ())?,
             Call::Release(token, _) => {
                 let ended = token.is_some_and(|token| lock.ended.contains(&token));
@@ -109,7 +108,7 @@ impl Locks {
         Some(next)
     }
 
-    /// Whether a look at the table would have seen this.
+    /// Whether `held` matches the lock table, ignoring `hidden` locks.
     fn shows(&self, held: &[Held], hidden: &[Hidden]) -> bool {
         let known = |process: &str, resource: Option<&str>| !hidden.iter().any(|h| h.is_of(process, resource));
         let mut left: Vec<&Held> = held.iter().filter(|h| known(&h.process, Some(&h.resource))).collect();
@@ -149,7 +148,7 @@ impl Locks {
     }
 }
 
-/// Who holds a lock; none where nobody does.
+/// Describes a lock's holders; `None` if it is free.
 fn lock_words(name: Option<&str>, lock: &Lock) -> Option<String> {
     let holders: Vec<String> = lock
         .holders

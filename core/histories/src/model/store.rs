@@ -3,7 +3,7 @@
 use crate::operation::{Call, Operation, Value};
 use std::rc::Rc;
 
-/// What each key holds, in the order of the keys; a key that is not there holds nil.
+/// Values sorted by key. Absent keys hold nil.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 pub(super) struct Store(Vec<(Option<Rc<str>>, Value)>);
 
@@ -68,12 +68,12 @@ impl Store {
     }
 }
 
-/// Whether a read of a value may have given this one: some services answer a missing key with an empty text.
+/// Whether reading `held` can return `seen`. Some services return an empty string for a missing key.
 fn agrees(held: &Value, seen: &Value) -> bool {
     held == seen || *held == Value::Nil && matches!(seen, Value::Text(text) if text.is_empty())
 }
 
-/// Whether a value is another one, or becomes it when texts are put behind it.
+/// Whether zero or more appends can turn `held` into `seen`.
 fn grows_into(held: &Value, seen: &Value) -> bool {
     match (held, seen) {
         (Value::Nil, Value::Text(_)) => true,

@@ -1,8 +1,8 @@
 //! Linearizability of a FIFO queue in O(n log n), provided that no value is enqueued twice.
 //!
-//! A search would guess the order of concurrent enqueues and learn of a wrong guess only when they reach the head. This sweep
-//! over the calls and returns never guesses: a dequeue takes effect as soon as no remaining value must precede its own, and
-//! the order of the dequeues then determines the order of the enqueues.
+//! A search would guess the order of concurrent enqueues and learn of a wrong guess only when they reach the head. This
+//! sweep over the calls and returns never guesses: a dequeue takes effect as soon as no remaining value must precede
+//! its own, and the order of the dequeues then determines the order of the enqueues.
 
 use crate::operation::{Call, Operation, Value};
 use crate::search::{Found, Stuck};

@@ -4,8 +4,8 @@ use crate::operation::{Call, Operation, Value};
 use crate::search::{Found, Stuck};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Finds the lost enqueues and unexpected dequeues of one queue. If the history is `undrained`, a value counts as lost only if
-/// the last dequeue came after it and found the queue empty.
+/// Finds the lost enqueues and unexpected dequeues of one queue. If the history is `undrained`, a value counts as lost
+/// only if the last dequeue came after it and found the queue empty.
 pub(crate) fn check(operations: &[&Operation], undrained: bool) -> Found {
     let mut attempted = BTreeSet::new();
     let mut dequeued: BTreeMap<&Value, usize> = BTreeMap::new();

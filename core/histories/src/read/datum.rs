@@ -1,26 +1,25 @@
-//! A piece of data, whichever notation it came in.
+//! A common value type for EDN and JSON.
 
 use crate::operation::Value;
 use lightcone_base::json::{Doc, InputError};
 
-/// Deepest nesting that is read: what reads and frees deeper data takes the stack for it.
+/// Maximum nesting depth, since parsing and dropping are recursive.
 pub(super) const DEPTH_MAX: usize = 64;
 
-/// Data of EDN or JSON, as far as histories need it.
+/// The subset of EDN and JSON that histories need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Datum {
     Nil,
     /// A keyword or a symbol, without its colon.
     Word(String),
     Text(String),
-    /// A number, or anything else that is only compared, by its source.
+    /// A number or other opaque value, as source text.
     Plain(String),
     List(Vec<Datum>),
     Map(Vec<(String, Datum)>),
 }
 
 impl Datum {
-    /// A JSON value.
     pub(super) fn of_json(doc: &Doc<'_>) -> Result<Datum, InputError> {
         // Checks the depth, too.
         let payload = doc.payload()?;
@@ -53,7 +52,7 @@ impl Datum {
         }
     }
 
-    /// The words of a keyword or a text.
+    /// The text of a keyword or string.
     pub(super) fn word(&self) -> Option<&str> {
         match self {
             Datum::Word(word) | Datum::Text(word) => Some(word),
@@ -61,7 +60,6 @@ impl Datum {
         }
     }
 
-    /// A whole number.
     pub(super) fn number(&self) -> Option<u64> {
         match self {
             Datum::Plain(source) => source.parse().ok(),
@@ -69,7 +67,6 @@ impl Datum {
         }
     }
 
-    /// Its items, where it is a list.
     pub(super) fn items(&self) -> Option<&[Datum]> {
         match self {
             Datum::List(items) => Some(items),
@@ -95,7 +92,7 @@ impl Datum {
         }
     }
 
-    /// How it is written, in one way for both notations.
+    /// A canonical text form, the same for EDN and JSON.
     pub(super) fn source(&self) -> String {
         match self {
             Datum::Nil => "nil".into(),

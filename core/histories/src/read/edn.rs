@@ -1,4 +1,4 @@
-//! EDN: maps, one behind the other or in a vector.
+//! Histories in EDN: a sequence or vector of maps.
 
 mod prepare;
 
@@ -49,7 +49,7 @@ impl<'a> Reader<'a> {
         self.at += bytes;
     }
 
-    /// Goes over white space, commas and comments.
+    /// Skips white space, commas and comments.
     fn skip(&mut self) {
         loop {
             let rest = self.rest();
@@ -128,7 +128,7 @@ fn datum(value: &Edn<'_>) -> Datum {
             Datum::Map(pairs.iter().map(|(key, value)| (name(key), datum(value))).collect())
         }
         Edn::Tagged(tag, inner) if *tag == NUMBER_TAG => Datum::Plain(datum(inner).name().unwrap_or_default()),
-        // A record, such as an operation of Jepsen's own type, is its map.
+        // Treat a tagged record, such as Jepsen's `Op`, as a plain map.
         Edn::Tagged(_, inner) => datum(inner),
         other => Datum::Plain(other.to_string()),
     }

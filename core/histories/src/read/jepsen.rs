@@ -1,4 +1,4 @@
-//! Calls and returns by process, as Jepsen has them, put together to operations.
+//! Pairs Jepsen's calls and returns into operations.
 
 use super::LineError;
 use super::datum::{Datum, shortened};
@@ -7,7 +7,6 @@ use crate::operation::{Call, Fault, History, Mark, Mode, Operation, Value};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// What sort of line it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     Invoke,
@@ -29,12 +28,12 @@ pub(super) struct Event {
     mode: Option<Box<str>>,
     token: Option<u64>,
     value: Datum,
-    /// Whether it is no client's, but what the nemesis does to the system.
+    /// True for fault injection, false for a client's operation.
     nemesis: bool,
 }
 
 impl Event {
-    /// The event of a map.
+    /// Parses an event from its map.
     pub(super) fn of(datum: &Datum, line: usize) -> Result<Event, LineError> {
         let wrong = |what: String| Err(LineError::new(line, what));
         let Some(process) = datum.get("process") else { return wrong("the key :process is missing".into()) };
@@ -79,7 +78,7 @@ impl Event {
         Err(LineError::new(self.line, what))
     }
 
-    /// Takes the key out of the value, where each value is a pair of a key and a value.
+    /// Splits a `[key value]` pair into `key` and `value`.
     fn unpair(&mut self) {
         if let Datum::List(items) = &mut self.value
             && items.len() == 2
@@ -90,7 +89,7 @@ impl Event {
         }
     }
 
-    /// What is asked for, or with a return what came of it.
+    /// Parses the operation, including its result if this is a return.
     fn call(&self, model: Model) -> Result<Call, LineError> {
         let call = match self.f.as_str() {
             "read" | "r" | "get" => Call::Read(self.value.value()),
@@ -182,7 +181,7 @@ pub(super) fn assemble(
     model: Model,
 ) -> Result<History, LineError> {
     let mut events = events.fuse();
-    // Values hold keys only if those of all calls do.
+    // Treat values as `[key value]` pairs only if every call has one.
     let (mut ahead, mut is_keyed) = (Vec::new(), true);
     while is_keyed && let Some(event) = events.next().transpose()? {
         is_keyed = !event.is_call() || event.is_keyed();
@@ -273,9 +272,9 @@ impl Assembly {
     }
 }
 
-/// What the nemesis did, from its beginning to its end. Jepsen writes each of its steps twice: before it and behind it.
+/// Pairs the nemesis's start and stop events into faults. Jepsen logs each step twice, before and after it.
 fn faults(steps: &[(usize, Event)]) -> Vec<Fault> {
-    // Whoever kills processes starts them again; elsewhere a start begins the fault.
+    // If the nemesis kills processes, `start` restarts them. Otherwise it starts a fault.
     let kills = steps.iter().any(|(_, event)| event.f == "kill");
     let mut faults: Vec<Fault> = Vec::new();
     for &(place, ref event) in steps {
@@ -302,7 +301,7 @@ fn faults(steps: &[(usize, Event)]) -> Vec<Fault> {
     faults
 }
 
-/// Notes the answer.
+/// Records an operation's return and result.
 fn finish(slot: &mut Option<Operation>, event: &Event, mark: Mark, model: Model) -> Result<(), LineError> {
     let Some(operation) = slot else { return Ok(()) };
     operation.returned = Some(mark);
@@ -311,7 +310,7 @@ fn finish(slot: &mut Option<Operation>, event: &Event, mark: Mark, model: Model)
         Call::Read(_) | Call::Txn(_) | Call::Dequeue(_) | Call::Acquire(..) | Call::Release(..) => {
             let answer = event.call(model)?;
             operation.call = match (&operation.call, answer) {
-                // The answer may leave out how it was asked for, or which token was given back.
+                // The return may omit the lock mode or the released token.
                 (Call::Acquire(mode, _), Call::Acquire(_, token)) => Call::Acquire(*mode, token),
                 (Call::Release(asked, _), Call::Release(token, left)) => Call::Release(token.or(*asked), left),
                 (_, answer) => answer,

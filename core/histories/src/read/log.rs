@@ -1,4 +1,5 @@
-//! Operations in columns, such as `0 :invoke :cas [3 0]`: alone in Jepsen's `history.txt`, and after a prefix in its logs.
+//! Operations in columns, such as `0 :invoke :cas [3 0]`: alone in Jepsen's `history.txt`, and after a prefix in its
+//! logs.
 
 use super::LineError;
 use super::datum::Datum;
@@ -35,7 +36,8 @@ fn operation(line: &str) -> Option<&str> {
         let kind = word(after).0;
         let (is_keyword, is_type) = (kind.starts_with(':'), TYPES.contains(&kind.trim_start_matches(':')));
         let is_process = process == ":nemesis" || process.bytes().all(|b| b.is_ascii_digit());
-        // Where an operation is expected, two of the three signs suffice, so that a damaged line is reported and not skipped.
+        // Where an operation is expected, two of the three signs suffice, so that a damaged line is reported and not
+        // skipped.
         let is_expected = is_first && (logged.is_some() || line.starts_with(|c: char| c.is_alphanumeric() || c == '"'));
         let signs = [is_process, is_keyword && kind != ":nemesis", is_type].into_iter().filter(|sign| *sign).count();
         if signs + usize::from(is_expected) >= 3 {

@@ -1,5 +1,5 @@
-//! Histories that `lightcone run --history` writes: each call and return with the number of its operation, and what the service
-//! ended by itself. Operations go by their names and fields, whichever lab has them.
+//! Reads the output of `lightcone run --history`: numbered calls and returns, and lock expiries. Operations are
+//! recognised by their names and fields, independent of the lab.
 
 mod queue;
 
@@ -10,13 +10,13 @@ use crate::operation::{Call, Held, Hidden, History, Mark, Mode, Operation, Value
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// The counter that a lock guards stands apart from the locks.
+/// The key of the lock-guarded counter, which is checked separately from the locks.
 const COUNTER: &str = "the counter";
 
-/// Who has written what is there from the beginning.
+/// The pseudo-process that writes the initial values.
 const START: &str = "start";
 
-/// An operation while it is put together.
+/// A call, and its return once that has been read.
 struct Half<'a> {
     process: Rc<str>,
     op: String,
@@ -25,7 +25,7 @@ struct Half<'a> {
     answer: Option<(Mark, &'a Datum)>,
 }
 
-/// What a line is about.
+/// A parsed line with its `data` field.
 struct Line<'a> {
     line: usize,
     all: &'a Datum,
@@ -56,7 +56,7 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Reads lines, each with its number.
+/// Builds a history from parsed records and their line numbers.
 pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, LineError> {
     let empty = Datum::Map(Vec::new());
     let mut halves: Vec<Half<'_>> = Vec::new();
@@ -75,7 +75,7 @@ pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, Li
                 }
                 let args = line.data.get("args").unwrap_or(&empty);
                 let process = match line.all.get("session") {
-                    // A lock stays its holder's, but what a key is to somebody ends with his session.
+                    // Key-value guarantees hold per session, whereas a lock belongs to its client across sessions.
                     Some(session) if model != Model::Lock => {
                         let Some(session) = session.number() else {
                             return line.wrong("the key \"session\" is no whole number");
@@ -110,7 +110,7 @@ pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, Li
     put_together(&halves, operations, model)
 }
 
-/// A lock that ends by itself: a release at one instant.
+/// A lock expiry, modelled as an instantaneous release.
 fn expiry(line: &Line<'_>, mark: Mark) -> Result<Operation, LineError> {
     let Some(resource) = line.data.get("resource").and_then(Datum::name) else {
         return line.wrong("data: the key \"resource\" is missing");
@@ -170,8 +170,8 @@ fn put_together(halves: &[Half<'_>], mut operations: Vec<Operation>, model: Mode
     Ok(History { operations, faults: Vec::new(), notes, undrained: true })
 }
 
-/// Leaves out what was done with the counter while one operation added several times to it, each from a call to its answer: those are
-/// several instants, of which a history tells none. What was done before and afterwards is judged.
+/// Removes the counter operations that overlap a batch of increments, whose individual times are unknown. `several` has
+/// each batch's call and return. Earlier and later operations are still checked.
 fn leave_out(operations: &mut Vec<Operation>, mut several: Vec<(Mark, Option<Mark>)>) {
     let name: Rc<str> = COUNTER.into();
     several.sort_by_key(|(from, _)| from.place);
@@ -180,7 +180,7 @@ fn leave_out(operations: &mut Vec<Operation>, mut several: Vec<(Mark, Option<Mar
             let ends_behind = o.returned.is_some_and(|returned| returned.place > from.place);
             o.key.as_ref() == Some(&name) && ends_behind && to.is_none_or(|to| o.invoked.place < to.place)
         };
-        // What overlaps with something that is left out may have taken effect on either side of it.
+        // Widen the interval: an operation that overlaps a removed one may have taken effect before or after it.
         while let Some(at) = operations.iter().position(|o| meets(o, from, to)) {
             let gone = operations.remove(at);
             from = if gone.invoked.place < from.place { gone.invoked } else { from };
@@ -197,12 +197,12 @@ fn leave_out(operations: &mut Vec<Operation>, mut several: Vec<(Mark, Option<Mar
     }
 }
 
-/// What came of reading an operation.
+/// The result of converting an operation.
 enum Made {
     Is(Box<Operation>),
-    /// It did not happen, or says nothing.
+    /// It failed or gives no information.
     Nothing,
-    /// It is none of the model's.
+    /// The model has no such operation.
     Foreign,
 }
 
@@ -215,7 +215,7 @@ impl Half<'_> {
         self.answer.and_then(|(_, data)| data.get(key))
     }
 
-    /// What it takes while it works: the history does not tell when.
+    /// The locks that a `work` operation takes at unknown times.
     fn hidden(&self) -> Vec<Hidden> {
         let hidden = |resource| Hidden { process: Rc::clone(&self.process), resource };
         match self.args.get("resource_ids").and_then(Datum::items) {
@@ -228,7 +228,7 @@ impl Half<'_> {
         self.args.get("times").and_then(Datum::number).unwrap_or(1)
     }
 
-    /// An operation; `known` where the answer says that it happened.
+    /// Builds the operation. Unless its outcome is `known`, it counts as never having returned.
     fn made(&self, key: Option<&Datum>, call: Call, known: bool) -> Made {
         Made::Is(Box::new(Operation {
             process: Rc::clone(&self.process),
@@ -279,11 +279,11 @@ impl Half<'_> {
                 let mode = if mode == Some("shared") { Mode::Shared } else { Mode::Exclusive };
                 self.made(resource, Call::Acquire(mode, token), result == "granted")
             }
-            // A client that knows of no lock may say so without asking the service, whose lock may live on.
+            // A client may answer this locally, while the service still holds its lock.
             "release" | "unlock" if result == "not-held" && self.answered("ok").is_some() => Made::Nothing,
             "release" | "unlock" if result == "not-held" => self.made(resource, Call::NotHeld, true),
-            // Its lock may have come to another token within the work: whatever it has is over.
-            // Given back once, and held on: that nothing has changed hands is all that can be said of it.
+            // A `work` operation may have changed the token, so a final release ends whichever grant the process has. A
+            // nested release gives no information.
             "release" | "unlock" if is_hidden && left > 0 => Made::Nothing,
             "release" | "unlock" if is_hidden => self.made(resource, Call::Expire(None), true),
             "release" | "unlock" => {

@@ -1,26 +1,26 @@
-//! What a search aims at: the next read, in the order of the returns, that is not placed.
+//! Prunes the search using the next unplaced read, in order of return.
 //!
-//! Whoever places appends in a wrong order learns of it only at the next read, and by then there are many wrong orders. But that read
-//! has found what it has found: a state from which nothing leads there is of no use, and can be left at once.
+//! A wrong order of appends normally fails only at the next read, after many permutations have been tried. But that
+//! read's result is known, so a state that cannot lead to it can be dropped at once.
 //!
-//! So a search for an order ends sooner, and so does one that finds none. But then it has not seen how far one comes, which people want to know:
-//! up to the furthest read that was given up. Then it begins again and aims only at reads before that one.
+//! Pruning can hide the longest valid prefix, which a failure report needs. That prefix may extend to the furthest read
+//! that caused pruning, so the search runs again and prunes only with earlier reads.
 
 use crate::operation::{Call, Operation};
 
-/// So many calls and returns are looked at for a write that saves a state; behind them there may be one.
+/// Maximum number of calls and returns to look ahead. If the read is further away, the state is kept.
 pub(super) const NODES_MAX: usize = 512;
 
 pub(super) struct Aim {
-    /// Reads that have returned, in the order of their returns, each with the place of its return.
+    /// Completed reads in order of return: operation index and position of the return.
     reads: Vec<(usize, usize)>,
-    /// For each operation where it stands among the reads, if it does.
+    /// Each operation's index in `reads`, if it has one.
     ranks: Vec<Option<u32>>,
     /// All reads before this one are placed.
     first: usize,
-    /// Only reads before this one count.
+    /// Only reads before this index are used for pruning.
     end: usize,
-    /// The furthest read that was given up, and one more.
+    /// One past the index of the furthest read that caused pruning; 0 if none did.
     given_up: usize,
 }
 
@@ -39,14 +39,14 @@ impl Aim {
         Aim { first: 0, end: reads.len(), given_up: 0, reads, ranks }
     }
 
-    /// An operation is placed, or taken back. What is placed now stands no earlier than the first read that was not.
+    /// Keeps `first` valid when an operation is placed or taken back.
     pub(super) fn flip(&mut self, operation: usize) {
         if let Some(rank) = self.ranks.get(operation).copied().flatten() {
             self.first = self.first.min(rank as usize);
         }
     }
 
-    /// The next read other than this operation.
+    /// The next unplaced read other than `chosen`.
     pub(super) fn next(&mut self, chosen: usize, is_placed: impl Fn(usize) -> bool) -> Option<usize> {
         while self.first < self.end && is_placed(self.reads[self.first].0) {
             self.first += 1;
@@ -55,17 +55,18 @@ impl Aim {
         reads.find(|read| *read != chosen && !is_placed(*read))
     }
 
-    /// A state is left because it cannot lead to this read.
+    /// Records that a state was pruned because of this read.
     pub(super) fn give_up(&mut self, read: usize) {
         self.given_up = self.given_up.max(self.ranks[read].map_or(0, |rank| rank as usize + 1));
     }
 
-    /// Where the read returns that nothing leads to, once that is known.
+    /// The return position of the read that no order can satisfy, once known.
     pub(super) fn furthest(&self) -> Option<usize> {
         self.reads.get(self.end).map(|(_, place)| *place)
     }
 
-    /// Whether a search that has found no order, and has come so far, must begin again to tell how far one comes.
+    /// Whether a failed search that got to position `reached` must rerun to find the longest prefix. Also limits
+    /// pruning for that rerun.
     pub(super) fn is_to_be_told(&mut self, reached: usize) -> bool {
         let Some(furthest) = self.given_up.checked_sub(1) else { return false };
         (self.end, self.given_up, self.first) = (furthest, 0, 0);

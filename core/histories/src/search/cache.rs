@@ -1,8 +1,7 @@
-//! What was looked at: sets of placed operations, each with the state after them.
+//! A hash set of search configurations: sets of placed operations, each with its resulting state.
 //!
-//! An open table of numbers that point into two plain lists, so that an entry needs no allocation of its own.
+//! An open-addressing table indexes two flat vectors, so entries need no separate allocations.
 
-/// Sets with states.
 pub(super) struct Cache {
     /// 0, or the number of an entry plus one. The length is a power of two.
     slots: Vec<u32>,
@@ -16,17 +15,16 @@ impl Cache {
         Cache { slots: vec![0; 1 << 10], entries: Vec::new(), sets: Vec::new() }
     }
 
-    /// How many there are.
     pub(super) fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// How much memory they take, in bytes.
+    /// Memory use.
     pub(super) fn bytes(&self) -> usize {
         4 * self.slots.len() + 16 * self.entries.capacity() + 8 * self.sets.capacity()
     }
 
-    /// Adds a set with a state, which have this hash; false where it is there already.
+    /// Adds a configuration. Returns false if it was already present.
     pub(super) fn insert(&mut self, hash: u64, set: &[u64], state: u32) -> bool {
         if (self.entries.len() + 1) * 2 > self.slots.len() {
             self.grow();
@@ -75,7 +73,7 @@ mod tests {
         let mut cache = Cache::new();
         for round in [true, false] {
             for n in 0..5_000u64 {
-                // One hash for many: they are told apart all the same.
+                // Entries with colliding hashes stay distinct.
                 assert_eq!(cache.insert(n % 7, &[n], (n % 3) as u32), round, "{n}");
             }
         }

@@ -1,7 +1,8 @@
 use super::*;
 use crate::read;
 
-/// Rounds of concurrent writes, each followed by a read. The last read returns `last`; from 99 on, a write of 99 never returns.
+/// Rounds of concurrent writes, each followed by a read. The last read returns `last`; from 99 on, a write of 99 never
+/// returns.
 fn rounds(count: usize, writers: usize, last: usize) -> Vec<Operation> {
     let mut text = String::from(if last >= 99 { "99 :invoke :write 99\n" } else { "" });
     for round in 1..=count {

@@ -1,13 +1,14 @@
 //! The configurations that a search has visited recently.
 //!
-//! A search meets a configuration again only by reordering operations that overlap, so it can forget those that lie far behind
-//! it. Forgetting can cost time but never changes a verdict.
+//! A search meets a configuration again only by reordering operations that overlap, so it can forget those that lie far
+//! behind it. Forgetting can cost time but never changes a verdict.
 
 use super::cache::Cache;
 
 /// The search moves this many operations, forward or back, before the older of two generations is dropped.
 const GENERATION_DEPTH: usize = 1_024;
-/// How often a search can cross the whole history and still forget. After that it keeps everything, so it reaches its limit and ends.
+/// How often a search can cross the whole history and still forget. After that it keeps everything, so it reaches its
+/// limit and ends.
 const CROSSINGS: usize = 4;
 
 pub(super) struct Visited {

@@ -5,7 +5,7 @@ use crate::operation::{Call, Value};
 use crate::read::datum::Datum;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The ids of consumed messages whose producer got no answer, by queue and body, the first consumed last.
+/// The ids of consumed messages whose producer got no reply, by queue and body, in reverse order of consumption.
 pub(super) struct Unclaimed(BTreeMap<[Option<String>; 2], Vec<Value>>);
 
 impl Unclaimed {
