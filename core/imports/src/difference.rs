@@ -1,11 +1,12 @@
-//! Where two executions of a program part.
+//! Finds where two executions diverge.
 
 use super::execution::{Event, Execution};
 use std::collections::BTreeMap;
 
 impl Execution {
-    /// The first event that another execution does not have like that, in both, where they have one: the events of each host are
-    /// compared one by one, by what happened and by what they knew of. The first is the one that has the fewest before it.
+    /// The indices of the first differing event in both executions, with `None` for a side that lacks it.
+    ///
+    /// Each host's events are compared in order, by text and clock. The difference with the lowest logical step wins.
     pub fn first_difference(&self, other: &Execution) -> Option<[Option<u32>; 2]> {
         let both = [self, other];
         let lists = both.map(Execution::by_host);
@@ -34,7 +35,7 @@ impl Execution {
     }
 }
 
-/// What an event knew of, by the names of the hosts.
+/// An event's clock, keyed by host name.
 fn known<'a>(execution: &'a Execution, event: &Event) -> BTreeMap<&'a str, u64> {
     event.clock.iter().map(|(host, entry)| (execution.hosts[host as usize].as_str(), entry)).collect()
 }
@@ -47,7 +48,7 @@ mod tests {
     fn executions_part_at_the_event_with_the_fewest_before_it() {
         let runs = [
             "a send 1\nb receive 1\nb send 2\na receive 2\na ends\n",
-            // The hosts come in another order, which is no difference.
+            // A different order of hosts is not a difference.
             "b receive 1\na send 1\nb send 2\na receive 2\na ends\n",
             "a send 1\nb receive 1\nb forgets\na waits\n",
             "a send 1\nb receive 1\nb send 2\na receive 2\n",

@@ -1,85 +1,80 @@
-//! One execution of a log: hosts, events, and what about their clocks cannot be.
+//! One execution in a log, and the validation of its clocks.
 
 use super::clock::VectorClock;
 
-/// An event of a log. There may be hundreds of thousands, so none has room to spare.
+/// An event of a log. Kept compact, since there can be hundreds of thousands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// The line of the log in which its clock stands, counted from 1.
+    /// The line that contains its clock, counted from 1.
     pub line: usize,
-    /// Number of its host in [`Execution::hosts`].
+    /// Index into [`Execution::hosts`].
     pub host: u32,
-    /// What happened.
     pub text: Box<str>,
-    /// Other groups of the expression with what they matched.
+    /// Names and values of the other capture groups or JSON fields.
     pub fields: Box<[(String, String)]>,
-    /// How many events of which host it knows of.
     pub clock: VectorClock,
 }
 
 impl Event {
-    /// An entry of its clock.
     pub fn entry(&self, host: u32) -> u64 {
         self.clock.entry(host)
     }
 
-    /// The entry of its own host.
+    /// The clock entry of the event's own host.
     pub fn own(&self) -> u64 {
         self.entry(self.host)
     }
 }
 
-/// Something that a person should know of a log.
+/// A one-sentence warning about a line of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remark {
     /// The line, counted from 1.
     pub line: usize,
-    /// One sentence.
     pub what: String,
 }
 
 impl Remark {
-    /// A sentence about a line. Names out of a log may hold anything, and a sentence stands on one line.
+    /// Replaces control characters, so that names quoted from the log cannot break the line.
     pub(super) fn new(line: usize, what: &str) -> Remark {
         Remark { line, what: what.chars().map(|c| if c.is_control() { ' ' } else { c }).collect() }
     }
 }
 
-/// What the order of an execution's events rests on.
+/// The source of an execution's causal order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Clocks {
-    /// Vector clocks: they say of any two events which came first, or that neither did.
+    /// Vector clocks, which determine the relation of any two events.
     #[default]
     Vector,
-    /// Messages whose sending and receipt were told; vector clocks are worked out from them.
+    /// Message ids in sends and receives, from which vector clocks are computed.
     Messages,
-    /// Lamport clocks alone: of two events at different hosts they only say which one did not come first.
+    /// Only Lamport clocks. Across hosts, they can rule out happened-before but never prove it.
     Lamport,
 }
 
-/// One execution.
+/// One run of the logged program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Execution {
-    /// What the delimiter calls it, if it has a group `trace`.
+    /// The delimiter's `trace` group, if it has one.
     pub label: String,
-    /// Hosts that have events, in the order in which they come up.
+    /// In order of their first events.
     pub hosts: Vec<String>,
-    /// Events, in the order of the log.
+    /// In log order.
     pub events: Vec<Event>,
-    /// What their order rests on.
     pub clocks: Clocks,
-    /// The Lamport clock of each event, 0 where it has none; nothing where no event has one.
+    /// Each event's Lamport clock, or 0 if it has none. Empty if no event has one.
     pub lamport: Vec<u64>,
-    /// Messages by their ids, as pairs of events, in the order of the receipts; only where the order rests on them.
+    /// Pairs of send and receive events, in order of receipt. Only for [`Clocks::Messages`].
     pub messages: Vec<(u32, u32)>,
-    /// Events that the log must have had and lacks.
+    /// Events that are missing from the log.
     pub gaps: Vec<Remark>,
-    /// Clocks that no run can have made.
+    /// Invalid lines, and clocks that no correct run could produce.
     pub impossible: Vec<Remark>,
 }
 
 impl Execution {
-    /// The events of each host, as numbers, in the order of the log.
+    /// The indices of each host's events, in log order.
     pub fn by_host(&self) -> Vec<Vec<u32>> {
         let mut lists = vec![Vec::new(); self.hosts.len()];
         for (n, event) in self.events.iter().enumerate() {
@@ -88,7 +83,7 @@ impl Execution {
         lists
     }
 
-    /// Looks for events that are missing, and for clocks that cannot be.
+    /// Finds missing events and impossible clocks.
     pub(super) fn look_at_clocks(&mut self) {
         let lists = self.by_host();
         let mut highest: Vec<u64> = vec![0; self.hosts.len()];
@@ -123,7 +118,7 @@ impl Execution {
         self.look_at_others(&lists, &highest, rising);
     }
 
-    /// Entries of other hosts: nobody knows of what has not happened, and who knows of an event knows what that knew.
+    /// Checks the entries for other hosts: they must refer to existing events, and knowledge must be transitive.
     fn look_at_others(&mut self, lists: &[Vec<u32>], highest: &[u64], rising: bool) {
         let mut last: Vec<Option<&Event>> = vec![None; lists.len()];
         let mut found = Vec::new();
@@ -161,12 +156,12 @@ impl Execution {
     }
 }
 
-/// An entry of a host's earlier clock that is smaller in a later one, other than its own.
+/// An entry for another host that decreases from `before` to `after`.
 fn shrunk(before: &Event, after: &Event) -> Option<(u32, u64)> {
     before.clock.iter().find(|(host, entry)| *host != after.host && after.entry(*host) < *entry)
 }
 
-/// An entry of one clock that is larger than in another.
+/// An entry that is larger in `one` than in `other`.
 fn beyond(one: &Event, other: &Event) -> Option<(u32, u64)> {
     one.clock.iter().find(|(host, entry)| other.entry(*host) < *entry)
 }

@@ -1,17 +1,17 @@
-//! Expressions that say how to read a log: in the dialect of JavaScript, since ShiViz runs in a browser.
+//! Regular expressions for parsing logs. They use JavaScript syntax, like ShiViz.
 
 use super::form::{Form, ONE_LINE, suggested_expression};
 use super::found::{NONE, Part};
 use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
 use std::fmt;
 
-/// Longest expression, in bytes: reading one recurses for each group within a group.
+/// Maximum length of an expression. Bounds the parser's recursion into nested groups.
 pub const EXPRESSION_BYTES_MAX: usize = 2_000;
 
-/// The groups that an event needs; in place of a clock it may have both ids of messages.
+/// The required groups. `send` and `receive` together can replace `clock`.
 const GROUPS: [&str; 3] = [HOST, CLOCK, EVENT];
 
-/// A regular expression of JavaScript; `^` and `$` hold at each line.
+/// A JavaScript regular expression in multiline mode.
 #[derive(Clone)]
 pub struct Regex(pub(super) regress::Regex);
 
@@ -22,10 +22,7 @@ impl fmt::Debug for Regex {
 }
 
 impl Regex {
-    /// Reads an expression.
-    ///
-    /// # Errors
-    /// One sentence, where it is none, or too long.
+    /// Compiles an expression. Fails if it is invalid or too long.
     pub fn new(source: &str) -> Result<Regex, String> {
         if source.len() > EXPRESSION_BYTES_MAX {
             return Err(format!("an expression may have {EXPRESSION_BYTES_MAX} bytes, this has {}", source.len()));
@@ -34,7 +31,7 @@ impl Regex {
         regress::Regex::with_flags(source, "m").map(Regex).map_err(wrong)
     }
 
-    /// All matches of a text that begins at an offset, as rows of [`Part`].
+    /// All matches in the format of [`Part::rows`]. `start` is the offset of `text` in the log.
     pub(super) fn rows(&self, text: &str, start: usize, groups: &[String]) -> Vec<u32> {
         let mut rows = Vec::new();
         for found in self.0.find_iter(text).filter(|found| !found.range().is_empty()) {
@@ -47,7 +44,7 @@ impl Regex {
         rows
     }
 
-    /// What lies between its matches in a text; a group `trace` says what the next part is called.
+    /// Splits a text at each match. The group `trace` names the following part.
     pub(super) fn parts(&self, text: &str) -> Vec<Part> {
         let mut parts = vec![Part::default()];
         for found in self.0.find_iter(text).filter(|found| !found.range().is_empty()) {
@@ -69,30 +66,23 @@ impl Regex {
 pub enum Expression {
     /// Named groups `host`, `clock` and `event`, perhaps `send` and `receive`; the others become fields.
     Groups {
-        /// The expression.
         regex: Regex,
         /// The names of its groups.
         groups: Vec<String>,
     },
-    /// A form that needs none.
+    /// A built-in format.
     Known(Form),
 }
 
 impl Expression {
-    /// An expression with its groups.
-    ///
-    /// # Errors
-    /// One sentence, where it is none, or lacks a group.
+    /// Compiles an expression. Fails if it is invalid or lacks a required group.
     pub fn new(source: &str) -> Result<Expression, String> {
         let groups = groups_of(source)?;
         let regex = Regex::new(source)?;
         Ok(Expression::Groups { regex, groups })
     }
 
-    /// The form of a log that comes without an expression.
-    ///
-    /// # Errors
-    /// One sentence, where it is in none of the known forms.
+    /// Detects a log's format. If it is unknown, the error suggests an expression.
     pub fn guess(text: &str) -> Result<Expression, String> {
         Form::guess(text).map(Expression::Known).ok_or_else(|| match suggested_expression(text) {
             Some(source) => format!("the format of this log is ambiguous; if each vector clock follows its host, use --parser '{source}'"),
@@ -102,15 +92,12 @@ impl Expression {
     }
 }
 
-/// Whether a line is an expression for logs, as the first line of a file for ShiViz is.
+/// Whether a line has the groups of a log expression, like the first line of a ShiViz file.
 pub fn is_expression(line: &str) -> bool {
     groups_of(line).is_ok()
 }
 
-/// The names of the groups of an expression for logs, in their order.
-///
-/// # Errors
-/// One sentence, where it lacks a group.
+/// The group names of a log expression, in order. Fails if a required group is missing.
 pub fn groups_of(source: &str) -> Result<Vec<String>, String> {
     let names = group_names(source);
     let has = |group: &str| names.iter().any(|name| name == group);
@@ -131,7 +118,7 @@ fn group_names(source: &str) -> Vec<String> {
     };
     let mut names: Vec<String> = Vec::new();
     for name in source.split("(?<").skip(1).filter_map(name) {
-        // In two alternatives the same name may stand twice.
+        // A name may appear in several alternatives.
         if !names.contains(&name) {
             names.push(name);
         }

@@ -1,4 +1,4 @@
-//! Forms of logs that are known: found by hand, since that is many times as fast as an expression and always ends.
+//! Built-in log formats. Dedicated parsers are many times faster than regular expressions and cannot hang.
 
 mod layout;
 mod plain;
@@ -19,30 +19,30 @@ use lightcone_base::text::head;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// GoVector's own form, as an expression: a line with host and clock, a line with what happened.
+/// GoVector's format: a line with host and clock, then a line with the description.
 pub const GOVECTOR: &str = r"^(?<host>\S+) (?<clock>\{.*\})[ \t]*\n(?<event>.*)$";
-/// The other way round, as ShiViz has it by default.
+/// ShiViz's default format: the description, then a line with host and clock.
 pub const EVENT_FIRST: &str = r"^(?<event>.*)\n(?<host>\S+) (?<clock>\{.*\})[ \t]*$";
-/// Everything in one line.
+/// Host, clock and description on one line.
 pub const ONE_LINE: &str = r"^(?<host>\S+) (?<clock>\{[^}]*\})[ \t]+(?<event>\S.*)$";
 
-/// So many bytes of a log show its form.
+/// Number of bytes examined to detect the format.
 const GUESS_BYTES: usize = 100_000;
 /// Up to this many lists can tick like clocks by chance.
 const PAYLOAD_LINES_MAX: usize = 3;
-/// What parts executions: a line that begins and ends like this.
+/// A line that starts and ends with this separates executions.
 const RULER: &str = "===";
-/// A form of logs that needs no expression.
+/// A log format that needs no expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// A line with host and clock, then one with what happened.
+    /// A line with host and clock, then one with the description.
     HostFirst,
-    /// A line with what happened, then one with host and clock.
+    /// A line with the description, then one with host and clock.
     EventFirst,
-    /// Host, clock and what happened in one line.
+    /// Host, clock and description on one line.
     OneLine,
-    /// In one line the host, perhaps its Lamport clock, and what happened, which may begin with `send` or `receive` and the id of a
-    /// message.
+    /// Host, optional Lamport clock and description on one line. The description may start with `send` or `receive` and
+    /// a message id.
     Plain,
     /// Like [`Form::Plain`], after a logger's prefix.
     PrefixedPlain,
@@ -74,7 +74,7 @@ impl Form {
         if tlc::is_trace(start) {
             return Some(Form::Tlc);
         }
-        // What is cut off in the middle of an event would look like an event of another form.
+        // A truncated event could look like one in another format.
         let cut = if start.len() < text.len() { last_heading(start).or_else(|| start.rfind('\n')) } else { None };
         let start = &start[..cut.unwrap_or(start.len())];
         let counted = [Form::OneLine, Form::EventFirst, Form::HostFirst]
@@ -147,7 +147,7 @@ impl Form {
         matches!(self, Form::Plain | Form::PrefixedPlain)
     }
 
-    /// The expression that finds the same, where there is one.
+    /// The equivalent regular expression, if there is one.
     pub const fn expression(self) -> Option<&'static str> {
         match self {
             Form::HostFirst => Some(GOVECTOR),
@@ -157,13 +157,13 @@ impl Form {
         }
     }
 
-    /// The names of the groups that are found, in the order of the columns.
+    /// The group names, in column order.
     pub(super) fn groups(self) -> Vec<String> {
         let names: &[&str] = if self.has_ids() { &[HOST, CLOCK, EVENT, SEND, RECEIVE] } else { &[HOST, CLOCK, EVENT] };
         names.iter().map(|name| (*name).to_string()).collect()
     }
 
-    /// Finds the events of a text that begins at an offset, as rows of [`Found`](super::Found).
+    /// Finds the events, as rows of [`Found`](super::Found). `start` is the offset of `text` in the log.
     pub(super) fn find(self, text: &str, start: usize) -> Vec<u32> {
         let mut rows = Vec::with_capacity(text.len() / 8);
         let ids = self.has_ids();
@@ -216,7 +216,7 @@ impl Form {
     }
 }
 
-/// Where the last line with a host and a clock ends, and nothing else.
+/// The end of the last line that has only a host and a clock.
 fn last_heading(text: &str) -> Option<usize> {
     let mut end = text.rfind('\n')?;
     loop {
@@ -228,7 +228,7 @@ fn last_heading(text: &str) -> Option<usize> {
     }
 }
 
-/// A line with a host and a clock, and nothing else.
+/// Parses a line that has only a host and a clock.
 fn heading(line: &str, at: usize) -> Option<Row> {
     let line = line.trim_end_matches([' ', '\t']);
     let name = line.find(' ')?;
@@ -257,7 +257,7 @@ fn one_line(line: &str, at: usize) -> Option<Row> {
     })
 }
 
-/// Whether a line parts two executions, and what it calls the next one.
+/// If the line separates two executions, returns the label of the next one.
 pub(super) fn ruler(line: &str) -> Option<&str> {
     let start = line
         .trim_end()

@@ -1,35 +1,35 @@
-//! Where an expression has matched a text: found here, or by whoever else runs expressions, such as a browser.
+//! The matches of an expression in a log, from this crate or from a browser's regex engine.
 
 use std::ops::Range;
 
-/// In a row: this group has matched nothing.
+/// The offset of a group that did not match.
 pub const NONE: u32 = u32::MAX;
 
-/// The events of a text, part by part.
+/// The matches in a log, by execution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// Names of the groups.
     pub groups: Vec<String>,
     /// The executions, in their order.
     pub parts: Vec<Part>,
 }
 
-/// What was found in the part of a text that is one execution.
+/// The matches in one execution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Part {
-    /// What it is called, if it has a name.
+    /// Empty if the execution has no name.
     pub label: String,
-    /// Where it stands, in bytes.
+    /// Byte range in the log.
     pub range: Range<usize>,
-    /// For each match where it begins and ends, then the same for each group, in bytes; [`NONE`] twice for a group without a match.
+    /// Per match: its start and end offsets in bytes, then those of each group. Both are [`NONE`] for an unmatched
+    /// group.
     pub rows: Vec<u32>,
 }
 
-/// A match.
+/// The offsets of one match.
 pub(super) struct Row<'a>(pub(super) &'a [u32]);
 
 impl Row<'_> {
-    /// Where it stands; `None` where a range is none of the text, as only a broken reader would have it.
+    /// A column's byte range; `None` if the group did not match or the range is invalid.
     pub(super) fn range(&self, column: usize, text: &str) -> Option<Range<usize>> {
         let (from, to) = (*self.0.get(2 * column)?, *self.0.get(2 * column + 1)?);
         let range = from as usize..to as usize;
@@ -38,7 +38,7 @@ impl Row<'_> {
 }
 
 impl Found {
-    /// The column of a group; the match itself has the first one.
+    /// The column of a group. Column 0 is the whole match.
     pub(super) fn column(&self, name: &str) -> Option<usize> {
         self.groups.iter().position(|group| group == name).map(|place| place + 1)
     }

@@ -1,12 +1,11 @@
-//! Logs of other programs, with a clock at each event, as ShiViz and GoVector have them, or with the
-//! ids of messages.
+//! Imports other programs' logs that have clocks (as in ShiViz and GoVector) or message ids.
 //!
-//! [`Expression`] says how to read a text, [`read()`] makes [`Execution`]s of it, and [`Execution::pairs`] counts what happened before
-//! what, by the clocks as the log gives them (Fidge 1988; Mattern 1989). What a log has that cannot be is told, each with its
-//! line, and everything else holds all the same. A [`Form`] is read by hand; where a browser runs an expression, it hands over what it
-//! has [`Found`].
+//! An [`Expression`] describes the format, [`read()`] parses the text into [`Execution`]s, and [`Execution::pairs`]
+//! counts happened-before pairs from the logged clocks (Fidge 1988; Mattern 1989). Inconsistencies are reported with
+//! line numbers and do not stop the import. Each [`Form`] has a dedicated parser. A browser can run an expression
+//! itself and pass in the matches as [`Found`].
 //!
-//! Deliberately knows no simulator, no lab and no file.
+//! This crate does no I/O and depends on neither the simulator nor the labs.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod clock;

@@ -1,19 +1,19 @@
-//! The messages that clocks prove, and the order in which a log can be drawn.
+//! Infers messages from clocks, and orders events for drawing.
 
 use super::execution::{Clocks, Event, Execution};
 
-/// Where an event stands in the drawing of a log, and of which events it has heard.
+/// An event's position in the diagram, and its incoming messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Placed {
-    /// Its step on the logical axis, counted from 1: larger than that of each event before it.
+    /// Position on the logical axis, counted from 1. Greater than that of every causal predecessor.
     pub step: u32,
-    /// The events of other hosts of which it is the first at its host to know, by their numbers, unless one of them tells of
-    /// another; and whether it is that very event, or the last before one that the log lacks.
+    /// Remote events that this host learns of here, without those implied by another. The flag is false if the real
+    /// source is missing from the log and the last event before it is used instead.
     pub heard: Vec<(u32, bool)>,
 }
 
 impl Execution {
-    /// Where each event stands.
+    /// Computes each event's position and incoming messages.
     pub fn placed(&self) -> Vec<Placed> {
         let lists = self.by_host();
         let mut placed: Vec<Placed> = vec![Placed::default(); self.events.len()];
@@ -23,7 +23,7 @@ impl Execution {
                 self.messages.iter().for_each(|(from, to)| placed[*to as usize].heard.push((*from, true)))
             }
             Clocks::Lamport => {
-                // Who has the larger clock may have heard of the others, so it stands behind them.
+                // Order by clock value, since an event may depend on any event with a smaller clock.
                 let mut values = self.lamport.clone();
                 values.sort_unstable();
                 values.dedup();
@@ -51,9 +51,9 @@ impl Execution {
         }
     }
 
-    /// Gives each event its step; what it cannot have heard it has not heard.
+    /// Assigns steps in topological order, dropping messages to break cycles.
     fn put_in_order(&self, lists: &[Vec<u32>], placed: &mut [Placed]) {
-        // Heads of the hosts are placed as soon as all that they have heard of is.
+        // Place each host's next event once all its sources are placed.
         let mut next = vec![0usize; lists.len()];
         let mut last = vec![0u32; lists.len()];
         let mut left = self.events.len();
@@ -70,7 +70,7 @@ impl Execution {
                 }
             }
             if left == before {
-                // Clocks that contradict each other: whoever comes first in the log has heard of nothing that comes later.
+                // The clocks form a cycle. Place the event that is first in the log, and drop its unplaced sources.
                 let heads = lists.iter().enumerate().filter_map(|(host, list)| Some((*list.get(next[host])?, host)));
                 let Some((n, host)) = heads.min() else { break };
                 let known: Vec<(u32, bool)> = placed[n as usize].heard.clone();
@@ -96,13 +96,13 @@ impl Execution {
                 Some((host, entry, list[known.checked_sub(1)?]))
             })
             .filter(|(host, _, source)| {
-                // It was known already, where only what is missing is new.
+                // Skip a source that was already known: the new events are all missing from the log.
                 before.is_none_or(|before| before.entry(*host) < self.events[*source as usize].own())
             })
             .collect();
         let told = |host: u32, entry: u64, by: u32| self.events[by as usize].entry(host) >= entry;
         let direct = sources.iter().filter(|(host, entry, source)| {
-            // Of two that tell of each other, as no run can have it, the first stays.
+            // If faulty clocks make two sources imply each other, keep the first.
             !sources.iter().any(|(other, theirs, by)| {
                 by != source && told(*host, *entry, *by) && (by < source || !told(*other, *theirs, *source))
             })

@@ -1,42 +1,39 @@
-//! What happened before what, counted.
+//! The happened-before relation between a log's events.
 
 use super::execution::{Clocks, Event, Execution};
 
-/// Most events of which clocks that cannot be are compared pair by pair: about a second.
+/// Maximum number of events to compare pairwise if the clocks are inconsistent. Takes about a second.
 pub const PAIRS_EVENTS_MAX: usize = 5_000;
 
-/// Numbers of pairs of events.
+/// Counts of event pairs by causal relation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pairs {
-    /// Pairs of which one happened before the other.
     pub happens_before: u64,
-    /// Pairs of which neither did.
     pub concurrent: u64,
-    /// Pairs of which Lamport clocks do not say it: all others.
+    /// Pairs that Lamport clocks leave undecided.
     pub open: u64,
 }
 
-/// How two events stand.
+/// The causal relation between two events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     /// The first happened before the second.
     Before,
     /// The second happened before the first.
     After,
-    /// Neither did.
     Concurrent,
-    /// The second did not happen before the first: more does a Lamport clock not say.
+    /// Before or concurrent: Lamport clocks cannot tell which.
     NotAfter,
-    /// The first did not happen before the second.
+    /// After or concurrent.
     NotBefore,
 }
 
 impl Execution {
-    /// Counts the pairs: one event happened before another when its clock is smaller.
+    /// Counts ordered and concurrent pairs of events.
     ///
-    /// Where all clocks can be, an event knows exactly the events before it, so it is enough to count those for each host. Where
-    /// some cannot, all pairs are compared, unless there are more than [`PAIRS_EVENTS_MAX`] events: then, too, an event counts as
-    /// before another when that one's clock has at least its own entry.
+    /// With consistent clocks, an event's entries give the number of its predecessors at each host. With inconsistent
+    /// clocks, all pairs are compared, unless there are more than [`PAIRS_EVENTS_MAX`] events: then the entries are
+    /// used anyway.
     pub fn pairs(&self) -> Pairs {
         let among = |n: u64| n * n.saturating_sub(1) / 2;
         let all = among(self.events.len() as u64);
@@ -51,7 +48,7 @@ impl Execution {
         Pairs { happens_before, concurrent: all - happens_before, open: 0 }
     }
 
-    /// Events of one host are in order; equal clocks at different hosts are those of concurrent events.
+    /// Events of one host are ordered. Events of different hosts with equal clocks are concurrent.
     fn pairs_by_lamport(&self, all: u64, among: impl Fn(u64) -> u64) -> Pairs {
         let happens_before = self.by_host().iter().map(|list| among(list.len() as u64)).sum::<u64>();
         let mut stamps: Vec<(u64, u32)> =
@@ -65,7 +62,7 @@ impl Execution {
         Pairs { happens_before, concurrent, open: all - happens_before - concurrent }
     }
 
-    /// How two events stand, as far as the clocks say it.
+    /// The relation between two events, as far as the clocks determine it.
     pub fn relation(&self, one: u32, other: u32) -> Relation {
         if self.is_before(one, other) {
             return Relation::Before;
@@ -82,8 +79,7 @@ impl Execution {
         }
     }
 
-    /// Whether one event happened before another, by the clock of the latter: it knows at least as many events of the host of the
-    /// former. Of one host it is the order of the log.
+    /// Whether `one` happened before `other`: by log order on the same host, otherwise by the clock of `other`.
     pub fn is_before(&self, one: u32, other: u32) -> bool {
         let (a, b) = (&self.events[one as usize], &self.events[other as usize]);
         if a.host == b.host { one < other } else { a.own() > 0 && a.own() <= b.entry(a.host) }
@@ -101,7 +97,7 @@ impl Execution {
             .collect();
         let before = |event: &Event| {
             let known = event.clock.iter().map(|(host, entry)| own[host as usize].partition_point(|own| *own <= entry));
-            // Itself is among them.
+            // Exclude the event itself.
             known.sum::<usize>().saturating_sub(1) as u64
         };
         self.events.iter().map(before).sum()
@@ -111,7 +107,7 @@ impl Execution {
         let mut pairs = 0;
         for (n, a) in self.events.iter().enumerate() {
             for b in &self.events[n + 1..] {
-                // Of one host it is the order of the log, whatever its clocks say.
+                // Events of one host are always ordered, whatever their clocks.
                 pairs += u64::from(a.host == b.host || is_within(a, b) != is_within(b, a));
             }
         }

@@ -2,12 +2,12 @@
 
 use super::execution::Execution;
 
-/// Messages of one host that are looked at for each arrow: what comes later has as a rule nothing to do with it.
+/// Number of candidate messages tried per arrow. Later ones are rarely related.
 const NEAR: usize = 24;
-/// Most lanes of a pattern.
+/// Maximum number of lanes in a pattern.
 pub const PATTERN_LANES: usize = 4;
 
-/// A message of the log as a pair of events, at the place of one of its hosts.
+/// The indices of a send event and its receive event.
 type Message = (u32, u32);
 
 struct Search<'a> {
@@ -18,13 +18,14 @@ struct Search<'a> {
     received: Vec<Vec<Message>>,
 }
 
-/// What is found so far: the host of each lane with the last event on it.
+/// A partial match: the host and last event of each lane.
 type Lanes = [Option<(u32, u32)>; PATTERN_LANES];
 
 impl Execution {
-    /// Where messages go as a pattern says: its arrows lead from lane to lane, in the order in which they happen on each lane; each lane is
-    /// another host, whichever. Each finding has its events in the order of the arrows; of those that begin with the same message only the
-    /// first counts. An arrow that shares no lane with those before it finds nothing.
+    /// Finds a pattern of messages, given as arrows (from lane, to lane) in the order they occur on each lane. Lanes
+    /// match any distinct hosts. Each later arrow must share a lane with an earlier one, or nothing matches.
+    ///
+    /// A match lists the send and receive of each arrow. There is at most one match per starting message.
     pub fn find_pattern(&self, arrows: &[(usize, usize)]) -> Vec<Vec<u32>> {
         let fits = |(from, to): &(usize, usize)| from != to && *from.max(to) < PATTERN_LANES;
         let Some((first, rest)) = arrows.split_first().filter(|_| arrows.iter().all(fits)) else { return Vec::new() };
@@ -53,7 +54,7 @@ impl Execution {
 }
 
 impl Search<'_> {
-    /// The lanes with one more message, if it fits onto them.
+    /// Extends a partial match with a message, if it fits the arrow.
     fn put(&self, mut lanes: Lanes, (from, to): (usize, usize), (sends, receives): Message) -> Option<Lanes> {
         for (lane, event) in [(from, sends), (to, receives)] {
             let host = self.execution.host(event) as u32;

@@ -1,4 +1,4 @@
-//! From a text to executions.
+//! Parses a log into executions.
 
 mod draft;
 mod json;
@@ -13,12 +13,12 @@ use super::found::{Found, Part};
 use super::names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
 use lightcone_base::words::{grouped, shorten};
 
-/// A log that was read.
+/// A parsed log.
 #[derive(Clone, Debug, Default)]
 pub struct Log {
-    /// Its executions, those without events left out.
+    /// Omits executions that have neither events nor errors.
     pub executions: Vec<Execution>,
-    /// Lines that have something and belong to no event: the first, and how many.
+    /// Non-blank lines outside any event: the number of the first, and their count.
     pub left_over: Option<(usize, usize)>,
     /// Text before the events that was skipped: the first such prefix, and the number of lines that have one.
     pub prefixes: Option<(String, usize)>,
@@ -45,7 +45,7 @@ impl Log {
     }
 }
 
-/// Reads a log, whose lines are counted from `line` on.
+/// Reads a log whose first line has number `line`.
 pub fn read(text: &str, line: usize, expression: &Expression, delimiter: Option<&Regex>) -> Log {
     let Some(delimiter) = delimiter else {
         return match expression {
@@ -67,7 +67,7 @@ pub fn read(text: &str, line: usize, expression: &Expression, delimiter: Option<
     }
 }
 
-/// Reads a log in a known form. Lines such as `=== second run ===` part its executions.
+/// Reads a log in a built-in format. Lines such as `=== second run ===` separate executions.
 pub fn read_known(text: &str, line: usize, form: Form) -> Log {
     let mut parts = vec![Part::default()];
     let mut at = 0;
@@ -83,7 +83,7 @@ pub fn read_known(text: &str, line: usize, form: Form) -> Log {
     read_parts(text, line, form, parts)
 }
 
-/// Reads parts of a log in a known form.
+/// Reads a log in a built-in format that is already split into executions.
 pub fn read_parts(text: &str, line: usize, form: Form, mut parts: Vec<Part>) -> Log {
     if form == Form::JsonLines {
         let mut lines = Lines { text, at: 0, line };
@@ -112,7 +112,7 @@ pub fn read_parts(text: &str, line: usize, form: Form, mut parts: Vec<Part>) -> 
     log
 }
 
-/// Reads a log in which the events were found already.
+/// Builds a log from precomputed matches.
 pub fn read_found(text: &str, line: usize, found: &Found) -> Log {
     let mut log = Log::default();
     let mut lines = Lines { text, at: 0, line };
@@ -160,7 +160,7 @@ fn keep(log: &mut Log, draft: Draft, label: String) {
     }
 }
 
-/// Numbers of lines, asked for in order.
+/// Converts ascending byte offsets to line numbers.
 struct Lines<'a> {
     text: &'a str,
     at: usize,

@@ -2,18 +2,18 @@
 
 use super::execution::Execution;
 
-/// A part of what is looked for: all of them must hold.
+/// One term of a query. All terms must match.
 #[derive(Debug, PartialEq, Eq)]
 enum Term {
-    /// Stands somewhere in what happened, in the name of the host or in a field.
+    /// A substring of the description, the host name or a field.
     Words(String),
-    /// A field is that, or begins with it.
+    /// A field's name and exact value. For `event`, a substring is enough.
     Field(String, String),
 }
 
 impl Execution {
-    /// The events that have all of what a query says, by their numbers: words, or `field=value`, where `host` is a field, too. Quotes
-    /// hold words together, and upper and lower case are the same.
+    /// The indices of the events that match all terms of a query, ignoring case. A term is a word, a quoted phrase or
+    /// `field=value`, where `host` and `event` also count as fields.
     pub fn find(&self, query: &str) -> Vec<u32> {
         let terms = terms(query);
         if terms.is_empty() {
@@ -61,7 +61,7 @@ fn terms(query: &str) -> Vec<Term> {
             c => word.push(c),
         }
     }
-    // A quote that is still open is one that is being typed.
+    // Accept an unclosed quote, since the user may still be typing.
     if !word.trim().is_empty() {
         terms.push(Term::Words(word.trim().to_string()));
     }

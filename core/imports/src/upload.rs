@@ -1,9 +1,9 @@
-//! What a file for ShiViz has before its log: the expression in its first line, and in the second one what parts executions.
+//! ShiViz upload files: the parser expression on line 1, the execution delimiter on line 2, then the log.
 
 use super::expression::is_expression;
 use super::form::{EVENT_FIRST, Form, GOVECTOR, ONE_LINE};
 
-/// ShiViz's own expressions, and the form that each finds as a rule.
+/// Common ShiViz expressions, each with the built-in format that usually matches the same events.
 const USUAL: [(&str, Form); 5] = [
     (r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})", Form::EventFirst),
     (r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)", Form::HostFirst),
@@ -12,10 +12,10 @@ const USUAL: [(&str, Form); 5] = [
     (ONE_LINE, Form::OneLine),
 ];
 
-/// A file for ShiViz.
+/// The parts of a ShiViz upload file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Upload<'a> {
-    /// The expression.
+    /// The expression that matches events.
     pub parser: &'a str,
     /// The expression that separates executions. As in ShiViz, it matches whole lines only.
     pub delimiter: Option<String>,
@@ -27,7 +27,7 @@ impl<'a> Upload<'a> {
     /// The line of the file in which the log begins.
     pub const LINE: usize = 3;
 
-    /// A file whose first line is an expression for logs.
+    /// Splits a file; `None` unless its first line is a log expression.
     pub fn of(text: &'a str) -> Option<Upload<'a>> {
         let (parser, rest) = text.split_once('\n').unwrap_or((text, ""));
         let (delimiter, log) = rest.split_once('\n').unwrap_or((rest, ""));
@@ -42,7 +42,7 @@ fn whole_line(source: &str) -> String {
     if is_anchored { source.into() } else { format!("^(?:{source})$") }
 }
 
-/// The form that an expression finds as a rule; where lines are left over, only the expression itself can tell.
+/// The built-in format that usually replaces this expression. If it leaves lines unmatched, run the expression.
 pub fn usual_form(expression: &str) -> Option<Form> {
     USUAL.iter().find(|(usual, _)| *usual == expression.trim()).map(|(_, form)| *form)
 }

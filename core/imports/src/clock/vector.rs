@@ -1,14 +1,14 @@
-//! A vector clock of an event, in as little room as it needs: a log has hundreds of thousands.
+//! A compact vector clock, since a log can have hundreds of thousands.
 
-/// Numbers of hosts with their entries, in the order of the hosts. An entry of 0 is left out.
+/// A sparse vector clock: (host, entry) pairs sorted by host, without zero entries.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VectorClock(Entries);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Entries {
-    /// Counts, as nearly all clocks have them.
+    /// The common case: all entries fit into 32 bits.
     Narrow(Box<[(u32, u32)]>),
-    /// Where an entry is larger than that. Boxed twice, so that the others need no room to say that they are not this.
+    /// Boxed twice, so that the enum needs no extra space for its tag.
     Wide(Box<Box<[(u32, u64)]>>),
 }
 
@@ -21,7 +21,6 @@ impl VectorClock {
         VectorClock(Entries::Narrow(entries.iter().map(|(host, entry)| (*host, *entry as u32)).collect()))
     }
 
-    /// How many entries there are.
     pub fn len(&self) -> usize {
         match &self.0 {
             Entries::Narrow(entries) => entries.len(),
@@ -29,7 +28,6 @@ impl VectorClock {
         }
     }
 
-    /// Whether there is no entry.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -46,7 +44,7 @@ impl VectorClock {
         (0..self.len()).map(|place| self.at(place))
     }
 
-    /// The entry of a host.
+    /// A host's entry; 0 if absent.
     pub fn entry(&self, host: u32) -> u64 {
         let place = match &self.0 {
             Entries::Narrow(entries) => entries.binary_search_by_key(&host, |(host, _)| *host),

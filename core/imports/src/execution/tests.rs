@@ -54,7 +54,7 @@ fn pairs_are_those_that_a_comparison_of_all_clocks_finds() {
         let (pairs, n) = (execution.pairs(), execution.events.len() as u64);
         assert_eq!(pairs.happens_before, expected, "seed {seed}");
         assert_eq!(pairs.happens_before + pairs.concurrent, n * (n - 1) / 2);
-        // What is missing at a host's end nobody can know, and whoever has seen it is said to know too much.
+        // If a host's last events are dropped, clocks that refer to them look impossible.
         assert!(seed % 2 == 1 || execution.impossible.is_empty() && execution.gaps.is_empty(), "seed {seed}");
     }
 }
@@ -155,7 +155,7 @@ proptest! {
             let at = at.index(bytes.len());
             match what {
                 0 => bytes[at] = byte,
-                // One byte stays, so that the next edit has a place.
+                // Keep one byte, so that the next edit has a valid index.
                 1 if bytes.len() > 1 => drop(bytes.remove(at)),
                 1 => {}
                 2 => bytes.insert(at, b"{}\":,\n 9-"[usize::from(byte) % 9]),

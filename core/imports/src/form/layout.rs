@@ -188,7 +188,7 @@ impl Layout {
                 Description::Above => above.take(),
             };
             if let Some(other) = other {
-                // The logger gave both lines the same number of fields, at most.
+                // Strip at most as many prefix fields from the description as the clock's line has.
                 let fields = prefix::remainders(line).take_while(|rest| range_in(text, rest).start <= row.host.start);
                 row.event = range_in(text, prefix::remainders(other).take(fields.count()).last().unwrap_or(other));
                 row.all = row.all.start.min(range_in(text, other).start)..row.all.end.max(row.event.end);

@@ -8,7 +8,7 @@ use std::ops::Range;
 /// Words before the id of a message.
 const SENDS: [&str; 3] = ["send", "sends", "sent"];
 const RECEIVES: [&str; 5] = ["receive", "receives", "received", "recv", "rcv"];
-/// Words behind a sending or a receipt that begin a sentence and name no message.
+/// Words after `send` or `receive` that are prose, not message ids.
 const NO_IDS: [&str; 14] =
     ["a", "an", "the", "its", "his", "her", "another", "some", "any", "all", "from", "to", "of", "that"];
 
@@ -17,7 +17,7 @@ pub(super) fn is_verb(word: &str) -> bool {
     SENDS.iter().chain(&RECEIVES).chain(&["local", "internal"]).any(|verb| verb.eq_ignore_ascii_case(word))
 }
 
-/// `P1 7 send m3 …`: only the host and something behind it must be there.
+/// Parses a line such as `P1 7 send m3 …`. Only the host and some text after it are required.
 pub(super) fn plain(line: &str, at: usize) -> Option<Row> {
     let line = line.trim_end();
     let start = line.len() - line.trim_start().len();
@@ -76,7 +76,8 @@ pub(super) fn after_prefixes(text: &str) -> Vec<Row> {
 pub(super) const BARE_VECTORS: &str =
     r"^.*?(?<host>[A-Za-z][\w.-]*):?\s+(?:\d+\s+(?=\d+,))?(?<clock>\d+(?:[, \t]+\d+)+)(?!\S)[ \t]*(?<event>.*)$";
 
-/// Whether the hosts are followed by vector clocks without brackets, such as `P1 2 0 1`, which start like Lamport clocks.
+/// Whether the hosts are followed by vector clocks without brackets, such as `P1 2 0 1`, which start like Lamport
+/// clocks.
 pub(super) fn has_bare_vectors(text: &str) -> bool {
     let line_count = text.lines().count();
     let (mut hosts, mut widths) = (BTreeSet::new(), Vec::new());

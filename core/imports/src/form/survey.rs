@@ -1,7 +1,7 @@
 //! Finds the layout of a log by trying the possible ones on a sample of its lines.
 //!
-//! No list of loggers could be complete, but vector clocks verify themselves: with the right layout, each host's own counter
-//! goes up by one from event to event.
+//! No list of loggers could be complete, but vector clocks verify themselves: with the right layout, each host's own
+//! counter goes up by one from event to event.
 
 use super::layout::{Description, HostPosition, Layout, Located, Notation, words};
 use super::plain::is_verb;

@@ -1,4 +1,4 @@
-//! An execution while it is read, before all of its hosts are known.
+//! Builds an execution incrementally, before all its hosts are known.
 
 use crate::clock::columns::{ListEvent, assign};
 use crate::clock::{Stamp, VectorClock};
@@ -6,30 +6,30 @@ use crate::execution::{Clocks, Event, Execution, Remark};
 use lightcone_base::words::shorten;
 use std::collections::BTreeMap;
 
-/// Most entries of clocks that are worked out from messages: where thousands of hosts know of each other, memory ends.
+/// Limit on the total entries of clocks computed from messages. Bounds memory for logs with thousands of hosts.
 const ENTRIES_MAX: usize = 20_000_000;
 
-/// What a log says of an event.
+/// The unparsed parts of an event.
 #[derive(Default)]
 pub(super) struct Said<'a> {
     pub(super) line: usize,
     pub(super) host: &'a str,
     pub(super) clock: Option<&'a str>,
-    /// Ids of messages that it sends and that it receives.
+    /// A message id, like `receive`.
     pub(super) send: Option<&'a str>,
     pub(super) receive: Option<&'a str>,
     pub(super) text: String,
     pub(super) fields: Vec<(String, String)>,
 }
 
-/// Events with hosts numbered in the order in which they are named, be it in a clock.
+/// An execution being read. Hosts are numbered by first mention, including mentions in clocks.
 #[derive(Default)]
 pub(super) struct Draft {
     names: Vec<String>,
     numbers: BTreeMap<String, u32>,
     pub(super) events: Vec<Event>,
     pub(super) wrong: Vec<Remark>,
-    /// Lamport clocks as far as there are any, 0 for events without one.
+    /// Lamport clocks up to the last event that has one; 0 for events without.
     lamport: Vec<u64>,
     has_vectors: bool,
     /// Clocks without host names, by event. They can be resolved only when all hosts are known.
@@ -49,7 +49,7 @@ impl Draft {
         number
     }
 
-    /// Takes in an event; one whose clock is none is told and left out.
+    /// Adds an event. If its clock is invalid, reports and skips it instead.
     pub(super) fn event(&mut self, said: Said<'_>) {
         let n = self.events.len() as u32;
         let source = said.clock.map(str::trim).filter(|clock| !clock.is_empty());
@@ -72,7 +72,7 @@ impl Draft {
             host,
             text: said.text.into(),
             fields: said.fields.into(),
-            // In the order of the text, until all hosts are known.
+            // The entries stay unsorted until `finish`.
             clock: VectorClock::new(&clock),
         });
     }
@@ -121,7 +121,7 @@ impl Draft {
         self.events.retain(|_| keep.next() == Some(true));
     }
 
-    /// The execution, with its hosts in the order of their first events, and what is wrong with it.
+    /// Renumbers the hosts by their first events, and validates the execution.
     pub(super) fn finish(mut self, label: String) -> Execution {
         self.resolve_lists();
         let mut places = vec![None; self.names.len()];
@@ -136,7 +136,7 @@ impl Draft {
         for event in &mut self.events {
             event.host = places[event.host as usize].unwrap_or_default();
             let mut clock: Vec<(u32, u64)> = Vec::with_capacity(event.clock.len());
-            // Of an entry that stands there twice the last one counts, as in JSON everywhere.
+            // If a host appears twice, the last entry wins, as is usual for JSON.
             for (host, entry) in event.clock.iter().rev() {
                 match places[host as usize] {
                     Some(place) => clock.push((place, entry)),
@@ -181,7 +181,7 @@ impl Draft {
 }
 
 impl Execution {
-    /// Gives each event its number at its host as the one entry of its clock.
+    /// Gives each event a clock with one entry: its sequence number at its host.
     fn count(&mut self) {
         let mut counts = vec![0; self.hosts.len()];
         for event in &mut self.events {
@@ -191,7 +191,7 @@ impl Execution {
         }
     }
 
-    /// Pairs sendings and receipts, and works clocks out from them.
+    /// Matches sends with receives, and computes vector clocks from them.
     fn pair(&mut self, sent: &BTreeMap<String, u32>, received: Vec<(String, u32)>) {
         self.clocks = Clocks::Messages;
         for (id, to) in received {
@@ -242,7 +242,7 @@ impl Execution {
         }
     }
 
-    /// Lamport clocks grow at each host, and from a sending to its receipt.
+    /// Checks that Lamport clocks increase at each host and along each message.
     fn look_at_lamport(&mut self) {
         if self.lamport.is_empty() {
             return;
@@ -269,7 +269,7 @@ impl Execution {
     }
 }
 
-/// The larger entry of each host.
+/// The component-wise maximum of two clocks.
 fn joined(one: &[(u32, u64)], other: &VectorClock) -> Vec<(u32, u64)> {
     let mut all: Vec<(u32, u64)> = Vec::with_capacity(one.len().max(other.len()) + 1);
     let (mut one, mut other) = (one.iter().copied().peekable(), other.iter().peekable());

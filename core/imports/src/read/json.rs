@@ -1,4 +1,4 @@
-//! Logs with a JSON object a line, also the traces that Lightcone writes.
+//! JSON logs with one object per event, including Lightcone's own traces.
 
 use super::draft::{Draft, Said};
 use crate::execution::Remark;
@@ -7,12 +7,12 @@ use lightcone_base::json::records;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
-/// Kinds of records of a trace of Lightcone that are events of their own; the others are told of the event before them.
+/// The record kinds in a Lightcone trace that are events. Other records become fields of the preceding event.
 const TICKS: [&str; 4] = ["local", "send", "receive", "timeout"];
 
 /// Reads the events of a part of a log that begins in line `first`, and reports each prefix that it skips.
 pub(super) fn read(text: &str, first: usize, draft: &mut Draft, skip: &mut dyn FnMut(&str)) {
-    // The last event of each process, where the log is a trace of Lightcone.
+    // For a Lightcone trace: the last event of each process.
     let mut last: BTreeMap<String, usize> = BTreeMap::new();
     let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()).map(|(n, line)| (n, Ok(line)));
     let records = if is_json_document(text) { records(text) } else { Box::new(lines) };
@@ -42,14 +42,14 @@ pub(super) fn read(text: &str, first: usize, draft: &mut Draft, skip: &mut dyn F
     }
 }
 
-/// Whether a line is a JSON object that tells of an event, or of a record of Lightcone.
+/// Whether a line is a JSON object with a host and a description, such as a Lightcone record.
 pub fn is_json_event(line: &str) -> bool {
     let Ok(fields) = serde_json::from_str::<Fields<'_>>(line.trim()) else { return false };
     let one_of = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));
     one_of(&HOSTS) && one_of(&EVENTS)
 }
 
-/// Whether a record is an event; if it is none, the last event of its process tells of it.
+/// Whether a record is an event. If not, attaches its label to its process's last event.
 fn is_event(fields: &Fields<'_>, last: &BTreeMap<String, usize>, draft: &mut Draft) -> bool {
     let kind = text_of(fields["kind"]);
     if TICKS.contains(&kind.as_str()) {
@@ -90,7 +90,7 @@ fn event(fields: &Fields<'_>, line: usize, draft: &mut Draft) -> Result<(), Stri
     Ok(())
 }
 
-/// A string without its quotes, anything else as it stands there.
+/// A string without its quotes, or any other value as JSON.
 fn text_of(raw: &RawValue) -> String {
     serde_json::from_str(raw.get()).unwrap_or_else(|_| raw.get().to_string())
 }
