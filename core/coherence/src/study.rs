@@ -248,7 +248,8 @@ impl Study {
             ));
         }
         let system = System::new(processors, geometry, rules);
-        let spacing = (places * ACCESSES_MAX / SNAPSHOT_PLACES).max(SPACING_MIN);
+        // The product does not fit into the 32 bits of a `usize` in the browser.
+        let spacing = ((places as u64 * ACCESSES_MAX as u64 / SNAPSHOT_PLACES as u64) as usize).max(SPACING_MIN);
         Ok(Study {
             geometry,
             courses: Vec::new(),
