@@ -27,7 +27,6 @@ use strum::VariantArray;
 )]
 #[serde(rename_all = "lowercase")]
 #[repr(u8)]
-#[allow(missing_docs, reason = "the names are the trace format's own")]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Kind {
     Boot,

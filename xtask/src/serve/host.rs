@@ -127,8 +127,8 @@ mod tests {
         let site = Path::new(env!("CARGO_MANIFEST_DIR"));
         assert_eq!(file(site, "/Cargo.toml"), Some(site.join("Cargo.toml")));
         assert_eq!(file(site, "/"), Some(site.join("index.html")));
-        for outside in ["/../Cargo.toml", "/src/../../README.md", "/./x"] {
-            assert_eq!(file(site, outside).filter(|_| outside != "/./x"), None, "{outside}");
+        for outside in ["/../Cargo.toml", "/src/../../README.md"] {
+            assert_eq!(file(site, outside), None, "{outside}");
         }
     }
 

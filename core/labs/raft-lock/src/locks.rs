@@ -58,7 +58,6 @@ pub(super) struct Rules {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
-#[allow(missing_docs, reason = "the names are the trace format's own")]
 pub(super) enum Change {
     Granted,
     Queued,

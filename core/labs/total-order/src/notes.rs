@@ -19,7 +19,6 @@ pub struct Head {
 
 /// Details of an event. `before` and `after` are clock values.
 #[derive(Clone, Debug, BorshSerialize)]
-#[allow(missing_docs, reason = "the names are those of the trace format")]
 pub enum Note {
     Local {
         before: u32,

@@ -1,6 +1,5 @@
 //! From a run and a view to shapes.
 
-mod arrow_names;
 mod arrows;
 mod ballots;
 mod bands;

@@ -33,7 +33,7 @@ const LED: f64 = 0.6;
 /// Minimum number of events in a candidate range.
 const TELLS: usize = 5;
 /// A candidate range needs at least 1/3 as many events as the best one.
-const LESS: usize = 3;
+const MIN_SHARE: usize = 3;
 /// Fallback minimum for a range around a key moment.
 const TELLS_LITTLE: usize = 2;
 /// A range with more messages than this per participating process is too tangled to read.
@@ -207,7 +207,7 @@ fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> 
         LENGTHS.into_iter().find_map(|length| {
             // Skip candidates with far fewer events than the best one.
             let most = places.iter().map(|place| told(around(place, length))).max().unwrap_or(0);
-            let tells = |place: &Spot| told(around(place, length)) >= TELLS.max(most / LESS);
+            let tells = |place: &Spot| told(around(place, length)) >= TELLS.max(most / MIN_SHARE);
             let is_clear = |place: &&Spot| tells(place) && !is_knot(run, index, axis, around(place, length));
             Some((*places.iter().find(is_clear)?, length))
         })
@@ -218,7 +218,7 @@ fn telling(run: &Run, index: &Index, axis: Axis, width: f64) -> Vec<(f64, f64)> 
     // Prefer a few relevant events to many irrelevant ones.
     let little = || {
         let most = about.iter().map(|place| told(around(place, 1.0))).max().unwrap_or(0);
-        let place = about.iter().find(|place| told(around(place, 1.0)) >= TELLS_LITTLE.max(most / LESS));
+        let place = about.iter().find(|place| told(around(place, 1.0)) >= TELLS_LITTLE.max(most / MIN_SHARE));
         place.map(|place| (*place, 1.0))
     };
     // If every range is tangled, use the start. If none has enough events, use the fullest.

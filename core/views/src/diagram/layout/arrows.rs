@@ -1,5 +1,7 @@
 //! Message arrows, from the send to the receipt or loss.
 
+mod labels;
+
 use super::super::index::Arrow;
 use super::super::marks::{head, short_of};
 use super::super::scene::{ArrowPlace, Part, Point, Rect, Shape};

@@ -1,10 +1,10 @@
 //! Message labels: beside the arrow, along it, or further away with a leader line.
 
-use super::super::font;
-use super::super::marks::short_of;
-use super::super::scene::{Anchor, ArrowPlace, LabelPlace, Point, Rect, Shape};
-use super::super::theme::Ink;
-use super::{Cone, Face, LABEL, Sheet};
+use crate::diagram::font;
+use crate::diagram::layout::{Cone, Face, LABEL, Sheet};
+use crate::diagram::marks::short_of;
+use crate::diagram::scene::{Anchor, ArrowPlace, LabelPlace, Point, Rect, Shape};
+use crate::diagram::theme::Ink;
 use lightcone_trace::RecordId;
 use std::collections::BTreeSet;
 
@@ -34,7 +34,7 @@ const OFFS: [f32; 9] = [14.0, 20.0, 28.0, 40.0, 54.0, 70.0, 90.0, 112.0, 140.0];
 const AIR: f32 = 3.0;
 
 impl Sheet<'_> {
-    pub(super) fn draw_arrow_labels(&mut self) {
+    pub(in crate::diagram::layout) fn draw_arrow_labels(&mut self) {
         if self.gap < GAP_LEAST {
             return;
         }
