@@ -1,4 +1,4 @@
-//! A broker: what it holds in memory, its step as a table of contents, and its view of who owns which queue.
+//! A broker: its in-memory state, its input dispatch, and its view of which broker owns each queue.
 
 mod copies;
 mod front;
@@ -28,9 +28,9 @@ use watch::Peer;
 pub(super) struct Broker {
     pub(super) table: Table,
     pub(super) rings: Rc<Rings>,
-    /// All brokers by number, itself too.
+    /// All brokers, including this one, indexed by node id.
     pub(super) peers: Vec<Peer>,
-    /// It has its share: others have said so, or it is new.
+    /// False after a restart, until the broker has caught up with its peers or given up waiting.
     pub(super) serves: bool,
     life: u32,
     boot_us: u64,
@@ -38,50 +38,50 @@ pub(super) struct Broker {
     pub(super) journal: Journal,
     /// With shared storage: what the store has not confirmed yet.
     remote: BTreeMap<(Rc<str>, Id), Remote>,
-    /// Deliveries made, over all lives.
+    /// Number of deliveries made, counted across restarts.
     deliveries: u32,
-    /// The last delivery to each consumer, by the number of its question: what it gets when it asks again.
+    /// Each consumer's last delivery, with its request number, so that a retry gets the same delivery.
     answered: BTreeMap<NodeId, (u32, Id, Receipt)>,
-    /// The request to come or to go that is not done, and whether it is to come.
+    /// The pending join (`true`) or leave (`false`) request.
     moving: Option<(RecordId, bool)>,
-    /// Messages that came or went since then.
+    /// Number of messages stored since the join request.
     moved: u32,
-    /// How much of the ring moves with the last change of the table, and what would be ideal, in parts per million.
+    /// Actual and ideal fraction of the ring moved by the last membership change, in parts per million.
     pub(super) moved_ppm: Option<(u64, u64)>,
-    /// When the visibility timer runs out, in microseconds.
+    /// When the visibility timer expires.
     visible_us: Option<u64>,
-    /// What its last record of state said.
+    /// Contents of the last `state` record: standing, `serves`, suspects and table.
     shown: Option<(Standing, bool, Vec<NodeId>, Table)>,
-    /// What is said of this step's input, and written with it.
+    /// The note and the writes to attach to this step's input record.
     noted: Option<Note>,
     writes: Vec<Change>,
 }
 
-/// A queue at a broker.
+/// One broker's state for one queue.
 #[derive(Clone, Debug)]
 pub(super) struct Share {
     pub(super) name: Rc<str>,
-    /// Messages and tombstones as they are on disk here; with shared storage, as the store is known to have them.
+    /// Messages and tombstones on this broker's disk or, with shared storage, known to be in the store.
     pub(super) items: BTreeMap<Id, Item>,
-    /// How many of them are live: counted along, since there may be very many tombstones.
+    /// Number of live items. Cached because there may be many tombstones to scan.
     live: u64,
-    /// The brokers of the ring in force, from the queue's place on.
+    /// The brokers of the current ring, in order from the queue's position.
     pub(super) walk: Vec<NodeId>,
-    /// Who must have a copy before anybody throws one away: the first R of the ring in force and of the one to come.
+    /// Brokers that must have a message before any copy is deleted: the first R of the current and the next ring.
     pub(super) keepers: Vec<NodeId>,
-    /// Who serves it, as this broker sees it.
+    /// The owner, in this broker's view.
     pub(super) owner: Option<NodeId>,
-    /// Who is to have a copy now: of those who live the first R on either ring.
+    /// Brokers that should have a copy now: the first R unsuspected ones of the current and the next ring.
     pub(super) targets: Vec<NodeId>,
-    /// What others have, as far as this broker cares.
+    /// Replication state of each broker that this one sends copies to.
     others: BTreeMap<NodeId, Other>,
-    /// While this broker serves it.
+    /// Present while this broker serves the queue.
     pub(super) front: Option<Front>,
-    /// With shared storage: the store has sent all of it.
+    /// With shared storage: the queue has been fetched from the store.
     loaded: bool,
-    /// It has just done so.
+    /// The fetch completed in this step.
     fresh: bool,
-    /// Questions that wait for that.
+    /// Requests waiting for the fetch, with their client and request number.
     held: Vec<(NodeId, u32, super::Ask)>,
 }
 
@@ -93,7 +93,7 @@ struct Remote {
     sent_us: u64,
 }
 
-/// What a handler reads besides the broker.
+/// Read-only context of a handler.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct At<'a> {
     pub(super) ctx: &'a Ctx,
@@ -114,7 +114,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
         table: disk.table.clone(),
         rings: Rc::new(Rings::of(ctx, &disk.table)),
         peers: vec![Peer::new(out.now_us()); ctx.setup.brokers.count()],
-        // There is nothing that a new broker could lack.
+        // A new broker has nothing to catch up on.
         serves: disk.life == 0,
         life: disk.life + 1,
         boot_us: out.now_us(),
@@ -147,14 +147,13 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
     if broker.life > 1 {
         watch::beat(at, &broker, out);
     }
-    // What lies between two sends makes them two events.
+    // Arming the timer here keeps the sends before and after it in separate events.
     out.arm(Timer::Heartbeat, ctx.setup.heartbeat_us, ctx.setup.heartbeat_us);
     broker.review(at, out);
     broker.end(at, out);
     broker
 }
 
-/// Handles one input.
 pub(super) fn step(ctx: &Ctx, me: NodeId, broker: &mut Broker, input: Input<'_, Queue>, out: &mut Effects) {
     let at = At { ctx, me, now_us: out.now_us() };
     match input {
@@ -188,7 +187,7 @@ fn on_message(at: At<'_>, broker: &mut Broker, from: NodeId, message: &Message, 
 }
 
 impl Broker {
-    /// The end of every step: transitions that have become possible, timers, and what is said and written with the input.
+    /// Ends every step: makes pending transitions, arms timers, and attaches the note and writes to the input.
     fn end(&mut self, at: At<'_>, out: &mut Effects) {
         watch::go_on(at, self, out);
         self.show(out, at);
@@ -198,7 +197,7 @@ impl Broker {
         out.with_input(self.noted.take(), (!writes.is_empty()).then_some(Write(writes)));
     }
 
-    /// The queue of a name; a new one where there was none.
+    /// The named queue, created if necessary.
     fn share(&mut self, at: At<'_>, name: &Rc<str>) -> &mut Share {
         if !self.queues.contains_key(name) {
             let mut share = Share {
@@ -225,7 +224,7 @@ impl Broker {
         self.queues.get_mut(name).expect("it is there now")
     }
 
-    /// Works out anew who owns what and who is to have copies: somebody has come, gone, fallen silent or been heard again.
+    /// Recomputes owners and replicas after a broker has joined, left, been suspected or been heard from again.
     fn review(&mut self, at: At<'_>, out: &mut Effects) {
         let names: Vec<Rc<str>> = self.queues.keys().cloned().collect();
         for name in &names {
@@ -247,7 +246,7 @@ impl Broker {
         }
     }
 
-    /// A record of kind `state` where something is not as it last said.
+    /// Emits a `state` record if anything has changed since the last one.
     fn show(&mut self, out: &mut Effects, at: At<'_>) {
         let standing = self.table.standing(at.me);
         let suspects: Vec<NodeId> = at.brokers().but(at.me).filter(|b| self.peers[usize::from(*b)].suspected).collect();
@@ -255,7 +254,7 @@ impl Broker {
         if self.shown.as_ref() == Some(&now) {
             return;
         }
-        // That all is well at the very beginning goes without saying.
+        // The initial state needs no record.
         let first = self.shown.is_none() && self.life == 1;
         let new_table = self.shown.as_ref().is_some_and(|(.., table)| *table != self.table);
         self.shown = Some(now);
@@ -272,7 +271,7 @@ impl Broker {
         }
     }
 
-    /// The rings of a new table.
+    /// Adopts a new membership table and rebuilds the rings.
     fn take_table(&mut self, at: At<'_>, table: Table) {
         let rings = Rings::of(at.ctx, &table);
         let (old, new) = (table_size(&self.table), table_size(&table));
@@ -300,7 +299,7 @@ fn table_size(table: &Table) -> usize {
 }
 
 impl Share {
-    /// This broker serves the queue from now on, or no longer.
+    /// Starts or stops serving the queue.
     fn turn(&mut self, at: At<'_>, serves: bool) -> Note {
         let mut front = self.front.take().unwrap_or_default();
         if serves {
@@ -325,7 +324,7 @@ impl Share {
         note
     }
 
-    /// Takes a message in, or what its copy knows of it.
+    /// Inserts a message, or merges it into the existing copy.
     pub(super) fn keep(&mut self, item: &Item) {
         let known = self.items.entry(item.id).or_insert_with(|| {
             self.live += u64::from(item.phase == Phase::Live);
@@ -336,17 +335,15 @@ impl Share {
         self.live -= u64::from(before == Phase::Live && known.phase != before);
     }
 
-    /// Forgets a message.
     pub(super) fn forget(&mut self, id: Id) {
         self.live -= u64::from(self.items.remove(&id).is_some_and(|item| item.phase == Phase::Live));
     }
 
-    /// Number of live messages.
     pub(super) fn live(&self) -> u64 {
         self.live
     }
 
-    /// A message that this broker serves has moved: the note for its record.
+    /// The note that records a message's change of state.
     fn moved(&self, id: Id, to: super::note::Place, because: super::note::Because) -> Note {
         let item = self.items.get(&id);
         Note::Moved(Box::new(Moved {
@@ -360,7 +357,6 @@ impl Share {
     }
 }
 
-/// Numbers of all messages of a queue.
 fn all_ids(items: &BTreeMap<Id, Item>) -> BTreeSet<Id> {
     items.keys().copied().collect()
 }

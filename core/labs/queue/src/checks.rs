@@ -1,7 +1,7 @@
-//! The lab's rules, each with a memory of its own.
+//! Checkers for the lab's rules, each with its own state.
 //!
-//! What is on which disk, who has processed what and which producer was answered is counted here from the records alone;
-//! the brokers' own ideas of it are not asked. Only what must hold in the end looks into them.
+//! Disk contents, processed messages and answered producers are derived from the trace alone, independently of what the
+//! brokers believe. Only the liveness check inspects the processes' state.
 
 mod ledger;
 mod settled;
@@ -27,14 +27,14 @@ pub(super) fn all(_: &Ctx) -> Vec<Guard<Queue>> {
     ]
 }
 
-/// The messages of the application that a record's messages carry: all of one multicast.
+/// The messages that a record sends, with their ids; several for a multicast.
 fn messages<'a>(watch: &Watching<'a>, record: &Record) -> impl Iterator<Item = (u32, &'a Message)> + use<'a> {
     let all = watch.history.messages;
     let sent = if record.kind == Kind::Send { u32::from(record.count) } else { 0 };
     (record.message..record.message.saturating_add(sent)).map(move |id| (id, all.at(id as usize)))
 }
 
-/// Total-queue: what was answered is processed, or it is kept where it can be got.
+/// Jepsen's total-queue: a message confirmed to its producer is processed or remains available.
 #[derive(Clone, Debug, Default)]
 struct NothingLost {
     ledger: Ledger,
@@ -44,7 +44,7 @@ impl Check<Queue> for NothingLost {
     fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
         self.ledger.observe(watch, id, record);
         match record.kind {
-            // Only these take anything away.
+            // Only these records can lose a message.
             Kind::Crash | Kind::Drop | Kind::State => {}
             Kind::Persist if self.ledger.took_away => {}
             _ => return None,
@@ -67,7 +67,7 @@ impl Check<Queue> for NothingLost {
 }
 
 impl NothingLost {
-    /// Why a message that was answered and not processed is lost, if it is.
+    /// Explains why a confirmed, unprocessed message is lost; `None` if it is not.
     fn lost(&self, ctx: &Ctx, id: Id, down: &[NodeId]) -> Option<String> {
         let kept = self.ledger.kept(id);
         let name = id_text(ctx, id);
@@ -95,7 +95,7 @@ impl NothingLost {
     }
 }
 
-/// Total-queue: what is processed was made.
+/// Jepsen's total-queue: every processed message was produced.
 #[derive(Clone, Debug, Default)]
 struct NothingUnexpected {
     ledger: Ledger,
@@ -123,10 +123,10 @@ impl Check<Queue> for NothingUnexpected {
     }
 }
 
-/// An acknowledgement ends its own delivery.
+/// An accepted acknowledgement belongs to the broker's latest delivery of the message.
 #[derive(Clone, Debug, Default)]
 struct AckOwnDelivery {
-    /// What each receipt was given for, the how many-th delivery it was, to whom, and when.
+    /// For each receipt: the message, delivery count, consumer and send record.
     given: BTreeMap<Receipt, (Id, u32, NodeId, RecordId)>,
     /// The last receipt that each broker has given for a message.
     last: BTreeMap<(NodeId, Id), Receipt>,
@@ -153,7 +153,7 @@ impl Check<Queue> for AckOwnDelivery {
                 format!("{broker} takes {name} for done by the receipt {receipt}, which was not given for it.");
             return Some(Broken { explain, events: vec![id] });
         };
-        // Another broker may have delivered it since, and told: then its receipt is the later one.
+        // Compare the counts, since the receipt may be from a later delivery by another broker.
         let last = self.last.get(&(record.node, moved.id))?;
         let (_, later, _, at) = self.given.get(last).filter(|(_, later, ..)| later > count)?;
         let explain = format!(
@@ -165,7 +165,7 @@ impl Check<Queue> for AckOwnDelivery {
     }
 }
 
-/// What is answered is on R disks.
+/// A message confirmed to its producer is on R different disks.
 #[derive(Clone, Debug, Default)]
 struct ReplicasDistinct {
     ledger: Ledger,
@@ -197,7 +197,6 @@ impl Check<Queue> for ReplicasDistinct {
     }
 }
 
-/// Whether a phase is one in which a message is kept.
 fn is_kept(phase: Phase) -> bool {
     phase != Phase::Acked
 }

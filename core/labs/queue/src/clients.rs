@@ -1,4 +1,4 @@
-//! Clients: producers that ask again until they are answered, and consumers that process what they get.
+//! The clients: producers and consumers. Both retry until they get an answer.
 
 pub(super) mod consumer;
 pub(super) mod producer;

@@ -1,30 +1,27 @@
-//! A message of a queue as brokers keep it, and how two copies of it become one.
+//! Messages as brokers store them, and how two copies are merged.
 
 use borsh::BorshSerialize;
 use lightcone_base::json::Payload;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// Name of a message: who made it, and the number that it gave it. A producer keeps the number when it sends the message
-/// again, so that a copy is known wherever it arrives.
+/// A message id. Retries reuse it, so any broker can recognise a duplicate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Id {
-    /// The producer.
     pub producer: NodeId,
-    /// Its number there, from 1 on.
+    /// The producer's sequence number, starting at 1.
     pub n: u32,
 }
 
-/// Name of one delivery of a message: an acknowledgement says which delivery it is about.
+/// Identifies one delivery of a message. An acknowledgement must include it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Receipt {
-    /// The broker that delivered.
     pub broker: NodeId,
-    /// How many deliveries it had made, this one included; counted on disk.
+    /// The broker's persistent delivery counter, starting at 1.
     pub n: u32,
 }
 
-/// How far a message has come. It only goes forward.
+/// The stage of a message's life cycle. It only advances.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Phase {
@@ -32,12 +29,12 @@ pub enum Phase {
     Live,
     /// In the dead-letter queue: delivered too often without an acknowledgement.
     Dead,
-    /// Acknowledged. The text is gone; the name stays as a tombstone, so that no old copy brings the message back.
+    /// The body is deleted. The id remains as a tombstone, so that a stale copy cannot revive the message.
     Acked,
 }
 
 impl Phase {
-    /// The word for it in the trace.
+    /// The name used in the trace.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
@@ -46,28 +43,23 @@ impl Phase {
 /// The last delivery of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Delivery {
-    /// The how many-th delivery of the message it was, from 1 on.
+    /// 1 for the message's first delivery, 2 for the second, and so on.
     pub count: u32,
-    /// Its receipt.
     pub receipt: Receipt,
-    /// To whom it went.
     pub consumer: NodeId,
 }
 
-/// A message.
+/// A stored message or its tombstone.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Item {
-    /// Its name.
     pub id: Id,
-    /// The queue that it is in.
     pub queue: Rc<str>,
-    /// What it says; gone when it is acknowledged.
+    /// `None` once acknowledged.
     pub body: Option<Payload>,
-    /// When a broker took it first, in microseconds: the order within a queue.
+    /// When a broker first accepted the message. Determines the order within a queue.
     pub born_us: u64,
-    /// How far it has come.
     pub phase: Phase,
-    /// Its last delivery; of one that is acknowledged, the one that was.
+    /// The latest delivery or, in a tombstone, the acknowledged one.
     pub last: Option<Delivery>,
 }
 
@@ -77,8 +69,8 @@ impl Item {
         self.last.map_or(0, |last| last.count)
     }
 
-    /// Takes in what another copy knows. Whatever the order in which copies meet, the result is the same: the phase that
-    /// is further on wins, and within one phase the later delivery.
+    /// Merges another copy into this one. The later phase wins, then the later delivery, so the order of merges does
+    /// not matter.
     pub fn merge(&mut self, other: &Item) {
         if other.phase > self.phase {
             self.phase = other.phase;
@@ -87,11 +79,11 @@ impl Item {
         } else if other.phase == self.phase {
             self.last = self.last.max(other.last);
         }
-        // Taken twice by brokers that did not know of each other: it is as old as its older copy.
+        // Two brokers may have accepted the message independently; keep the earlier time.
         self.born_us = self.born_us.min(other.born_us);
     }
 
-    /// The tombstone of it, after this delivery was acknowledged.
+    /// The tombstone left when the delivery `by` is acknowledged.
     pub fn acked(&self, by: Option<Delivery>) -> Item {
         Item { phase: Phase::Acked, body: None, last: by, ..self.clone() }
     }

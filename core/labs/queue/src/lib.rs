@@ -1,38 +1,36 @@
-//! A message queue on a consistent-hash ring, delivered at least once.
+//! A message queue on a consistent-hash ring, with at-least-once delivery.
 //!
-//! **The ring** ([`ring`]; Karger et al. 1997, DeCandia et al. 2007 §4.2). Brokers stand at many points of a circle; the key
-//! of a queue is its name. On the walk from the key's place the first broker that serves owns the queue, and the first R
-//! distinct ones that live keep its messages. Any broker takes a request and routes it to the owner.
+//! **The ring** ([`ring`]; Karger et al. 1997, DeCandia et al. 2007 §4.2). Each broker has many points on a circle, and
+//! a queue's name is hashed to a position on it. Walking from there, the first serving broker owns the queue and the
+//! first R distinct live brokers store its messages. Any broker accepts a request and routes it to the owner.
 //!
-//! **Produce.** The owner writes the message to its log, then copies it to the replicas, and answers the producer when it is
-//! on R disks (`acks: all`) or on its own (`acks: leader`). A write takes time: between the asking and the `persist` a crash
-//! loses it. A producer that hears nothing sends the same message, under the same name, to another broker; whoever has it
-//! already does not take it twice.
+//! **Produce.** The owner logs the message, copies it to the replicas, and answers the producer once it is on R disks
+//! (`acks: all`) or on the owner's (`acks: leader`). A write takes time, and a crash before its `persist` loses it. A
+//! producer that gets no answer retries at another broker with the same id, by which brokers detect duplicates.
 //!
-//! **Consume.** The owner hands out the oldest message that is ready, under a receipt, and makes it invisible for
-//! `visibility_ms`. An acknowledgement names the receipt, and only the newest one counts (after the timeout, see `late_ack`):
-//! then the message becomes a tombstone, here and on all replicas. Without one it becomes visible again; after
-//! `max_receives` deliveries it goes to the dead-letter queue. That is *at least once* (AMQP 0-9-1 and SQS call it the same):
-//! a message may come twice, so what a consumer does with it must not mind.
+//! **Consume.** The owner delivers the oldest ready message with a receipt and hides it for `visibility_ms`. An
+//! acknowledgement with the latest receipt turns the message into a tombstone on all replicas (after the timeout, see
+//! `late_ack`). An unacknowledged message becomes visible again, and after `max_receives` deliveries it goes to the
+//! dead-letter queue. This is *at-least-once* delivery as in AMQP 0-9-1 and SQS: a message may arrive twice, so
+//! consumers must be idempotent.
 //!
-//! **When brokers fail.** They send heartbeats and suspect whom they have not heard for `suspect_ms`. The next one on the
-//! walk takes over with what it has, and copies it to the next one after that. A broker that comes back does not serve until
-//! the others say that it has their copies. Both sides of a partition serve what they have: so duplicates are possible, and
-//! nothing is lost. A side with fewer than R brokers cannot answer a producer.
+//! **Failures.** Brokers send heartbeats and suspect a peer that is silent for `suspect_ms`. The next broker on the
+//! walk takes over with the messages it has and replicates them to its successor. A restarted broker does not serve
+//! until its peers confirm that it has caught up. Both sides of a partition keep serving, so duplicates are possible
+//! but nothing is lost. A side with fewer than R brokers cannot answer a producer.
 //!
-//! **When brokers come and go.** Who is on the ring stands in a table with a seat for each broker, which only that one
-//! changes ([`members`]). A broker that joins gets copies first and is a member after that; one that leaves serves until
-//! others have what it has. A copy is thrown away only by a broker that the ring gives no part in the queue, and only when
-//! the owner says that all R who have one do have it on disk, under the very table that both know. That is enough: in the
-//! newest table under which anything was thrown away, all R still have it.
+//! **Membership.** A table has one seat per broker, which only that broker changes ([`members`]). A joining broker
+//! receives its copies before it becomes a member; a leaving one serves until it has handed everything over. A broker
+//! deletes a copy only if it is not a replica of the queue and the owner, using the same table, confirms that all R
+//! replicas have the message on disk. This is safe: in the newest table under which a copy was deleted, all R replicas
+//! still have the message.
 //!
-//! **Storage** is `replicated`, as above, or `shared`: one durable store behind all brokers, as services with a Redis behind
-//! them have it; then nothing is handed over, and all depends on the store. A delivery is there before its consumer has the
-//! message, so that no acknowledgement of an earlier one counts after a take-over.
+//! **Storage** is `replicated`, as above, or `shared`: all brokers use one durable store, as in services backed by
+//! Redis. There is then no handover, and everything depends on the store. The store records a delivery before the
+//! consumer gets the message, so a new owner never accepts the receipt of an earlier delivery.
 //!
-//! What differs from services of this sort: a queue is one unit and not split into partitions, a tombstone is kept for ever
-//! (it is a name of a few bytes), and the delivery counts are copied without waiting for anybody, so that a take-over may
-//! count a delivery too few.
+//! Differences from production systems: queues are not split into partitions, tombstones (a few bytes each) are kept
+//! forever, and delivery counts are replicated asynchronously, so a new owner may miss a delivery.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod broker;
@@ -71,7 +69,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use tables::SPEC;
 
-/// The lab.
+/// The message queue lab.
 #[derive(Clone, Copy, Debug)]
 pub struct Queue;
 
@@ -98,12 +96,12 @@ enum Role {
     Consumer(Box<Consumer>),
 }
 
-/// What is on disk: of a broker (or the shared store) its log, of a client the number of its questions.
+/// Durable state: the log of a broker or the shared store, or a client's request counter.
 #[derive(Clone, Debug)]
 pub struct Disk {
     /// Messages and tombstones by queue.
     log: BTreeMap<Rc<str>, BTreeMap<Id, Item>>,
-    /// Writes that were begun and not finished: after a crash they are known by their checksums and thrown away.
+    /// Unfinished writes. After a crash they fail their checksums and are discarded.
     torn: Vec<Item>,
     /// How often the process was started.
     life: u32,
@@ -111,49 +109,47 @@ pub struct Disk {
     table: Table,
     /// Deliveries that this broker has made.
     deliveries: u32,
-    /// Questions that this client has asked.
+    /// Number of this client's latest request.
     asked: u32,
-    /// What it has counted.
     tally: Tally,
-    /// Of a consumer: how often it has processed each message.
+    /// Consumer: how often each message was processed.
     processed: BTreeMap<Id, u32>,
 }
 
-/// What a process counts for the metrics, on disk with its writes.
+/// Counters for the metrics, persisted with the process's writes.
 #[derive(Clone, Copy, Debug, Default)]
 struct Tally {
-    /// Of a producer: what was answered.
+    /// Producer: confirmed messages.
     produced: u64,
-    /// Of a broker: deliveries, those of a message that had been delivered before, acknowledgements that were too late.
+    /// Broker: deliveries, redeliveries and refused acknowledgements.
     delivered: u64,
     redelivered: u64,
     stale: u64,
-    /// Of a consumer: from a message's birth to its coming, in microseconds, and how many came.
+    /// Consumer: total time from `born_us` to arrival, summed over the `received` messages.
     latency_us: u64,
     received: u64,
 }
 
-/// Changes of what is on disk, in one instant.
+/// An atomic batch of changes to the disk.
 #[derive(Clone, Debug)]
 pub struct Write(Vec<Change>);
 
 #[derive(Clone, Debug)]
 enum Change {
-    /// The process has started, under this number.
+    /// Sets the boot count.
     Life(u32),
     Table(Table),
-    /// A write is begun.
+    /// A write has started; a crash now would tear it.
     Begun(Item),
-    /// Messages are on disk, and nothing is half written any more.
+    /// The writes of these messages are complete.
     Saved(Rc<[Item]>),
-    /// A delivery of a message, where it is here.
+    /// Records a delivery, if the message is live on this disk.
     Mark(Rc<str>, Id, Delivery),
-    /// Another delivery made.
     Delivered {
         again: bool,
     },
     Stale,
-    /// Copies that others have are thrown away.
+    /// Deletes copies that are safe on other brokers.
     Dropped(Rc<str>, Rc<[Id]>),
     Asked(u32),
     Produced,
@@ -163,34 +159,25 @@ enum Change {
     Processed(Id),
 }
 
-/// What a client asks a broker.
+/// A client's request to a broker.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Ask {
-    /// To take a message: its number is the question's.
+    /// The request number becomes the message's sequence number.
     Produce {
-        /// The queue.
         queue: Rc<str>,
-        /// What it says.
         body: Payload,
     },
-    /// For a message.
     Consume {
-        /// The queue.
         queue: Rc<str>,
     },
-    /// That one is done.
     Ack {
-        /// The queue.
         queue: Rc<str>,
-        /// The message.
         id: Id,
-        /// Which delivery.
         receipt: Receipt,
     },
 }
 
 impl Ask {
-    /// The queue that it is about.
     pub fn queue(&self) -> &Rc<str> {
         match self {
             Ask::Produce { queue, .. } | Ask::Consume { queue } | Ask::Ack { queue, .. } => queue,
@@ -201,33 +188,28 @@ impl Ask {
 /// What a broker answers.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Answer {
-    /// The message is kept.
+    /// The message is stored.
     Produced,
-    /// A message, with how many wait behind it and how many are not acknowledged.
+    /// A message, with the queue's current depth and lag.
     Delivered {
-        /// The message.
         item: Item,
-        /// Which delivery of it.
         delivery: Delivery,
-        /// How long it is invisible, in microseconds.
         visibility_us: u64,
         /// Messages that are ready, without this one.
         depth: u32,
         /// Messages that are not acknowledged, this one included.
         lag: u32,
     },
-    /// There is none.
     Empty,
-    /// The acknowledgement counts, or why not.
     Acked(Result<(), Refusal>),
 }
 
-/// Why an acknowledgement does not count.
+/// Why an acknowledgement is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Refusal {
-    /// The delivery is over: the message was visible again since.
+    /// The delivery has expired or been superseded.
     Over,
-    /// The delivery went to somebody else.
+    /// The delivery went to another consumer.
     NotYours,
     /// There is no such message here.
     Unknown,
@@ -235,130 +217,88 @@ pub enum Refusal {
     NotProcessed,
 }
 
-/// What travels.
+/// A network message.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Message {
-    /// A client's n-th question.
-    Ask {
-        /// Its number.
-        n: u32,
-        /// The question.
-        ask: Ask,
-    },
-    /// The same, on its way to the owner.
+    /// A client's `n`th request.
+    Ask { n: u32, ask: Ask },
+    /// A client's `n`th request, forwarded to the owner.
     Route {
-        /// Who asked.
         client: NodeId,
-        /// The number there.
         n: u32,
-        /// The question.
         ask: Ask,
-        /// How often it was passed on.
+        /// How often the request has been forwarded.
         hops: u8,
     },
     /// The owner's answer.
     Answer {
-        /// The question's number.
+        /// The request number.
         n: u32,
-        /// The answer.
         answer: Answer,
     },
-    /// A broker lives.
     Heartbeat {
-        /// Who is on the ring, as far as it knows.
+        /// The sender's membership table.
         table: Table,
-        /// How often it was started.
+        /// The sender's boot count.
         life: u32,
-        /// Whether it has its share and serves.
+        /// Whether the sender has caught up and serves its queues.
         serves: bool,
-        /// Whether the receiver has all that it should have, as far as the sender knows.
+        /// Whether the receiver has caught up, as far as the sender knows.
         caught_up: bool,
-        /// How often the receiver was started, as far as the sender knows; 0 while it knows nothing of that.
+        /// The receiver's boot count as known to the sender; 0 if unknown.
         of_life: u32,
     },
     /// Messages for the receiver to keep.
-    Copy {
-        /// The queue.
-        queue: Rc<str>,
-        /// Its messages.
-        items: Rc<[Item]>,
-    },
-    /// What the sender has: does the receiver have it?
-    Offer {
-        /// The queue.
-        queue: Rc<str>,
-        /// Messages and how far they have come.
-        ids: Rc<[(Id, Phase)]>,
-    },
-    /// The answer to either.
+    Copy { queue: Rc<str>, items: Rc<[Item]> },
+    /// Asks which of these messages the receiver has.
+    Offer { queue: Rc<str>, ids: Rc<[(Id, Phase)]> },
+    /// The reply to `Copy` or `Offer`.
     Stored {
-        /// The queue.
         queue: Rc<str>,
-        /// What is on disk here.
+        /// Messages on the sender's disk.
         has: Rc<[(Id, Phase)]>,
-        /// What is not.
         lacks: Rc<[Id]>,
         /// What the owner knows to be on all R disks under this table.
         safe: Rc<[Id]>,
         /// The sender's table.
         table: Table,
     },
-    /// A message was delivered.
-    Mark {
-        /// The queue.
-        queue: Rc<str>,
-        /// The message.
-        id: Id,
-        /// The delivery.
-        delivery: Delivery,
-    },
-    /// To the shared store: all of a queue, please.
-    Fetch {
-        /// The queue.
-        queue: Rc<str>,
-    },
-    /// From the shared store: it has that on disk.
-    Marked {
-        /// The queue.
-        queue: Rc<str>,
-        /// The message.
-        id: Id,
-        /// Which delivery.
-        receipt: Receipt,
-    },
+    /// Reports a delivery to a replica or the shared store.
+    Mark { queue: Rc<str>, id: Id, delivery: Delivery },
+    /// Asks the shared store for a whole queue.
+    Fetch { queue: Rc<str> },
+    /// The shared store's confirmation that a `Mark` is on disk.
+    Marked { queue: Rc<str>, id: Id, receipt: Receipt },
 }
 
-/// Timers.
+/// The timers of all roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// A broker says that it lives, and asks again what was not answered.
+    /// A broker sends heartbeats and retries unanswered messages.
     Heartbeat,
-    /// The disk has written what it was given.
+    /// A disk write completes.
     Disk,
     /// The first message in flight becomes visible again.
     Visibility,
-    /// A client asks again.
+    /// A client resends its request.
     Retry,
     /// A consumer is done with a message.
     Work,
 }
 
-/// What is asked of a process.
+/// A user's request. The optional `NodeId` is the broker to try first. `Status`, `Join` and `Leave` go to brokers.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// Of a producer: the queue, the message, and the broker to ask first.
+    /// Producer: put a message into the named queue.
     Produce(Rc<str>, Payload, Option<NodeId>),
-    /// Of a consumer: a message of a queue.
+    /// Consumer: get one message from the named queue.
     Consume(Rc<str>, Option<NodeId>),
-    /// Of a consumer: all of a queue, one after the other.
+    /// Consumer: get messages until the named queue is empty.
     Drain(Rc<str>, Option<NodeId>),
-    /// Of a consumer: to acknowledge a message.
+    /// Consumer: acknowledge a message, by default with its last receipt.
     Ack(Id, Option<Receipt>, Option<NodeId>),
-    /// Of a broker: how it stands.
     Status,
-    /// Of a broker: to come onto the ring.
     Join,
-    /// Of a broker: to go.
     Leave,
 }
 

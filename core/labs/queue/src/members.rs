@@ -1,7 +1,7 @@
-//! Who is on the ring: a table with a seat for each broker, which only that broker changes.
+//! Ring membership: a table with one seat per broker, which only that broker changes.
 //!
-//! Nobody decides who belongs: a broker that joins or leaves says so, under the next number of its own seat, and brokers
-//! take the newer seat of each from one another with every heartbeat. So all come to know the same table.
+//! There is no coordinator. A broker that joins or leaves increments its seat's version. Heartbeats carry the table,
+//! and the receiver keeps the newer version of each seat, so all tables converge.
 
 use super::Ctx;
 use super::ring::Ring;
@@ -9,63 +9,60 @@ use borsh::BorshSerialize;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// How a broker stands.
+/// A broker's membership status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Standing {
     /// Not on the ring.
     Out,
-    /// To be on the ring when its share is there.
+    /// Enters the ring once it has received its share of the messages.
     Joining,
     /// On the ring.
     Member,
-    /// To be off the ring when its share is with others.
+    /// Leaves the ring once it has handed over its messages.
     Leaving,
 }
 
 impl Standing {
-    /// The word for it.
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
 
-    /// Whether it is on the ring that is in force.
+    /// Whether the broker is on the current ring.
     pub const fn is_on(self) -> bool {
         matches!(self, Standing::Member | Standing::Leaving)
     }
 
-    /// Whether it will be when all who come and go are done.
+    /// Whether the broker will be on the ring once pending joins and departures are complete.
     pub const fn stays(self) -> bool {
         matches!(self, Standing::Member | Standing::Joining)
     }
 }
 
-/// A broker's place in the table.
+/// A broker's entry in the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Seat {
-    /// How often it was changed.
+    /// Incremented with every change.
     pub version: u32,
-    /// How the broker stands.
     pub standing: Standing,
 }
 
-/// All seats.
+/// The membership table.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Table(Rc<[Seat]>);
 
 impl Table {
-    /// So many brokers, of whom the first ones are members.
+    /// A table in which the first `members` brokers are on the ring.
     pub fn new(brokers: usize, members: usize) -> Table {
         let standing = |i| if i < members { Standing::Member } else { Standing::Out };
         Table((0..brokers).map(|i| Seat { version: 0, standing: standing(i) }).collect())
     }
 
-    /// How a broker stands.
     pub fn standing(&self, broker: NodeId) -> Standing {
         self.0[usize::from(broker)].standing
     }
 
-    /// The brokers with a standing of some sort.
+    /// The brokers whose standing satisfies `fits`.
     pub fn with(&self, fits: fn(Standing) -> bool) -> impl Iterator<Item = NodeId> + '_ {
         self.0.iter().enumerate().filter(move |(_, seat)| fits(seat.standing)).map(|(i, _)| i as NodeId)
     }
@@ -78,7 +75,7 @@ impl Table {
         Table(seats.into())
     }
 
-    /// The newer seat of each.
+    /// Combines two tables, keeping the newer version of each seat.
     pub fn merged(&self, other: &Table) -> Table {
         Table(self.0.iter().zip(other.0.iter()).map(|(a, b)| *a.max(b)).collect())
     }
@@ -89,17 +86,16 @@ impl Table {
     }
 }
 
-/// The ring in force, and the one that will be when all who come and go are done.
+/// The current ring, and the ring after all pending joins and departures.
 #[derive(Clone, Debug)]
 pub(super) struct Rings {
-    /// Members, and those who are leaving.
+    /// Members and leaving brokers.
     pub(super) now: Ring,
-    /// Members, and those who are joining.
+    /// Members and joining brokers.
     pub(super) next: Ring,
 }
 
 impl Rings {
-    /// The rings of a table.
     pub(super) fn of(ctx: &Ctx, table: &Table) -> Rings {
         let ring = |fits| {
             let brokers = table.with(fits).map(|broker| (broker, ctx.name(broker)));

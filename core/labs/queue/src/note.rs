@@ -1,4 +1,4 @@
-//! What the protocol says about events: the values behind labels, `data` and explanations.
+//! Notes on events: the values from which labels, `data` and explanations are built.
 
 use super::item::{Delivery, Id, Item, Phase};
 use super::members::{Standing, Table};
@@ -8,85 +8,69 @@ use lightcone_base::json::Payload;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// What the protocol says about an event.
+/// The protocol's annotation of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
-    /// A process has started.
     Booted(Box<Booted>),
-    /// A question has come to a broker.
     Asked(Box<Asked>),
-    /// Copies that came, or were asked for, and what became of them.
+    /// A broker has received a `Copy` or an `Offer`.
     Copied {
-        /// Messages that are new here, or further on than here.
+        /// Messages that it lacked or had in an earlier phase.
         new: u32,
-        /// Messages that were as far here.
+        /// Messages that it already had in the same or a later phase.
         known: u32,
     },
-    /// Messages are on disk.
     Saved(Box<Saved>),
-    /// Copies were thrown away: others have them.
+    /// Copies were deleted because they are safe on other brokers.
     Dropped(Rc<str>, Rc<[Id]>),
-    /// Where a message stands now at the broker that serves its queue.
     Moved(Box<Moved>),
-    /// A broker serves a queue from now on, or no longer.
+    /// A broker starts (`from_now`) or stops serving a queue.
     Serves {
-        /// The queue.
         queue: Rc<str>,
-        /// From now on.
         from_now: bool,
-        /// Messages that are ready.
         ready: u32,
-        /// Messages in flight: their time runs anew.
+        /// Messages in flight. Their visibility timeouts restart.
         in_flight: u32,
-        /// Who serves instead.
+        /// The new owner, if it is another broker.
         instead: Option<NodeId>,
     },
-    /// How a broker stands, whom it suspects, who is on the ring.
     Stands(Box<Stands>),
-    /// A client's request has ended.
     Replied(Box<Replied>),
-    /// A message has come to a consumer.
+    /// A consumer has received a message.
     Came {
-        /// From its birth to its first coming here, in microseconds; none where it is no news.
+        /// Time from `born_us` to arrival; `None` if `late`.
         latency_us: Option<u64>,
-        /// Its delivery has been given up by this consumer, or it is a copy.
+        /// The consumer was no longer waiting for this delivery, or it is a duplicate.
         late: bool,
-        /// Ready messages and messages that are not acknowledged, as the broker said.
+        /// The queue's depth and lag, as reported by the broker.
         levels: Option<(u32, u32)>,
         /// How often it was delivered.
         count: u32,
     },
     /// A consumer has processed a message.
     Processed {
-        /// The message.
         id: Id,
-        /// Its queue.
         queue: Rc<str>,
-        /// What it says.
         body: Payload,
-        /// The how many-th time here.
+        /// 1 the first time; 2 if this consumer has already processed the message since it booted.
         times: u32,
     },
-    /// A consumer has failed on a message and leaves it.
+    /// A consumer has failed to process a message and will not acknowledge it.
     Failed {
-        /// The message.
         id: Id,
-        /// Its queue.
         queue: Rc<str>,
     },
-    /// An answer to an acknowledgement that nobody asked for by hand.
+    /// A consumer has received the answer to its acknowledgement.
     AckAnswered {
-        /// The message.
         id: Id,
-        /// Whether it counts.
         result: Result<(), Refusal>,
     },
-    /// Nothing that the record does not say itself.
+    /// The record needs no annotation.
     Nothing,
 }
 
 impl Note {
-    /// What makes its event one that people look for.
+    /// The event's label, if it is a milestone.
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Moved(moved) if matches!(moved.to, Place::Dead) => Some("dead letter"),
@@ -102,29 +86,29 @@ pub struct Booted {
     pub(super) life: u32,
     /// Live messages, dead letters and tombstones on its disk.
     pub(super) counts: [u32; 3],
-    /// Writes that were half done, and whether they were taken for whole (broken on purpose).
+    /// Number of torn writes, and whether they were accepted as complete (broken on purpose).
     pub(super) torn: u32,
     pub(super) torn_taken: bool,
     /// Largest share of the ring over the mean share, in percent.
     pub(super) balance_percent: u64,
 }
 
-/// A question at a broker, and what becomes of it.
+/// A request received by a broker, and its outcome.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Asked {
     pub(super) ask: Ask,
     pub(super) fate: Fate,
-    /// Who owns the queue, as this broker sees it, and who is to have a copy.
+    /// The queue's owner and replicas, in this broker's view.
     pub(super) owner: Option<NodeId>,
     pub(super) replicas: Vec<NodeId>,
 }
 
-/// What becomes of a question.
+/// The outcome of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Fate {
-    /// It is passed on to the owner.
+    /// Forwarded to the owner.
     Routed,
-    /// It has been passed on too often, or there is nobody to pass it on to.
+    /// Dropped: the hop limit is reached, or there is no broker to forward it to.
     Left,
     /// It waits until the shared store has sent the queue.
     Waits,
@@ -132,21 +116,20 @@ pub(super) enum Fate {
     Taken,
     /// The message is known: the producer has sent it again.
     Known(Phase),
-    /// There is a message for it.
+    /// A message is delivered.
     Served,
-    /// The same delivery once more: its answer was lost.
+    /// A retry gets the same delivery again.
     Again,
-    /// There is none.
+    /// No message is ready.
     Empty,
     /// The acknowledgement goes to disk.
     AckTaken,
-    /// The acknowledgement came before.
+    /// A duplicate acknowledgement.
     AckKnown,
-    /// The acknowledgement does not count.
     AckRefused(Refusal),
-    /// A late copy of a question that was answered.
+    /// A late duplicate of an answered request.
     Old,
-    /// The same delivery, of which the shared store has yet to know.
+    /// A retry whose delivery the shared store has not confirmed yet.
     Unmarked,
 }
 
@@ -158,19 +141,18 @@ pub struct Saved {
     pub(super) live: (u64, u64),
 }
 
-/// Where a message stands at the broker that serves its queue.
+/// A message has changed state at its queue's owner.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Moved {
     pub(super) id: Id,
     pub(super) queue: Rc<str>,
     pub(super) to: Place,
     pub(super) receives: u32,
-    /// The delivery that this is about.
     pub(super) delivery: Option<Delivery>,
     pub(super) because: Because,
 }
 
-/// Where a message stands.
+/// A message's delivery state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Place {
     Ready,
@@ -190,27 +172,24 @@ impl Place {
     }
 }
 
-/// Why a message stands there now.
+/// Why a message changed state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Because {
-    /// A producer made it.
     Produced,
-    /// It was delivered.
     Delivered,
     /// Its visibility timeout ran out.
     Expired,
-    /// Its consumer acknowledged it.
     Acknowledged,
-    /// It was removed with its delivery (broken on purpose).
+    /// It was removed on delivery (broken on purpose).
     WithDelivery,
-    /// It was delivered as often as may be.
+    /// It reached `max_receives`.
     TooOften,
-    /// Another broker had it, or knew more of it.
+    /// Another broker sent the message or a newer state of it.
     Copied,
 }
 
 impl Because {
-    /// The word for it in the trace.
+    /// The name used in the trace.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Because::Produced => "produced",
@@ -224,77 +203,60 @@ impl Because {
     }
 }
 
-/// How a broker stands.
+/// A broker's status and its view of the membership.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Stands {
     pub(super) standing: Standing,
     pub(super) serves: bool,
     pub(super) suspects: Vec<NodeId>,
     pub(super) table: Table,
-    /// The table is news.
+    /// The table has changed since the last such note.
     pub(super) new_table: bool,
     pub(super) balance_percent: u64,
-    /// How much of the ring moves with the change, in parts per million, and what would be ideal.
+    /// Actual and ideal fraction of the ring moved by the change, in parts per million.
     pub(super) moved_ppm: Option<(u64, u64)>,
 }
 
-/// A request has ended.
+/// The reply to a user's request.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Replied {
-    /// A message is kept.
     Produced {
-        /// The queue.
         queue: Rc<str>,
-        /// The message.
         id: Id,
     },
-    /// A message, or none.
     Consumed {
-        /// The queue.
         queue: Rc<str>,
-        /// The message and its delivery.
+        /// `None` if the queue had no ready message.
         got: Option<(Item, Delivery)>,
     },
-    /// A queue is empty: so many messages came from it.
+    /// The queue is empty after `count` messages.
     Drained {
-        /// The queue.
         queue: Rc<str>,
-        /// How many.
         count: u32,
     },
-    /// An acknowledgement.
     Acked {
-        /// The message.
         id: Id,
-        /// Which delivery, where one is known.
         receipt: Option<super::Receipt>,
-        /// Whether it counts.
         result: Result<(), Refusal>,
     },
-    /// How a broker stands.
     Status {
-        /// On the ring or not.
         standing: Standing,
-        /// Whether it has its share.
+        /// Whether the broker has caught up.
         serves: bool,
-        /// Who is on the ring.
         members: Vec<NodeId>,
-        /// Whom it suspects.
         suspects: Vec<NodeId>,
         /// Its queues: who owns each, and how many messages are live, in flight, dead and acked here.
         queues: Vec<(Rc<str>, Option<NodeId>, [u32; 4])>,
     },
-    /// A broker has come or gone.
+    /// The result of `join` or `leave`.
     Moved {
-        /// `join` or `leave`.
+        /// True for `join`, false for `leave`.
         joins: bool,
-        /// Whether it has.
         ok: bool,
-        /// How it stands now.
         standing: Standing,
-        /// Why not, or what was done.
+        /// The result in words, or the reason for a refusal.
         says: &'static str,
-        /// Messages that came or went with it.
+        /// Number of messages handed over.
         items: u32,
     },
 }

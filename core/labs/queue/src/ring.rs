@@ -1,31 +1,30 @@
-//! The ring of consistent hashing (Karger et al. 1997, §4; with virtual nodes as in DeCandia et al. 2007, §4.2).
+//! The consistent-hash ring (Karger et al. 1997, §4), with virtual nodes (DeCandia et al. 2007, §4.2).
 //!
-//! Every broker stands at many points of a circle of 2⁶⁴ places: its virtual nodes. A key belongs to the first point at or
-//! after its own place, wrapping round; its replicas are the next brokers on the way, each taken once, however many of its
-//! points come by. So a broker that comes takes keys only for itself, and one that goes gives away only its own.
+//! Every broker has many points, its virtual nodes, on a circle of 2⁶⁴ positions. A key belongs to the first point at
+//! or after its own position, wrapping around. Its replicas are the next distinct brokers. Keys therefore move only to
+//! a joining broker or from a leaving one.
 //!
-//! The hash is XXH64: stable, published, and spread evenly over the circle. Names are hashed, not numbers, so the places do
-//! not depend on the order in which brokers were put on the ring.
+//! The hash is XXH64, which is stable, published and uniform. Names are hashed rather than numbers, so positions do not
+//! depend on the order in which brokers joined.
 
 use lightcone_trace::NodeId;
 use std::collections::BTreeSet;
 use xxhash_rust::xxh64::xxh64;
 
-/// The place of a key on a ring.
 fn place(salt: u64, key: &str) -> u64 {
     xxh64(key.as_bytes(), salt)
 }
 
-/// Brokers on a circle.
+/// A consistent-hash ring of brokers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ring {
-    /// Virtual nodes in the order of their places. Where two stand at one place, the smaller broker comes first.
+    /// Virtual nodes, sorted by position and then by broker.
     points: Vec<(u64, NodeId)>,
     salt: u64,
 }
 
 impl Ring {
-    /// A ring of brokers by number and name, each at so many points. Rings with different salts are independent.
+    /// Builds a ring from the brokers' ids and names. Rings with different salts are independent.
     pub fn new<'a>(salt: u64, virtual_nodes: usize, brokers: impl IntoIterator<Item = (NodeId, &'a str)>) -> Ring {
         let mut points = Vec::new();
         for (broker, name) in brokers {
@@ -35,34 +34,34 @@ impl Ring {
         Ring { points, salt }
     }
 
-    /// The virtual nodes, in the order of their places.
+    /// The virtual nodes, sorted by position.
     pub fn points(&self) -> &[(u64, NodeId)] {
         &self.points
     }
 
-    /// The place of a key.
+    /// The position of a key.
     pub fn place(&self, key: &str) -> u64 {
         place(self.salt, key)
     }
 
-    /// The index of the first point at or after a place, wrapping round.
+    /// The index of the first point at or after `place`, wrapping around.
     pub fn first_at(&self, place: u64) -> usize {
         let after = self.points.partition_point(|(point, _)| *point < place);
         if after == self.points.len() { 0 } else { after }
     }
 
-    /// Who a place belongs to; nobody on an empty ring.
+    /// The broker that owns `place`; `None` on an empty ring.
     pub fn owner(&self, place: u64) -> Option<NodeId> {
         self.points.get(self.first_at(place)).map(|(_, broker)| *broker)
     }
 
-    /// The points from a place on, once round.
+    /// All points in ring order, starting at `place`.
     pub fn points_from(&self, place: u64) -> impl Iterator<Item = (u64, NodeId)> + '_ {
         let first = self.first_at(place);
         self.points[first..].iter().chain(&self.points[..first]).copied()
     }
 
-    /// The brokers in the order in which one meets them from a place on, each once.
+    /// The distinct brokers in ring order, starting at `place`.
     pub fn walk(&self, place: u64) -> Vec<NodeId> {
         let mut met = Vec::new();
         for (_, broker) in self.points_from(place) {
@@ -73,8 +72,7 @@ impl Ring {
         met
     }
 
-    /// The brokers of the next so many points, some perhaps more than once: what a ring gives whose replicas are points and
-    /// not brokers (broken on purpose).
+    /// The brokers of the next `count` points, including duplicates. Used by the `points-not-brokers` switch.
     pub fn next_points(&self, place: u64, count: usize) -> Vec<NodeId> {
         self.points_from(place).take(count).map(|(_, broker)| broker).collect()
     }
@@ -102,13 +100,13 @@ impl Ring {
         largest * shares.len() as u64 / 10_000
     }
 
-    /// How much of the circle belongs to somebody else on another ring, in parts per million.
+    /// The fraction of the circle that has a different owner in `other`, in parts per million.
     pub fn moved_ppm(&self, other: &Ring) -> u64 {
         let mut places: Vec<u64> = self.points.iter().chain(&other.points).map(|(point, _)| *point).collect();
         places.sort_unstable();
         places.dedup();
         let last = places.iter().cycle().skip(places.len().saturating_sub(1));
-        // Between two neighbouring points of both rings everything belongs to whoever the end of the stretch belongs to.
+        // On either ring, the arc between two adjacent points has the same owner as its end.
         let stretches = places.iter().zip(last).filter(|(end, _)| self.owner(**end) != other.owner(**end));
         let moved: u128 = stretches.map(|(end, start)| u128::from(end.wrapping_sub(*start))).sum();
         ((moved * 1_000_000) >> 64) as u64

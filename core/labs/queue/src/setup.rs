@@ -1,4 +1,4 @@
-//! Settings, processes, and requests from checked fields.
+//! Builds settings, processes and requests from validated fields.
 
 use super::item::{Id, Receipt};
 use super::{Ctx, Request};
@@ -9,9 +9,9 @@ use lightcone_tables::{Value, Values};
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// What made-up requests are about: few, so that they meet.
+/// Queue names for random requests. There are few, so that requests share queues.
 pub(super) const MADE_UP: [&str; 3] = ["orders", "mail", "jobs"];
-/// Made-up acknowledgements are about the first so many messages of a producer.
+/// Highest message number in a random acknowledgement.
 const MADE_UP_IDS: u64 = 6;
 
 /// Settings. Times are in microseconds.
@@ -23,11 +23,11 @@ pub struct Setup {
     /// Brokers that are on the ring at first.
     pub(super) members: usize,
     pub(super) virtual_nodes: usize,
-    /// R: as the set-up says, or all brokers where there are fewer.
+    /// The replication factor R, capped at the number of brokers.
     pub(super) replicas: usize,
-    /// A producer is answered when R disks have the message, and not one alone.
+    /// Answer a producer only once R disks have the message.
     pub(super) acks_all: bool,
-    /// One durable store behind all brokers.
+    /// All brokers use one durable store.
     pub(super) shared: bool,
     pub(super) visibility_us: u64,
     pub(super) max_receives: u32,
@@ -60,8 +60,8 @@ impl Setup {
         self.shared.then(|| (self.brokers.count() + self.producers + self.consumers) as NodeId)
     }
 
-    /// Whether a delivery is in the shared store before the consumer has the message. What is removed with its delivery is not delivered
-    /// again, so nothing need be known of it.
+    /// Whether the shared store must record a delivery before the consumer gets it. Not needed with `ack-on-delivery`,
+    /// which never redelivers.
     pub(super) fn marks_first(&self) -> bool {
         self.shared && !self.broken.ack_on_delivery
     }
@@ -143,7 +143,7 @@ pub(super) fn request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Re
     })
 }
 
-/// A name of the form `p1-3`: a process of a role, and a number from 1 on.
+/// Parses a name such as `p1-3`: a process with the given role and a positive number.
 fn named(ctx: &Ctx, text: &str, role: &str) -> Option<(NodeId, u32)> {
     let (name, n) = text.rsplit_once('-')?;
     let node = ctx.names.iter().position(|known| known == name).filter(|&i| ctx.roles[i] == role)?;
@@ -164,7 +164,6 @@ fn receipt(ctx: &Ctx, payload: &Payload) -> Result<Option<Receipt>, String> {
     found.ok_or_else(|| "a receipt is named by the broker and the number of its delivery, such as \"b1-7\"".into())
 }
 
-/// Values of made-up requests.
 pub(super) fn random_argument(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match param {
         "queue" => Some(Value::Text(MADE_UP[(bits % MADE_UP.len() as u64) as usize].into())),

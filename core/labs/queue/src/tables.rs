@@ -5,19 +5,19 @@ use lightcone_tables::{
     DiagramStyle, HttpForm, HttpKey, LabSpec, Operation, Param, Performer, Rule, Switch, Takes, TimerSpec,
 };
 
-/// Most brokers: as many as one can tell apart on a ring.
+/// More brokers would be hard to tell apart on the ring.
 const BROKERS_MAX: u64 = 8;
-/// Most producers and most consumers: with the brokers as many lanes as fit on a screen.
+/// Limit for producers and for consumers, so that all lanes fit on a screen.
 const CLIENTS_MAX: u64 = 9;
-/// Most virtual nodes of a broker: with eight brokers still points and no line.
+/// Limit per broker, so that the points of eight brokers do not blur into a line.
 const VIRTUAL_NODES_MAX: u64 = 1_024;
-/// Longest time of periodic traffic, in microseconds: after 3 s without news a settled system is judged.
+/// Periods must be well below the 3 s of quiet after which liveness is checked.
 const PERIOD_US_MAX: u64 = 400_000;
-/// Longest suspicion, in microseconds: shorter than those 3 s, also when a broker waits for it several times.
+/// Several suspicion timeouts in a row must fit into those 3 s.
 const SUSPECT_US_MAX: u64 = 500_000;
-/// Longest visibility timeout and longest work, in microseconds.
+/// Limit for the visibility timeout and the processing time.
 const PATIENCE_US_MAX: u64 = 60_000_000;
-/// Longest name of a queue, in bytes: a row's head.
+/// Queue names must fit into a row header.
 const NAME_BYTES_MAX: usize = 100;
 
 const fn millis(name: &'static str, min_us: u64, max_us: u64, default: &'static str, says: &'static str) -> Param {
@@ -126,13 +126,13 @@ static OPERATIONS: [Operation; 7] = [
     Operation { name: "leave", at: &["broker"], args: &[], says: "Goes off the ring, when others have its share." },
 ];
 
-/// A form that a client performs, asking the broker in the line first.
+/// An HTTP request that a client performs, trying the addressed broker first.
 const fn form(path: &'static str, operation: &'static str, role: &'static str, key: &'static str) -> HttpForm {
     let performer = Performer::Client { role, key };
     HttpForm { method: "POST", path, at: &["broker"], operation, asked: Some("via"), performer, query: &[], body: &[] }
 }
 
-/// A form that a broker answers.
+/// An HTTP request that the broker answers itself.
 const fn status(path: &'static str) -> HttpForm {
     let performer = Performer::Asked;
     HttpForm {
@@ -241,7 +241,6 @@ static SWITCHES: [Switch; 7] = [
     ),
 ];
 
-/// What it means that a timer runs out.
 static TIMERS: [TimerSpec; 5] = [
     TimerSpec::new(
         "heartbeat",

@@ -1,4 +1,4 @@
-//! What is to be seen: fields, bands and the lab's panels.
+//! The lab's fields, bands and panels.
 
 pub(super) mod charts;
 mod queues;
@@ -31,7 +31,7 @@ fn consumer_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Consumer> {
     }
 }
 
-/// The newest table that a disk has.
+/// The newest membership table on any disk.
 fn newest<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> &'a Table {
     let tables = seen[..ctx.setup.brokers.count()].iter().map(|seen| &seen.durable.table);
     tables.max_by_key(|table| table.seats().iter().map(|seat| seat.version).sum::<u32>()).expect("there is a broker")
@@ -42,12 +42,10 @@ fn names(ctx: &Ctx, nodes: impl IntoIterator<Item = NodeId>) -> String {
     if names.is_empty() { "–".into() } else { names.join(", ") }
 }
 
-/// Live messages on a disk.
 fn live_on_disk(seen: &Saw<'_>) -> usize {
     seen.durable.log.values().flat_map(BTreeMap::values).filter(|item| item.phase == Phase::Live).count()
 }
 
-/// Named values of a process.
 pub(super) fn fields(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Vec<Field> {
     let on_disk = || Field::new("live on disk", live_on_disk(seen).to_string());
     match seen.state.map(|state| &state.0) {
@@ -89,7 +87,7 @@ pub(super) fn fields(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Vec<Field> {
     }
 }
 
-/// The band of a lane: how a broker stands, what a client does.
+/// A lane's band: a broker's status or a client's activity.
 pub(super) fn band(_ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<Band> {
     let band = |word, number, tone| Some(Band { word, number, tone, ..Band::default() });
     match &seen.state?.0 {
@@ -113,7 +111,7 @@ pub(super) fn band(_ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<Band> {
     }
 }
 
-/// Beside a producer that waits: whose disk has its message.
+/// Shows beside each waiting producer which disks have its message.
 pub(super) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
     let brokers = &seen[..ctx.setup.brokers.count()];
     let at = |(me, seen): (usize, &Saw<'_>)| {
@@ -134,7 +132,6 @@ pub(super) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
     seen.iter().enumerate().filter_map(at).collect()
 }
 
-/// The lab's panels.
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     let mut panels = vec![ring::panel(ctx, seen)];
     panels.extend(queues::messages(ctx, seen));

@@ -10,10 +10,10 @@ use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_kit::words::{Quoting, short_name, shorten};
 use lightcone_trace::{Kind, NodeId};
 
-/// Most messages that a label or `data` names one by one.
+/// Maximum number of messages that a label lists by id.
 const NAMED_MAX: usize = 3;
 
-/// A message's name: `p1-3`.
+/// A message id: `p1-3`.
 pub(super) fn id_text(ctx: &Ctx, id: Id) -> String {
     format!("{}-{}", ctx.name(id.producer), id.n)
 }
@@ -27,7 +27,7 @@ fn names_json(ctx: &Ctx, nodes: impl IntoIterator<Item = NodeId>) -> String {
     list(nodes.into_iter().map(|node| quote(ctx.name(node))))
 }
 
-/// Some messages in a label: their names, or how many there are.
+/// The ids for a label, or just their count if there are many.
 fn some(ctx: &Ctx, ids: &[Id]) -> String {
     match ids.len() {
         0 => "nothing".into(),
@@ -36,7 +36,6 @@ fn some(ctx: &Ctx, ids: &[Id]) -> String {
     }
 }
 
-/// The word for why an acknowledgement does not count.
 pub(super) const fn refusal_text(refusal: Refusal) -> &'static str {
     match refusal {
         Refusal::Over => "that delivery is over",
@@ -60,7 +59,7 @@ fn item_json(ctx: &Ctx, item: &Item) -> String {
     o.int("receive_count", item.receives()).end()
 }
 
-/// The sort of a message: what looks alike, and may be hidden together.
+/// The message's kind. Messages of one kind are styled and hidden together.
 pub(super) fn sort(message: &Message) -> &'static str {
     match message {
         Message::Ask { .. } => "request",
@@ -190,7 +189,7 @@ fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject, quoting: Quot
     }
 }
 
-/// `data` and a better label of a record with a note.
+/// Writes a note's `data` and returns a label to replace the record's default, if any.
 pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Booted(booted) => {
@@ -290,7 +289,7 @@ fn saved_words(ctx: &Ctx, saved: &Saved, data: &mut JsonObject) -> String {
     parts.into_iter().filter_map(part).collect::<Vec<_>>().join("; ")
 }
 
-/// The word for a copy of messages: what is news of them, where it is the same of all.
+/// The first word of a `Copy` label.
 fn copy_word(items: &[Item]) -> &'static str {
     let all = |phase| !items.is_empty() && items.iter().all(|item| item.phase == phase);
     match () {
@@ -328,7 +327,7 @@ fn stands_words(ctx: &Ctx, stands: &Stands, data: &mut JsonObject) -> String {
     label
 }
 
-/// Who is on the ring, who is about to come and who is about to go: `ring b1 b2 +b4 −b3`.
+/// Lists members, joining brokers and leaving brokers: `ring b1 b2 +b4 −b3`.
 pub(super) fn ring_text(ctx: &Ctx, table: &Table) -> String {
     let mut text = "ring".to_string();
     for (sign, standing) in [("", Standing::Member), ("+", Standing::Joining), ("−", Standing::Leaving)] {

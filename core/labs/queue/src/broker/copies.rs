@@ -1,10 +1,9 @@
-//! Copies: that all who should have a message have it, and that nobody throws one away too early.
+//! Replication: every replica gets each message, and no broker deletes one too early.
 //!
-//! There is one way for all of it, be it replication of a new message, a share for a broker that joins, what a broker has
-//! missed that was down, or what two sides of a partition have to tell each other: whoever serves a queue brings what it has
-//! to its targets, and everybody else brings what he has to whoever serves. A message that is new travels at once; where
-//! many are concerned, names travel first (`Offer`), and only what the other one lacks follows (`Copy`). What is not answered
-//! is asked again.
+//! One mechanism handles new messages, joins, catching up after a crash, and merging after a partition: the owner of a
+//! queue pushes its messages to its targets, and every other broker pushes its messages to the owner. A new message is
+//! sent at once. A bulk transfer sends the ids first (`Offer`), then only the messages that the receiver lacks
+//! (`Copy`). Anything unconfirmed is sent again.
 
 use super::journal::Then;
 use super::{At, Broker, Remote, Share, all_ids, front};
@@ -16,46 +15,46 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Most messages in one copy: so much of a hand-over is on its way at a time.
+/// Maximum number of messages per `Copy`: the batch size of a handover.
 const COPY_MAX: usize = 64;
-/// Most names in one offer.
+/// Maximum number of ids per `Offer`.
 const OFFER_MAX: usize = 2_000;
 
 /// What this broker knows of another one's copies of a queue.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Other {
     known: BTreeMap<Id, Known>,
-    /// Messages of which it does not know enough yet.
+    /// Messages that the other broker has yet to confirm.
     todo: BTreeSet<Id>,
 }
 
-/// What is known of one message there.
+/// What this broker knows about one message at another broker.
 #[derive(Clone, Copy, Debug, Default)]
 struct Known {
-    /// How far it is on the disk there; none while it is not.
+    /// The phase on that broker's disk; `None` if the message is not known to be there.
     phase: Option<Phase>,
-    /// It was there under the table that is in force now.
+    /// Confirmed under the current membership table.
     sure: bool,
-    /// The one who serves says that it is on the disks of all keepers, under this table.
+    /// The owner reports that all keepers have the message on disk under the current table.
     safe: bool,
-    /// When it was last asked, in microseconds.
+    /// When the message was last offered or copied; 0 makes it due at once.
     sent_us: u64,
 }
 
 impl Other {
-    /// Nothing said under the old table counts.
+    /// Invalidates the confirmations given under the previous table.
     pub(super) fn forget_sureness(&mut self) {
         for known in self.known.values_mut() {
             (known.sure, known.safe, known.sent_us) = (false, false, 0);
         }
     }
 
-    /// It has started anew: what it had not on disk is gone.
+    /// Called when the other broker has restarted and lost its volatile state.
     pub(super) fn forget(&mut self) {
         self.known.clear();
     }
 
-    /// Whether it has all of this, as far as it has come here.
+    /// Whether the other broker has all `items`, in the same or a later phase.
     pub(super) fn has_all(&self, items: &BTreeMap<Id, Item>) -> bool {
         self.todo.iter().all(|id| items.get(id).is_none_or(|item| self.phase(*id) >= Some(item.phase)))
     }
@@ -66,7 +65,7 @@ impl Other {
 }
 
 impl Share {
-    /// Whom this broker brings to what it has.
+    /// The brokers to which this one pushes its messages.
     fn recipients(&self, at: At<'_>) -> Vec<NodeId> {
         if at.ctx.setup.shared || at.ctx.setup.broken.no_replication {
             return Vec::new();
@@ -78,7 +77,7 @@ impl Share {
         }
     }
 
-    /// Forgets what it knows of those whom it no longer brings anything to, and begins with those who are new.
+    /// Stops tracking former recipients and starts tracking new ones.
     pub(super) fn keep_recipients(&mut self, at: At<'_>) {
         let recipients = self.recipients(at);
         self.others.retain(|broker, _| recipients.contains(broker));
@@ -88,7 +87,7 @@ impl Share {
         }
     }
 
-    /// Looks through all that is here: who is to be asked about what has changed.
+    /// Rebuilds every recipient's `todo` set from all messages of the queue.
     pub(super) fn look_through(&mut self, at: At<'_>, standing: Standing) {
         self.keep_recipients(at);
         let mut others = std::mem::take(&mut self.others);
@@ -102,7 +101,7 @@ impl Share {
         self.others = others;
     }
 
-    /// Whether this broker waits for word that others have its copies: it has no part in the queue, or is to go.
+    /// Whether this broker needs the owner to declare its copies safe, because it is leaving or is not a replica.
     fn wants_word(&self, at: At<'_>, standing: Standing) -> bool {
         self.owner != Some(at.me) && (standing == Standing::Leaving || self.is_surplus(at))
     }
@@ -111,7 +110,7 @@ impl Share {
         self.owner != Some(at.me) && !self.keepers.contains(&at.me) && !self.targets.contains(&at.me)
     }
 
-    /// Whether all keepers have a message on disk under this table: only whoever serves can say so.
+    /// Whether all keepers have a message on disk under the current table. Only the owner can know this.
     pub(super) fn is_safe(&self, at: At<'_>, id: Id) -> bool {
         let Some(item) = self.items.get(&id) else { return false };
         let has = |keeper: &NodeId| {
@@ -121,7 +120,7 @@ impl Share {
         self.owner == Some(at.me) && self.keepers.len() >= at.ctx.setup.replicas && self.keepers.iter().all(has)
     }
 
-    /// Whether all that is here is known to be safe: then whoever leaves may go.
+    /// Whether all local messages are known to be safe, so that this broker may leave.
     pub(super) fn is_handed_over(&self, at: At<'_>) -> bool {
         if self.owner == Some(at.me) {
             return self.items.keys().all(|id| self.is_safe(at, *id));
@@ -130,7 +129,7 @@ impl Share {
         self.items.keys().all(|id| owner.and_then(|o| o.known.get(id)).is_some_and(|known| known.safe))
     }
 
-    /// Whether a broker has all of this queue that it should have, as far as this one knows.
+    /// Whether `broker` is known to have all the messages of this queue that it should have.
     pub(super) fn is_caught_up(&self, at: At<'_>, broker: NodeId) -> bool {
         let asked = if self.owner == Some(at.me) { Some(broker) } else { self.owner };
         let concerns = self.keepers.contains(&broker) || self.targets.contains(&broker) || asked == self.owner;
@@ -138,7 +137,7 @@ impl Share {
         if at.ctx.setup.shared || at.ctx.setup.broken.no_replication {
             return true;
         }
-        // Of whom nothing is known, because he was taken to be down, nothing can be said.
+        // A suspected broker has no entry in `others`, so it does not count as caught up.
         !concerns || self.items.is_empty() || other.is_some_and(|other| other.has_all(&self.items))
     }
 
@@ -148,7 +147,7 @@ impl Share {
         1 + self.walk.iter().filter(has).count()
     }
 
-    /// Whether everything is known of a message at a recipient that has to be.
+    /// Whether a recipient has nothing left to confirm about a message.
     fn is_settled(&self, at: At<'_>, standing: Standing, id: Id, known: &Known) -> bool {
         let Some(item) = self.items.get(&id) else { return true };
         let word = if self.wants_word(at, standing) { known.safe } else { self.owner != Some(at.me) || known.sure };
@@ -157,7 +156,7 @@ impl Share {
 }
 
 impl Broker {
-    /// A message is on stable storage here: as new as its newest copy.
+    /// Merges a message that has reached stable storage into its queue and schedules its replication.
     pub(super) fn merge(&mut self, at: At<'_>, item: &Item) {
         self.moved += u32::from(self.moving.is_some_and(|(_, joins)| joins));
         let standing = self.table.standing(at.me);
@@ -166,7 +165,7 @@ impl Broker {
         share.keep_recipients(at);
         let mut others = std::mem::take(&mut share.others);
         for other in others.values_mut() {
-            // What is news travels at once, however lately an older state of it did.
+            // Send a new phase at once, even if an older one was sent recently.
             if let Some(known) = other.known.get_mut(&item.id).filter(|known| known.phase < Some(item.phase)) {
                 known.sent_us = 0;
             }
@@ -179,7 +178,7 @@ impl Broker {
     }
 }
 
-/// Brings all queues' messages to where they should be.
+/// Calls `push` for every queue.
 pub(super) fn push_all(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let names: Vec<Rc<str>> = broker.queues.keys().cloned().collect();
     for name in &names {
@@ -187,7 +186,7 @@ pub(super) fn push_all(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     }
 }
 
-/// Brings a queue's messages to where they should be: what is new at once, else names first.
+/// Replicates a queue's unconfirmed messages. Unless `new` is set, their ids are offered first.
 pub(super) fn push(at: At<'_>, broker: &mut Broker, name: &Rc<str>, new: bool, out: &mut Effects) {
     let (standing, resend_us) = (broker.table.standing(at.me), at.ctx.setup.retry_us);
     let Some(share) = broker.queues.get_mut(name) else { return };
@@ -223,7 +222,7 @@ pub(super) fn push(at: At<'_>, broker: &mut Broker, name: &Rc<str>, new: bool, o
     share.others = others;
 }
 
-/// Copies have come. What is new goes to disk and is confirmed then; what is known is confirmed at once.
+/// Handles `Copy`. New messages are confirmed once they are on disk, known ones immediately.
 pub(super) fn on_copy(
     at: At<'_>,
     broker: &mut Broker,
@@ -249,7 +248,7 @@ pub(super) fn on_copy(
     }
 }
 
-/// Names have come: what of it is here?
+/// Handles `Offer` by reporting which of the messages this broker has.
 pub(super) fn on_offer(
     at: At<'_>,
     broker: &mut Broker,
@@ -268,7 +267,7 @@ pub(super) fn on_offer(
     tell(at, broker, from, queue, &ids, out);
 }
 
-/// A broker has something on its disk: it says so itself.
+/// Records that `from` has a message on its disk.
 fn learn(share: &mut Share, from: NodeId, id: Id, phase: Phase) {
     if let Some(other) = share.others.get_mut(&from) {
         let known = other.known.entry(id).or_default();
@@ -279,7 +278,7 @@ fn learn(share: &mut Share, from: NodeId, id: Id, phase: Phase) {
     }
 }
 
-/// Says what of this is on disk here, and what is safe.
+/// Sends `Stored`: which of `ids` are on this disk, which are missing and which are safe.
 pub(super) fn tell(at: At<'_>, broker: &mut Broker, to: NodeId, queue: &Rc<str>, ids: &[Id], out: &mut Effects) {
     let table = broker.table.clone();
     let share = broker.share(at, queue);
@@ -290,7 +289,6 @@ pub(super) fn tell(at: At<'_>, broker: &mut Broker, to: NodeId, queue: &Rc<str>,
     out.send(to, Message::Stored { queue, has: has.into(), lacks: lacks.into(), safe: safe.into(), table });
 }
 
-/// Another broker says what it has.
 pub(super) fn on_stored(at: At<'_>, broker: &mut Broker, from: NodeId, message: &Message, out: &mut Effects) {
     let Message::Stored { queue, has, lacks, safe, table } = message else { return };
     if at.ctx.setup.store() == Some(from) {
@@ -301,16 +299,16 @@ pub(super) fn on_stored(at: At<'_>, broker: &mut Broker, from: NodeId, message: 
     let Some(other) = share.others.get_mut(&from) else { return };
     for (id, phase) in has.iter() {
         let known = other.known.entry(*id).or_default();
-        // Answers may overtake each other; what is on a disk only goes forward.
+        // Replies may be reordered, but the phase on a disk only advances.
         *known = Known { phase: known.phase.max(Some(*phase)), sure: same || known.sure, ..*known };
-        // It has an older state of it: then what is newer need not wait.
+        // The sender has an older phase, so send the newer one at once.
         if share.items.get(id).is_some_and(|mine| Some(mine.phase) > known.phase) {
             known.sent_us = 0;
             other.todo.insert(*id);
         }
     }
     for id in lacks.iter() {
-        // It may have thrown away what it had, or never had it.
+        // The sender has deleted the message or never had it.
         other.known.insert(*id, Known::default());
         other.todo.insert(*id);
     }
@@ -322,7 +320,7 @@ pub(super) fn on_stored(at: At<'_>, broker: &mut Broker, from: NodeId, message: 
     front::answer_producers(at, broker, queue, out);
 }
 
-/// Throws away what this broker need not have, where that is safe. Until then it keeps it.
+/// If this broker is not a replica of the queue, deletes the copies that the owner has declared safe.
 pub(super) fn drop_surplus(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, out: &mut Effects) {
     let Some(share) = broker.queues.get_mut(queue) else { return };
     if !share.is_surplus(at) {
@@ -344,7 +342,7 @@ pub(super) fn drop_surplus(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, out
     out.persist(Note::Dropped(Rc::clone(queue), Rc::clone(&ids)), Write(vec![Change::Dropped(Rc::clone(queue), ids)]));
 }
 
-/// Another broker has delivered a message that is here too: that is on disk at once, and nobody waits for it.
+/// Records a delivery made by another broker. The write is instantaneous and is not confirmed.
 pub(super) fn on_mark(broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: Delivery) {
     broker.noted = Some(Note::Nothing);
     if let Some(item) = broker.queues.get_mut(queue).and_then(|share| share.items.get_mut(&id))
@@ -355,7 +353,7 @@ pub(super) fn on_mark(broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: De
     broker.writes.push(Change::Mark(Rc::clone(queue), id, delivery));
 }
 
-/// With shared storage a write goes to the store, again and again until it is confirmed.
+/// Sends a write to the shared store. `ask_store_again` repeats it until it is confirmed.
 pub(super) fn save_remote(at: At<'_>, broker: &mut Broker, store: NodeId, item: Item, then: Then, out: &mut Effects) {
     let key = (Rc::clone(&item.queue), item.id);
     let entry = broker.remote.entry(key).or_insert_with(|| Remote { item: item.clone(), then: Vec::new(), sent_us: 0 });
@@ -366,7 +364,7 @@ pub(super) fn save_remote(at: At<'_>, broker: &mut Broker, store: NodeId, item: 
     out.send(store, Message::Copy { queue: item.queue, items });
 }
 
-/// What the store has confirmed.
+/// Completes the writes that the store has confirmed.
 fn on_stored_remote(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, has: &[(Id, Phase)], out: &mut Effects) {
     let mut done: Vec<(Item, Then)> = Vec::new();
     for (id, phase) in has {
@@ -381,7 +379,7 @@ fn on_stored_remote(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, has: &[(Id
     super::journal::stored(at, broker, &done, out);
 }
 
-/// The store has sent a queue: now it can be served.
+/// Loads a queue sent by the store and handles the requests that were waiting for it.
 fn on_fetched(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, items: &[Item], out: &mut Effects) {
     broker.noted = Some(Note::Copied { new: items.len() as u32, known: 0 });
     let share = broker.share(at, queue);
@@ -401,7 +399,7 @@ fn on_fetched(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, items: &[Item], 
     broker.share(at, queue).fresh = false;
 }
 
-/// Asks the store again for what it has not confirmed or sent.
+/// Retries unconfirmed writes and unanswered fetches.
 pub(super) fn ask_store_again(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let Some(store) = at.ctx.setup.store() else { return };
     for remote in broker.remote.values_mut().filter(|r| at.now_us >= r.sent_us + at.ctx.setup.retry_us) {

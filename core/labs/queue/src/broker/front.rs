@@ -11,36 +11,34 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// How often a question is passed on before it is left: brokers may see different owners for a while.
+/// Forwarding limit, after which a request is dropped. Brokers may disagree about the owner for a while.
 const HOPS_MAX: u8 = 3;
 
-/// A queue as its owner serves it. All of it is in memory: it is made anew from the messages when a broker takes over.
+/// The owner's delivery state for a queue. It is volatile and is rebuilt from the messages on takeover.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Front {
     /// Messages that can be delivered, the oldest first.
     pub(crate) ready: Ready,
-    /// Messages that are invisible.
+    /// Messages in flight, invisible to other consumers.
     pub(crate) flying: BTreeMap<Id, Flight>,
-    /// Messages of which an acknowledgement or a burial is on its way to disk.
+    /// Messages being written to disk as acknowledged or as dead letters.
     pub(crate) closing: BTreeSet<Id>,
     /// Messages whose producers wait for an answer.
     pub(crate) waiting: BTreeSet<Id>,
 }
 
-/// A message in flight.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flight {
-    /// The delivery.
     pub(crate) delivery: Delivery,
-    /// Until when it is invisible, in microseconds.
+    /// When the message becomes visible again.
     pub(crate) until_us: u64,
-    /// Whoever gets it when the shared store knows of the delivery, and the number of his question.
+    /// The consumer and request number to answer once the shared store has recorded the delivery.
     waits: Option<(NodeId, u32)>,
 }
 
 impl Front {
-    /// Puts a message where it belongs, unless it is there. One that was delivered, as far as is known, is in flight, and its
-    /// time begins anew: its consumer may be at work. Says where it is now, if that is news.
+    /// Files a message according to its phase and returns its place if that changed. A message delivered earlier counts
+    /// as in flight, with a fresh visibility timeout, because its consumer may still be processing it.
     pub(super) fn place(&mut self, at: At<'_>, item: &Item) -> Option<Place> {
         let id = item.id;
         let known = self.ready.has(id) || self.flying.contains_key(&id);
@@ -69,7 +67,7 @@ impl Front {
     }
 }
 
-/// A client's question, from itself or passed on by another broker. Says what becomes of it.
+/// Handles a direct or forwarded client request and returns a note with the outcome.
 pub(super) fn on_ask(
     at: At<'_>,
     broker: &mut Broker,
@@ -88,7 +86,7 @@ pub(super) fn on_ask(
         }
         return note(if to.is_some() { Fate::Routed } else { Fate::Left });
     }
-    // With shared storage others may have put something into the store meanwhile: who finds nothing looks there first.
+    // Other brokers may have written to the shared store, so fetch again before reporting an empty queue.
     let finds_nothing = matches!(ask, Ask::Consume { .. }) && share.front.as_ref().is_some_and(|f| f.ready.is_empty());
     let old = !share.loaded || (finds_nothing && !share.fresh);
     if let Some(store) = at.ctx.setup.store().filter(|_| old) {
@@ -106,7 +104,7 @@ pub(super) fn on_ask(
     note(fate)
 }
 
-/// A producer's message: to disk, unless it is known. The answer comes when it is where it should be.
+/// Writes a new message to disk. The producer is answered once enough brokers have it.
 fn produce(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, body: &Payload, out: &mut Effects) -> Fate {
     let share = broker.share(at, queue);
     let known = share.items.get(&id).map(|item| item.phase);
@@ -130,7 +128,7 @@ fn produce(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, body: &Payl
     Fate::Taken
 }
 
-/// Answers the producers whose messages are where they should be: on R disks, or on the own one.
+/// Answers the producers whose messages are on enough disks: R, or just the owner's, depending on the settings.
 pub(super) fn answer_producers(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, out: &mut Effects) {
     let setup = &at.ctx.setup;
     let Some(share) = broker.queues.get_mut(queue) else { return };
@@ -139,7 +137,7 @@ pub(super) fn answer_producers(at: At<'_>, broker: &mut Broker, queue: &Rc<str>,
     front.waiting.retain(|id| {
         let Some(item) = share.items.get(id) else { return true };
         let alone = !setup.acks_all || setup.shared || setup.broken.no_replication;
-        // Broken on purpose: as many as there are among the next R points.
+        // Broken on purpose: require only as many copies as there are brokers among the next R points.
         let needs = if setup.broken.points_not_brokers { share.targets.len() } else { setup.replicas };
         let enough = alone || item.phase == Phase::Acked || share.copies(at, *id) >= needs;
         if enough {
@@ -153,7 +151,7 @@ pub(super) fn answer_producers(at: At<'_>, broker: &mut Broker, queue: &Rc<str>,
     }
 }
 
-/// A consumer asks for a message. The same question gets the same delivery while that is in flight.
+/// Delivers the oldest ready message. A retry gets the same delivery while that is still in flight.
 fn consume(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, (client, n): (NodeId, u32), out: &mut Effects) -> Fate {
     if let Some((before, id, receipt)) = broker.answered.get(&client).copied() {
         let flight = broker.share(at, queue).front.as_ref().and_then(|front| front.flying.get(&id).copied());
@@ -167,7 +165,7 @@ fn consume(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, (client, n): (NodeI
                 hand_out(at, broker, queue, (client, n), id, delivery, out);
                 return Fate::Again;
             }
-            // A new question, or one whose delivery is over: its answer was lost for too long.
+            // A new request, or a retry whose delivery has already expired.
             _ => {}
         }
     }
@@ -190,7 +188,7 @@ fn consume(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, (client, n): (NodeI
     Fate::Served
 }
 
-/// The message is invisible from now on, and that is on disk.
+/// Makes a message invisible and persists the delivery.
 fn fly(
     at: At<'_>,
     broker: &mut Broker,
@@ -216,7 +214,7 @@ fn fly(
     out.state_writing(note, Write(changes));
 }
 
-/// The shared store knows of a delivery: now the consumer gets it, unless its time has run out meanwhile.
+/// Sends a delivery to its consumer once the shared store has recorded it, unless it has expired.
 pub(super) fn on_marked(
     at: At<'_>,
     broker: &mut Broker,
@@ -233,7 +231,6 @@ pub(super) fn on_marked(
     }
 }
 
-/// Sends a delivery.
 fn hand_out(
     at: At<'_>,
     broker: &mut Broker,
@@ -251,7 +248,7 @@ fn hand_out(
     out.send(client, Message::Answer { n, answer });
 }
 
-/// Tells those who have a copy that the message was delivered; broken on purpose, it is gone with that.
+/// Reports a delivery to the replicas or the store. With `ack-on-delivery`, removes the message instead.
 fn spread(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: Delivery, out: &mut Effects) {
     let setup = &at.ctx.setup;
     let share = broker.share(at, queue);
@@ -278,7 +275,7 @@ fn spread(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: De
     }
 }
 
-/// An acknowledgement: it counts only if it names the newest delivery.
+/// Handles an acknowledgement, which is valid only for the latest delivery.
 fn acknowledge(
     at: At<'_>,
     broker: &mut Broker,
@@ -301,7 +298,7 @@ fn acknowledge(
             }
             Fate::AckTaken
         }
-        // It is on its way to disk, or there: sent again, and answered again.
+        // A duplicate: answer again if the first acknowledgement has reached the disk.
         Ok(None) => {
             if share.items.get(&id).is_some_and(|item| item.phase == Phase::Acked) {
                 out.send(client, Message::Answer { n, answer: Answer::Acked(Ok(())) });
@@ -316,7 +313,7 @@ fn acknowledge(
     }
 }
 
-/// Whether an acknowledgement counts: with the delivery that it ends, or none where it has counted before.
+/// Validates an acknowledgement. Returns the delivery that it ends, or `None` for a duplicate.
 fn judge(at: At<'_>, share: &Share, client: NodeId, id: Id, receipt: Receipt) -> Result<Option<Delivery>, Refusal> {
     let (Some(item), Some(front)) = (share.items.get(&id), &share.front) else { return Err(Refusal::Unknown) };
     let last = item.last.filter(|last| last.receipt == receipt);
@@ -324,7 +321,7 @@ fn judge(at: At<'_>, share: &Share, client: NodeId, id: Id, receipt: Receipt) ->
         return last.map(|_| None).ok_or(Refusal::Over);
     }
     if at.ctx.setup.broken.stale_ack_accepted && item.phase == Phase::Live {
-        // Broken on purpose: whatever delivery it names, the message is taken for done.
+        // Broken on purpose: accept any receipt.
         return Ok(Some(Delivery { count: item.receives(), receipt, consumer: client }));
     }
     let in_flight = front.flying.get(&id).map(|flight| flight.delivery).filter(|d| d.receipt == receipt);
@@ -336,7 +333,7 @@ fn judge(at: At<'_>, share: &Share, client: NodeId, id: Id, receipt: Receipt) ->
     }
 }
 
-/// A message is on stable storage: it can be delivered, or what was known of it here is old.
+/// Updates the delivery state after a message has reached stable storage.
 pub(super) fn offer(at: At<'_>, broker: &mut Broker, item: &Item, because: Because, out: &mut Effects) {
     let share = broker.share(at, &item.queue);
     let Some(item) = share.items.get(&item.id).cloned() else { return };
@@ -346,7 +343,7 @@ pub(super) fn offer(at: At<'_>, broker: &mut Broker, item: &Item, because: Becau
     }
 }
 
-/// A message is done, and that is on stable storage. It may be further on than this: another copy was.
+/// Retires a message once its tombstone or dead letter is stored. A merge may have advanced its phase beyond `done`.
 pub(super) fn close(share: &mut Share, done: &Item, because: Because, out: &mut Effects) {
     let id = done.id;
     if let Some(front) = &mut share.front {
@@ -359,7 +356,7 @@ pub(super) fn close(share: &mut Share, done: &Item, because: Because, out: &mut 
     out.state(Note::Moved(Box::new(Moved { id, queue, to, receives, delivery: done.last, because })));
 }
 
-/// Visibility timeouts have run out: those messages are ready again, or have been delivered too often.
+/// Makes expired messages ready again, or dead-letters those that were delivered too often.
 pub(super) fn on_visibility(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let max = at.ctx.setup.max_receives;
     let mut dead = Vec::new();
@@ -384,7 +381,7 @@ pub(super) fn on_visibility(at: At<'_>, broker: &mut Broker, out: &mut Effects) 
     }
 }
 
-/// Keeps the timer of the message in flight whose time is over first.
+/// Arms the timer for the earliest visibility timeout.
 pub(super) fn arm_visibility(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     if at.ctx.setup.broken.no_redelivery {
         return;

@@ -1,6 +1,6 @@
-//! Writing to disk, which takes time: what was asked for while the disk is busy is written together when it is free.
+//! Disk writes. They take time, and those that arrive while the disk is busy form the next batch.
 //!
-//! The log has a checksum with every message, so that a write which a crash has cut off is known for what it is.
+//! Every log entry has a checksum, so a write torn by a crash is detected.
 
 use super::copies;
 use super::front;
@@ -16,19 +16,18 @@ use std::rc::Rc;
 /// What is to be done when a message is on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Then {
-    /// It is new: it can be delivered.
+    /// Make the new message available for delivery.
     Serve,
-    /// Its consumer is to be answered: who, and the number of its question.
+    /// Answer this consumer's request with this number.
     Acknowledge(NodeId, u32),
-    /// It was removed with its delivery (broken on purpose).
+    /// Remove the message on delivery (broken on purpose).
     Forget,
-    /// It is in the dead-letter queue.
+    /// Move the message to the dead-letter queue.
     Bury,
-    /// Whoever sent the copy is to be told.
+    /// Confirm the copy to its sender.
     Confirm(NodeId),
 }
 
-/// A write.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry {
     pub(crate) item: Item,
@@ -43,12 +42,11 @@ pub(crate) struct Journal {
 }
 
 impl Journal {
-    /// Takes a write.
     pub(crate) fn take(&mut self, entry: Entry) {
         self.waiting.push(entry);
     }
 
-    /// What the disk begins with now, if it is free: all that waits, as one write.
+    /// If the disk is idle, starts all waiting writes as one batch.
     pub(crate) fn begin(&mut self) -> Vec<Change> {
         if !self.writing.is_empty() {
             return Vec::new();
@@ -57,12 +55,12 @@ impl Journal {
         self.writing.iter().map(|entry| Change::Begun(entry.item.clone())).collect()
     }
 
-    /// The disk is done: what it has written.
+    /// Ends the current batch and returns it.
     pub(crate) fn done(&mut self) -> Vec<Entry> {
         std::mem::take(&mut self.writing)
     }
 
-    /// What is being written or waits, of a message.
+    /// The unfinished writes of a message.
     pub(crate) fn of(&self, id: Id) -> impl Iterator<Item = &Entry> {
         self.writing.iter().chain(&self.waiting).filter(move |entry| entry.item.id == id)
     }
@@ -73,7 +71,7 @@ impl Journal {
 }
 
 impl Broker {
-    /// Brings a message to stable storage: the own disk, or the shared store.
+    /// Writes a message to stable storage: the local disk or the shared store.
     pub(super) fn save(&mut self, at: At<'_>, item: Item, then: Then, out: &mut Effects) {
         if let Some(store) = at.ctx.setup.store() {
             return copies::save_remote(at, self, store, item, then, out);
@@ -81,8 +79,7 @@ impl Broker {
         self.journal.take(Entry { item, then });
     }
 
-    /// Lets the disk begin, when it is free and there is something to write: at the end of a step, so that what comes
-    /// together is written together.
+    /// Starts the next batch if the disk is idle. Called at the end of a step, so that its writes share a batch.
     pub(super) fn begin_write(&mut self, at: At<'_>, out: &mut Effects) {
         let begun = self.journal.begin();
         if !begun.is_empty() {
@@ -91,8 +88,7 @@ impl Broker {
         }
     }
 
-    /// Looks at writes that a crash cut off. With checksums they are not taken for messages; without (broken on purpose)
-    /// they are, as far as they were written.
+    /// With `no-checksum`, accepts torn writes as messages with truncated bodies. Returns whether any were accepted.
     pub(super) fn take_torn(&mut self, at: At<'_>, disk: &Disk) -> bool {
         if !at.ctx.setup.broken.no_checksum {
             return false;
@@ -117,7 +113,7 @@ impl Broker {
     }
 }
 
-/// The disk has written.
+/// Handles the completion of a batch.
 pub(super) fn on_written(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let written = broker.journal.done();
     if written.is_empty() {
@@ -139,7 +135,7 @@ fn live(broker: &Broker) -> u64 {
     broker.queues.values().map(super::Share::live).sum()
 }
 
-/// Messages are on stable storage: everything that waited for that.
+/// Runs the actions that were waiting for these messages to reach stable storage.
 pub(super) fn stored(at: At<'_>, broker: &mut Broker, done: &[(Item, Then)], out: &mut Effects) {
     for (item, then) in done {
         let share = broker.share(at, &item.queue);
@@ -151,13 +147,13 @@ pub(super) fn stored(at: At<'_>, broker: &mut Broker, done: &[(Item, Then)], out
             Then::Bury => front::close(share, item, Because::TooOften, out),
         }
     }
-    // To replicas and to whoever waits: the answers last, each an event of its own.
+    // Send to the replicas first and answer the clients last.
     let names: BTreeSet<&Rc<str>> = done.iter().map(|(item, _)| &item.queue).collect();
     for name in &names {
         copies::push(at, broker, name, true, out);
     }
     confirm(at, broker, done, out);
-    // What lies between two sends makes them two events: clients are told apart from brokers.
+    // This call only separates the sends to brokers from those to clients, so that they form two events.
     out.disarm(Timer::Work);
     for (_, then) in done {
         if let Then::Acknowledge(client, n) = then {
@@ -166,12 +162,12 @@ pub(super) fn stored(at: At<'_>, broker: &mut Broker, done: &[(Item, Then)], out
     }
     for name in names {
         front::answer_producers(at, broker, name, out);
-        // A late copy of what is known to be safe elsewhere.
+        // This may be a late copy of a message already known to be safe elsewhere.
         copies::drop_surplus(at, broker, name, out);
     }
 }
 
-/// Tells senders of copies what is on disk.
+/// Confirms stored copies to their senders.
 fn confirm(at: At<'_>, broker: &mut Broker, done: &[(Item, Then)], out: &mut Effects) {
     let mut told: BTreeMap<(NodeId, &Rc<str>), Vec<Id>> = BTreeMap::new();
     for (item, then) in done {

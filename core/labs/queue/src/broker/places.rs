@@ -1,4 +1,4 @@
-//! Whose a queue is: the walk from its place, seen with the eyes of one broker.
+//! Placement of a queue on the ring, in one broker's view.
 
 use super::{At, Broker, Share};
 use crate::Ring;
@@ -13,7 +13,7 @@ pub(super) fn place(at: At<'_>, broker: &Broker, share: &mut Share) {
     let lives = |b: &NodeId| broker.lives(at, *b);
     let serves =
         |b: &NodeId| lives(b) && if *b == at.me { broker.serves } else { broker.peers[usize::from(*b)].serves };
-    // Whoever has just started has yet to be told what it missed. If that is so of all, the first one must do.
+    // Skip brokers that are still catching up. If all are, use the first live one.
     share.owner = now.iter().copied().find(serves).or_else(|| now.iter().copied().find(lives));
     share.keepers = union(now.iter().copied().take(setup.replicas), next.iter().copied().take(setup.replicas));
     let first = |walk: &[NodeId]| -> Vec<NodeId> { walk.iter().copied().filter(lives).take(setup.replicas).collect() };
@@ -25,7 +25,7 @@ pub(super) fn place(at: At<'_>, broker: &Broker, share: &mut Share) {
     share.walk = now;
 }
 
-/// Broken on purpose: the next R points, whoever stands there.
+/// Broken on purpose: uses the next R points, even if several belong to one broker.
 fn points(ring: &Ring, place: u64, count: usize, lives: impl Fn(&NodeId) -> bool) -> Vec<NodeId> {
     union(ring.next_points(place, count).into_iter().filter(lives), [])
 }

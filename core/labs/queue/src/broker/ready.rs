@@ -1,4 +1,4 @@
-//! The messages that can be delivered, by age. Each is in it once, though two copies of it may say different ages.
+//! Deliverable messages, ordered by age. Each appears once, even if its copies disagree about its age.
 
 use crate::item::{Id, Item};
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +11,6 @@ pub(crate) struct Ready {
 }
 
 impl Ready {
-    /// Puts a message in, unless it is.
     pub(crate) fn insert(&mut self, item: &Item) {
         if !self.has(item.id) {
             self.by_age.insert((item.born_us, item.id));
@@ -26,24 +25,20 @@ impl Ready {
         Some(id)
     }
 
-    /// Takes one out, where it is in.
     pub(crate) fn remove(&mut self, id: Id) {
         if let Some(born_us) = self.born_us.remove(&id) {
             self.by_age.remove(&(born_us, id));
         }
     }
 
-    /// Whether one is in it.
     pub(crate) fn has(&self, id: Id) -> bool {
         self.born_us.contains_key(&id)
     }
 
-    /// How many there are.
     pub(crate) fn len(&self) -> usize {
         self.by_age.len()
     }
 
-    /// Whether there is none.
     pub(crate) fn is_empty(&self) -> bool {
         self.by_age.is_empty()
     }

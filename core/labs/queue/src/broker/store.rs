@@ -1,4 +1,4 @@
-//! The one durable store behind all brokers (`storage: shared`): it keeps what it is given, and gives back what it has.
+//! The durable store that all brokers use with `storage: shared`.
 
 use super::journal::{Entry, Journal, Then};
 use crate::item::{Id, Item, Phase};
@@ -15,7 +15,7 @@ use std::rc::Rc;
 pub(crate) struct Store {
     pub(crate) log: BTreeMap<Rc<str>, BTreeMap<Id, Item>>,
     journal: Journal,
-    /// A table to say with an answer; who is on the ring is nothing to the store.
+    /// Only fills the `table` field of replies; the store ignores membership.
     table: Table,
 }
 
@@ -33,7 +33,6 @@ pub(crate) fn boot(disk: &Disk, out: &mut Effects) -> Store {
     Store { log: disk.log.clone(), journal: Journal::default(), table: disk.table.clone() }
 }
 
-/// Handles one input.
 pub(crate) fn step(ctx: &Ctx, store: &mut Store, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
         Input::Message { from, message: Message::Copy { items, .. } } => on_copy(ctx, store, from, items, out),
@@ -55,7 +54,7 @@ pub(crate) fn step(ctx: &Ctx, store: &mut Store, input: Input<'_, Queue>, out: &
     }
 }
 
-/// Something to keep: to disk, unless it is there.
+/// Writes new messages to disk and confirms known ones at once.
 fn on_copy(ctx: &Ctx, store: &mut Store, from: NodeId, items: &[Item], out: &mut Effects) {
     for item in items {
         let known = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map(|known| known.phase);
@@ -68,7 +67,7 @@ fn on_copy(ctx: &Ctx, store: &mut Store, from: NodeId, items: &[Item], out: &mut
     begin(ctx, store, out);
 }
 
-/// The disk begins with what waits, when it is free.
+/// Starts the next batch if the disk is idle.
 fn begin(ctx: &Ctx, store: &mut Store, out: &mut Effects) {
     let begun = store.journal.begin();
     if !begun.is_empty() {
@@ -77,13 +76,13 @@ fn begin(ctx: &Ctx, store: &mut Store, out: &mut Effects) {
     }
 }
 
-/// A broker serves a queue from now on.
+/// Sends a whole queue to the broker that serves it.
 fn on_fetch(store: &Store, from: NodeId, queue: &Rc<str>, out: &mut Effects) {
     let items: Rc<[Item]> = store.log.get(queue).into_iter().flat_map(BTreeMap::values).cloned().collect();
     out.send(from, Message::Copy { queue: Rc::clone(queue), items });
 }
 
-/// The disk has written.
+/// Handles the completion of a batch.
 fn on_written(ctx: &Ctx, store: &mut Store, out: &mut Effects) {
     let written = store.journal.done();
     let live = |store: &Store| {

@@ -1,4 +1,4 @@
-//! Brokers watching each other: heartbeats, suspicion, the table of who is on the ring, and coming and going.
+//! Failure detection and membership: heartbeats, suspicion, joining and leaving.
 
 use super::copies;
 use super::{At, Broker, Share};
@@ -8,45 +8,43 @@ use crate::note::Replied;
 use crate::{Effects, Message, Note, Timer};
 use lightcone_trace::{NodeId, RecordId};
 
-/// A broker that has come back and is told by nobody that it has its share serves after so many times the patience that it
-/// has with others: on some links one hears and is not heard.
+/// After this many suspicion timeouts, a restarted broker serves even if its peers have not confirmed that it has
+/// caught up. One-way link failures could otherwise block it forever.
 const PATIENCE: u64 = 5;
 
-/// Why a broker may not go.
 const TOO_FEW: &str = "too few would be left for all copies";
 
 /// What a broker knows of another one.
 #[derive(Clone, Debug)]
 pub(crate) struct Peer {
-    /// When it was last heard, in microseconds.
     heard_us: u64,
     pub(crate) suspected: bool,
-    /// How often it was started; 0 while nothing is known of that.
+    /// The peer's boot count; 0 if unknown.
     life: u32,
-    /// It has its share and serves.
+    /// The peer has caught up and serves its queues.
     pub(crate) serves: bool,
-    /// It says that this broker has all that it should have.
+    /// The peer reports that this broker has caught up.
     caught_up: bool,
-    /// It knows the table that this broker knows.
+    /// The peer has the same membership table.
     agrees: bool,
 }
 
 impl Peer {
-    /// Before anything was heard, everybody is taken to be well.
+    /// A peer is assumed to be healthy at first.
     pub(super) fn new(now_us: u64) -> Peer {
         Peer { heard_us: now_us, suspected: false, life: 0, serves: true, caught_up: false, agrees: false }
     }
 }
 
 impl Peer {
-    /// What it said under another table does not count.
+    /// Invalidates what the peer reported under the previous table.
     pub(super) fn forget_agreement(&mut self) {
         (self.caught_up, self.agrees) = (false, false);
     }
 }
 
 impl Broker {
-    /// Something came from a process: it lives.
+    /// Treats any message from a broker as a sign of life.
     pub(super) fn hear(&mut self, at: At<'_>, from: NodeId, out: &mut Effects) {
         let Some(peer) = self.peers.get_mut(usize::from(from)) else { return };
         peer.heard_us = at.now_us;
@@ -55,7 +53,7 @@ impl Broker {
         }
     }
 
-    /// Whether all who live say that this broker has what it should have.
+    /// Whether all unsuspected peers report that this broker has caught up.
     fn is_caught_up(&self, at: At<'_>) -> bool {
         at.brokers().but(at.me).all(|b| {
             let peer = &self.peers[usize::from(b)];
@@ -64,14 +62,14 @@ impl Broker {
     }
 }
 
-/// Time for a heartbeat: who was silent for too long, and what was not answered.
+/// Suspects silent peers, retries unanswered messages and sends heartbeats.
 pub(super) fn on_timeout(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let setup = &at.ctx.setup;
     let mut changed = false;
     for other in at.brokers().but(at.me) {
         let peer = &mut broker.peers[usize::from(other)];
         if !peer.suspected && at.now_us > peer.heard_us + setup.suspect_us {
-            // If it comes back, its own heartbeat has to say that it serves: it may have been down.
+            // The peer may have crashed, so only its own heartbeat can set `serves` again.
             (peer.suspected, peer.serves) = (true, false);
             changed = true;
         }
@@ -81,12 +79,12 @@ pub(super) fn on_timeout(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     }
     copies::push_all(at, broker, out);
     copies::ask_store_again(at, broker, out);
-    // What lies between two sends makes them two events.
+    // Arming the timer here keeps the retries and the heartbeats in separate events.
     out.arm(Timer::Heartbeat, setup.heartbeat_us, setup.heartbeat_us);
     beat(at, broker, out);
 }
 
-/// Says to all brokers that this one lives, and to each whether it has what it should have.
+/// Sends each peer a heartbeat, which also reports whether that peer has caught up.
 pub(super) fn beat(at: At<'_>, broker: &Broker, out: &mut Effects) {
     for to in at.brokers().but(at.me) {
         let caught_up = broker.queues.values().all(|share| share.is_caught_up(at, to));
@@ -96,10 +94,9 @@ pub(super) fn beat(at: At<'_>, broker: &Broker, out: &mut Effects) {
     }
 }
 
-/// A heartbeat.
 pub(super) fn on_heartbeat(at: At<'_>, broker: &mut Broker, from: NodeId, message: &Message, out: &mut Effects) {
     let Message::Heartbeat { table, life, serves, caught_up, of_life } = message else { return };
-    // A late heartbeat of an earlier life says nothing any more.
+    // Ignore a heartbeat sent before the peer's last restart.
     if *life < broker.peers[usize::from(from)].life {
         return;
     }
@@ -125,7 +122,7 @@ pub(super) fn on_heartbeat(at: At<'_>, broker: &mut Broker, from: NodeId, messag
     }
 }
 
-/// The end of every step: a broker that has its share serves; one that joins is a member; one whose share others have is out.
+/// Runs after every step: starts serving once caught up, and completes a join or leave once its handover is done.
 pub(super) fn go_on(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let standing = broker.table.standing(at.me);
     let patient = at.now_us < broker.boot_us + PATIENCE * at.ctx.setup.suspect_us;
@@ -137,7 +134,7 @@ pub(super) fn go_on(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
     let next = match standing {
         Standing::Joining if broker.serves && broker.is_caught_up(at) => Standing::Member,
         Standing::Leaving if broker.can_go(at) => Standing::Out,
-        // Others want to go, too: somebody must stay.
+        // Other brokers are leaving too, and too few would remain.
         Standing::Leaving if broker.table.with(Standing::stays).count() < at.ctx.setup.replicas => {
             stand(at, broker, Standing::Member, out);
             return refuse_open(at, broker, TOO_FEW, out);
@@ -153,14 +150,14 @@ pub(super) fn go_on(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
 }
 
 impl Broker {
-    /// Whether others have all that this broker has, and nobody waits for it. R brokers must be there that stay and know that
-    /// this one goes: of several that want to go at once, the last ones cannot.
+    /// Whether the handover is complete and no request is pending. At least R remaining members must know of the
+    /// departure, so concurrent departures cannot leave too few.
     fn can_go(&self, at: At<'_>) -> bool {
         let stays = |b: &NodeId| {
             let peer = &self.peers[usize::from(*b)];
             *b != at.me && peer.agrees && !peer.suspected
         };
-        // Members: who is about to come may still be asked to stay away.
+        // Count only full members, since a join may still be cancelled.
         if self.table.with(|standing| standing == Standing::Member).filter(stays).count() < at.ctx.setup.replicas {
             return false;
         }
@@ -173,7 +170,7 @@ impl Broker {
     }
 }
 
-/// A broker's own seat changes: all are told at once.
+/// Changes this broker's standing and announces it at once.
 fn stand(at: At<'_>, broker: &mut Broker, standing: Standing, out: &mut Effects) {
     let table = broker.table.changed(at.me, standing);
     broker.take_table(at, table);
@@ -181,7 +178,6 @@ fn stand(at: At<'_>, broker: &mut Broker, standing: Standing, out: &mut Effects)
     beat(at, broker, out);
 }
 
-/// A person wants this broker on the ring.
 pub(super) fn on_join(at: At<'_>, broker: &mut Broker, request: RecordId, out: &mut Effects) {
     match broker.table.standing(at.me) {
         Standing::Out => {
@@ -198,7 +194,6 @@ pub(super) fn on_join(at: At<'_>, broker: &mut Broker, request: RecordId, out: &
     }
 }
 
-/// A person wants this broker off the ring.
 pub(super) fn on_leave(at: At<'_>, broker: &mut Broker, request: RecordId, out: &mut Effects) {
     let others = broker.table.with(Standing::stays).filter(|b| *b != at.me).count();
     match broker.table.standing(at.me) {
@@ -219,7 +214,7 @@ pub(super) fn on_leave(at: At<'_>, broker: &mut Broker, request: RecordId, out: 
     }
 }
 
-/// The request that is open is overtaken by another one.
+/// Fails the pending join or leave request.
 fn refuse_open(at: At<'_>, broker: &mut Broker, says: &'static str, out: &mut Effects) {
     if let Some((request, joins)) = broker.moving.take() {
         answer(broker, at, request, joins, (false, says), out);
@@ -238,7 +233,6 @@ fn answer(
     out.reply(request, Note::Replied(Box::new(Replied::Moved { joins, ok, standing, says, items: 0 })));
 }
 
-/// A person asks how this broker stands.
 pub(super) fn on_status(at: At<'_>, broker: &Broker, request: RecordId, out: &mut Effects) {
     let count = |share: &Share, phase| share.items.values().filter(|i: &&Item| i.phase == phase).count() as u32;
     let queue = |share: &Share| {

@@ -1,4 +1,4 @@
-//! Who has what, counted from outside.
+//! Tracks the location of every message, using only the trace.
 
 use super::{Watching, is_kept, messages};
 use crate::note::Replied;
@@ -11,22 +11,22 @@ use std::rc::Rc;
 /// What has become of every message so far.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ledger {
-    /// What producers have sent, in which queue, and the record of the first sending.
+    /// Body, queue and first send record of each produced message.
     pub(super) made: BTreeMap<Id, (Payload, Rc<str>, RecordId)>,
-    /// What was answered and not processed yet, with the record of the answer.
+    /// Confirmed but unprocessed messages, with the record of the reply.
     pub(super) open: BTreeMap<Id, RecordId>,
-    /// What was processed, and how often.
+    /// How often each message was processed.
     pub(super) processed: BTreeMap<Id, u32>,
-    /// On which disks a message is, and how far it is there.
+    /// Each message's phase on each disk.
     disks: BTreeMap<Id, BTreeMap<NodeId, Phase>>,
-    /// On which disks it has ever been.
+    /// All disks that have ever held each message.
     pub(super) ever: BTreeMap<Id, BTreeSet<NodeId>>,
-    /// Deliveries under way, by the number of the message on the network.
+    /// Deliveries in transit, by network message id.
     flights: BTreeMap<u32, Id>,
-    /// What consumers have in hand.
+    /// Messages that consumers are processing.
     hands: BTreeSet<(NodeId, Id)>,
     down: BTreeSet<NodeId>,
-    /// The last record took something from a disk.
+    /// The last record removed a message from a disk.
     pub(super) took_away: bool,
 }
 
@@ -105,17 +105,15 @@ impl Ledger {
         disks.filter(|(_, phase)| is_kept(**phase)).map(|(node, _)| *node).collect()
     }
 
-    /// Whether a consumer has it, or will.
+    /// Whether the message is being processed or is in transit to a consumer.
     pub(super) fn is_in_hand(&self, id: Id) -> bool {
         self.hands.iter().any(|(_, held)| *held == id) || self.flights.values().any(|flying| *flying == id)
     }
 
-    /// The brokers that are down.
     pub(super) fn brokers_down(&self, ctx: &Ctx) -> Vec<NodeId> {
         self.down.iter().copied().filter(|node| ctx.setup.brokers.has(*node)).collect()
     }
 
-    /// How far a message is on a disk.
     pub(super) fn phase(&self, id: Id, node: NodeId) -> Option<Phase> {
         self.disks.get(&id).and_then(|disks| disks.get(&node)).copied()
     }

@@ -1,4 +1,4 @@
-//! What must hold when faults have ended and nothing moves any more.
+//! The liveness check, run once all faults are over and the system is idle.
 
 use super::ledger::Ledger;
 use super::{Watching, is_kept};
@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 type Saw<'a> = Seen<'a, Queue>;
 
-/// In the end every message is ready or done with, where it should be and nowhere else, and nobody waits.
+/// Eventually every message is ready or finished, exactly its replicas store it, and no process is waiting.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stuck {
     ledger: Ledger,
@@ -54,7 +54,7 @@ fn client_waits(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<String> {
     }
 }
 
-/// A broker that is still about to come or to go, or that has not served since it came back; a message in flight.
+/// Reports a broker that is still joining, leaving, catching up or writing, or that has a message in flight.
 fn brokers_wait(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
     for (me, broker) in seen.iter().enumerate().filter_map(|(me, seen)| Some((me as NodeId, broker(seen)?))) {
         let name = ctx.name(me);
@@ -144,7 +144,7 @@ impl Stuck {
         if fronts.any(|front| front.ready.has(id)) {
             return None;
         }
-        // With shared storage a queue that nobody has asked for since a take-over need not have been fetched.
+        // With shared storage, a new owner may not fetch a queue until a client uses it.
         let asked = !ctx.setup.shared;
         asked.then(|| format!("{} is on disk and not done, but no broker would deliver it.", id_text(ctx, id)))
     }

@@ -1,7 +1,7 @@
-//! A consumer: asks for a message, processes it, acknowledges it, and only then goes on to the next.
+//! A consumer requests, processes and acknowledges one message at a time.
 //!
-//! Between getting a message and having processed it a crash leaves nothing done; between processing and the
-//! acknowledgement, something done that the queue does not know of. Both end in another delivery.
+//! After a crash during processing, the work is not done. After a crash between processing and acknowledging, it is
+//! done but the queue does not know. Both cases lead to redelivery.
 
 use crate::item::{Delivery, Id, Item, Receipt};
 use crate::note::Replied;
@@ -13,37 +13,33 @@ use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// What a consumer is asked for.
+/// An operation requested by the user.
 #[derive(Clone, Debug)]
 pub(crate) enum Job {
-    /// One message.
     Consume(Rc<str>),
-    /// All that there is.
+    /// Consume until the queue is empty.
     Drain(Rc<str>),
-    /// To acknowledge one that was processed.
+    /// Acknowledge a processed message.
     Ack(Id, Option<Receipt>),
 }
 
-/// What it is doing.
+/// The job in progress.
 #[derive(Clone, Debug)]
 pub(crate) struct Doing {
     request: RecordId,
     job: Job,
-    /// Number of the open question.
+    /// Number of the pending request to the broker.
     n: u32,
     pub(crate) phase: Phase,
-    /// Messages that came with this request.
+    /// Messages received during this job.
     count: u32,
 }
 
-/// How far it is.
 #[derive(Clone, Debug)]
 pub(crate) enum Phase {
-    /// It has asked for a message.
     Asks(Rc<str>),
-    /// It processes one.
     Works(Item),
-    /// It has acknowledged one and waits for the answer.
+    /// Waiting for the answer to an acknowledgement.
     Acks(Id, Rc<str>, Receipt),
 }
 
@@ -53,17 +49,15 @@ pub(crate) struct Consumer {
     pub(crate) broker: Target,
     pub(crate) doing: Option<Doing>,
     pub(crate) jobs: Jobs<(Job, Option<NodeId>)>,
-    /// What it has processed in this life, with the delivery that brought it.
+    /// Messages processed since the last boot, with their queue and delivery.
     pub(crate) done: BTreeMap<Id, (Rc<str>, Delivery)>,
 }
 
-/// Starts a consumer: it has nothing in hand.
 pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Consumer {
     let broker = Target::new(ctx.setup.brokers.turn(me, 0));
     Consumer { broker, doing: None, jobs: Jobs::new(disk.asked), done: BTreeMap::new() }
 }
 
-/// Handles one input.
 pub(crate) fn step(ctx: &Ctx, consumer: &mut Consumer, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
         Input::Request { id, request } => {
@@ -86,7 +80,7 @@ pub(crate) fn step(ctx: &Ctx, consumer: &mut Consumer, input: Input<'_, Queue>, 
     }
 }
 
-/// The next job, when none is open.
+/// Starts the next job if the consumer is idle.
 fn next(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let Some((request, (job, via))) = consumer.jobs.next(consumer.doing.as_ref()) else { return };
     consumer.broker.server = via.unwrap_or(consumer.broker.server);
@@ -106,7 +100,7 @@ fn next(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     ask_anew(ctx, consumer, out);
 }
 
-/// A new question: its number is on disk before it leaves, so that no answer of an earlier life is taken for its own.
+/// Sends a new request. Its number is persisted first, so an answer from before a restart cannot match it.
 fn ask_anew(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let n = consumer.jobs.number();
     if let Some(doing) = &mut consumer.doing {
@@ -115,7 +109,7 @@ fn ask_anew(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     ask(ctx, consumer, out);
 }
 
-/// Sends the open question, for the first time or again.
+/// Sends or resends the pending request.
 fn ask(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let Some(doing) = &consumer.doing else { return };
     let ask = match &doing.phase {
@@ -129,7 +123,7 @@ fn ask(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
 }
 
-/// An answer: to the open question, unless it is a late one.
+/// Handles a broker's answer. Late answers have no effect.
 fn on_answer(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &Answer, out: &mut Effects) {
     let open = consumer.doing.as_ref().filter(|doing| doing.n == n).map(|doing| doing.phase.clone());
     match (open, answer) {
@@ -173,7 +167,7 @@ fn on_answer(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &Answer, out: &
     }
 }
 
-/// A message has come: whoever asked is told, and the work begins.
+/// Starts processing a delivered message and, for `consume`, replies to the user.
 fn take(ctx: &Ctx, consumer: &mut Consumer, item: &Item, delivery: Delivery, out: &mut Effects) {
     let Some(doing) = &mut consumer.doing else { return };
     consumer.broker.heard();
@@ -197,7 +191,7 @@ fn is_poison(item: &Item) -> bool {
     item.body.as_ref().and_then(|body| poison(body.json())).unwrap_or(false)
 }
 
-/// The work is done: then the acknowledgement.
+/// Finishes processing a message and, with `auto_ack`, acknowledges it.
 fn processed(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let Some(Doing { phase: Phase::Works(item), job, .. }) = &consumer.doing else { return };
     let (item, job) = (item.clone(), job.clone());
@@ -226,7 +220,7 @@ fn processed(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     }
 }
 
-/// A drain goes on.
+/// Requests the next message of a drain.
 fn again(ctx: &Ctx, consumer: &mut Consumer, queue: &Rc<str>, out: &mut Effects) {
     if let Some(doing) = &mut consumer.doing {
         doing.phase = Phase::Asks(Rc::clone(queue));
@@ -235,7 +229,7 @@ fn again(ctx: &Ctx, consumer: &mut Consumer, queue: &Rc<str>, out: &mut Effects)
     ask_anew(ctx, consumer, out);
 }
 
-/// A job has ended.
+/// Ends the current job and starts the next.
 fn end(ctx: &Ctx, consumer: &mut Consumer, reply: Option<(RecordId, Replied)>, out: &mut Effects) {
     consumer.doing = None;
     consumer.broker.heard();

@@ -1,4 +1,4 @@
-//! A producer: one message at a time, under a number that is on disk before it leaves, and the same one until it is answered.
+//! A producer sends one message at a time. It persists the message's number first and retries until it is answered.
 
 use crate::item::Id;
 use crate::note::Replied;
@@ -9,10 +9,10 @@ use lightcone_protocol::Input;
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
-/// What is to be produced.
+/// Queue, body and the broker to try first.
 type Job = (Rc<str>, Payload, Option<NodeId>);
 
-/// A message that is not answered.
+/// The message awaiting confirmation.
 #[derive(Clone, Debug)]
 pub(crate) struct Doing {
     request: RecordId,
@@ -30,13 +30,12 @@ pub(crate) struct Producer {
     pub(crate) jobs: Jobs<Job>,
 }
 
-/// Starts a producer. What was open when it crashed, it has forgotten: the message may be in the queue or not.
+/// Starts a producer. A message pending at a crash is forgotten; it may or may not be in the queue.
 pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Producer {
     let broker = Target::new(ctx.setup.brokers.turn(me, 0));
     Producer { me, broker, doing: None, jobs: Jobs::new(disk.asked) }
 }
 
-/// Handles one input.
 pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
         Input::Request { id, request: Request::Produce(queue, body, via) } => {
@@ -60,7 +59,7 @@ pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, 
     }
 }
 
-/// The next message, when none is open.
+/// Sends the next message if the producer is idle.
 fn next(ctx: &Ctx, producer: &mut Producer, out: &mut Effects) {
     let Some((request, (queue, body, via))) = producer.jobs.next(producer.doing.as_ref()) else { return };
     let n = producer.jobs.number();
@@ -69,7 +68,7 @@ fn next(ctx: &Ctx, producer: &mut Producer, out: &mut Effects) {
     ask(ctx, producer, Some(Write(vec![Change::Asked(n)])), out);
 }
 
-/// Sends the open message, for the first time or again.
+/// Sends or resends the pending message.
 fn ask(ctx: &Ctx, producer: &mut Producer, write: Option<Write>, out: &mut Effects) {
     let Some(doing) = &producer.doing else { return };
     let ask = Ask::Produce { queue: Rc::clone(&doing.queue), body: doing.body.clone() };

@@ -1,7 +1,7 @@
-//! Dialogues: each test is a scenario and what its processes then say to each other, one behaviour each.
+//! Golden tests: each runs a scenario for one behaviour and compares the messages exchanged, omitting heartbeats.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then changes was to be
-//! checked by hand, against the head of the lab. Heartbeats go without saying.
+//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any changes against the
+//! protocol described in `lib.rs`.
 
 use lightcone_engine::{Run, run};
 use lightcone_golden::{self as golden, Line, list, word};
@@ -39,7 +39,7 @@ fn dialogue(run: &Run) -> String {
     })
 }
 
-/// Runs acts and holds the dialogue against `golden/NAME.txt`. Links take 5 ms, disks 3 ms.
+/// Runs `acts` and compares the dialogue with `golden/NAME.txt`. Links take 5 ms, disks 3 ms.
 fn play(name: &str, setup: &str, acts: &[(&str, String)], until_ms: u32) -> String {
     let when = |when: &str| match when.strip_prefix('#') {
         Some(id) => format!("\"after_event\":{id}"),
@@ -86,7 +86,7 @@ fn link(from: &str, to: &str, change: &str) -> String {
 const LOST: &str = "\"loss\":1";
 const WHOLE: &str = "\"loss\":0";
 
-// Of three brokers b2 owns orders, and b3 is next on the walk.
+// With three brokers, b2 owns "orders" and b3 is next on the ring.
 
 #[test]
 fn a_message_is_on_two_disks_before_its_producer_is_answered_and_any_broker_takes_it() {
@@ -228,7 +228,7 @@ fn an_owner_that_comes_back_is_told_first_and_serves_then() {
 
 #[test]
 fn a_broker_that_joins_gets_its_share_first_and_others_throw_theirs_away_last() {
-    // Of four brokers b4 comes second for orders, where b3 did.
+    // With four brokers, b4 replaces b3 as the second replica of "orders".
     let acts = [("1", produce("\"tea\"", "b2")), ("50", ask("b4", "join", ""))];
     play("join", ",\"brokers\":4,\"members\":3", &acts, 440);
 }
@@ -340,6 +340,6 @@ fn what_makes_no_sense_is_refused_with_a_path() {
         let error = crate::parse(&text).expect_err(setup).to_string();
         assert!(error.contains(&format!("$.setup.{path}")), "{setup}: {error}");
     }
-    // One broker alone is a queue, too.
+    // A single broker is a valid setup.
     assert!(crate::parse(r#"{"format":"lightcone/1","lab":"queue","setup":{"brokers":1}}"#).is_ok());
 }

@@ -1,4 +1,4 @@
-//! Public reports of bugs in queues and rings, tried here with the answer that is right.
+//! Checks that the lab avoids bugs publicly reported for other queues and hash rings.
 
 use crate::Ring;
 use lightcone_engine::explore::run_and_settle;
@@ -62,8 +62,8 @@ fn sound(run: &Run) {
     assert!(run.violations().is_empty(), "{:?}", run.violations());
 }
 
-/// rabbitmq/rabbitmq-server #4004, #4304, #4305: names of deliveries repeat after a leader has restarted, so that a late
-/// acknowledgement may settle another message. Here a receipt names its broker and a number that is counted on disk.
+/// rabbitmq/rabbitmq-server #4004, #4304, #4305: delivery ids repeat after a leader restarts, so a late acknowledgement
+/// may settle another message. Here a receipt consists of the broker and a persistent counter.
 #[test]
 fn a_receipt_of_before_a_restart_is_never_given_again() {
     let acts = [
@@ -85,7 +85,7 @@ fn a_receipt_of_before_a_restart_is_never_given_again() {
     assert!(given.len() > 3 && given.values().all(|ids| ids.len() == 1), "{given:?}");
 }
 
-/// rabbitmq/rabbitmq-server #15473: after an election, what was delivered and not acknowledged stays so for ever.
+/// rabbitmq/rabbitmq-server #15473: after an election, unacknowledged messages stay in flight forever.
 #[test]
 fn what_was_in_flight_when_its_owner_died_becomes_visible_again_at_the_successor() {
     let acts = [
@@ -113,8 +113,8 @@ fn a_partition_acknowledges_nothing_by_itself() {
     assert_eq!((metric(&run, "lag"), metric(&run, "acked")), (metric(&run, "produced"), 0));
 }
 
-/// aws/aws-sdk-js #1279 and #1750: a FIFO queue refuses a receipt after the visibility timeout. A standard queue accepts it,
-/// unless the message has been delivered again or moved to the dead-letter queue.
+/// aws/aws-sdk-js #1279 and #1750: a FIFO queue refuses a receipt after the visibility timeout. A standard queue
+/// accepts it, unless the message has been delivered again or moved to the dead-letter queue.
 #[test]
 fn the_newest_receipt_counts_after_the_timeout_unless_the_setting_refuses_it() {
     for (more, next_consume_ms, accepted) in [
@@ -145,8 +145,8 @@ fn the_newest_receipt_counts_after_the_timeout_unless_the_setting_refuses_it() {
     }
 }
 
-/// cloudamqp/lavinmq #975 and nats-io/nats-streaming-server #66: a first delivery is taken for another one, be it always or
-/// after a restart.
+/// cloudamqp/lavinmq #975 and nats-io/nats-streaming-server #66: a first delivery is flagged as a redelivery, either
+/// always or after a restart.
 #[test]
 fn a_first_delivery_is_the_first_one_also_after_a_restart() {
     let acts =
@@ -157,7 +157,7 @@ fn a_first_delivery_is_the_first_one_also_after_a_restart() {
     assert_eq!((reply["data"]["receive_count"].as_u64(), metric(&run, "redelivered")), (Some(1), 0));
 }
 
-/// apache/pulsar #4849: messages that were acknowledged come again when a broker has failed.
+/// apache/pulsar #4849: acknowledged messages are redelivered after a broker fails.
 #[test]
 fn what_was_acknowledged_on_all_replicas_does_not_come_again_when_a_broker_fails() {
     let acts = [
@@ -173,8 +173,8 @@ fn what_was_acknowledged_on_all_replicas_does_not_come_again_when_a_broker_fails
     assert_eq!((metric(&run, "processed"), metric(&run, "duplicates")), (5, 0));
 }
 
-/// apache/pulsar-site #1117: the count of deliveries is in memory alone, so a restart begins anew and a poison message never
-/// reaches the dead-letter queue. PejmanNik/lazvard-message #13: it is delivered more often than is allowed.
+/// apache/pulsar-site #1117: a restart resets the in-memory delivery count, so a poison message never reaches the
+/// dead-letter queue. PejmanNik/lazvard-message #13: a message is delivered more often than allowed.
 #[test]
 fn deliveries_are_counted_on_disk_and_never_more_than_is_allowed() {
     let acts = [
@@ -195,8 +195,8 @@ fn deliveries_are_counted_on_disk_and_never_more_than_is_allowed() {
     assert_eq!((metric(&run, "dead"), counts.iter().max()), (1, Some(&3)), "{counts:?}");
 }
 
-/// danielqsj/kafka_exporter #76 and braedon/prometheus-kafka-consumer-group-exporter #21: lag below zero, because its two
-/// ends are read at different times. Here it is a number of messages at one moment.
+/// danielqsj/kafka_exporter #76 and braedon/prometheus-kafka-consumer-group-exporter #21: lag is negative because its
+/// two offsets are read at different times. Here it is a count of messages at one instant.
 #[test]
 fn lag_is_never_below_zero_and_adds_up_at_every_moment() {
     let builtin = crate::tables::SPEC.scenario("partition").expect("it is there");
@@ -223,7 +223,7 @@ fn more_points_make_shares_more_equal() {
     assert!(three > 160 && forty < 135 && many < 115, "{three} {forty} {many}");
 }
 
-/// graphite-project/carbon #485: with places of 16 bits the points of a large ring collide.
+/// graphite-project/carbon #485: with 16-bit positions, the points of a large ring collide.
 #[test]
 fn points_of_a_large_ring_do_not_collide() {
     let names: Vec<String> = (0..200).map(|b| format!("b{b}")).collect();
@@ -232,8 +232,8 @@ fn points_of_a_large_ring_do_not_collide() {
     assert_eq!(places.len(), 200 * 200);
 }
 
-/// rabbitmq/cluster-operator #806: messages are lost when nodes are restarted one after the other, with confirms on both
-/// sides.
+/// rabbitmq/cluster-operator #806: messages are lost when nodes are restarted one after the other, with confirms
+/// on both sides.
 #[test]
 fn a_rolling_restart_under_load_loses_nothing() {
     let mut acts = vec![

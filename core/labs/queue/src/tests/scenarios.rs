@@ -1,4 +1,4 @@
-//! Every scenario keeps its rules, or breaks the one that it is there for.
+//! Every built-in scenario satisfies the rules, or violates the one it is meant to.
 
 use super::super::tables::SPEC;
 use lightcone_engine::explore::run_and_settle;

@@ -1,4 +1,4 @@
-//! What the lab measures: numbers at the end, and series over time.
+//! The lab's metrics and time series.
 
 use super::{Saw, broker_of};
 use crate::members::{Rings, Standing};
@@ -23,7 +23,7 @@ pub(crate) static SERIES: [Series; 9] = [
     series("Balance of the ring: largest share of the mean share", "", "%", Fold::Spread),
 ];
 
-/// Values of the series, in their order above.
+/// The samples that a note contributes. Series are identified by their index in `SERIES`.
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     let sample = |series, value| Sample { series, value, of: 0 };
     match note {
@@ -49,7 +49,6 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     }
 }
 
-/// Numbers for `metrics` of a run.
 pub(crate) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static str, u64)> {
     let sum = |value: fn(&crate::Tally) -> u64| seen.iter().map(|s| value(&s.durable.tally)).sum::<u64>();
     let mut times: BTreeMap<Id, u64> = BTreeMap::new();

@@ -12,14 +12,13 @@ use lightcone_trace::frame::{Cell, Look, Mark, MatrixCell, MatrixRow, Panel};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Most queues whose messages are shown one by one: those with the most to be done.
+/// Maximum number of queues with a panel of their own.
 const QUEUES_MAX: usize = 4;
-/// Most messages of a queue: what is not acknowledged first, then the last that were.
+/// Maximum number of messages shown per queue.
 const MESSAGES_MAX: usize = 14;
-/// Most rows of the table of queues.
 const ROWS_MAX: usize = 60;
 
-/// All messages of a queue, each as far as its furthest copy has come.
+/// All messages of a queue, merged across all disks.
 pub(super) fn union(seen: &[Saw<'_>], queue: &Rc<str>) -> BTreeMap<Id, Item> {
     let mut all: BTreeMap<Id, Item> = BTreeMap::new();
     for item in seen.iter().filter_map(|seen| seen.durable.log.get(queue)).flat_map(BTreeMap::values) {
@@ -28,7 +27,7 @@ pub(super) fn union(seen: &[Saw<'_>], queue: &Rc<str>) -> BTreeMap<Id, Item> {
     all
 }
 
-/// Numbers of a queue: ready, in flight, dead, acked.
+/// A queue's message counts: ready, in flight, dead, acknowledged.
 fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> [usize; 4] {
     let all = union(seen, queue);
     let of = |phase| all.values().filter(|item| item.phase == phase).count();
@@ -37,7 +36,7 @@ fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> [usize; 4] {
     [of(Phase::Live) - in_flight, in_flight, of(Phase::Dead), of(Phase::Acked)]
 }
 
-/// Until when a message is invisible, as whoever serves the queue has it.
+/// When an in-flight message becomes visible again, according to the serving brokers.
 fn flight(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, id: Id) -> Option<u64> {
     servers(ctx, seen, queue).into_iter().filter_map(|b| flight_at(seen, queue, id, b)).max()
 }
@@ -47,7 +46,7 @@ fn flight_at(seen: &[Saw<'_>], queue: &Rc<str>, id: Id, broker: NodeId) -> Optio
     share.front.as_ref()?.flying.get(&id).map(|flight| flight.until_us)
 }
 
-/// A panel for each of the queues that have most to be done.
+/// One panel for each of the queues with the most unacknowledged messages.
 pub(super) fn messages(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     let mut all: Vec<(usize, Rc<str>)> = queues(seen).into_iter().map(|q| (open(seen, &q), q)).collect();
     all.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(&b.1)));
@@ -64,7 +63,7 @@ fn matrix(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Option<Panel> {
     if shown.is_empty() {
         return None;
     }
-    // What is open, the oldest first; then what is done, the newest first.
+    // Unacknowledged messages, oldest first; then acknowledged ones, newest first.
     shown.sort_by_key(|item| match item.phase {
         Phase::Acked => (true, u64::MAX - item.born_us, item.id),
         _ => (false, item.born_us, item.id),
@@ -103,7 +102,6 @@ fn matrix(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Option<Panel> {
     })
 }
 
-/// A message on a disk.
 fn cell(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, item: Option<&Item>, broker: NodeId) -> MatrixCell {
     let Some(item) = item else { return MatrixCell { span: 1, ..MatrixCell::default() } };
     let until_us = flight_at(seen, queue, item.id, broker);
@@ -125,7 +123,7 @@ fn cell(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, item: Option<&Item>, broke
     MatrixCell { text, span: 1, tone: Some(tone), look, word: format!("{word}{times}"), was: None }
 }
 
-/// How far the consumers of each queue are behind. What is counted are messages, each once, so it is never below zero.
+/// The consumer lag of each queue. It counts distinct messages, so it is never negative.
 pub(super) fn lag(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let row = |queue: &Rc<str>| {
         let [ready, in_flight, dead, acked] = counts(ctx, seen, queue);

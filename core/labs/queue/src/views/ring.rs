@@ -1,4 +1,4 @@
-//! The ring with its virtual nodes, each queue at its place, and what moves when a broker comes or goes.
+//! The ring panel: virtual nodes, queue positions, and the arcs that move when a broker joins or leaves.
 
 use super::{Saw, broker_of, live_on_disk, names, newest};
 use crate::members::{Rings, Standing};
@@ -9,23 +9,23 @@ use lightcone_trace::frame::{Cell, Mark, Panel, RingKey, RingMember, RingMove, R
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Most queues on the ring: as many names as have room around it.
+/// Maximum number of queue names that fit around the ring.
 const KEYS_MAX: usize = 24;
-/// Colours of the palette that brokers take in turn.
+/// Number of palette colours that brokers cycle through.
 const TONES: NodeId = 8;
 
-/// A place of 64 bits, as precise as a picture can be.
+/// Reduces a 64-bit position to the precision needed for drawing.
 fn coarse(place: u64) -> RingPlace {
     (place >> 32) as RingPlace
 }
 
-/// All queues that there are, by name.
+/// The names of all queues.
 pub(super) fn queues(seen: &[Saw<'_>]) -> BTreeSet<Rc<str>> {
     let known = seen.iter().filter_map(broker_of).flat_map(|broker| broker.queues.keys());
     known.chain(seen.iter().flat_map(|seen| seen.durable.log.keys())).cloned().collect()
 }
 
-/// Who serves a queue now, by what the brokers themselves do: on two sides of a partition two may.
+/// The brokers that currently serve a queue. During a partition there may be several.
 pub(super) fn servers(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Vec<NodeId> {
     let serves = |b: &NodeId| {
         let share = broker_of(&seen[usize::from(*b)]).and_then(|broker| broker.queues.get(queue));
@@ -37,7 +37,7 @@ pub(super) fn servers(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Vec<NodeI
 pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let table = newest(ctx, seen);
     let rings = Rings::of(ctx, table);
-    // Who is about to come has points already, pale: its stretches are those that will move.
+    // A joining broker's points are already drawn, in a pale colour, to show which arcs will move.
     let drawn: Vec<NodeId> = ctx.setup.brokers.all().filter(|b| table.standing(*b) != Standing::Out).collect();
     let shares: BTreeMap<NodeId, u64> = rings.now.shares_ppm().into_iter().collect();
     let member = |b: &NodeId| {
@@ -114,7 +114,7 @@ fn live_of(seen: &[Saw<'_>], queue: &Rc<str>) -> usize {
     super::queues::union(seen, queue).values().filter(|item| item.phase == crate::Phase::Live).count()
 }
 
-/// Stretches that belong to somebody else on the ring to come.
+/// The arcs that have a different owner on the next ring.
 fn moves(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
     let mut places: Vec<u64> = rings.now.points().iter().chain(rings.next.points()).map(|(point, _)| *point).collect();
     places.sort_unstable();
@@ -128,7 +128,7 @@ fn moves(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
     places.iter().zip(before).filter_map(stretch).collect()
 }
 
-/// How each broker stands, and how much of the ring it has.
+/// A table of each broker's status and share of the ring.
 pub(super) fn shares(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let table = newest(ctx, seen);
     let rings = Rings::of(ctx, table);

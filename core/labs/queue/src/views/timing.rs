@@ -1,4 +1,4 @@
-//! What the settings lead to.
+//! Predicts the effect of the timing settings.
 
 use crate::Setup;
 use lightcone_base::json::millis_text;
@@ -6,11 +6,11 @@ use lightcone_protocol::Outlook;
 use lightcone_tables::LinkRule;
 use lightcone_trace::frame::{Field, Mark};
 
-/// Whether a consumer is done before its message is somebody else's.
+/// Estimates whether consumers acknowledge before the visibility timeout expires.
 pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     let ms = |us: u64| format!("{} ms", millis_text(us / 1000 * 1000));
     let round_us = 2 * rule.delay.slow_us();
-    // There and back, perhaps through another broker, with a write to disk.
+    // Processing, a round trip (possibly through a second broker) and a disk write.
     let needs_us = setup.process_us + 2 * round_us + setup.disk_us;
     let numbers = vec![
         Field::new("a message is invisible", format!("for {}", ms(setup.visibility_us))),

@@ -1,4 +1,4 @@
-//! Why an event turned out as it did: the rule, and where the literature says so.
+//! Explanations of events, with references to the literature.
 
 use super::{id_text, receipt_text, refusal_text};
 use crate::item::Phase;
@@ -17,7 +17,7 @@ const VISIBILITY: &str = "Amazon SQS, visibility timeout";
 const DEAD: &str = "Amazon SQS, dead-letter queues";
 const AT_LEAST_ONCE: &str = "Kleppmann 2017, ch. 11";
 
-/// Why an event turned out as it did.
+/// The explanation of an event and its source.
 pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Why {
     let name = ctx.name(node);
     match note {
@@ -145,7 +145,6 @@ fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
     }
 }
 
-/// Why an acknowledgement counts.
 fn ack_taken(ctx: &Ctx, name: &str, ask: &Ask) -> String {
     let receipt = ack_receipt(ctx, ask);
     if ctx.setup.broken.stale_ack_accepted {
