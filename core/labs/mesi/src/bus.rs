@@ -1,12 +1,11 @@
-//! The bus with its memory: one transaction at a time.
+//! The bus and main memory. The bus serves one transaction at a time.
 //!
-//! In MOESI memory may be older than a shared line, and the owner of the line answers for it. The bus notes who that is, as
-//! the memory of the Synapse machine has a bit for it (Frank 1984, "Tightly Coupled Multiprocessor System Speeds Memory
-//! Access Times"). When the owner crashes, the bus asks the others who still has the line, a transaction of its own, and
-//! memory takes it from there.
+//! In MOESI, memory may be stale for a shared line, which its owner then supplies. The bus tracks the owners, much as
+//! the Synapse machine keeps a bit per line in memory (Frank 1984, "Tightly Coupled Multiprocessor System Speeds Memory
+//! Access Times"). If an owner crashes, a `Rescue` transaction copies the line from a sharer into memory.
 //!
-//! All that the bus knows is on disk. What takes place, and what memory then has, is written with the record that says
-//! so; what was sent before a crash is sent again after it.
+//! All bus state is durable. A commit and its memory update are written together with their record. After a crash the
+//! bus resends its unanswered messages.
 
 mod ending;
 
@@ -21,34 +20,33 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// What the bus knows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Bus {
     /// Number of the last transaction that began.
     txn: Txn,
     pub(super) open: Option<Open>,
-    /// Who waits, first come first.
+    /// Waiting requests, in order of arrival.
     pub(super) queue: Vec<Asked>,
     peers: Vec<Peer>,
-    /// Who was served last.
+    /// The cache that was served last.
     last: NodeId,
-    /// Who owns lines that memory has in an older version.
+    /// The owner of each line in state O.
     owned: BTreeMap<Line, NodeId>,
-    /// Lines whose owner has crashed: their newest value is to be looked for.
+    /// Lines whose owner has crashed and that need a `Rescue`.
     orphans: BTreeSet<Line>,
 }
 
 /// A cache as the bus knows it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Peer {
-    /// The life that its messages come from; older ones count no more.
+    /// The cache's boot count. Messages with a lower one are ignored.
     life: u32,
-    /// Highest number of a request that was served or taken back.
+    /// Highest serial number of a served or withdrawn request.
     served: u32,
     up: bool,
 }
 
-/// A request that waits or is served.
+/// A queued or active request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Asked {
     pub(super) by: NodeId,
@@ -58,16 +56,15 @@ pub(super) struct Asked {
     content: Option<Content>,
 }
 
-/// How far a transaction is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Phase {
-    /// The bus arbitrates, and gives the address out.
+    /// The bus arbitrates and broadcasts the address.
     Address,
-    /// The other caches look whether they have the line.
+    /// The other caches check whether they have the line.
     Snoop,
-    /// The data come, from a cache or from memory.
+    /// A cache or memory transfers the data.
     Data,
-    /// It has taken place; the requester is told.
+    /// The transaction has committed, and the bus waits for the requester's `Done`.
     Granted,
 }
 
@@ -77,36 +74,35 @@ pub(super) struct Open {
     pub(super) txn: Txn,
     pub(super) asked: Asked,
     pub(super) phase: Phase,
-    /// What each cache answered; who is not asked has nothing.
+    /// Each cache's snoop response: `None` while awaited, `Answer::NOTHING` if the cache is not snooped.
     pub(super) answers: Vec<Option<Answer>>,
     /// The requester has crashed, or there is none.
     gone: bool,
-    /// It has taken place, and memory is older than what the requester gets.
+    /// Set on commit if the requester gets the only copy and memory is stale.
     stale: bool,
-    /// It has taken place, and the line had no owner any more.
+    /// Set on commit if the line had lost its owner.
     saved: bool,
     pub(super) since_us: u64,
 }
 
-/// How many transactions the bus remembers, for those who look on.
+/// Number of recent transactions kept for display.
 pub(super) const LOG_MAX: usize = 8;
 
-/// A transaction that took place.
+/// A committed transaction.
 #[derive(Clone, Debug)]
 pub(super) struct Logged {
     pub(super) txn: Txn,
     pub(super) transaction: Transaction,
     pub(super) line: Line,
     pub(super) by: NodeId,
-    /// The cache that gave the data.
+    /// The cache that supplied the data.
     pub(super) from: Option<NodeId>,
-    /// Whether memory has taken the line.
+    /// Whether memory was updated.
     pub(super) stored: bool,
     pub(super) at_us: u64,
 }
 
 impl Bus {
-    /// A bus before anything has happened.
     pub(super) fn new(setup: &Setup) -> Bus {
         let caches = setup.contents.iter().enumerate();
         let owned = caches.flat_map(|(i, cache)| {
@@ -117,15 +113,14 @@ impl Bus {
         Bus { peers, owned: owned.collect(), ..Bus::default() }
     }
 
-    /// Whether nothing is left to do.
     pub(super) fn is_idle(&self) -> bool {
         self.open.is_none() && self.queue.is_empty() && self.orphans.is_empty()
     }
 }
 
 impl Open {
-    /// The cache that puts the line on the bus: who has to, else the first that may. A shared line of MOESI is only offered
-    /// where memory gives clean lines; it is taken where the line has no owner any more.
+    /// The cache that supplies the line: the one that must, or else the first that may. In MOESI with memory as the
+    /// supplier of clean lines, a shared copy is used only if the line has lost its owner.
     fn supplier(&self, setup: &Setup, orphan: bool) -> Option<(NodeId, &Answer)> {
         let answers = self.answers.iter().enumerate();
         let with_data = answers.filter_map(|(i, answer)| Some((i as NodeId, answer.as_ref()?)));
@@ -140,7 +135,6 @@ impl Open {
     }
 }
 
-/// Handles one input.
 pub(super) fn step(ctx: &Ctx, disk: &Disk, input: Input<'_, Mesi>, out: &mut Effects) {
     let mut turn = Turn::new(ctx, disk, out);
     match input {
@@ -161,7 +155,6 @@ pub(super) fn step(ctx: &Ctx, disk: &Disk, input: Input<'_, Mesi>, out: &mut Eff
     turn.end();
 }
 
-/// A cache has crashed.
 pub(super) fn on_crash(ctx: &Ctx, disk: &Disk, crash: Crash, out: &mut Effects) {
     let mut turn = Turn::new(ctx, disk, out);
     turn.note.down = Some(crash.node);
@@ -173,7 +166,7 @@ pub(super) fn on_crash(ctx: &Ctx, disk: &Disk, crash: Crash, out: &mut Effects) 
     turn.end();
 }
 
-/// Starts the bus: it goes on where it was.
+/// Starts the bus, resuming any open transaction.
 pub(super) fn boot(ctx: &Ctx, disk: &Disk, out: &mut Effects) {
     let mut turn = Turn::new(ctx, disk, out);
     match turn.bus.open.as_ref().map(|open| open.phase) {
@@ -192,7 +185,7 @@ struct Turn<'a> {
     traffic: Traffic,
     memory: &'a BTreeMap<Rc<str>, Content>,
     note: BusNote,
-    /// The open transaction takes place now.
+    /// The open transaction commits at the end of this step.
     commits: bool,
     out: &'a mut Effects,
 }
@@ -204,7 +197,7 @@ impl<'a> Turn<'a> {
         Turn { ctx, bus: disk.bus.clone(), traffic, memory: &disk.memory, note, commits: false, out }
     }
 
-    /// Writes down what has become of the bus, and lets a transaction take place.
+    /// Persists the bus state and commits the open transaction if it is due.
     fn end(mut self) {
         let note = std::mem::take(&mut self.note);
         let said = note.closed.is_some() || note.began.is_some() || note.down.is_some();
@@ -215,7 +208,7 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Whether a message counts: one of a former life does not. The first of a new life says that the old one is over.
+    /// Returns false for a message sent before its cache's last restart. A higher boot count implies a crash.
     fn hear(&mut self, from: NodeId, life: u32) -> bool {
         let peer = &mut self.bus.peers[usize::from(from)];
         if life < peer.life {
@@ -244,7 +237,7 @@ impl<'a> Turn<'a> {
         self.begin();
     }
 
-    /// Puts a request into the queue: in the place of an older one of the same cache, if there is one.
+    /// Queues a request, replacing any older one from the same cache.
     fn enqueue(&mut self, asked: Asked) {
         match self.bus.queue.iter_mut().find(|waiting| waiting.by == asked.by) {
             Some(waiting) if waiting.serial < asked.serial => *waiting = asked,
@@ -292,16 +285,16 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// A cache has crashed, or begun a new life: what it asked for and what it has not said yet counts no more.
+    /// Drops the requests of a crashed or restarted cache and stops waiting for its response.
     fn gone(&mut self, node: NodeId) {
         self.bus.queue.retain(|waiting| waiting.by != node);
         self.orphan(node);
         let Some(open) = self.bus.open.as_mut() else { return self.begin() };
         if open.asked.by == node {
             open.gone = true;
-            // A transaction that others have seen has to be brought to its end: a flush may be on its way.
+            // A transaction that has been snooped must complete, since a flush may be in transit.
             if open.phase == Phase::Granted && open.stale {
-                // What was on its way to the requester may be the only copy.
+                // The data sent to the requester may be the only copy.
                 open.asked.transaction = Transaction::Rescue;
                 open.phase = Phase::Data;
                 self.out.disarm(Timer::Retry);
@@ -313,7 +306,7 @@ impl<'a> Turn<'a> {
             let answer = &mut open.answers[usize::from(node)];
             if let Some(answer) = answer.as_mut().filter(|answer| answer.had.is_dirty() && open.phase != Phase::Granted)
             {
-                // Who would have answered for the line from now on is gone: memory takes it.
+                // The cache that would have become the owner has crashed, so memory takes the line.
                 answer.flush |= answer.content.is_some();
             }
             if open.phase == Phase::Snoop {
@@ -323,7 +316,7 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// The lines that a cache owned have no owner any more.
+    /// Marks the lines that `node` owned as orphans.
     fn orphan(&mut self, node: NodeId) {
         let (lost, owned) = std::mem::take(&mut self.bus.owned).into_iter().partition(|(_, owner)| *owner == node);
         let lost: BTreeMap<Line, NodeId> = lost;
@@ -366,12 +359,12 @@ impl<'a> Turn<'a> {
         self.begin();
     }
 
-    /// Begins the next transaction, if the bus is free and somebody waits.
+    /// Begins the next transaction, if there is one and the bus is free.
     fn begin(&mut self) {
         if self.bus.open.is_some() {
             return;
         }
-        // What may be lost goes first.
+        // Rescues take priority.
         let (asked, gone) = if let Some(line) = self.bus.orphans.first().cloned() {
             let (by, transaction) = (self.ctx.setup.bus(), Transaction::Rescue);
             (Asked { by, serial: 0, transaction, line, content: None }, true)
@@ -392,7 +385,7 @@ impl<'a> Turn<'a> {
         self.wait_for_turn(self.ctx.setup.bus_us);
     }
 
-    /// Whose turn it is, as a place in the queue.
+    /// The queue index of the request that wins arbitration.
     fn next(&self) -> usize {
         let caches = self.ctx.setup.caches as NodeId;
         let waiting = self.bus.queue.iter().enumerate();
@@ -407,7 +400,7 @@ impl<'a> Turn<'a> {
         first.map_or(0, |(place, _)| place)
     }
 
-    /// Gives the address out to all other caches that are there.
+    /// Broadcasts the address to all other running caches.
     fn snoop(&mut self) {
         let open = self.bus.open.as_mut().expect("it is open");
         open.phase = Phase::Snoop;
@@ -422,7 +415,7 @@ impl<'a> Turn<'a> {
         self.if_all_answered();
     }
 
-    /// Asks those who have not answered yet.
+    /// Sends the snoop to the caches that have not responded yet.
     fn ask_around(&mut self) {
         let Open { txn, asked: Asked { transaction, line, .. }, answers, .. } =
             self.bus.open.clone().expect("it is open");
@@ -436,7 +429,7 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// When all have answered, the data come.
+    /// Starts the data phase once all caches have responded.
     fn if_all_answered(&mut self) {
         let open = self.bus.open.as_mut().expect("it is open");
         if open.answers.iter().any(Option::is_none) {

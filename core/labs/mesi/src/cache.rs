@@ -1,4 +1,4 @@
-//! A cache: it serves its processor, asks the bus, and answers what it snoops.
+//! A cache: it serves its processor, issues bus requests and responds to snoops.
 
 mod dying;
 mod snooping;
@@ -16,37 +16,37 @@ use lightcone_trace::{NodeId, RecordId};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// A cache's memory.
+/// A cache's volatile state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Cached {
     pub(super) life: u32,
     serial: u32,
     pub(super) lines: Cache<Rc<str>, Content>,
-    /// Accesses that wait for the one before.
+    /// Accesses queued behind the current one.
     pub(super) queue: VecDeque<(RecordId, Rc<Access>)>,
     /// The access that waits for the bus.
     pub(super) doing: Option<(RecordId, Rc<Access>)>,
-    /// What has come for it already: a line that was fetched for a word that still has to go to memory.
+    /// With write-through and allocation: the completed fetch of a write miss whose BusWr is still pending.
     fetched: Option<Fetch>,
-    /// What the bus was asked for.
+    /// The pending bus request.
     pub(super) pending: Option<Pending>,
-    /// Highest number of a transaction that it knows of.
+    /// Highest transaction number seen.
     seen: Txn,
-    /// What it said last when it was snooped, to be said again.
+    /// The last snoop response, kept for retransmission.
     answered: Option<(Txn, Line, Answer)>,
-    /// The last transaction for which it gave a modified line away that memory does not take.
+    /// The last transaction in which this cache gave up a dirty line without updating memory.
     gave_away: Option<Txn>,
-    /// The last transaction of its own.
+    /// The last transaction granted to this cache.
     granted: Txn,
-    /// The line that it used, or that was changed here, last.
+    /// The line most recently accessed or changed.
     pub(super) last: Option<Line>,
-    /// Invalid lines that another cache's write has taken away, and whose old content is still in its place.
+    /// Lines invalidated by another cache's write whose old content is still in their slot.
     taken: BTreeSet<Line>,
-    /// Lines that came for the sake of a word that nobody else had written: with the words for it.
+    /// Lines refetched because of false sharing, with a description.
     pub(super) falsely: BTreeMap<Line, String>,
 }
 
-/// A line that was fetched: whether another cache had it, the one that gave it, and whether it had been taken from here.
+/// The result of a fetch: whether the line was shared, its supplier, and the details of a coherence miss.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Fetch {
     shared: bool,
@@ -62,7 +62,7 @@ pub(super) struct Pending {
     pub(super) line: Line,
 }
 
-/// Starts a cache: empty, unless it is the first time and it has something in it then.
+/// Starts a cache with the scenario's initial contents, or empty after a restart.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cached {
     let life = disk.life + 1;
     out.with_input(None, Some(Write(super::Change::Life(life))));
@@ -94,7 +94,6 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cac
     cached
 }
 
-/// Handles one input.
 pub(super) fn step(ctx: &Ctx, me: NodeId, cached: &mut Cached, disk: &Disk, input: Input<'_, Mesi>, out: &mut Effects) {
     let mut turn = Turn { ctx, me, cached, tally: disk.tally.clone(), note: None, out };
     match input {
@@ -130,7 +129,7 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, cached: &mut Cached, disk: &Disk, inpu
     out.with_input(note, Some(Write(super::Change::Tally(Box::new(tally)))));
 }
 
-/// What a grant brings.
+/// The payload of a grant.
 struct Data {
     content: Option<Content>,
     shared: bool,
@@ -186,13 +185,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Makes room for the line that the processor waits for, and asks for it.
+    /// Makes room for the missing line and requests it.
     fn miss(&mut self) {
         let (_, access) = self.cached.doing.clone().expect("somebody waits for it");
         let miss = table(self.family(), State::I, access.event()).expect(ANY);
         let Does::Ask(transaction) = miss.does else { unreachable!("a miss asks the bus") };
         if !miss.to.is_valid() {
-            // The word goes to memory, and needs no place here.
+            // Without write allocation, no slot is needed.
             return self.ask(transaction, access.line.clone());
         }
         let slot = self.cached.lines.victim(access.line.set, &access.line.name);
@@ -223,7 +222,7 @@ impl Turn<'_> {
         self.send_request();
     }
 
-    /// Sends the open request, again or for the first time.
+    /// Sends or resends the pending request.
     fn send_request(&mut self) {
         let Some(Pending { serial, transaction, line }) = self.cached.pending.clone() else { return };
         let content = match transaction {
@@ -231,7 +230,7 @@ impl Turn<'_> {
                 let slot = self.cached.lines.find(line.set, &line.name);
                 Some(self.cached.lines.at(slot.expect("it stays until it is written back")).value.clone())
             }
-            // The word alone.
+            // Send only the written word.
             Transaction::BusWr => {
                 let (_, access) = self.cached.doing.as_ref().expect("the processor waits for it");
                 let value = access.value.as_ref().expect("it writes");
@@ -244,7 +243,7 @@ impl Turn<'_> {
         self.out.send(self.ctx.setup.bus(), Message::Request { life, serial, transaction, line, content });
     }
 
-    /// Changes the state of what is at a place, and shows it. The value was changed before.
+    /// Changes a slot's state and records the change. Its value must already be up to date.
     fn change(&mut self, slot: usize, line: &Line, to: State, change: Change) {
         let from = self.cached.lines.at(slot).state;
         self.cached.lines.set_state(slot, to);
@@ -258,7 +257,7 @@ impl Turn<'_> {
         self.out.state(Note::Changed(Box::new(change)));
     }
 
-    /// Keeps what was done to a line, for the picture of the states.
+    /// Remembers the last transition, for the state diagram.
     fn moved(&mut self, change: &Change) {
         if self.ctx.setup.show.as_ref().is_none_or(|shown| *shown == change.line) {
             let Change { line, from, to, why, asked, flushed, .. } = change;
@@ -268,13 +267,12 @@ impl Turn<'_> {
         }
     }
 
-    /// What tells the write that the processor makes now from all others. Counted when it is served, behind this.
+    /// A unique id for the current write. The write counter is incremented later, when the access is served.
     fn origin(&self) -> Origin {
         Origin { by: self.me, number: self.tally.counters.writes }
     }
 
-    /// The processor reads or writes what is at a place, and the state becomes `to`. True when that is a change, which is
-    /// shown.
+    /// Performs the access on a slot and sets its state to `to`. Returns true if it recorded a state change.
     fn install(&mut self, slot: usize, access: &Access, to: State, asked: Option<(Transaction, State)>) -> bool {
         let way = self.cached.lines.at(slot);
         let before = way.value.clone();
@@ -316,18 +314,18 @@ impl Turn<'_> {
         self.out.reply(request, Note::Served(Box::new(served)));
     }
 
-    /// The bus has done what was asked for.
+    /// Completes the pending request when its grant arrives.
     fn grant(&mut self, txn: Txn, (life, serial): (u32, u32), transaction: Transaction, data: Data) {
         let done = Message::Done { txn, life: self.cached.life };
         let bus = self.ctx.setup.bus();
         if life != self.cached.life {
-            // For the life before: the bus learns that there is a new one.
+            // The grant predates a restart. The reply gives the bus the new boot count.
             return self.out.send(bus, done);
         }
         self.cached.seen = self.cached.seen.max(txn);
         let pending = self.cached.pending.take_if(|p| p.serial == serial && txn > self.cached.granted);
         let Some(pending) = pending else {
-            // It comes again: the word that it has come was lost.
+            // A duplicate grant: the `Done` may have been lost.
             return self.out.send(bus, done);
         };
         self.cached.granted = txn;
@@ -347,11 +345,11 @@ impl Turn<'_> {
         self.take(transaction, data, done);
     }
 
-    /// Takes the line, and serves the processor that waits for it.
+    /// Installs the granted line and serves the waiting access.
     fn take(&mut self, transaction: Transaction, Data { content, shared, from }: Data, done: Message) {
         let (request, access) = self.cached.doing.take().expect("the processor waits for it");
         let Line { name, set } = access.line.clone();
-        // An upgrade has the line; all others find a place that was made free.
+        // An upgrade already has the line; other transactions use the slot that `miss` freed.
         let had = self.cached.lines.find(set, &name);
         let slot = had.unwrap_or_else(|| self.cached.lines.victim(set, &name));
         let state = had.map_or(State::I, |slot| self.cached.lines.at(slot).state);
@@ -391,7 +389,7 @@ impl Turn<'_> {
         self.work();
     }
 
-    /// A line has come in which a word is to be written that goes to memory, too: that is the bus's next business with it.
+    /// Installs the line fetched for a write-through miss, then issues the BusWr.
     fn fetched_to_write(
         &mut self,
         slot: usize,
@@ -411,7 +409,7 @@ impl Turn<'_> {
         self.ask(Transaction::BusWr, line);
     }
 
-    /// Memory has the word: the cache takes it, too, where it still has the line, and the processor is served.
+    /// Completes a BusWr: updates the local copy, if it is still valid, and serves the processor.
     fn wrote_through(&mut self, done: Message) {
         let (request, access) = self.cached.doing.take().expect("the processor waits for it");
         let fetch = self.cached.fetched.take();
@@ -436,13 +434,13 @@ impl Turn<'_> {
         self.work();
     }
 
-    /// Where a line came from, for the counters. What a cache keeps to itself on purpose counts as what it should have given.
+    /// The source of a line, for the counters. A line withheld under `no-flush` counts as supplied by a cache.
     fn fetched(&self, shared: bool, from: Option<NodeId>) -> Fetched {
         let kept = shared && self.ctx.setup.broken.no_flush;
         if from.is_some() || kept { Fetched::Cache } else { Fetched::Memory }
     }
 
-    /// Another line comes to a place: what was there is remembered no longer.
+    /// Clears the sharing information of the line that is about to be replaced in `slot`.
     fn forget(&mut self, slot: usize, set: usize) {
         let old = Line { name: Rc::clone(&self.cached.lines.at(slot).key), set };
         self.cached.taken.remove(&old);
@@ -450,7 +448,7 @@ impl Turn<'_> {
     }
 }
 
-/// A change with nothing in it but its reason and what was there before.
+/// A `Change` with only the reason and the old content filled in.
 fn blank(why: Why, before: Content) -> Change {
     Change {
         line: Line { name: "".into(), set: 0 },
@@ -469,7 +467,7 @@ fn blank(why: Why, before: Content) -> Change {
     }
 }
 
-/// Asks again after a while, unless that is switched off on purpose.
+/// Arms the retry timer, unless `no-retry` is set.
 pub(super) fn arm_retry(ctx: &Ctx, out: &mut Effects) {
     if !ctx.setup.broken.no_retry {
         out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
@@ -483,7 +481,7 @@ impl Access {
 }
 
 impl Cached {
-    /// The name of the state that a request waits in, as Sorin, Hill & Wood write it: from and to.
+    /// The pending request's line and transient state, named by its start and end states as in Sorin, Hill & Wood.
     pub(super) fn waits_in(&self, family: Family) -> Option<(&Line, &'static str)> {
         let pending = self.pending.as_ref()?;
         let line = &pending.line;
@@ -500,14 +498,13 @@ impl Cached {
             (Transaction::BusUpgr, _) => "S→M",
             (Transaction::WriteBack, State::O) => "O→I",
             (Transaction::WriteBack, _) => "M→I",
-            // Nobody may read it here before memory has the word.
+            // The new value must not be read locally before memory has it.
             (Transaction::BusWr, State::V) => "V→V",
             (Transaction::BusWr, _) => "I→I",
         };
         Some((&pending.line, name))
     }
 
-    /// Whether nothing is left to do.
     pub(super) fn is_idle(&self) -> bool {
         self.doing.is_none() && self.queue.is_empty() && self.pending.is_none()
     }

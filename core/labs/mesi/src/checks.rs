@@ -1,4 +1,4 @@
-//! The rules, from outside: each check follows states, memory and transactions by what the records say.
+//! Checkers for the lab's rules. The safety checks reconstruct states, memory and transactions from the trace.
 
 mod model;
 
@@ -12,7 +12,6 @@ use model::{Model, Read};
 
 type Watching<'a> = Watch<'a, Mesi>;
 
-/// All rules.
 pub(super) fn all(ctx: &Ctx) -> Vec<Guard<Mesi>> {
     vec![
         Guard::of("single-writer", SingleWriter(Model::new(ctx))),
@@ -68,11 +67,11 @@ impl Check<Mesi> for CleanEqualsMemory {
             Note::Bus(bus) => &bus.closed.as_ref()?.line,
             _ => return None,
         };
-        // What they begin with the caches tell one after the other, and no transaction is over in no time.
+        // At time 0 the caches are still reporting their initial contents, and no transaction can have finished.
         if record.at_us == 0 {
             return None;
         }
-        // The next transaction on it may begin in the very instant in which this one ends.
+        // Always check when a transaction ends, since the next one on this line may begin in the same record.
         if self.0.is_open(&line.name) && !matches!(note, Note::Bus(_)) {
             return None;
         }

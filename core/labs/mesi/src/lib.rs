@@ -1,33 +1,31 @@
 //! MESI caches on a snooping bus (Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.2; transient states as in Sorin,
-//! Hill & Wood 2011, §7), and their relatives: MSI, MOESI, MESIF and write-through. The states, the table and the counters
-//! are in [`lightcone_coherence`]; here they travel.
+//! Hill & Wood 2011, §7), and the variants MSI, MOESI, MESIF and write-through. [`lightcone_coherence`] defines the
+//! states, transition table and counters; this crate runs them as a message-passing protocol.
 //!
-//! **Caches** serve their processor one access after the other. A hit is served at once. For a miss, and for a write to
-//! a line that is shared, the cache asks the bus and waits; where the set is full, the least recently used line goes
-//! first, and if it is modified it is written back before anything else is asked for.
+//! **Caches** serve one access at a time. A hit is served at once. A miss, or a write to a shared line, waits for a bus
+//! transaction. If the set is full, the least recently used line is evicted first, with a write-back if it is dirty.
 //!
-//! **The bus** serves one transaction at a time; requests queue. A transaction is snooped by all other caches: each
-//! changes its line by the table and answers, with the data where it has them. When all have answered, memory takes what
-//! was flushed, the requester gets its line, and when it says so, the transaction is over. A paused cache answers nothing
-//! and so stalls the bus.
+//! **The bus** serves one transaction at a time and queues further requests. All other caches snoop the transaction,
+//! apply the table and respond, with the data if they have it. Memory then stores any flushed line, and the requester
+//! gets its grant. The transaction ends when the requester confirms. A paused cache does not respond and so stalls the
+//! bus.
 //!
-//! **Two requests that meet.** The one that is served first is snooped by the other's cache. A pending BusUpgr whose
-//! line is invalidated becomes a BusRdX, since the data are gone; a line that waits for its write-back is flushed as any
-//! modified line, and the write-back is cancelled. The answer to the snoop tells the bus, so neither can come late.
+//! **Races.** The losing cache snoops the winner's transaction. A pending BusUpgr whose line is invalidated becomes a
+//! BusRdX, since the data is gone. A line awaiting its write-back is flushed like any modified line, and the write-back
+//! is cancelled. The snoop response reports both changes, so the bus always learns of them in time.
 //!
-//! **Write-through.** A word goes to memory with a BusWr, and the cache has it in its own copy when memory has it. A line
-//! whose write misses is fetched before that, or not at all. Who loses the line while his BusWr waits has nothing to give
-//! up but the copy: the word goes to memory all the same.
+//! **Write-through.** A BusWr writes a word to memory, after which the cache updates its own copy. A write miss fetches
+//! the line first or, without allocation, not at all. If the line is invalidated while the BusWr waits, the word still
+//! goes to memory.
 //!
-//! **Loss** is repaired by asking again: requests have serial numbers, snoops and grants the number of the transaction.
-//! Whoever is asked again says again what it said; what is old is ignored. So a lost message never makes two writers.
+//! **Message loss** is handled by retries. Requests carry serial numbers; snoops and grants carry transaction numbers.
+//! A duplicate gets the same response again and an outdated message is ignored, so loss never produces two writers.
 //!
-//! **Crashes.** A cache that crashes loses its lines, and with a modified one the newest value: the trace says so, and
-//! that it is in doubt where a write-back was under way, since the bus ends one that is on its way into memory. The bus
-//! is told of a crash at once, as a bus is whose wire from a board goes dead; it goes on without that cache, and
-//! tells messages of its former life by the number of that life. In MOESI the owner of a line that others share may crash:
-//! then memory takes the line from one of those (see [`bus`]). Memory and bus are on disk: their crash is a pause that
-//! loses arrivals.
+//! **Crashes.** A crashed cache loses its lines, including the latest value of a modified one. The trace reports that
+//! value as lost, or as in doubt during a write-back, which the bus may still complete. The bus detects a crash at
+//! once, as hardware would detect a dead board. It continues without that cache and recognises its old messages by
+//! their boot count (`life`). If a MOESI owner crashes, memory takes the line from a sharer (see [`bus`]). Memory and
+//! bus are durable: for them a crash is a pause during which incoming messages are lost.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod bus;
@@ -67,7 +65,7 @@ use std::rc::Rc;
 use tables::SPEC;
 pub(crate) use traced::scenario as from_memory_trace;
 
-/// The lab.
+/// The cache coherence lab.
 #[derive(Clone, Copy, Debug)]
 pub struct Mesi;
 
@@ -86,46 +84,46 @@ type Effects = Out<Mesi>;
 /// Number of a transaction, counted from 1.
 pub type Txn = u32;
 
-/// What a process holds in memory. The bus has all that it knows on disk.
+/// Volatile state. `None` for the bus, whose state is all durable.
 #[derive(Clone, Debug)]
 pub struct State(Option<Box<Cached>>);
 
-/// What is on disk: of a cache the number of its life, of the bus everything.
+/// Durable state: a cache's boot count and counters, or the entire state of the bus and memory.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
     life: u32,
     tally: Tally,
     bus: Bus,
     traffic: Traffic,
-    /// The last transactions that took place, the newest last.
+    /// The most recently committed transactions, oldest first.
     log: VecDeque<Rc<bus::Logged>>,
     memory: Rc<BTreeMap<Rc<str>, Content>>,
 }
 
-/// What a cache counts.
+/// A cache's statistics.
 #[derive(Clone, Debug, Default)]
 struct Tally {
     counters: Counters,
-    /// What it did last to a line that is shown.
+    /// The last transition of the displayed line.
     last: Option<Moved>,
-    /// Changes of state, from and to in the order of the states.
+    /// Transition counts, indexed by `[from][to]`.
     moves: [[u64; LineState::COUNT]; LineState::COUNT],
     again: Again,
 }
 
-/// Misses of lines that another cache's write had taken away.
+/// Coherence misses: misses on lines that another cache's write had invalidated.
 #[derive(Clone, Copy, Debug, Default)]
 struct Again {
-    /// All of them.
+    /// The total.
     coherence: u64,
     /// The word accessed was written by another cache meanwhile.
     true_sharing: u64,
-    /// Only other words of the line were.
+    /// Only other words of the line were written.
     false_sharing: u64,
 }
 
 impl Tally {
-    /// A line that had been taken away was missed.
+    /// Counts a coherence miss.
     fn missed_again(&mut self, taken: &note::Taken) {
         self.again.coherence += 1;
         self.again.true_sharing += u64::from(taken.sharing == Some(note::Sharing::True));
@@ -133,7 +131,7 @@ impl Tally {
     }
 }
 
-/// What was done to a line; it may have stayed as it was.
+/// A transition of a line; `from` may equal `to`.
 #[derive(Clone, Debug)]
 struct Moved {
     line: Line,
@@ -145,15 +143,14 @@ struct Moved {
     at_us: u64,
 }
 
-/// What the bus counts.
+/// The bus's statistics.
 #[derive(Clone, Copy, Debug, Default)]
 struct Traffic {
-    /// Transactions by their kinds.
     transactions: [u64; Transaction::ALL.len()],
     busy_us: u64,
 }
 
-/// A change of what is on disk.
+/// An update to the durable state.
 #[derive(Clone, Debug)]
 pub struct Write(Change);
 
@@ -162,24 +159,24 @@ enum Change {
     Life(u32),
     Tally(Box<Tally>),
     Bus(Box<(Bus, Traffic)>),
-    /// A transaction took place; memory may have a new value for a line.
+    /// A committed transaction, with its memory update, if any.
     Commit(Box<(Bus, Traffic)>, Option<(Rc<str>, Content)>, Rc<bus::Logged>),
 }
 
 /// What a cache answers to a snoop.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub struct Answer {
-    /// The state of the line before.
+    /// The line's state before the snoop.
     had: LineState,
-    /// The line, where the transaction needs data and it has them.
+    /// The line's data, if this cache can supply it.
     content: Option<Content>,
-    /// Whether memory is to take it.
+    /// Memory must store the data.
     flush: bool,
-    /// Whether it is the one that has to give it, and memory does not take it.
+    /// This cache must supply the data, without updating memory.
     gives: bool,
-    /// Its write-back with this number is cancelled.
+    /// Serial number of the write-back that this snoop cancelled.
     withdrawn: Option<u32>,
-    /// Its BusUpgr has become a BusRdX with this number.
+    /// Serial number of the BusRdX that replaces this cache's pending BusUpgr.
     instead: Option<u32>,
 }
 
@@ -188,94 +185,67 @@ impl Answer {
         Answer { had: LineState::I, content: None, flush: false, gives: false, withdrawn: None, instead: None };
 }
 
-/// What travels.
+/// A message between a cache and the bus. `life` is always the cache's boot count.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub enum Message {
-    /// A cache asks the bus.
+    /// A cache requests a transaction.
     Request {
-        /// Its life.
         life: u32,
-        /// Number of the request in that life.
+        /// Numbers the cache's requests since its last boot.
         serial: u32,
-        /// What it wants.
         transaction: Transaction,
-        /// Of which line.
         line: Line,
-        /// The line itself, to be written back.
+        /// The line for a write-back, or the word for a BusWr.
         content: Option<Content>,
     },
-    /// The bus lets a cache see a transaction.
-    Snoop {
-        /// Its number.
-        txn: Txn,
-        /// What it is.
-        transaction: Transaction,
-        /// Of which line.
-        line: Line,
-    },
-    /// A cache has seen it.
-    Answer {
-        /// Number of the transaction.
-        txn: Txn,
-        /// Life of the cache.
-        life: u32,
-        /// What it says.
-        answer: Answer,
-    },
-    /// The bus gives what was asked for.
+    /// The bus announces a transaction to another cache.
+    Snoop { txn: Txn, transaction: Transaction, line: Line },
+    /// The response to a snoop.
+    Answer { txn: Txn, life: u32, answer: Answer },
+    /// The bus completes a request.
     Grant {
-        /// Number of the transaction.
         txn: Txn,
-        /// Life of the cache that asked.
         life: u32,
-        /// Number of its request.
+        /// The request's serial number.
         serial: u32,
-        /// What it wanted.
         transaction: Transaction,
-        /// Of which line.
         line: Line,
-        /// The line, where it wanted data.
+        /// The line's data, if the transaction needs it.
         content: Option<Content>,
         /// Whether another cache had the line.
         shared: bool,
-        /// The cache that the data come from; none: memory.
+        /// The supplying cache; `None` for memory.
         from: Option<NodeId>,
     },
-    /// The requester has it.
-    Done {
-        /// Number of the transaction.
-        txn: Txn,
-        /// Life of the cache.
-        life: u32,
-    },
+    /// The requester confirms the grant.
+    Done { txn: Txn, life: u32 },
 }
 
-/// Timers.
+/// The timers of the caches and the bus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// Ask again.
+    /// Resend an unanswered message.
     Retry,
-    /// The bus has arbitrated, or the data are there.
+    /// Arbitration or a data transfer completes.
     Turn,
 }
 
-/// An access of the processor.
+/// A read or write by the processor.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Access {
     line: Line,
     key: Rc<str>,
-    /// What it writes; it reads where this is none.
+    /// The value to write; `None` for a read.
     value: Option<Payload>,
 }
 
-/// What is asked of a cache.
+/// A user's request to a cache.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// To read or write.
     Access(Rc<Access>),
-    /// For its lines.
+    /// List the cache's lines.
     Status,
-    /// For its numbers.
+    /// Report the cache's counters.
     Metrics,
 }
 

@@ -1,4 +1,4 @@
-//! Lines and what is in them.
+//! Cache lines and their contents.
 
 use borsh::BorshSerialize;
 use lightcone_base::json::{JsonObject, Payload};
@@ -15,8 +15,7 @@ pub struct Line {
     pub(super) set: usize,
 }
 
-/// The write that a word's value comes from: whose it was, and which of the writes made there. It tells a word that was
-/// written again from one that was not, also where the same value was written.
+/// Identifies a write by its cache and sequence number, so that rewriting the same value can be detected.
 #[derive(Clone, Copy, Debug, BorshSerialize)]
 pub(super) struct Origin {
     pub(super) by: NodeId,
@@ -29,10 +28,10 @@ impl Origin {
     }
 }
 
-/// Where a word comes from; none: it was in memory at the start, or is looked at by a check. This is for those who look
-/// on, and no protocol decides by it. So equality and order are written by hand here, and pass over it: contents are
-/// equal where a processor cannot tell them apart, and numbers that grow for ever would give the whole system new states
-/// for ever.
+/// The write that produced a word; `None` for initial values and in checkers. It is used only to classify misses.
+///
+/// Equality, ordering and hashing ignore it: a processor cannot observe it, and its ever-growing numbers would make the
+/// state space infinite.
 #[derive(Clone, Copy, Debug, Default, BorshSerialize)]
 struct Source(Option<Origin>);
 
@@ -60,7 +59,6 @@ impl Hash for Source {
     fn hash<H: Hasher>(&self, _state: &mut H) {}
 }
 
-/// What is in a word of a line.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 struct Word {
     key: Rc<str>,
@@ -68,7 +66,7 @@ struct Word {
     source: Source,
 }
 
-/// What is in a line: words by key, in the order of the keys. What was never written is not there.
+/// A line's words, sorted by key. Words that were never written are absent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub struct Content(Rc<[Word]>);
 
@@ -77,7 +75,6 @@ impl Content {
         self.0.iter().find(|word| *word.key == *key)
     }
 
-    /// The value of a key.
     pub(super) fn get(&self, key: &str) -> Option<&Payload> {
         self.word(key).map(|word| &word.value)
     }
@@ -87,17 +84,17 @@ impl Content {
         self.0.iter().map(|word| (Rc::clone(&word.key), word.value.json().into()))
     }
 
-    /// The same with another value for a key, from nowhere in particular.
+    /// A copy with `key` set to `value`, without an origin.
     pub(super) fn with(&self, key: &Rc<str>, value: &Payload) -> Content {
         self.with_word(Word { key: Rc::clone(key), value: value.clone(), source: Source(None) })
     }
 
-    /// The same after a write.
+    /// A copy with `key` set to `value` by the write `origin`.
     pub(super) fn written(&self, key: &Rc<str>, value: &Payload, origin: Origin) -> Content {
         self.with_word(Word { key: Rc::clone(key), value: value.clone(), source: Source(Some(origin)) })
     }
 
-    /// The same with the words of another, as they were written there.
+    /// A copy updated with the words of `by`, which keep their origins.
     pub(super) fn overwritten(&self, by: &Content) -> Content {
         by.0.iter().fold(self.clone(), |content, word| content.with_word(word.clone()))
     }
@@ -109,7 +106,7 @@ impl Content {
         Content(words.into())
     }
 
-    /// The words that come from another write than they do in `old`, and who made it.
+    /// The keys written since `old`, each with its writer.
     pub(super) fn written_since(&self, old: &Content) -> Vec<(Rc<str>, NodeId)> {
         let fresh = |word: &Word| {
             let origin = word.source.0?;
@@ -120,7 +117,7 @@ impl Content {
         self.0.iter().filter_map(fresh).collect()
     }
 
-    /// The value of a line as JSON: in key mode that of the key, in address mode those of the addresses written.
+    /// The content as JSON: a single value in key mode, an object keyed by address in address mode.
     pub(super) fn json(&self, by_address: bool) -> String {
         if !by_address {
             return self.0.first().map_or("null", |word| word.value.json()).into();
@@ -132,7 +129,7 @@ impl Content {
         o.end()
     }
 
-    /// The value of a line for people.
+    /// The content formatted for display.
     pub(super) fn shown(&self, by_address: bool) -> String {
         if !by_address {
             return self.0.first().map_or_else(|| "–".into(), |word| word.value.shown());
@@ -141,7 +138,7 @@ impl Content {
         self.0.iter().map(one).collect::<Vec<_>>().join(", ")
     }
 
-    /// Bytes of its values as JSON.
+    /// Total size of the values as JSON.
     pub(super) fn bytes(&self) -> u64 {
         self.0.iter().map(|word| word.value.json().len() as u64).sum()
     }

@@ -1,12 +1,12 @@
-//! Loads worth trying: what makes a bus busy, and what does not.
+//! Predefined workloads, from heavy bus traffic to almost none.
 
 use lightcone_tables::{Group, Load, Loads, Share};
 
 type Args = &'static [(&'static str, &'static str)];
 
-/// Accesses of one load: enough for numbers that do not jump.
+/// Accesses per workload, enough for stable statistics.
 const COUNT: u64 = 10_000;
-/// Time between two, in microseconds: with three caches the bus keeps up with most of the loads.
+/// Interval between accesses. With three caches, the bus keeps up with most workloads.
 const EVERY_US: u64 = 20_000;
 
 const fn mix(name: &'static str, says: &'static str, groups: &'static [Group]) -> Load {
@@ -17,7 +17,7 @@ const fn accesses(at: Share, count: u64, every_us: u64, args: Args) -> Group {
     Group { operation: "access", at, count, every_us, args }
 }
 
-/// Writes of one word. Two of them have different periods: in step, each would find its line there every other time.
+/// Repeated writes to one word. Two such groups need different periods: in lockstep, every second write would hit.
 const fn word(at: Share, every_us: u64, args: Args) -> Group {
     Group { operation: "write", at, count: COUNT / 2, every_us, args }
 }

@@ -1,4 +1,4 @@
-//! What processes say about events.
+//! Notes that processes attach to events.
 
 use super::Txn;
 use super::line::{Content, Line};
@@ -8,50 +8,41 @@ use lightcone_coherence::{Event, State, Transaction};
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// What a process says about an event.
+/// The protocol's annotation of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
-    /// A line changed its state.
     Changed(Box<Change>),
-    /// A cache has crashed before it knew that the bus has the line that it flushed.
+    /// A cache crashed before it knew whether its flush had reached the bus.
     Doubt {
-        /// Which line.
         line: Line,
-        /// For which transaction.
         txn: Txn,
-        /// What was in it.
         content: Content,
     },
-    /// The processor was served.
     Served(Box<Served>),
-    /// A cache told of itself: the fields of the reply, as JSON.
+    /// The reply to `status` or `metrics`: a label and JSON.
     Told(&'static str, Rc<str>),
     /// The processor has to wait for the bus.
     Waits {
-        /// For what.
         transaction: Transaction,
-        /// Of which line.
         line: Line,
     },
     /// The bus began or ended a transaction, or was told of a crash.
     Bus(BusNote),
-    /// A transaction took place.
     Committed(Box<Commit>),
 }
 
 /// Why a line changed its state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum Why {
-    /// By the table.
+    /// A transition from the protocol's table.
     By(Event),
-    /// The cache crashed.
     Crash,
-    /// It was there at the start.
+    /// The line is part of the initial contents.
     Start,
 }
 
 impl Why {
-    /// The word for it in the trace.
+    /// The name used in the trace.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Why::By(event) => event.name(),
@@ -70,19 +61,19 @@ pub struct Change {
     pub(super) why: Why,
     pub(super) before: Content,
     pub(super) after: Content,
-    /// What was written.
+    /// The key and value written.
     pub(super) wrote: Option<(Rc<str>, Payload)>,
-    /// The transaction that it waited for.
+    /// The bus transaction that the change required.
     pub(super) asked: Option<Transaction>,
-    /// The line goes out with the answer, to be put into memory.
+    /// The snoop response carries the line, and memory stores it.
     pub(super) flushed: bool,
-    /// The line goes out with the answer, newer than memory, which does not take it.
+    /// The snoop response carries the dirty line, but memory stays stale.
     pub(super) gave: bool,
-    /// Its own write-back is cancelled.
+    /// The cache's pending write-back is cancelled.
     pub(super) cancelled: bool,
-    /// Its own BusUpgr becomes a BusRdX.
+    /// The cache's pending BusUpgr becomes a BusRdX.
     pub(super) instead: bool,
-    /// It has crashed with its write-back under way: whether that comes through, only the bus can say.
+    /// The cache crashed during a write-back, which may or may not complete.
     pub(super) doubt: bool,
 }
 
@@ -94,36 +85,36 @@ pub struct Served {
     pub(super) write: bool,
     pub(super) value: Option<Payload>,
     pub(super) hit: bool,
-    /// Whether a change of state, which is a record of its own, has told of the write.
+    /// Whether a separate `Changed` note has already recorded the write.
     pub(super) told: bool,
-    /// On a hit what was in the line before.
+    /// On a hit: the line's previous content.
     pub(super) before: Option<Content>,
-    /// On a miss whether another cache had the line, and the one that gave it.
+    /// On a miss: whether the line was shared, and its supplier (`None` for memory).
     pub(super) from: Option<(bool, Option<NodeId>)>,
-    /// On a miss of a line that another cache's write had taken away from here.
+    /// Set on a coherence miss.
     pub(super) taken: Option<Taken>,
 }
 
-/// A line that was taken away by another cache's write, and fetched again while its old content was still there.
+/// A coherence miss: another cache's write invalidated the line, and its old content was still in the slot.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub(super) struct Taken {
-    /// The words that were written meanwhile, and by whom. A write that died with its cache is none: nobody can read it.
+    /// The words written since, each with its writer. Writes lost in a crash do not count.
     pub(super) written: Vec<(Rc<str>, NodeId)>,
-    /// What the miss is.
+    /// `None` if no write survived.
     pub(super) sharing: Option<Sharing>,
 }
 
-/// Why a line is missed that was taken away (Eggers & Jeremiassen 1991; Dubois et al. 1993).
+/// The cause of a coherence miss (Eggers & Jeremiassen 1991; Dubois et al. 1993).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub(super) enum Sharing {
-    /// The very word that is accessed was written by another cache.
+    /// Another cache wrote the accessed word.
     True,
-    /// Only other words of the line were.
+    /// Only other words of the line were written.
     False,
 }
 
 impl Taken {
-    /// A line that was taken away as it was in `old`, and comes back as it is in `new`, for the sake of a word.
+    /// Classifies a miss on `key` by comparing the invalidated content with the refetched one.
     pub(super) fn new(old: &Content, new: &Content, key: &str) -> Taken {
         let written = new.written_since(old);
         let sharing = if written.iter().any(|(word, _)| **word == *key) {
@@ -139,7 +130,7 @@ impl Taken {
     }
 }
 
-/// What else a record of the bus means.
+/// The transactions that a bus step ended and began, and any crash that it detected.
 #[derive(Clone, Debug, Default, BorshSerialize)]
 pub struct BusNote {
     pub(super) closed: Option<Closed>,
@@ -147,14 +138,12 @@ pub struct BusNote {
     pub(super) down: Option<NodeId>,
 }
 
-/// A transaction is over.
+/// A transaction ends.
 #[derive(Clone, Debug, BorshSerialize)]
 pub(super) struct Closed {
     pub(super) txn: Txn,
     pub(super) line: Line,
-    /// When it began.
     pub(super) from_us: u64,
-    /// When it ended.
     pub(super) to_us: u64,
 }
 
@@ -167,27 +156,27 @@ pub(super) struct Began {
     pub(super) by: NodeId,
 }
 
-/// A transaction took place.
+/// A committed transaction.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Commit {
     pub(super) txn: Txn,
     pub(super) transaction: Transaction,
     pub(super) line: Line,
     pub(super) by: NodeId,
-    /// What memory has of the line now.
+    /// The line's content in memory after the commit.
     pub(super) memory: Content,
-    /// The cache that flushed it.
+    /// The cache that flushed the line.
     pub(super) flushed: Option<NodeId>,
-    /// The cache that gave the data.
+    /// The cache that supplied the data.
     pub(super) from: Option<NodeId>,
     /// Whether another cache had the line.
     pub(super) shared: bool,
     /// The word that was written through.
     pub(super) wrote: Option<Content>,
-    /// What the bus knows of a line whose owner has crashed: whether anybody still had it. None where no owner has.
+    /// If the line's owner had crashed: whether another cache still had a copy.
     pub(super) saved: Option<bool>,
-    /// How many lines memory had before it.
+    /// Number of lines in memory before the commit.
     pub(super) lines_before: u64,
-    /// How many it has now.
+    /// Number of lines in memory after the commit.
     pub(super) lines: u64,
 }

@@ -1,4 +1,4 @@
-//! Scenarios worth opening. All but one have delays of 2 ms: with the defaults a line from memory takes 21 ms.
+//! The built-in scenarios. All but one use 2 ms links, so with default settings a fetch from memory takes 21 ms.
 
 use lightcone_tables::Builtin;
 

@@ -1,4 +1,4 @@
-//! Settings, processes, and requests from checked fields.
+//! Builds settings, processes and requests from validated fields.
 
 mod contents;
 
@@ -13,29 +13,28 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Fewest and most caches: with one alone nothing is to be kept coherent, and more do not fit on a screen.
+/// Coherence needs at least two caches, and more than eight do not fit on a screen.
 pub(super) const CACHES_MIN: u64 = 2;
 pub(super) const CACHES_MAX: u64 = 8;
-/// Most lines that memory is given at the start.
+/// Maximum number of initial values in memory.
 const MEMORY_LINES_MAX: usize = 1_000;
-/// Most places of a cache in address mode: more is nothing that one could look at.
+/// Maximum number of slots per cache in address mode; more could not usefully be displayed.
 const PLACES_MAX: usize = 4_096;
-/// Where made-up accesses to shared and to private addresses begin.
+/// Base addresses of generated accesses to shared and private data.
 const SHARED_BASE: u64 = 0x1000;
 const PRIVATE_BASE: u64 = 0x10_0000;
-/// How many keys the made-up requests of `read` and `write` have: few, so that they meet, and enough to evict one another.
+/// Number of keys in random reads and writes: few enough for conflicts, but enough for evictions.
 const MADE_UP: u64 = 5;
-/// So many of a hundred made-up requests are to the first of these keys: a race for a line takes several who want it.
+/// Share of random requests directed to the first key, to provoke races for one line.
 const FAVOURITE_PERCENT: u64 = 70;
 
-/// How many values the accesses of a mix write: few enough for short names. A prime number: digits that decide something
-/// else about the access have no part in the value.
+/// Number of distinct values that a mix writes, small enough for short labels. It is prime so that the value is
+/// independent of the decimal digits of `pick` that choose the access.
 const VALUES: u64 = 99_991;
 
-/// Who goes first when several wait for the bus.
+/// How the bus chooses among waiting caches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Arbitration {
-    /// Who came first.
     Fifo,
     /// The next after the one that was served last.
     RoundRobin,
@@ -50,7 +49,7 @@ pub struct Setup {
     pub(super) rules: Rules,
     pub(super) sets: usize,
     pub(super) ways: usize,
-    /// In address mode.
+    /// `None` in key mode.
     pub(super) geometry: Option<Geometry>,
     pub(super) bus_us: u64,
     pub(super) memory_us: u64,
@@ -91,13 +90,12 @@ impl Broken {
 }
 
 impl Setup {
-    /// What a read finds before anybody has written, by key: what a cache has is as new as memory, or newer.
+    /// Each key's initial value. Cache contents override memory, since they are at least as recent.
     pub(super) fn known_at_start(&self) -> BTreeMap<Rc<str>, String> {
         let memory = self.memory.iter().map(|(_, content)| content);
         memory.chain(self.contents.iter().flatten().map(|start| &start.content)).flat_map(Content::values).collect()
     }
 
-    /// Which states there are.
     pub(super) fn family(&self) -> Family {
         self.rules.family
     }
@@ -112,7 +110,7 @@ impl Setup {
         self.geometry.is_some()
     }
 
-    /// The line that a key is in, and the key as it is always written.
+    /// The line that contains a key, and the key in canonical form.
     fn place(&self, key: &str) -> Result<(Line, Rc<str>), String> {
         let Some(geometry) = self.geometry else {
             if key.is_empty() {
@@ -227,7 +225,7 @@ pub(super) fn request(ctx: &Ctx, node: NodeId, operation: &str, args: Values<'_>
     }
 }
 
-/// What an access of a mix is, by the number drawn for it: key, and the value where it writes.
+/// Derives a mix's access from its random number `pick`: the key and, for a write, the value.
 fn drawn(ctx: &Ctx, node: NodeId, args: Values<'_>) -> (String, Option<Payload>) {
     let int = |name| args.int(name);
     let pick = int("pick");
@@ -239,16 +237,15 @@ fn drawn(ctx: &Ctx, node: NodeId, args: Values<'_>) -> (String, Option<Payload>)
         (false, true) => format!("s{which}"),
         (false, false) => format!("{}_{which}", ctx.name(node)),
     };
-    // Different numbers write different values, nearly always: so a stale one shows.
+    // Different picks almost always write different values, which exposes stale reads.
     (key, write.then(|| Payload::from_text(&format!("v{:05}", pick % VALUES))))
 }
 
-/// Values of made-up requests.
 pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match (operation, param) {
         ("access", "pick") => Some(Value::Int(bits >> 12)),
         (_, "key") if ctx.setup.by_address() => {
-            // Two words of a line, and lines of one set and of others.
+            // Vary both the word within a line and the line, so that some lines share a set.
             let place = bits % 2 * 8 + favoured(bits / 2) * 64;
             Some(Value::Text(format!("{:#x}", SHARED_BASE + place)))
         }
@@ -257,7 +254,7 @@ pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'stati
     }
 }
 
-/// Which of the keys a made-up request is about, from 0.
+/// A random key index, biased towards 0.
 fn favoured(bits: u64) -> u64 {
     if bits % 100 < FAVOURITE_PERCENT { 0 } else { bits / 100 % MADE_UP }
 }

@@ -10,10 +10,9 @@ use lightcone_tables::{
     Switch, Takes, TimerSpec,
 };
 
-/// Longest latency of the bus or of memory, in microseconds: shorter than the 3 s without news after which a settled
-/// system is judged.
+/// Bus and memory latencies must be below the 3 s of quiet after which liveness is checked.
 const LATENCY_US_MAX: u64 = 1_000_000;
-/// Longest key in bytes: a row's head.
+/// Keys must fit into a row header.
 const KEY_BYTES_MAX: usize = 100;
 
 const fn millis(name: &'static str, min_us: u64, default: &'static str, says: &'static str) -> Param {
@@ -173,7 +172,6 @@ static SWITCHES: [Switch; 5] = [
     Switch::liveness("no-retry", "stuck", "Nobody asks again: a lost message is lost for good.", "broken-no-retry"),
 ];
 
-/// What it means that a timer runs out.
 static TIMERS: [TimerSpec; 2] = [
     TimerSpec::new(
         "retry",
@@ -202,7 +200,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     buffers_on_disk: false,
     moments: &["snoop"],
     sheet: "accesses",
-    // Five to ten transactions of the usual scenario, with room for words.
     shows: Some("show"),
     loads: LOADS,
     series: &SERIES,
@@ -229,6 +226,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         label_requests: true,
         compress_time: true,
         routine: &["done"],
+        // Fits five to ten transactions of a typical scenario, with room for labels.
         span_us: 110_000,
         ..DiagramStyle::PLAIN
     },

@@ -1,4 +1,4 @@
-//! Tests beside the protocol: dialogues, scenarios, the walk with known answers, the model checked whole.
+//! Tests of the lab: golden dialogues, scenarios, a walkthrough with known answers, and model checking.
 
 mod charts;
 mod golden;

@@ -1,15 +1,14 @@
-//! The beginning of a memory trace as a scenario: so that what the counters count can be seen to travel.
+//! Converts the start of a memory trace into a scenario, to show the messages behind the counters.
 
 use super::setup::{CACHES_MAX, CACHES_MIN};
 use lightcone_base::json::{JsonObject, millis_text};
 use lightcone_coherence::{Accesses, Shape, Supplier, WRITES};
 
-/// Most accesses of a trace that become acts: what one can still follow, and a file that one can still read.
+/// Maximum number of accesses converted, to keep the run and the file readable.
 const ACCESSES_MAX: usize = 300;
-/// Time of flight, in microseconds.
 const DELAY_US: u64 = 1_000;
-/// From one access to the next, in microseconds: longer than any access takes at the usual latencies, with a write-back
-/// before it, so that the bus serves them in the order of the trace.
+/// Interval between accesses. At default latencies it exceeds the slowest access, including a write-back, so the bus
+/// preserves the order of the trace.
 const EVERY_US: u64 = 50_000;
 
 /// The scenario as JSON.
@@ -24,7 +23,7 @@ pub(crate) fn scenario(accesses: &Accesses, shape: Shape) -> Result<String, Stri
     setup.int("caches", caches).int("size", size).int("ways", ways).int("line", line);
     let (protocol, write) = family.settings();
     setup.text("protocol", &protocol);
-    // What is usual is left out.
+    // Omit default settings.
     if write != WRITES[0] {
         setup.text("write", write);
     }
@@ -39,7 +38,7 @@ pub(crate) fn scenario(accesses: &Accesses, shape: Shape) -> Result<String, Stri
         let mut args = JsonObject::new();
         args.text("key", &format!("{:#x}", access.address));
         if access.write {
-            // What is written says by which access.
+            // The value identifies the access that wrote it.
             args.int("value", i as u64 + 1);
         }
         let mut request = JsonObject::new();

@@ -1,4 +1,4 @@
-//! What is to be seen: fields, bands and the lab's panels.
+//! The lab's fields, bands and panels.
 
 pub(super) mod charts;
 mod machine;
@@ -21,14 +21,14 @@ use lightcone_trace::frame::{
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// Most sets of a cache that are shown: the first that were used.
+/// Maximum number of sets shown per cache. Larger caches omit their unused sets.
 const SETS_MAX: usize = 32;
-/// Most lines of memory that are shown: the first in their order.
+/// Maximum number of memory lines shown.
 const MEMORY_MAX: usize = 60;
-/// Most accesses of a queue that are shown.
+/// Maximum number of queued accesses shown.
 const QUEUE_MAX: usize = 12;
 
-/// Longest value in a picture, in characters: there is more room than in a label.
+/// Maximum length of a value in a panel, which has more room than a label.
 const VALUE_CHARS_MAX: usize = 48;
 
 type Saw<'a> = Seen<'a, Mesi>;
@@ -37,7 +37,7 @@ fn cached_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Cached> {
     seen.state.and_then(|state| state.0.as_deref())
 }
 
-/// The colour of what waits.
+/// The colour of transient states.
 const WAITS: u8 = 4;
 
 const fn phase_words(phase: Phase) -> &'static str {
@@ -53,7 +53,6 @@ fn turn_text(open: &Open) -> String {
     format!("{} {}", open.asked.transaction.name(), shorten(&open.asked.line.name))
 }
 
-/// Named values of a process.
 pub(super) fn fields(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Vec<Field> {
     if me == ctx.setup.bus() {
         let bus = &seen.durable.bus;
@@ -77,7 +76,7 @@ pub(super) fn fields(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Vec<Field> {
     fields
 }
 
-/// The band of a lane: the state of the line that is shown, or what the bus serves.
+/// A lane's band: the state of the displayed line, or the bus's current transaction.
 pub(super) fn band(ctx: &Ctx, seen: &Saw<'_>) -> Option<Band> {
     let Some(cached) = cached_of(seen) else {
         let open = seen.durable.bus.open.as_ref()?;
@@ -99,12 +98,11 @@ fn state_of(cached: &Cached, line: &Line) -> State {
     cached.lines.find(line.set, &line.name).map_or(State::I, |slot| cached.lines.at(slot).state)
 }
 
-/// The state of a line in a cache that runs.
+/// A line's state in a cache; `None` if the cache is down.
 pub(super) fn line_state(seen: &Saw<'_>, line: Option<&Line>) -> Option<State> {
     Some(state_of(cached_of(seen)?, line?))
 }
 
-/// The lab's panels.
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     vec![caches(ctx, seen), machine::panel(ctx, seen), states(ctx, seen), numbers(ctx, seen)]
 }
@@ -186,7 +184,7 @@ fn place(ctx: &Ctx, cached: &Cached, slot: usize, set: usize) -> CachePlace {
     }
 }
 
-/// Whether a line was chosen to be looked at.
+/// Whether this is the line selected by the `show` setting.
 fn is_shown(ctx: &Ctx, name: &str) -> bool {
     ctx.setup.show.as_ref().is_some_and(|line| &*line.name == name)
 }
@@ -216,7 +214,7 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPicture {
     BusPicture { now: bus.open.as_ref().map(turn), queue: waiting.collect(), log: Vec::new() }
 }
 
-/// What the bus did last, the newest first.
+/// Recent transactions, newest first.
 fn log(ctx: &Ctx, log: &VecDeque<Rc<Logged>>) -> Vec<BusPast> {
     let one = |past: &Rc<Logged>| {
         let data = match (past.transaction, past.from) {
@@ -291,7 +289,6 @@ fn numbers(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     }
 }
 
-/// Numbers for `metrics` of a run.
 pub(super) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static str, u64)> {
     let (caches, bus) = seen.split_at(ctx.setup.caches);
     let bus = bus[0].durable;
@@ -327,7 +324,7 @@ pub(super) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static
     ];
     let family = ctx.setup.family();
     metrics.extend(named_moves(family, &all));
-    // A transaction that is open counts as far as it has come.
+    // Include the elapsed time of the open transaction.
     let open_us = bus.bus.open.as_ref().map_or(0, |open| now_us.saturating_sub(open.since_us));
     let busy_us = bus.traffic.busy_us + open_us;
     let [bus_rd, bus_rdx, bus_upgr, write_back, bus_wr, rescue] = bus.traffic.transactions;

@@ -1,4 +1,4 @@
-//! Why an event turned out as it did, in the words of the table.
+//! Explanations of events, in terms of the transition table.
 
 use super::note::{Change, Commit, Served, Sharing, Taken, Why};
 use super::words;
@@ -80,7 +80,7 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
     (text, if *cancelled || *instead { RACES } else { table_of(ctx.setup.family()) })
 }
 
-/// A line has died with its cache.
+/// Explains the loss of a line in a crash.
 fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
     let (key, from) = (quote_name(&change.line.name), change.from);
     let newest = "memory is only as new as the last write-back";
@@ -115,7 +115,7 @@ fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
     }
 }
 
-/// The processor reads, and has the line now.
+/// Explains a transition caused by a read.
 fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match change.to {
@@ -142,7 +142,7 @@ fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
     }
 }
 
-/// The processor writes.
+/// Explains a transition caused by a write.
 fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (change.from, change.to) {
@@ -165,7 +165,7 @@ fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
     }
 }
 
-/// Another cache asks, or another line needs the place.
+/// Explains a transition caused by a snoop or an eviction.
 fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (event, change.from, change.to) {
@@ -193,7 +193,7 @@ fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
     }
 }
 
-/// Where the table stands.
+/// The reference for a protocol's transition table.
 const fn table_of(family: Family) -> &'static str {
     match family {
         Family::Msi | Family::Mesi => TABLE,
@@ -219,7 +219,7 @@ fn served_text(name: &str, through: bool, served: &Served) -> String {
     }
 }
 
-/// What made a line be missed that had been here.
+/// Explains a coherence miss.
 fn again(ctx: &Ctx, name: &str, served: &Served, taken: &Taken) -> String {
     let (line, key) = (quote_name(&served.line.name), quote_name(&served.key));
     let wrote = words::written(ctx, &taken.written);

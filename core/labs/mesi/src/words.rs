@@ -9,7 +9,7 @@ use lightcone_kit::words::{Quoting, short_name, shorten};
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// Most words of a line that are named as written: a line may have hundreds.
+/// Maximum number of written words to list; a line may have hundreds.
 const WRITTEN_MAX: usize = 3;
 
 fn cache_json(ctx: &Ctx, cache: Option<NodeId>) -> String {
@@ -69,7 +69,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
     }
 }
 
-/// What a cache says that it had, and what it does about it.
+/// The label of a snoop response.
 pub(super) fn had(answer: &Answer) -> String {
     match (answer.had, answer.flush) {
         (State::I, _) => "not here".into(),
@@ -79,7 +79,7 @@ pub(super) fn had(answer: &Answer) -> String {
     }
 }
 
-/// Fields of a note go into `data`; its label.
+/// Writes a note's fields to `data` and returns its label.
 pub(super) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Changed(change) => Some(changed(ctx, change, data)),
@@ -185,7 +185,7 @@ fn committed(ctx: &Ctx, commit: &Commit, data: &mut JsonObject) -> String {
     format!("{} {} {} by {}{found}", txn, transaction.name(), short_name(&line.name), ctx.name(*by))
 }
 
-/// A cache's numbers, as JSON.
+/// A cache's counters, as JSON.
 pub(super) fn metrics(family: Family, tally: &Tally) -> String {
     let mut o = JsonObject::new();
     for (name, value) in tally.counters.named_in(family) {
@@ -199,7 +199,7 @@ pub(super) fn metrics(family: Family, tally: &Tally) -> String {
     o.raw("transitions", &moves.end()).end()
 }
 
-/// Changes of state by kind: those of MESI, and what else a family has.
+/// The named transition counts of a protocol family.
 pub(super) fn named_moves(family: Family, tally: &Tally) -> Vec<(&'static str, u64)> {
     use State::{E, F, I, M, O, S, V};
     let mut kinds = vec![
@@ -223,7 +223,7 @@ pub(super) fn named_moves(family: Family, tally: &Tally) -> Vec<(&'static str, u
     kinds.into_iter().map(|(name, from, to)| (name, tally.moves[from as usize][to as usize])).collect()
 }
 
-/// Who has written what: `C2 wrote 0x1008, C3 wrote 0x1010`.
+/// Lists writes: `C2 wrote 0x1008, C3 wrote 0x1010`.
 pub(super) fn written(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String {
     let one = |(key, by): &(Rc<str>, NodeId)| format!("{} wrote {}", ctx.name(*by), short_name(key));
     let mut all: Vec<String> = written.iter().take(WRITTEN_MAX).map(one).collect();
@@ -240,7 +240,7 @@ pub(super) fn false_sharing(ctx: &Ctx, cache: NodeId, access: &Access, taken: &T
     format!("false sharing: {} {verb} {}, {wrote}", ctx.name(cache), short_name(&access.key))
 }
 
-/// A list of names for people.
+/// The caches' names, separated by commas.
 pub(super) fn names(ctx: &Ctx, caches: impl IntoIterator<Item = NodeId>) -> String {
     let names: Vec<&str> = caches.into_iter().map(|cache| ctx.name(cache)).collect();
     names.join(", ")

@@ -1,4 +1,4 @@
-//! A transaction takes place, and who asked for it is told.
+//! Committing a transaction and sending its grant.
 
 use super::super::cache::arm_retry;
 use super::super::line::Content;
@@ -10,7 +10,7 @@ use lightcone_trace::NodeId;
 use std::rc::Rc;
 
 impl Turn<'_> {
-    /// The transaction takes place: memory has what was flushed or written back, and the requester gets its answer.
+    /// Commits the open transaction: stores flushed or written data in memory and sends the grant.
     pub(super) fn commit(&mut self) {
         let orphan = |open: &Open| open.saved || self.bus.orphans.contains(&open.asked.line);
         let orphan = self.bus.open.as_ref().is_some_and(orphan);
@@ -26,7 +26,7 @@ impl Turn<'_> {
             Transaction::BusWr => asked.as_ref().map(|word| known().overwritten(word)),
             _ => flushed.and_then(|(_, answer)| answer.content.clone()),
         };
-        // Where the requester will be the only one to have it.
+        // These leave the requester with the only copy.
         let moves = matches!(transaction, Transaction::BusRdX | Transaction::BusUpgr);
         let newer = orphan || supplier.as_ref().is_some_and(|(_, answer)| answer.had.is_dirty());
         open.stale = moves && newer && supplier.is_some() && taken.is_none();
@@ -47,7 +47,7 @@ impl Turn<'_> {
             wrote: asked.filter(|_| transaction == Transaction::BusWr),
             saved: (orphan && transaction != Transaction::WriteBack).then_some(supplier.is_some()),
         };
-        // The numbers of a new life begin anew.
+        // A crashed cache's serial numbers start over, so do not record this one.
         if !gone {
             self.served(by, serial);
         }
@@ -66,7 +66,7 @@ impl Turn<'_> {
         self.grant(memory);
     }
 
-    /// Notes who owns the line from now on.
+    /// Updates the line's owner.
     fn owns(&mut self, transaction: Transaction, supplier: Option<&(NodeId, Answer)>, stored: bool) {
         let line = self.bus.open.as_ref().expect("it is open").asked.line.clone();
         self.bus.orphans.remove(&line);
@@ -100,8 +100,7 @@ impl Turn<'_> {
     }
 }
 
-/// Whether memory takes a line that its cache did not flush: where nobody answers for it any more, and where who asked for
-/// it, and would have had it alone, has crashed.
+/// Whether memory must take a line that was not flushed, because its owner or its next sole holder has crashed.
 fn saves(transaction: Transaction, gone: bool, orphan: bool, answer: &Answer) -> bool {
     match transaction {
         Transaction::Rescue => true,

@@ -1,4 +1,4 @@
-//! What dies with a cache.
+//! The state that a cache loses in a crash.
 
 use super::super::Answer;
 use super::super::line::{Content, Line};
@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 impl Cached {
-    /// What dies with the cache: all its lines, as far as anybody has seen them.
+    /// Notes for the lines lost in a crash. Changes in `unseen` never reached the trace, so they are undone first.
     pub(in super::super) fn lost_state(&self, unseen: &[&Note]) -> Vec<Note> {
         let sets = self.lines.sets().enumerate();
         let all = sets.flat_map(|(set, ways)| ways.iter().map(move |way| (set, way)));
@@ -24,7 +24,7 @@ impl Cached {
                     lines.insert(change.line.clone(), (change.from, change.before.clone()));
                     sent &= !change.flushed && !change.gave;
                 }
-                // A write to a modified line that nobody was told of.
+                // A write hit without a state change has no `Changed` note.
                 Note::Served(served) if served.write && !served.told => {
                     if let (Some((_, content)), Some(before)) = (lines.get_mut(&served.line), &served.before) {
                         *content = before.clone();

@@ -1,4 +1,4 @@
-//! What a cache does when it sees a transaction of another one.
+//! How a cache reacts to other caches' transactions.
 
 use super::super::line::Line;
 use super::super::note::{Change, Why};
@@ -7,7 +7,7 @@ use super::{Turn, blank};
 use lightcone_coherence::{Does, Family, State, Transaction, supplies, table};
 
 impl Turn<'_> {
-    /// Sees a transaction of another cache.
+    /// Responds to a snoop. A repeated snoop gets the same response.
     pub(super) fn snoop(&mut self, txn: Txn, transaction: Transaction, line: &Line) {
         let bus = self.ctx.setup.bus();
         let life = self.cached.life;
@@ -32,7 +32,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Changes a line that it has, by the table, and says what it had.
+    /// Applies the transition table to a cached line and returns the snoop response.
     fn snoop_line(&mut self, slot: usize, txn: Txn, transaction: Transaction, line: &Line) -> Answer {
         let broken = self.ctx.setup.broken;
         let event = transaction.snooped().expect("a write-back is not snooped");
@@ -42,7 +42,7 @@ impl Turn<'_> {
             assert!(broken.any(), "{event:?} comes from a cache that has the line, but it is {from:?} here");
             return Answer { had: from, ..Answer::NOTHING };
         };
-        // Broken on purpose: who should give the line up keeps it.
+        // Broken on purpose: keep the line instead of invalidating it.
         let to = if broken.no_invalidate && cell.to == State::I { self.family().shared() } else { cell.to };
         let keeps = broken.no_flush && from.is_dirty();
         let flush = cell.does == Does::Flush && !keeps;
@@ -73,14 +73,14 @@ impl Turn<'_> {
         Answer { had: from, content: says.then_some(content), flush, gives, withdrawn, instead }
     }
 
-    /// In MOESI a shared line may be newer than memory. Whoever has it says what is in it, also where another cache answers
-    /// for it: should that one crash, or who asked, memory takes it from here.
+    /// In MOESI a shared line may be newer than memory, so sharers also include it in their response. Memory takes that
+    /// copy if the owner or the requester crashes.
     fn offers(&self, state: State) -> bool {
         self.family() == Family::Moesi && state != State::E
     }
 
-    /// What becomes of the cache's own request when the line is taken from it: the numbers of a write-back that is
-    /// cancelled, and of the request that a BusUpgr becomes.
+    /// Resolves a race between a snoop and this cache's pending request for the same line. Returns the serial numbers
+    /// of a cancelled write-back and of the BusRdX that replaces a BusUpgr.
     fn pending_meets(&mut self, from: State, to: State, line: &Line) -> (Option<u32>, Option<u32>) {
         let Some(pending) = self.cached.pending.as_mut().filter(|p| p.line == *line) else { return (None, None) };
         match pending.transaction {

@@ -1,4 +1,4 @@
-//! What a cache tells of itself.
+//! A cache's reply to `status`.
 
 use super::super::Ctx;
 use super::Cached;

@@ -1,4 +1,4 @@
-//! Who has which line in which state, what memory has, and what was written last, as the records tell of it.
+//! A model of cache states, memory and latest writes, built from the trace.
 
 use super::super::Ctx;
 use super::super::line::{Content, value_json};
@@ -19,7 +19,7 @@ pub(super) struct Copy {
     pub(super) since: RecordId,
 }
 
-/// What was written last.
+/// A line's most recently written content.
 #[derive(Clone, Debug, Default)]
 struct Last {
     content: Content,
@@ -27,16 +27,15 @@ struct Last {
     writes: BTreeMap<Name, RecordId>,
     /// The cache that flushes the line in the open transaction.
     flushes: Option<NodeId>,
-    /// That cache has crashed: whether the bus has the value, only memory can say.
+    /// The flushing cache has crashed. The commit will show whether its value reached the bus.
     in_doubt: bool,
-    /// The cache that has crashed with its write-back of the line under way.
+    /// The cache that crashed during its write-back of the line.
     returns: Option<NodeId>,
-    /// A cache has crashed that had it, and memory may be older: whether the newest value is still somewhere, the next
-    /// transaction shows.
+    /// A holder has crashed and memory may be stale. The next transaction shows whether the latest value survived.
     orphan: bool,
 }
 
-/// A read, as JSON: what it gave, and what was written last.
+/// A read's actual and expected values, as JSON.
 pub(super) struct Read {
     pub(super) key: Name,
     pub(super) got: String,
@@ -44,7 +43,7 @@ pub(super) struct Read {
     pub(super) written: Option<RecordId>,
 }
 
-/// The world as an outside observer has it.
+/// The system as an outside observer sees it.
 #[derive(Clone, Debug)]
 pub(super) struct Model {
     copies: BTreeMap<Name, BTreeMap<NodeId, Copy>>,
@@ -60,7 +59,7 @@ impl Model {
         let last = |(name, content): (&Name, &Content)| {
             (Rc::clone(name), Last { content: content.clone(), ..Last::default() })
         };
-        // What caches begin with, their first records say: one may crash in the midst of them.
+        // Take the caches' initial contents from their first records, since a cache may crash partway through them.
         Model {
             copies: BTreeMap::new(),
             last: memory.iter().map(last).collect(),
@@ -75,13 +74,12 @@ impl Model {
         self.copies.get(line).into_iter().flatten().map(|(cache, copy)| (*cache, copy))
     }
 
-    /// What memory has of a line.
     pub(super) fn memory(&self, line: &str) -> Content {
         self.memory.get(line).cloned().unwrap_or_default()
     }
 
-    /// What a clean copy of a line has to be: as its owner's, where there is one, else as memory. None while it is not
-    /// known whether the value of an owner that has crashed is still somewhere.
+    /// The expected content of a clean copy: the owner's if there is one, otherwise memory's. `None` while it is
+    /// unknown whether a crashed owner's value survived.
     pub(super) fn clean(&self, line: &str, state: State) -> Option<Content> {
         let owner = self.copies(line).find(|(_, copy)| copy.state == State::O);
         match owner {
@@ -96,7 +94,7 @@ impl Model {
         self.open.as_deref() == Some(line)
     }
 
-    /// Takes in what a record says; a read is handed back.
+    /// Applies a record to the model. For a read, returns the values to compare.
     pub(super) fn take_in(&mut self, id: RecordId, node: NodeId, note: &Note) -> Option<Read> {
         match note {
             Note::Changed(change) => {
@@ -109,7 +107,7 @@ impl Model {
                 }
                 let last = self.last.entry(Rc::clone(line)).or_default();
                 last.returns = change.doubt.then_some(node);
-                // It has an owner again.
+                // A dirty copy means that the line has an owner again.
                 last.orphan &= !change.to.is_dirty();
                 if change.why == Why::Start && change.to.is_dirty() {
                     last.content = change.after.clone();
@@ -122,7 +120,7 @@ impl Model {
                     last.writes.insert(Rc::clone(key), id);
                 }
                 if change.why == Why::Crash && change.from == State::M {
-                    // Its newest value is lost: what memory has is the newest now.
+                    // The latest value is lost, so reads must now return memory's.
                     last.content = self.memory.get(line).cloned().unwrap_or_default();
                     last.writes.clear();
                 } else if change.why == Why::Crash && self.moesi {
@@ -151,7 +149,7 @@ impl Model {
                     last.content = commit.memory.clone();
                     last.writes.clear();
                 }
-                // The owner may have put the value on the bus for somebody and crashed before that was over: memory is still older.
+                // Memory can still be stale if the owner supplied the line and crashed before the commit.
                 last.orphan &= !rescued && last.content != commit.memory;
             }
             Note::Bus(bus) => {

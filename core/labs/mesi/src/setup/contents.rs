@@ -1,8 +1,9 @@
-//! What is in the caches at the start: `{"C1": {"x": {"state": "M", "value": 7}}, "C2": {"y": "S"}}`. Where it matters which
-//! line was used last, a list has them in that order: `{"C1": [{"key": "x", "state": "M", "value": 7}]}`.
+//! Initial cache contents: `{"C1": {"x": {"state": "M", "value": 7}}, "C2": {"y": "S"}}`.
 //!
-//! A line without a value has what memory has, or what its owner has. What no run could have come to is refused: a second
-//! copy beside M or E, two owners, two that forward, a clean line that is not as memory.
+//! A list also sets the LRU order, most recent last: `{"C1": [{"key": "x", "state": "M", "value": 7}]}`.
+//!
+//! A line without a value takes it from its owner or from memory. Unreachable configurations are rejected: a second
+//! copy of a line in M or E, two owners, two forwarders, or a clean line that differs from memory.
 
 use super::super::line::Content;
 use super::{Setup, Start};
@@ -10,7 +11,7 @@ use lightcone_base::json::{Doc, InputError, Payload};
 use lightcone_coherence::State;
 use std::rc::Rc;
 
-/// What is in each cache, as checked.
+/// Parses and validates the initial contents of each cache.
 pub(super) fn read(setup: &Setup, payload: &Payload) -> Result<Vec<Vec<Start>>, InputError> {
     let doc = Doc::parse(payload.json())?;
     let mut object = doc.object()?;
@@ -34,7 +35,7 @@ fn name(cache: usize) -> String {
     format!("C{}", cache + 1)
 }
 
-/// A line as it was written down.
+/// A line as specified in the scenario.
 #[derive(Clone)]
 struct Given {
     line: super::Line,
@@ -44,7 +45,7 @@ struct Given {
     path: String,
 }
 
-/// The lines of a cache: an object by key, whose order means nothing, or a list, the line that was used last at its end.
+/// Parses one cache's lines: an unordered object, or a list with the most recently used line last.
 fn lines(setup: &Setup, doc: &Doc<'_>, cache: &mut Vec<Given>) -> Result<(), InputError> {
     if !doc.is_object() {
         for doc in doc.list()? {
@@ -73,7 +74,7 @@ fn lines(setup: &Setup, doc: &Doc<'_>, cache: &mut Vec<Given>) -> Result<(), Inp
     Ok(())
 }
 
-/// A key, with its state and perhaps a value: a line of its own, or another word of one.
+/// Adds one entry, as a new line or as another word of an existing one.
 fn line(
     setup: &Setup,
     doc: &Doc<'_>,
@@ -109,7 +110,7 @@ fn line(
     Ok(())
 }
 
-/// Who else has a line, by the caches' indices.
+/// The caches that hold a line, with their indices.
 fn holders<'a>(caches: &'a [Vec<Given>], line: &super::Line) -> impl Iterator<Item = (usize, &'a Given)> {
     let all = caches.iter().enumerate().flat_map(|(i, cache)| cache.iter().map(move |given| (i, given)));
     all.filter(move |(_, given)| given.line == *line)
@@ -137,7 +138,7 @@ fn one_writer(caches: &[Vec<Given>], given: &Given) -> Result<(), InputError> {
     Err(InputError::new(second.path.clone(), what))
 }
 
-/// What is in a line: a clean one has what it has to.
+/// Fills in a line's content and checks that a clean line matches its owner or memory.
 fn resolve(setup: &Setup, caches: &[Vec<Given>], cache: usize, given: &Given) -> Result<Start, InputError> {
     let memory = setup.memory.iter().find(|(line, _)| *line == given.line.name).map(|(_, content)| content.clone());
     let with = |content: Content, given: &Given| {

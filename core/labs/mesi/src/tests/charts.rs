@@ -1,4 +1,4 @@
-//! The numbers over time against those that the caches and the bus count themselves: each is worked out from other things.
+//! Compares the time series with the counters that the caches and the bus keep independently.
 
 use super::super::tables::SPEC;
 use super::super::views::charts::SERIES;
@@ -10,7 +10,7 @@ use lightcone_trace::When;
 use lightcone_views::series::charts;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What the samples until the cursor come to, by title and line. Of a level that nothing has moved yet they say nothing.
+/// Totals of the samples up to the cursor, by title and line. Levels without samples are omitted.
 fn sums(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     let mut sums: BTreeMap<_, u64> = BTreeMap::new();
     let all: Vec<Sample> = (0..run.position()).flat_map(|id| run.samples(id)).collect();
@@ -30,7 +30,7 @@ fn sums(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     sums
 }
 
-/// The same, as the caches and the bus have counted.
+/// The same totals, taken from the counters.
 fn counted(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     let all: BTreeMap<&str, u64> = run.metrics().into_iter().collect();
     let of = |name: &str| *all.get(name).unwrap_or_else(|| panic!("there is no {name}"));
@@ -51,14 +51,14 @@ fn counted(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
         (_, "write-backs") => of("write_backs"),
         (_, "in caches") => of("cache_lines"),
         (_, "in memory") => of("memory_lines"),
-        // What only some protocols have is not counted by the others.
+        // A metric that this protocol lacks counts as 0.
         (_, "BusWr") => all.get("bus_wr").copied().unwrap_or(0),
         (_, way) => all.get(&*way.to_lowercase().replace('→', "_to_")).copied().unwrap_or(0),
     };
     SERIES.iter().map(|series| ((series.title, series.line), value(series.title, series.line))).collect()
 }
 
-/// How long the open transaction has lasted, by the trace alone: a chart has it when it is over.
+/// How long the open transaction has lasted, according to the trace. Charts include it only once it ends.
 fn open_us(run: &Run) -> u64 {
     let mut since = None;
     for id in 0..run.position() {
@@ -73,13 +73,13 @@ fn open_us(run: &Run) -> u64 {
     since.map_or(0, |since| run.now_us() - since)
 }
 
-/// Whether nothing more happens in the instant before a position.
+/// Whether the record before `position` is the last one with its timestamp.
 fn is_end_of_instant(run: &Run, position: u32) -> bool {
     let at = |id: u32| run.trace().record(id).at_us;
     position > 0 && position < run.trace().len() && at(position - 1) < at(position)
 }
 
-/// Holds the samples against the counters at the end, at a few moments before it, and at the end again.
+/// Compares samples and counters at the end, at a few earlier positions, and at the end again.
 fn hold(run: &mut Run, what: &str) {
     let end = run.trace().len();
     let moments: Vec<u32> = (0..end).filter(|p| is_end_of_instant(run, *p)).collect();
@@ -103,7 +103,7 @@ fn what_the_samples_come_to_is_what_was_counted() {
         hold(&mut run, builtin.id);
         seen.extend(counted(&run).into_iter().filter(|(_, value)| *value > 0).map(|(name, _)| name));
     }
-    // Every number is other than 0 somewhere, or this shows nothing.
+    // Every series must be non-zero somewhere, or the comparison proves nothing.
     let missing: Vec<_> = SERIES.iter().filter(|s| !seen.contains(&(s.title, s.line))).map(|s| s.line).collect();
     assert_eq!(missing, [""; 0]);
 }
@@ -114,7 +114,7 @@ fn they_do_in_random_runs_with_faults_too() {
     let mut lost = 0;
     for seed in 0..200 {
         let mut scenario = random_scenario(lab, &Setup::default(), seed);
-        // A crash behind a record may cut a step short: what it counted then was never to be seen.
+        // A crash tied to a record can cut a step short, leaving counts that never appear in the trace.
         scenario.acts.retain(|planned| matches!(planned.when, When::At(_)));
         let mut run = run_and_settle(scenario);
         lost += (0..run.trace().len()).filter(|id| run.data(*id).contains("\"why\":\"crash\"")).count();
@@ -146,7 +146,7 @@ fn charts_show_what_the_samples_come_to() {
                 _ => assert_eq!(line.now, sums.get(&(chart.title, line.name)).copied(), "{id}: {}", line.name),
             }
         }
-        // And those of other protocols, in charts of their own.
+        // The series of other protocols have their own charts.
         let others = SERIES.iter().skip(25).count();
         assert_eq!(
             lines,

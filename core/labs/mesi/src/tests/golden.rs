@@ -1,7 +1,7 @@
-//! Dialogues: each cell of the table, and what happens when two requests meet or something is lost.
+//! Golden tests for each cell of the transition table, for races and for message loss.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then changes was to be
-//! checked by hand, against the table in [`lightcone_coherence`] and the head of the lab.
+//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any changes against the
+//! table in [`lightcone_coherence`] and the protocol described in `lib.rs`.
 
 use super::{lines, play};
 use lightcone_engine::Run;
@@ -13,7 +13,7 @@ fn dialogue(run: &Run) -> String {
         let Line { node, label, data, .. } = line;
         Some(match line.kind.as_str() {
             "act" => return None,
-            // Who is asked once more says so; the first time is told by the receive.
+            // Timeouts show the retries; a first attempt appears only as its receive.
             "timeout" => format!("{node} {label}"),
             "receive" => {
                 let turn = |(key, verb)| data.get(key).map(|turn: &Value| format!("; {verb} {}", turn["txn"]));
@@ -30,7 +30,7 @@ fn dialogue(run: &Run) -> String {
     })
 }
 
-/// Runs acts and holds the dialogue against `golden/NAME.txt`. One delay is 1 ms, and nothing else takes any time.
+/// Runs `acts` and compares the dialogue with `golden/NAME.txt`. Links take 1 ms; everything else is instantaneous.
 fn golden(name: &str, setup: &str, acts: &[(u64, String)], until_ms: u64) -> Run {
     let acts: Vec<String> = acts.iter().map(|(at, act)| format!("{{\"at_ms\":{at},\"act\":{act}}}")).collect();
     let text = format!(
@@ -63,7 +63,7 @@ fn lose(from: &str, to: &str, n: u32) -> String {
     format!("{{\"message\":{{\"from\":\"{from}\",\"to\":\"{to}\",\"n\":{n},\"drop\":true}}}}")
 }
 
-/// The changes of a line at a cache in a word each, such as `IE`.
+/// A line's transitions at a cache, two letters each, such as `IE`.
 fn moves(run: &Run, cache: &str, line: &str) -> String {
     let all = lines(run);
     let ours = all.iter().filter(|l| l["node"] == cache && l["data"]["line"] == line && l["data"]["to"].is_string());
@@ -74,7 +74,7 @@ const TWO: &str = ",\"caches\":2";
 
 #[test]
 fn row_i() {
-    // PrRd where nobody else has it, and where somebody has; PrWr; and a bus that has nothing to find.
+    // PrRd without and with another holder, PrWr, and snoops that miss.
     let run = golden("i-read-alone", TWO, &[(1, read("C1", "x"))], 20);
     assert_eq!(moves(&run, "C1", "x"), "IE");
     let run = golden("i-read-shared", TWO, &[(1, read("C2", "x")), (10, read("C1", "x"))], 25);
@@ -83,7 +83,7 @@ fn row_i() {
     assert_eq!(moves(&run, "C1", "x"), "IM");
     let run = golden("i-read-alone-msi", ",\"caches\":2,\"protocol\":\"msi\"", &[(1, read("C1", "x"))], 20);
     assert_eq!(moves(&run, "C1", "x"), "IS");
-    // C3 has never heard of x: BusRd, BusUpgr and BusRdX pass it by.
+    // C3 does not have x, so BusRd, BusUpgr and BusRdX do not affect it.
     let run = golden(
         "i-snoops",
         "",
@@ -139,8 +139,8 @@ fn row_m() {
 
 #[test]
 fn what_cannot_happen_does_not() {
-    // BusUpgr where another cache has M or E: C2's upgrade loses against C1's write and against C3's read after it.
-    // By the time in which the bus serves it, it is none any more.
+    // A cache in M or E never snoops a BusUpgr. C2's upgrade loses the race against C1's write and has become a BusRdX
+    // by the time the bus serves it.
     let race = |third: &str| {
         let mut acts = vec![(1, read("C1", "x")), (10, read("C2", "x")), (20, write("C1", "x", "a"))];
         acts.push((20, write("C2", "x", "b")));
@@ -156,10 +156,10 @@ fn what_cannot_happen_does_not() {
         .map(|l| word(&l["data"]["bus"]))
         .collect();
     assert_eq!(asked, ["BusRd", "BusRd", "BusUpgr", "BusRdX"], "the second BusUpgr has become a BusRdX");
-    // With E: a cache that alone has the line got it when all others had given it up, so no upgrade waits there.
+    // A cache gets E only when no other cache has the line, so no upgrade can be pending.
     let acts = [(1, write("C1", "x", "a")), (10, read("C1", "y")), (20, read("C2", "x")), (20, write("C1", "x", "b"))];
     golden("e-busupgr", ",\"caches\":2,\"lines\":1", &acts, 45);
-    // Broken on purpose it does come to that: the cache in M has no cell for it and does nothing, and there are two.
+    // With `stale-upgrade`, a cache in M snoops a BusUpgr, has no transition for it, and two writers result.
     let run = golden("m-busupgr-broken", ",\"caches\":2,\"broken\":[\"stale-upgrade\"]", &race(""), 40);
     assert_eq!(run.violations().first().map(|v| v.rule), Some("single-writer"));
 }
@@ -173,7 +173,7 @@ fn a_write_back_that_is_snooped_first_is_cancelled() {
 
 #[test]
 fn every_message_of_a_transaction_may_be_lost() {
-    // The request, the snoop, the answer with the flush, the grant, the word that it came: each is said again.
+    // The request, snoop, flushing response, grant and `Done` are each retransmitted.
     for (name, from, to, n) in [
         ("request", "C2", "bus", 1),
         ("snoop", "bus", "C1", 2),
@@ -188,7 +188,7 @@ fn every_message_of_a_transaction_may_be_lost() {
             "grant" => 13,
             _ => 14,
         };
-        // C2 is asked about C1's first write, so its messages are numbered from its answer on.
+        // C2's first message is its snoop response to C1's write, which shifts the numbers by one.
         let n = if from == "C2" { n + 1 } else { n };
         let acts = [(1, write("C1", "x", "new")), (10, read("C2", "x")), (at, lose(from, to, n))];
         let run = golden(&format!("lost-{name}"), TWO, &acts, 60);
@@ -207,13 +207,13 @@ fn a_crash_frees_the_bus_and_a_pause_holds_it() {
     assert_eq!(moves(&run, "C2", "x"), "IS");
     let run = golden("crash-owner", TWO, &with(&[(9, on("crash", "C1"))]), 40);
     assert_eq!((moves(&run, "C1", "x"), moves(&run, "C2", "x")), ("IM MI".into(), "IE".into()));
-    // The flush is under way when its cache crashes: the bus takes no notice of a life that is over.
+    // The cache crashes while its flush is in transit, so the bus ignores the flush.
     let crash = "{\"crash\":{\"node\":\"C1\"}}".to_string();
     golden("crash-flush", TWO, &with(&[(12, crash)]), 40);
     // The requester crashes with its grant under way: the transaction ends without it.
     let run = golden("crash-requester", TWO, &with(&[(13, on("crash", "C2")), (20, read("C1", "x"))]), 40);
     assert_eq!(moves(&run, "C1", "x"), "IM MS");
-    // The bus itself: a pause that loses arrivals.
+    // A crash of the bus acts as a pause that loses incoming messages.
     let run = golden("crash-bus", TWO, &with(&[(12, on("crash", "bus")), (30, on("restart", "bus"))]), 80);
     assert_eq!((moves(&run, "C1", "x"), moves(&run, "C2", "x")), ("IM MS".into(), "IS".into()));
 }
@@ -223,7 +223,7 @@ fn row_o() {
     let moesi = ",\"protocol\":\"moesi\"";
     let owned = [(1, write("C1", "x", "new")), (10, read("C2", "x"))];
     let with = |more: &[(u64, String)]| owned.iter().chain(more).cloned().collect::<Vec<_>>();
-    // BusRd and PrWr; BusUpgr by one that shares it, then BusRdX; eviction, and a write-back that a snoop cancels.
+    // BusRd and PrWr; a sharer's BusUpgr, then BusRdX; eviction; and a write-back cancelled by a snoop.
     let run = golden("o-busrd", moesi, &with(&[(20, read("C3", "x")), (30, write("C1", "x", "newer"))]), 45);
     assert_eq!((moves(&run, "C1", "x"), moves(&run, "C2", "x")), ("IM MO OM".into(), "IS SI".into()));
     let run = golden("o-busupgr", moesi, &with(&[(20, write("C2", "x", "a")), (30, write("C3", "x", "b"))]), 45);
@@ -251,7 +251,7 @@ fn an_owner_that_crashes_leaves_the_line_to_those_who_share_it() {
     let run = golden("owner-crash", moesi, &with(&[crash.clone(), (30, read("C3", "x"))]), 45);
     let reply = lines(&run).into_iter().rfind(|l| l["kind"] == "reply").expect("C3 reads");
     assert_eq!(reply["data"]["value"], "new");
-    // The last that shares it goes, too: now it is lost, and that is said.
+    // The last sharer crashes too, and the trace reports the value as lost.
     let both = [crash, (20, "{\"crash\":{\"node\":\"C2\"}}".to_string()), (40, read("C3", "x"))];
     let run = golden("owner-and-sharer-crash", moesi, &with(&both), 55);
     let lost = lines(&run).into_iter().find(|l| l["data"]["saved"] == false).expect("the bus says so");
@@ -273,7 +273,7 @@ fn rows_f_and_v() {
     assert_eq!((moves(&run, "C1", "x"), moves(&run, "C3", "x")), ("IV VI".into(), String::new()));
     let run = golden("v-allocate", ",\"write\":\"through-allocate\"", &acts, 60);
     assert_eq!((moves(&run, "C1", "x"), moves(&run, "C3", "x")), ("IV VI".into(), "IV".into()));
-    // Who loses the line while its BusWr waits has the word in memory all the same.
+    // A pending BusWr still reaches memory after its line is invalidated.
     let race = [(1, read("C1", "x")), (10, read("C2", "x")), (20, write("C1", "x", "a")), (20, write("C2", "x", "b"))];
     let run = golden("two-buswr", ",\"caches\":2,\"write\":\"through\"", &race, 40);
     assert_eq!((moves(&run, "C1", "x"), moves(&run, "C2", "x")), ("IV VI".into(), "IV VI".into()));

@@ -1,8 +1,7 @@
-//! The protocol checked whole: two caches, one line, two values, and every order in which messages can arrive.
+//! Exhaustive model checking with two caches, one line, two values and every order of message delivery.
 //!
-//! Each state of the system is reached by letting processes take their steps, without the simulator: there is no time,
-//! and whatever can happen next does. With a budget of faults any message may also be lost or come twice, a timer may run
-//! out too early, and a cache may crash and start again.
+//! The processes are stepped directly, without the simulator or a clock, and every enabled step is explored. Within a
+//! fault budget, messages may also be lost or duplicated, timers may fire early, and caches may crash and restart.
 
 use super::super::bus::{self, Bus};
 use super::super::cache::{self, Cached};
@@ -18,42 +17,40 @@ use std::rc::Rc;
 
 const BUS: NodeId = 2;
 
-/// The whole system at a moment.
+/// A global state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct World {
     caches: [Cached; 2],
     bus: Bus,
     memory: std::collections::BTreeMap<Rc<str>, Content>,
-    /// Messages under way, in no order that would mean anything.
+    /// Messages in transit. Their order is irrelevant.
     flying: Vec<(NodeId, NodeId, Message)>,
-    /// Whose timer to ask again is armed; and the bus's turn.
+    /// Which retry timers are armed, and whether the bus's `Turn` timer is.
     retry: [bool; 3],
     turn: bool,
-    /// Accesses that each processor has still to make.
+    /// Remaining accesses of each processor.
     left: [u8; 2],
     faults: u8,
     /// What was written last to x.
     last: Content,
-    /// Who flushes x in the open transaction, and whether he has crashed since.
+    /// The cache flushing x in the open transaction, and whether it has since crashed.
     flushes: Option<(NodeId, bool)>,
-    /// Who has crashed with his write-back of x under way.
+    /// The cache that crashed during its write-back of x.
     returns: Option<NodeId>,
-    /// A cache has crashed that had x, in MOESI: memory may be older, and nobody answers for it.
+    /// MOESI: a holder of x has crashed, so memory may be stale although x has no owner.
     orphan: bool,
 }
 
-/// What an exploration may do.
 #[derive(Clone, Copy)]
 struct Bounds {
     setup: &'static str,
-    /// Of each processor.
+    /// Number of accesses per processor.
     accesses: [u8; 2],
     faults: u8,
-    /// Whether processors also read another line, for which x has to go.
+    /// Whether processors also read another line, which evicts x.
     evicts: bool,
 }
 
-/// What an exploration has found.
 struct Explored {
     states: usize,
     ends: usize,
@@ -75,7 +72,7 @@ fn ctx(setup: &str) -> Ctx {
     context::<Mesi>(&crate::parse(&text).unwrap_or_else(|e| panic!("{e}")).setup).expect("settings that fit")
 }
 
-/// What a step leaves on disk, and what it sends and says: all at once, since nobody looks in between.
+/// Collects a step's writes, notes and other effects. Steps are atomic in this model.
 fn effects(out: &mut Effects) -> (Vec<Write>, Vec<Note>, Vec<What<Message, Timer>>) {
     let (mut writes, mut notes, mut whats) = (Vec::new(), Vec::new(), Vec::new());
     writes.extend(out.input_write.take());
@@ -114,7 +111,7 @@ impl Explorer {
         }
     }
 
-    /// A process takes something in.
+    /// The state after `node` handles an input.
     fn step(&mut self, world: &World, node: NodeId, input: Input<'_, Mesi>) -> World {
         let mut next = world.clone();
         let mut out = Out::default();
@@ -153,7 +150,7 @@ impl Explorer {
         world.flying.sort();
     }
 
-    /// What was written last, and whether reads give it.
+    /// Tracks the latest write and checks that reads return it.
     fn hear(&mut self, world: &mut World, node: NodeId, note: &Note) {
         match note {
             Note::Changed(change) if change.line == self.x => {
@@ -223,7 +220,7 @@ impl Explorer {
         }
     }
 
-    /// All states that can come next.
+    /// All successor states.
     fn next(&mut self, world: &World) -> Vec<World> {
         let mut found = Vec::new();
         for (i, (from, to, message)) in world.flying.iter().enumerate() {
@@ -232,7 +229,7 @@ impl Explorer {
             found.push(self.step(&rest, *to, Input::Message { from: *from, message }));
             if world.faults > 0 {
                 rest.faults -= 1;
-                // It is lost; or it arrives, and once more later.
+                // The message is either lost or duplicated.
                 found.push(rest.clone());
                 rest.flying = world.flying.clone();
                 found.push(self.step(&rest, *to, Input::Message { from: *from, message }));
@@ -241,7 +238,7 @@ impl Explorer {
         for node in 0..2 {
             found.extend(self.accesses(world, node));
         }
-        // Who waits asks again: when nothing is under way any more, or, as a fault, earlier.
+        // Retry timers fire when no message is in transit, or earlier at the cost of a fault.
         let quiet = world.flying.is_empty();
         for node in (0..=BUS).filter(|node| world.retry[usize::from(*node)] && (quiet || world.faults > 0)) {
             let mut before = world.clone();
@@ -278,7 +275,7 @@ impl Explorer {
         all.iter().map(|request| self.step(&before, node, Input::Request { id: 0, request })).collect()
     }
 
-    /// A cache crashes, the bus is told, and it starts again.
+    /// Crashes a cache, notifies the bus and restarts the cache.
     fn crash(&mut self, world: &World, node: NodeId) -> World {
         let mut next = world.clone();
         let i = usize::from(node);
@@ -306,7 +303,7 @@ fn disk(world: &World) -> Disk {
     Disk { tally, bus: world.bus.clone(), traffic, memory: Rc::new(world.memory.clone()), ..Disk::default() }
 }
 
-/// Goes through all states.
+/// Visits all reachable states.
 fn explore(bounds: Bounds) -> Explored {
     let mut explorer = Explorer::new(bounds);
     let start = Rc::new(explorer.start());
@@ -317,7 +314,7 @@ fn explore(bounds: Bounds) -> Explored {
         explorer.check(&world);
         let next = explorer.next(&world);
         if world.flying.is_empty() && !world.turn && world.retry == [false; 3] {
-            // Nothing moves by itself any more.
+            // The system is quiescent.
             if !world.caches.iter().all(Cached::is_idle) || !world.bus.is_idle() {
                 explorer.violations.insert("stuck");
             }
@@ -337,12 +334,12 @@ const ALLOCATES: &str = ",\"write\":\"through-allocate\"";
 const OWNED: &str = ",\"protocol\":\"moesi\",\"memory\":{\"x\":\"o\"},\"contents\":{\"C1\":{\"x\":{\"state\":\"O\",\"value\":\"n\"}},\"C2\":{\"x\":\"S\"}}";
 const PLAIN: Bounds = Bounds { setup: "", accesses: [3; 2], faults: 0, evicts: false };
 
-/// Whether there is time for a minute of states: with `LIGHTCONE_CASES`, in percent, as the other tests have it.
+/// Whether `LIGHTCONE_CASES` (a percentage) asks for the larger search, which takes about a minute.
 fn thorough() -> bool {
     std::env::var("LIGHTCONE_CASES").ok().and_then(|text| text.parse::<u64>().ok()).is_some_and(|percent| percent > 100)
 }
 
-/// No state within these bounds breaks a rule, and there is an end.
+/// Asserts that no state within the bounds violates a rule and that a final state exists.
 fn hold(all: &[(&str, Bounds)]) {
     for (name, bounds) in all {
         let explored = explore(*bounds);
@@ -373,12 +370,12 @@ fn no_order_of_deliveries_breaks_a_rule() {
     ]);
 }
 
-/// Accesses of each where there are as many states as a minute has time for.
+/// Accesses per processor for the largest searches.
 fn few() -> [u8; 2] {
     if thorough() { [2; 2] } else { [2, 1] }
 }
 
-// Three tests, so that they share the processors.
+// Split into three tests so that they run in parallel.
 
 #[test]
 fn no_order_of_deliveries_with_a_fault_breaks_a_rule() {
@@ -417,7 +414,7 @@ fn no_order_of_deliveries_with_a_fault_and_another_line_breaks_a_rule() {
             "with another line, one fault",
             Bounds { accesses: if thorough() { [2; 2] } else { [1; 2] }, faults: 1, evicts: true, ..PLAIN },
         ),
-        // Then a write-back takes its time, and its cache may crash meanwhile.
+        // With slow memory, a cache can crash during its write-back.
         (
             "with another line and a slow memory, one fault",
             Bounds { setup: ",\"memory_ms\":1", accesses: [2, 1], faults: 1, evicts: true },
@@ -435,7 +432,7 @@ fn each_switch_breaks_its_rule_in_some_order() {
         ("no-retry", "stuck", 1),
     ] {
         let setup: &'static str = Box::leak(format!(",\"broken\":[\"{switch}\"]").into_boxed_str());
-        // Who reads what was overwritten needs a third access.
+        // Reading the overwritten value takes a third access.
         let accesses = if switch == "stale-upgrade" { [3; 2] } else { [2; 2] };
         let explored = explore(Bounds { setup, accesses, faults, ..PLAIN });
         println!("{switch}: {} states, {:?}", explored.states, explored.violations);

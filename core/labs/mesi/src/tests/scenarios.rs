@@ -1,4 +1,4 @@
-//! Every scenario keeps its rules, or breaks the one that it is there for.
+//! Every built-in scenario satisfies the rules, or violates the one it is meant to.
 
 use super::super::tables::SPEC;
 use super::{lines, play};
@@ -109,7 +109,7 @@ fn what_dies_with_a_modified_line_is_shown() {
 
 #[test]
 fn a_write_back_under_way_may_come_through_after_a_crash() {
-    // The request is at the bus after 2 ms, the address out after 5 more, and memory has it after another 10.
+    // The request reaches the bus in 2 ms, arbitration takes 5 ms, and the memory write another 10 ms.
     for (crash_ms, read) in [(55, "old"), (62, "new")] {
         let run = play(&format!(
             "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"network\":{{\"delay_ms\":2}},\"setup\":{{\"caches\":2,\"lines\":1,\

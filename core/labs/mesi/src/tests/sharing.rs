@@ -1,4 +1,4 @@
-//! True and false sharing: which miss is which, and what counts as written.
+//! Classification of misses as true or false sharing.
 
 use super::super::tables::SPEC;
 use super::{lines, play};
@@ -6,11 +6,11 @@ use lightcone_engine::Run;
 use serde_json::Value;
 
 const BY_ADDRESS: &str = "\"caches\":3,\"size\":256,\"ways\":2,\"line\":64";
-/// One place for all lines.
+/// Caches with a single slot.
 const ONE_PLACE: &str = "\"caches\":3,\"size\":64,\"ways\":1,\"line\":64";
 
-/// Runs accesses such as `C1 w 1008`, one every 100 ms; `C1 crash` and `C1 restart` are acts. All writes are of the same
-/// value: what counts is that there was one.
+/// Runs accesses such as `C1 w 1008`, one every 100 ms; `C1 crash` and `C1 restart` are also accepted. All writes use
+/// the same value, since the classification must not depend on values.
 fn accesses(setup: &str, all: &str) -> Run {
     let act = |(i, text): (usize, &str)| {
         let words: Vec<&str> = text.trim().split(' ').collect();
@@ -40,7 +40,7 @@ fn metric(run: &Run, name: &str) -> u64 {
     run.metrics().into_iter().find(|(n, _)| *n == name).unwrap_or_else(|| panic!("there is no {name}")).1
 }
 
-/// What the last access was, and the misses of lines that had been taken away, of them with true and with false sharing.
+/// The outcome of the last access, and the numbers of coherence, true-sharing and false-sharing misses.
 fn told(run: &Run) -> (String, [u64; 3]) {
     assert_eq!(run.violations(), []);
     let reply = lines(run).into_iter().rfind(|l| l["kind"] == "reply").expect("somebody was served");
@@ -53,35 +53,35 @@ fn told(run: &Run) -> (String, [u64; 3]) {
 #[test]
 fn a_miss_is_what_was_written_since_the_line_was_taken_away() {
     for (accesses_made, how, counted) in [
-        // Somebody else has written the very word.
+        // Another cache wrote the same word.
         ("C1 r 1000, C2 w 1000, C1 r 1000", "miss", [1, 1, 0]),
-        // The same value was written again: it was written all the same.
+        // Rewriting the same value counts as a write.
         ("C2 w 1000, C1 r 1000, C2 w 1000, C1 r 1000", "miss", [1, 1, 0]),
         // Another word of the line; it does not matter whether the access reads or writes.
         ("C1 r 1000, C2 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
         ("C1 w 1000, C2 w 1008, C1 w 1000", "miss by false sharing", [1, 0, 1]),
-        // By an upgrade as by a BusRdX.
+        // A BusUpgr has the same effect as a BusRdX.
         ("C1 r 1000, C2 r 1000, C2 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
-        // Both words were written, whoever wrote last and from wherever the line comes.
+        // Both words were written; the last writer and the supplier do not matter.
         ("C1 r 1000, C2 w 1008, C2 w 1000, C1 r 1000", "miss", [1, 1, 0]),
         ("C1 r 1000, C2 w 1008, C3 w 1000, C1 r 1000", "miss", [1, 1, 0]),
         ("C1 r 1000, C2 w 1000, C3 w 1008, C1 r 1000", "miss", [1, 1, 0]),
         // C1 writes one word, C2 the other, and C1 reads what C2 wrote: true sharing, whatever C1 does later.
         ("C1 w 1000, C2 w 1008, C1 r 1008", "miss", [1, 1, 0]),
-        // C2's write of 1008 was here before, and its read since then takes nothing away.
+        // C1 had already seen C2's write to 1008; only 1000 has been written since.
         ("C2 w 1008, C1 r 1008, C2 w 1000, C1 r 1008", "miss by false sharing", [1, 0, 1]),
-        // A word that was never written is not written by the write of another.
+        // The accessed word was never written.
         ("C1 r 1010, C2 w 1008, C1 r 1010", "miss by false sharing", [1, 0, 1]),
-        // Who was never here, or lost the line otherwise, misses for another reason.
+        // No coherence miss: the line was never cached, is still valid, or was lost in a crash.
         ("C2 w 1008, C1 r 1000", "miss", [0, 0, 0]),
         ("C1 r 1000, C2 r 1008, C1 r 1000", "hit", [0, 0, 0]),
         ("C1 r 1000, C1 crash, C2 w 1008, C1 restart, C1 r 1000", "miss", [0, 0, 0]),
         ("C1 r 1000, C2 w 1008, C1 crash, C1 restart, C1 r 1000", "miss", [0, 0, 0]),
-        // A write that died with its cache is none: nobody can ever read it.
+        // A write lost in a crash does not count, since it can never be read.
         ("C1 r 1000, C2 w 1008, C2 crash, C1 r 1000", "miss", [1, 0, 0]),
         ("C1 r 1000, C2 w 1000, C2 crash, C1 r 1000", "miss", [1, 0, 0]),
         ("C1 r 1000, C2 w 1000, C2 crash, C3 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
-        // What memory has taken before is still there.
+        // A write that reached memory before the crash does count.
         ("C1 r 1000, C2 w 1008, C3 r 1008, C2 crash, C1 r 1000", "miss by false sharing", [1, 0, 1]),
     ] {
         let run = accesses(BY_ADDRESS, accesses_made);
@@ -100,7 +100,7 @@ fn what_was_evicted_or_whose_place_was_taken_is_remembered_no_longer() {
         let run = accesses(ONE_PLACE, accesses_made);
         assert_eq!(told(&run), (how.to_string(), counted), "{accesses_made}");
     }
-    // Two places: an evicted line is still to be seen in its own, since another one was free. It was not taken away.
+    // With two slots, 3000 reuses the invalidated slot of 2000, so 1000 is not evicted.
     let two = "\"caches\":2,\"size\":128,\"ways\":2,\"line\":64";
     let run = accesses(two, "C1 r 1000, C1 r 2000, C2 w 2000, C1 r 3000, C2 w 1008, C1 r 1000");
     assert_eq!(told(&run), ("miss by false sharing".into(), [1, 0, 1]), "1000 is still there");
@@ -149,10 +149,10 @@ fn scenario(id: &str) -> Run {
 #[test]
 fn the_scenario_shows_false_sharing_and_its_cure_shows_none() {
     let sick = scenario("false-sharing");
-    // The first write of each cache finds nothing that was its own.
+    // Each cache's first write is a cold miss.
     assert_eq!(told(&sick), ("miss by false sharing".into(), [6, 0, 6]));
     assert_eq!(told(&scenario("false-sharing-cured")), ("hit".into(), [0, 0, 0]));
-    // It is said which words of the line are written by whom, beside the event and at the line.
+    // The event's explanation and the panel both name the written words and their writers.
     let last = (0..sick.trace().len()).rfind(|id| sick.data(*id).contains("false_sharing")).expect("a reply");
     let (why, source) = sick.why(last).expect("a reason");
     assert!(why.contains("C1 wrote 0x1000, but nobody has written 0x1008"), "{why}");

@@ -1,4 +1,4 @@
-//! The walk with known answers, through the lab: the same 24 steps as on the caches alone, with messages.
+//! The 24-step walkthrough of the untimed cache model, run with messages and checked against the known answers.
 
 use super::{lines, play};
 use serde_json::Value;
@@ -6,7 +6,7 @@ use serde_json::Value;
 /// A step: its accesses (cache, operation, line), and all changes of state that it makes, in any order.
 type Step = (&'static [(u8, char, char)], &'static str);
 
-/// `2 A SM BusUpgr` is: C2's line A goes from S to M, and it asked for a BusUpgr.
+/// `2 A SM BusUpgr` means that C2's line A goes from S to M using a BusUpgr.
 const WALK: [Step; 24] = [
     (&[(1, 'R', 'A')], "1 A IE BusRd"),
     (&[(1, 'R', 'A')], ""),
@@ -95,7 +95,7 @@ fn the_lab_walks_as_the_shared_table_says() {
         let replies = ours.iter().filter(|l| l["kind"] == "reply").count();
         assert_eq!(replies, accesses.len(), "step {}", i + 1);
     }
-    // Who lost the line in step 23 was told that its BusUpgr can help no more; and step 24 reads the last winner's value.
+    // The loser of the race in step 23 turns its BusUpgr into a BusRdX, and step 24 reads the last value written.
     assert_eq!(all.iter().filter(|l| l["data"]["busrdx_instead"] == true).count(), 1);
     let last = all.iter().rfind(|l| l["kind"] == "reply").expect("a reply");
     assert_eq!(last["data"]["value"], "3 in step 23");

@@ -1,4 +1,4 @@
-//! What the lab measures over time, from what the records say.
+//! The lab's time series, derived from the records.
 
 use super::super::Note;
 use super::super::note::{Change, Served, Sharing, Why};
@@ -10,13 +10,13 @@ const fn line(title: &'static str, line: &'static str, unit: &'static str, fold:
 }
 
 const HITS: &str = "Hits so far";
-/// Of a line that was never here, was evicted or died: no sharing. See [`Sharing`] for the others.
+/// "No sharing" covers lines never cached, evicted or lost in a crash. See [`Sharing`] for the other causes.
 const MISSES: &str = "Misses so far by their cause";
 const BUS: &str = "Bus transactions so far";
 const GIVEN: &str = "Given up or written back so far";
 const LINES: &str = "Lines held";
 const MOVES: &str = "Changes of state so far";
-/// What MESI has not.
+/// States that only the variants of MESI have.
 const RELATIVES: &str = "Changes of O, F and V so far";
 
 pub(crate) static SERIES: [Series; 35] = [
@@ -57,7 +57,7 @@ pub(crate) static SERIES: [Series; 35] = [
     line("Words written through so far", "BusWr", "", Fold::Total),
 ];
 
-// Where the parts of it begin.
+// Index in `SERIES` at which each group starts.
 const HIT: usize = 0;
 const MISS: usize = 2;
 const TRANSACTION: usize = 5;
@@ -74,7 +74,6 @@ const fn one(series: usize) -> Sample {
     Sample { series, value: 1, of: 0 }
 }
 
-/// Values of the series.
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
     match note {
         Note::Served(served) => accessed(served),
@@ -115,7 +114,7 @@ fn changed(change: &Change) -> Vec<Sample> {
     if from.is_valid() != to.is_valid() {
         samples.push(Sample { series: IN_CACHES, value: u64::from(to.is_valid()), of: u64::from(from.is_valid()) });
     }
-    // What dies in a crash is neither given up nor changed by the table.
+    // Crashes and initial contents do not count as transitions.
     let Why::By(event) = why else { return samples };
     let taken = |series: &Series| series.line.starts_with(from.letter()) && series.line.ends_with(to.letter());
     samples.extend(SERIES[MOVE..].iter().position(taken).map(|place| one(MOVE + place)));

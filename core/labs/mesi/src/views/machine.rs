@@ -1,4 +1,4 @@
-//! The state machine of a line as a graph: who is where, and which way was just taken. The arrows are those of the table.
+//! A line's state diagram, built from the transition table. It shows each cache's state and the last transition.
 
 use super::super::note::Why;
 use super::super::words::names;
@@ -14,7 +14,7 @@ const NAMES_MAX: usize = 4;
 
 type Last<'a> = Vec<(NodeId, &'a Moved)>;
 
-/// What was done last to the line that is shown, and by whom: several caches can see a transaction at once.
+/// The latest transitions of the displayed line. Several caches can snoop a transaction at the same time.
 fn last<'a>(seen: &'a [Seen<'_, Mesi>]) -> Last<'a> {
     let up = seen.iter().enumerate().filter(|(_, seen)| seen.state.is_some());
     let all: Last<'a> = up.filter_map(|(i, seen)| Some((i as NodeId, seen.durable.tally.last.as_ref()?))).collect();
@@ -23,7 +23,6 @@ fn last<'a>(seen: &'a [Seen<'_, Mesi>]) -> Last<'a> {
     all.iter().copied().filter(|(_, moved)| same(moved)).collect()
 }
 
-/// The panel.
 pub(super) fn panel(ctx: &Ctx, seen: &[Seen<'_, Mesi>]) -> Panel {
     let caches = &seen[..ctx.setup.caches];
     let last = last(caches);
@@ -58,14 +57,14 @@ fn label(ctx: &Ctx, state: State, who: &[NodeId]) -> String {
     }
 }
 
-/// The corners of a square, and what some protocols have between them.
+/// Grid positions: M, E, S and I are the corners of a square.
 const fn place(state: State) -> (u8, u8) {
     match state {
         State::M | State::V => (0, 0),
         State::E => (2, 0),
         State::S => (0, 2),
         State::I => (2, 2),
-        // Where no arrow between two others passes: MOESI has none from M to S.
+        // No edge crosses this position, since MOESI has no transition from M to S.
         State::O => (0, 1),
         State::F => (1, 3),
     }
@@ -81,7 +80,7 @@ const fn does_words(does: Does) -> Option<&'static str> {
     }
 }
 
-/// What was just done, in a sentence.
+/// Describes the latest transitions in a sentence.
 fn says(ctx: &Ctx, last: &Last<'_>) -> String {
     let Some((_, moved)) = last.first() else {
         return "The states of a line, and what leads from one to another. No cache that runs has done anything yet."
@@ -98,7 +97,7 @@ fn says(ctx: &Ctx, last: &Last<'_>) -> String {
     format!("The line {}, last: {}.", shorten(&moved.line.name), all.join("; "))
 }
 
-/// The states that an event leads to: after a read miss that depends on the others.
+/// The states that an event can lead to. After a read miss, the state depends on whether the line is shared.
 fn ways(ctx: &Ctx, from: State, event: Event) -> Vec<(State, Does)> {
     let family = ctx.setup.family();
     let Some(cell) = table(family, from, event) else { return Vec::new() };
@@ -108,7 +107,7 @@ fn ways(ctx: &Ctx, from: State, event: Event) -> Vec<(State, Does)> {
             ends.dedup();
             ends
         }
-        // What is not there cannot be taken away.
+        // An invalid line ignores snoops and cannot be evicted.
         (State::I, Event::BusRd | Event::BusRdX | Event::BusUpgr | Event::BusWr | Event::Evict) => Vec::new(),
         _ => vec![(cell.to, cell.does)],
     }

@@ -1,4 +1,4 @@
-//! The table of accesses: worked out from what the records say.
+//! The table of accesses, derived from the records.
 
 use super::super::line::{Content, Line};
 use super::super::note::{Commit, Note, Served, Why};
@@ -13,13 +13,13 @@ use std::rc::Rc;
 
 type Name = Rc<str>;
 
-/// What has been seen so far.
+/// The state reconstructed from the records so far.
 struct Walk<'a> {
     ctx: &'a Ctx,
-    /// Of each cache that runs.
+    /// Line states of each cache; `None` while it is down.
     caches: Vec<Option<BTreeMap<Name, State>>>,
     memory: BTreeMap<Name, Content>,
-    /// What the bus has done for the access that each cache makes, and what had to go for it.
+    /// For each cache's current access: its bus transactions and (in `also`) its evictions.
     bus: Vec<Vec<&'static str>>,
     also: Vec<Vec<String>>,
     rows: Vec<Row>,
@@ -56,7 +56,7 @@ pub(crate) fn walk(ctx: &Ctx, past: &Past<'_, Mesi>, until: RecordId) -> Sheet {
 }
 
 impl Walk<'_> {
-    /// What caches have at the start.
+    /// Adds rows for the initial cache contents.
     fn start(&mut self) {
         let starts = &self.ctx.setup.contents;
         for (cache, start) in starts.iter().enumerate().flat_map(|(i, all)| all.iter().map(move |start| (i, start))) {
