@@ -1,10 +1,9 @@
-//! Anti-entropy (Demers et al. 1987, §1.3): two nodes compare clocks, and each gives what the other lacks.
+//! Anti-entropy (Demers et al. 1987, §1.3): two nodes compare clocks and exchange the writes that either lacks.
 //!
-//! Replication messages may be lost, and a node that was down has missed them. So each node, once in a
-//! period, sends its clock to one of its peers, to each in its turn. The peer answers with the writes that
-//! this clock does not count and with its own clock, and gets back in the same way what it lacks itself.
-//! A clock is all there is to compare: it says which writes of each node are here, because they are
-//! applied in the order of their numbers. Everything of this may be lost; the next period makes it good.
+//! Replication messages may be lost, or missed while a node is down. Each node therefore periodically sends its clock
+//! to one peer, in round-robin order. The peer replies with the writes that the clock does not cover. If the peer is
+//! behind too, it adds its own clock and is repaired in the same way. Comparing clocks is enough, because each node's
+//! writes are applied in sequence. If any of these messages is lost, a later round makes up for it.
 
 use super::node::Node;
 use super::replica::Version;
@@ -12,10 +11,10 @@ use super::{Ctx, Disk, Effects, MARK_EVERY, Message, Timer};
 use lightcone_trace::NodeId;
 use std::sync::Arc;
 
-/// Most writes of one repair: a node that is far behind catches up in several rounds.
+/// Maximum number of writes per repair. A node that is far behind catches up in several rounds.
 const REPAIR_VERSIONS_MAX: usize = 64;
 
-/// Arms the timer, within a quarter of a period, so that the nodes do not all speak at once.
+/// Arms the timer with up to a quarter period of jitter, so that the nodes do not all send at once.
 pub(super) fn arm(ctx: &Ctx, out: &mut Effects) {
     if !ctx.setup.no_anti_entropy && ctx.setup.nodes.count() > 1 {
         let period_us = ctx.setup.anti_entropy_us;
@@ -23,17 +22,17 @@ pub(super) fn arm(ctx: &Ctx, out: &mut Effects) {
     }
 }
 
-/// The period is over: the next peer gets this node's clock.
+/// Starts a round by sending this node's clock to the next peer.
 pub(super) fn start(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
     let peers: Vec<NodeId> = ctx.setup.nodes.but(me).collect();
-    // The first one after oneself comes first.
+    // Start with this node's successor.
     let place = (usize::from(me) + node.next_peer) % peers.len();
     node.next_peer = (node.next_peer + 1) % peers.len();
     out.send(peers[place], Message::Digest { clock: node.replica.clock.as_slice().into() });
     arm(ctx, out);
 }
 
-/// A peer's clock: it gets what it lacks, and is asked for what it has more.
+/// Replies to a peer's clock with the writes it lacks, and with this node's clock if this node is behind.
 pub(super) fn on_digest(from: NodeId, node: &Node, disk: &Disk, clock: &[u32], out: &mut Effects) {
     if node.replica.clock.as_slice() == clock {
         return;
@@ -46,7 +45,7 @@ pub(super) fn on_digest(from: NodeId, node: &Node, disk: &Disk, clock: &[u32], o
     }
 }
 
-/// The answer of a peer that lacks something itself: it gets that.
+/// If a repair included the peer's clock, sends back the writes that the peer lacks.
 pub(super) fn on_repair(from: NodeId, disk: &Disk, clock: Option<&[u32]>, out: &mut Effects) {
     let versions = clock.map_or_else(|| [].into(), |clock| lacking(disk, clock));
     if !versions.is_empty() {
@@ -54,8 +53,7 @@ pub(super) fn on_repair(from: NodeId, disk: &Disk, clock: Option<&[u32]>, out: &
     }
 }
 
-/// The first of the log's writes that a clock does not count. The log is in causal order, so any beginning
-/// of this can be applied.
+/// The first logged writes that `clock` does not cover. The log is in causal order, so any prefix can be applied.
 fn lacking(disk: &Disk, clock: &[u32]) -> Arc<[Arc<Version>]> {
     let covered = |mark: &Arc<[u32]>| mark.iter().zip(clock).all(|(written, known)| written <= known);
     let start = disk.marks.partition_point(covered) * MARK_EVERY;

@@ -1,7 +1,7 @@
-//! The lab's rules, each with a memory of its own.
+//! Checkers for the lab's rules, each with its own state.
 //!
-//! What happened before a write is not taken from the write: the checks keep for themselves which writes
-//! each node had applied when it took a write, and what the client that asked had written and read.
+//! The checkers do not trust a write's own dependencies. They derive its causal past from the writes its node had
+//! applied and from what its client had written and read.
 
 use super::node::lacks;
 use super::replica::VersionId;
@@ -40,10 +40,10 @@ fn said<'a>(watch: &'a Watching<'_>, record: &Record) -> Option<&'a Said> {
     }
 }
 
-/// A key, and the write that a client was told of under it.
+/// A key and the version reported to a client for it.
 type Found<'a> = (&'a Arc<str>, Option<&'a Arc<Version>>);
 
-/// The writes that a client wrote or read, by their keys, where it was told some.
+/// The versions that a reply reports as written or read, by key.
 fn seen_writes(said: &Said) -> Vec<Found<'_>> {
     match (&said.question, &said.outcome) {
         (_, Some(Outcome::Written(version))) => vec![(&version.key, Some(version))],
@@ -62,13 +62,13 @@ fn seen_writes(said: &Said) -> Vec<Found<'_>> {
 struct CausalOrder {
     /// Writes of each origin that each node has applied.
     applied: Vec<Vec<u32>>,
-    /// What happened before each write, and the record of its birth.
+    /// Each write's causal past and the record that created it.
     past: BTreeMap<VersionId, (Vec<u32>, RecordId)>,
     /// What each client has written and read, in its session.
     knows: BTreeMap<NodeId, Vec<u32>>,
-    /// What it knew when it first asked its n-th question.
+    /// Each client's causal past when it first sent its `n`th request.
     asked: BTreeMap<(NodeId, u32), Vec<u32>>,
-    /// The latest question of each client whose write each node has applied, and that write.
+    /// By node and client: the request number and id of the client's latest write applied at that node.
     latest: BTreeMap<(NodeId, NodeId), (u32, VersionId)>,
 }
 
@@ -165,12 +165,12 @@ impl Check<CausalKv> for CausalOrder {
     }
 }
 
-/// Read-your-writes and monotonic-reads: a read gives what the session knows of the key, or what wins over it.
+/// Read-your-writes or monotonic reads: a read returns the version the session knows, or a higher-ranked one.
 #[derive(Clone, Debug)]
 struct Session {
-    /// Whether reads are what counts, else writes.
+    /// True for monotonic reads, false for read-your-writes.
     reads: bool,
-    /// The highest write that each client has written (or read) under each key, and the record of that.
+    /// The highest-ranked version that each client has written (or read) for each key, with its record.
     knows: BTreeMap<(NodeId, Arc<str>), (Arc<Version>, RecordId)>,
 }
 
@@ -229,15 +229,15 @@ impl Check<CausalKv> for Session {
     }
 }
 
-/// What a client reads fits together: no value is older than what another one depends on that it reads at once, or has written or
-/// read before.
+/// No value read is older than a dependency of another value in the same read, or of anything that the client wrote or
+/// read earlier.
 #[derive(Clone, Debug)]
 struct Fits {
-    /// Which writes happened before which, and what each client knows by that.
+    /// Provides the causal past of each write and each client.
     order: CausalOrder,
-    /// All writes under each key, by their origins and in the order of each.
+    /// All writes to each key, grouped by origin, in sequence order.
     writes: BTreeMap<Arc<str>, Vec<Vec<Arc<Version>>>>,
-    /// The highest rank of what each client has itself written or read under each key: other rules look after that.
+    /// The highest rank that each client has written or read for each key. `Session` reports reads below it.
     own: BTreeMap<(NodeId, Arc<str>), (u64, NodeId)>,
 }
 
@@ -246,9 +246,9 @@ impl Fits {
         Fits { order: CausalOrder::new(nodes), writes: BTreeMap::new(), own: BTreeMap::new() }
     }
 
-    /// The highest write under a key of those that are counted, where it wins over what was read.
+    /// The highest-ranked write to `key` that the clock `counted` covers, if it outranks `got`.
     fn lost(&self, key: &Arc<str>, got: Option<&Arc<Version>>, counted: &[u32]) -> Option<Arc<Version>> {
-        // What an origin has written later ranks higher: it has seen what it wrote before.
+        // An origin's later writes outrank its earlier ones, so only its last one matters.
         let newest = |(origin, writes): (usize, &Vec<Arc<Version>>)| {
             writes.partition_point(|w| w.seq <= counted[origin]).checked_sub(1).map(|last| Arc::clone(&writes[last]))
         };
@@ -256,7 +256,7 @@ impl Fits {
         known.filter(|w| got.is_none_or(|got| w.rank() > got.rank())).max_by_key(|w| w.rank())
     }
 
-    /// A value that is older than what another one depends on that was read at once.
+    /// Reports a value older than a dependency of another value in the same read.
     fn among(&self, ctx: &Ctx, id: RecordId, client: NodeId, found: &[Found<'_>]) -> Option<Broken> {
         found.iter().find_map(|(_, newer)| {
             let newer = (*newer)?;
@@ -272,7 +272,7 @@ impl Fits {
         })
     }
 
-    /// A value that is older than what happened before something that its client has written or read.
+    /// Reports a value older than a write in the client's causal past.
     fn since(&self, ctx: &Ctx, id: RecordId, (client, node): (NodeId, NodeId), found: &[Found<'_>]) -> Option<Broken> {
         let known = self.order.knows.get(&client)?;
         found.iter().find_map(|(key, got)| {
@@ -328,7 +328,7 @@ impl Check<CausalKv> for Fits {
 #[derive(Clone, Debug)]
 struct EqualStores {
     clocks: Vec<Vec<u32>>,
-    /// What a reader of each key gets at each node.
+    /// The winning version of each key at each node.
     stores: Vec<BTreeMap<Arc<str>, VersionId>>,
     last: Vec<RecordId>,
 }
@@ -371,7 +371,7 @@ impl Check<CausalKv> for EqualStores {
     }
 }
 
-/// The record in which each write was taken from its client.
+/// The record that created each write.
 #[derive(Clone, Debug, Default)]
 struct Births(BTreeMap<VersionId, RecordId>);
 
@@ -420,7 +420,7 @@ impl Check<CausalKv> for Convergence {
     }
 }
 
-/// After settling, nothing is held back and no question is open.
+/// After settling, no write is held back and no request is pending.
 #[derive(Clone, Debug, Default)]
 struct Stuck(Births);
 

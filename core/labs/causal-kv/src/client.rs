@@ -1,7 +1,6 @@
-//! A client: one question at a time, with the dependencies of what it has seen (its context).
+//! A client sends one request at a time, along with its context: the dependencies of everything it has seen.
 //!
-//! The context lives as long as the session: a crash ends it. The number of questions is on disk, so that
-//! (client, n) names a question for ever.
+//! A crash ends the session and clears the context. The request counter is durable, so `(client, n)` stays unique.
 
 use super::{CausalKv, Change, Ctx, Disk, Effects, Entry, Message, Note, Outcome, Question, Said, Timer, Versions};
 use lightcone_base::clock;
@@ -13,34 +12,33 @@ use std::sync::Arc;
 /// What a client is asked to do.
 #[derive(Clone, Debug)]
 pub struct Request {
-    /// The node to ask; any, where none is named.
+    /// The node to ask; `None` for any.
     pub(super) node: Option<NodeId>,
     pub(super) question: Question,
-    /// A clock given by hand.
+    /// Extra dependencies supplied by the user.
     pub(super) vector: Option<Arc<[u32]>>,
 }
 
-/// A question without an answer.
+/// The pending request.
 #[derive(Clone, Debug)]
 pub(super) struct Asked {
     request: RecordId,
-    /// It may be asked of any node.
+    /// The user did not name a node.
     any: bool,
     pub(super) node: NodeId,
     pub(super) n: u32,
     pub(super) question: Question,
     deps: Arc<[u32]>,
-    /// Broken on purpose: it reads several keys one by one. These it has.
+    /// With `one-by-one`: the keys read so far.
     found: Vec<(Arc<str>, Versions)>,
 }
 
 /// What a client holds in memory.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
-    /// Writes of each node that it has seen, or that what it has seen depends on.
+    /// A vector clock covering the writes that this client has seen and their dependencies.
     pub(super) context: Vec<u32>,
     pub(super) asked: Option<Asked>,
-    /// What it will ask next.
     pub(super) jobs: Jobs<Request>,
 }
 
@@ -49,7 +47,6 @@ pub(super) fn boot(ctx: &Ctx, disk: &Disk) -> Client {
     Client { context: vec![0; ctx.setup.nodes.count()], asked: None, jobs: Jobs::new(disk.asked) }
 }
 
-/// Handles one input.
 pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, CausalKv>, out: &mut Effects) {
     match input {
         Input::Request { id, request } => {
@@ -66,15 +63,15 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
     }
 }
 
-/// Asks the next thing, at once or after what was asked before.
+/// Sends the next queued request if the client is idle.
 fn ask_next(ctx: &Ctx, me: NodeId, client: &mut Client, out: &mut Effects) {
     let Some((request, Request { node, question, vector })) = client.jobs.next(client.asked.as_ref()) else { return };
     let n = client.jobs.number();
-    // "any": one after the other, so that a client moves between the nodes.
+    // "any" rotates through the nodes.
     let any = node.is_none();
     let node = node.unwrap_or_else(|| ctx.setup.nodes.turn(me, n - 1));
     let mut deps = vec![0; ctx.setup.nodes.count()];
-    // How a node is may be asked of one that is behind, too.
+    // `status` has no dependencies, so a lagging node can answer it.
     if !ctx.setup.no_client_context && !matches!(question, Question::Status) {
         deps.clone_from(&client.context);
     }
@@ -105,7 +102,7 @@ impl Asked {
     }
 }
 
-/// An answer: of the question that is open, unless it is a late one.
+/// Handles the answer to the pending request and ignores late ones.
 fn on_answer(
     ctx: &Ctx,
     me: NodeId,
@@ -116,7 +113,7 @@ fn on_answer(
     if client.asked.as_ref().is_none_or(|asked| asked.n != n || asked.node != from) {
         return;
     }
-    // What one has seen, one depends on from now on.
+    // From now on, the client depends on every version in the answer.
     match outcome {
         Outcome::Written(version) => clock::merge(&mut client.context, &version.vector()),
         Outcome::Found(Some(versions)) => {
@@ -137,7 +134,7 @@ fn on_answer(
     finish(ctx, me, client, Some(outcome.clone()), out);
 }
 
-/// Broken on purpose: one more of several keys is read, and the next one is asked for.
+/// With `one-by-one`: records one key's result and requests the next key.
 fn one_more(ctx: &Ctx, me: NodeId, client: &mut Client, keys: &[Arc<str>], versions: Versions, out: &mut Effects) {
     let Some(mut asked) = client.asked.take() else { return };
     asked.found.push((Arc::clone(&keys[asked.found.len()]), versions));
@@ -153,14 +150,14 @@ fn one_more(ctx: &Ctx, me: NodeId, client: &mut Client, keys: &[Arc<str>], versi
     finish(ctx, me, client, Some(all), out);
 }
 
-/// No answer so far: the same question goes to the same node, which knows it by its number.
+/// Resends the pending request to the same node, which recognises a duplicate by its number.
 fn resend(ctx: &Ctx, client: &Client, out: &mut Effects) {
     let Some(asked) = &client.asked else { return };
     out.send(asked.node, asked.message(ctx));
     out.arm(Timer::Resend, ctx.setup.retry_us, ctx.setup.retry_us);
 }
 
-/// The answer has come, or the client's patience is over: then nobody knows whether a put was done.
+/// Replies to the user. `None` means that the client gave up, so a put may or may not have taken effect.
 fn finish(ctx: &Ctx, me: NodeId, client: &mut Client, outcome: Option<Outcome>, out: &mut Effects) {
     let Some(asked) = client.asked.take() else { return };
     let said = Said { node: asked.node, n: asked.n, question: asked.question, outcome };

@@ -1,33 +1,26 @@
 //! A causally consistent, replicated key-value store.
 //!
-//! Every node takes reads and writes at once, from what it has; nobody waits for a majority. Node i counts
-//! its own writes in component i of a vector clock: the clock says how many writes of each node are in the
-//! store. A write carries as its dependencies the clock that it met (so also all that its node had seen),
-//! and a peer applies it when it is the origin's next one and its dependencies are there: until then it is
-//! in the buffer (Ahamad, Neiger, Burns, Kohli & Hutto 1995, §3.3). So whoever sees a write can see
-//! everything that happened before it.
+//! Every node serves reads and writes locally, without a quorum. Its vector clock counts how many writes of each node
+//! it has applied. A write's dependencies are its origin's clock at the time. A peer buffers the write until it is the
+//! next one from that origin and its dependencies are applied (Ahamad, Neiger, Burns, Kohli & Hutto 1995, §3.3). A
+//! reader that sees a write can therefore see everything that happened before it.
 //!
-//! A client moves between nodes. It keeps its own dependencies: the writes it made, and those it read, with
-//! all they depend on. Each question carries them, and a node that lacks some of them does not answer from
-//! the past: it waits for `wait_ms` and then says `ok: false` and what is missing (Terry et al. 1994). A
-//! clock given by hand (`put … vector`) is added to the client's own dependencies; one that runs ahead puts
-//! the write into the buffer until what it names is there, and `wait_ms` ends that too: a write that was
-//! refused is never done later.
+//! Clients move between nodes. Each request carries the client's context: the writes it has made or read, and their
+//! dependencies. A node that lacks some of them waits for up to `wait_ms`, then answers `ok: false` with the missing
+//! writes rather than return stale data (Terry et al. 1994). A clock supplied by the user (`put … vector`) is merged
+//! into the request's dependencies and delays the write in the same way. A refused write is never applied later.
 //!
-//! Two writes to one key of which neither saw the other are concurrent. Both are kept and marked, and the
-//! same one wins everywhere: that with the larger sum of its vector, then the larger origin. A later write
-//! has a larger sum than what it saw, so the order extends causality (Lloyd et al. 2011, §4.3, asks for
-//! just that).
+//! Two writes to one key are concurrent if neither saw the other. Both are kept and marked, and all nodes pick the same
+//! winner: the larger vector sum, then the larger origin. A write's sum exceeds that of every write it saw, so this
+//! order extends causality, as Lloyd et al. 2011, §4.3 requires.
 //!
-//! A delete is a write like any other: it leaves a *tombstone* with its own clock, so whoever reads that there is nothing
-//! depends on the delete, and a put that the delete had not seen competes with it. Several keys that are read at once come from
-//! one instant of one node. Its store has with each write all that the write depends on, so the values fit together; read one
-//! by one, they need not.
+//! A delete is an ordinary write that leaves a *tombstone*. A client that reads the deleted key depends on the delete,
+//! and a concurrent put competes with it. A multi-key read is a snapshot of one node. That node has the dependencies of
+//! every write it stores, so the values are mutually consistent; separate reads need not be.
 //!
-//! Messages are plain: they may be lost, doubled and overtaken. A put that is not answered is sent again to
-//! the same node, which knows it by (client, n); without any answer it is `unknown`. What replication loses,
-//! anti-entropy brings ([`anti_entropy`]). The log is on disk, and a node that comes back recovers its clock,
-//! its own counter, its store and the puts it has answered from the log.
+//! Messages may be lost, duplicated or reordered. A client resends an unanswered put to the same node, which
+//! deduplicates by `(client, n)`. If no answer arrives, the result is `unknown`. [`anti_entropy`] repairs lost
+//! replication. A restarted node recovers its clock, counter, store and answered puts from its durable log.
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod anti_entropy;
@@ -61,7 +54,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use tables::SPEC;
 
-/// The lab.
+/// The causal key-value store lab.
 #[derive(Clone, Copy, Debug)]
 pub struct CausalKv;
 
@@ -103,19 +96,19 @@ enum Role {
     Client(Client),
 }
 
-/// Writes of a log from one mark to the next.
+/// Number of log entries between two marks.
 const MARK_EVERY: usize = if cfg!(test) { 4 } else { 256 };
 
-/// What is on disk: of a node its log, of a client the number of its questions.
+/// Durable state: a node's log, or a client's request counter.
 #[derive(Clone, Debug)]
 pub struct Disk {
-    /// All writes that were applied, in that order.
+    /// All applied writes, in order of application.
     log: Vec<Arc<Version>>,
-    /// The clock after each [`MARK_EVERY`] of them, so that nobody has to read a long log from its beginning.
+    /// The clock after every [`MARK_EVERY`] writes, so that anti-entropy need not scan the whole log.
     marks: Vec<Arc<[u32]>>,
-    /// The last put of each client that was refused.
+    /// Each client's last refused write.
     refused: BTreeMap<NodeId, Refusal>,
-    /// What the log amounts to, for those who look from outside.
+    /// The result of replaying the log, for views and checks.
     shown: Replica,
     asked: u32,
 }
@@ -126,7 +119,7 @@ struct Refusal {
     missing: Arc<[u32]>,
 }
 
-/// A change of what is on disk.
+/// An update to the durable state.
 #[derive(Clone, Debug)]
 pub struct Entry(Change);
 
@@ -137,74 +130,62 @@ enum Change {
     Asked(u32),
 }
 
-/// What travels.
+/// A network message.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Message {
-    /// A client's n-th question, with its dependencies.
+    /// A client's `n`th request.
     Ask {
-        /// Its number.
         n: u32,
-        /// What is asked.
         question: Question,
-        /// What must be there first.
+        /// The writes that the node must have applied before it answers.
         deps: Arc<[u32]>,
     },
-    /// A node's answer to that.
+    /// A node's reply to `Ask`.
     Answer {
-        /// The question's number.
+        /// The request number.
         n: u32,
-        /// The answer.
         outcome: Outcome,
     },
-    /// A write, to a peer.
+    /// A new write, sent to each peer.
     Replicate(Arc<Version>),
-    /// Anti-entropy: what is here.
+    /// Anti-entropy: starts a round.
     Digest {
         /// The sender's clock.
         clock: Arc<[u32]>,
     },
-    /// Anti-entropy: what the receiver lacks.
+    /// Anti-entropy: the writes that the receiver lacks.
     Repair {
         /// Writes, in causal order.
         versions: Arc<[Arc<Version>]>,
-        /// The sender's clock, where it lacks something itself.
+        /// The sender's clock, if the sender lacks writes too.
         clock: Option<Arc<[u32]>>,
     },
 }
 
-/// What a client asks.
+/// A client's request to a node.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Question {
-    /// To write.
     Put {
-        /// The key.
         key: Arc<str>,
-        /// Its new value.
         value: Payload,
     },
-    /// To take a value away.
     Delete {
-        /// The key.
         key: Arc<str>,
     },
-    /// To read.
     Get {
-        /// The key.
         key: Arc<str>,
     },
-    /// To read several keys at one instant.
+    /// Reads several keys from one snapshot.
     GetAll {
-        /// The keys.
         keys: Arc<[Arc<str>]>,
     },
-    /// Which keys there are.
+    /// Lists all keys.
     Keys,
-    /// How the node is.
     Status,
 }
 
 impl Question {
-    /// What it writes under which key, if it writes; nothing is written by a delete.
+    /// For a write, its key and value. A delete has no value.
     fn write(&self) -> Option<(&Arc<str>, Option<&Payload>)> {
         match self {
             Question::Put { key, value } => Some((key, Some(value))),
@@ -214,43 +195,40 @@ impl Question {
     }
 }
 
-/// A key's versions, the winner first; none where it was never written.
+/// A key's versions, winner first; `None` if the key was never written.
 pub type Versions = Option<Arc<[Arc<Version>]>>;
 
 /// What a node answers.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Outcome {
-    /// The put is done.
+    /// The put or delete was applied.
     Written(Arc<Version>),
-    /// The key's versions.
     Found(Versions),
-    /// Those of several keys, or of all that were ever written.
+    /// The versions of the requested keys or, for `Keys`, of every key ever written.
     FoundAll(Arc<[(Arc<str>, Versions)]>),
-    /// Not done: of each node so many writes are needed (0: none).
+    /// Refused. Holds the clock value required for each node, or 0 if none of its writes are missing.
     Missing(Arc<[u32]>),
-    /// Clock, number of keys, and of what is held back.
     Status {
-        /// The node's clock.
         clock: Arc<[u32]>,
-        /// Keys in its store.
+        /// Number of keys that have a value.
         keys: u32,
-        /// Writes and questions that wait.
+        /// Number of buffered writes and waiting requests.
         held: u32,
     },
 }
 
-/// Timers.
+/// The timers of nodes and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
     /// A node compares clocks with a peer.
     AntiEntropy,
-    /// A node looks through what it holds back.
+    /// A node rechecks its buffered writes and waiting requests.
     Check,
-    /// A node's patience with a question that it cannot answer yet.
+    /// A node refuses a request that has waited too long.
     Wait,
-    /// A client sends its question again.
+    /// A client resends its request.
     Resend,
-    /// A client's patience.
+    /// A client stops waiting for an answer.
     GiveUp,
 }
 
@@ -259,11 +237,11 @@ pub enum Timer {
 pub struct Fate {
     applied: u32,
     known: u32,
-    /// Held back, and how many writes of each node are missing.
+    /// The buffered writes, each with its missing dependencies.
     held: Vec<(VersionId, Vec<u32>)>,
 }
 
-/// What a client tells whoever asked.
+/// A client's reply to the user.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Said {
     node: NodeId,
@@ -273,46 +251,42 @@ pub struct Said {
     outcome: Option<Outcome>,
 }
 
-/// What the protocol says about an event.
+/// The protocol's annotation of an event.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Note {
-    /// Writes have come from a peer.
+    /// A node has received writes from a peer.
     Arrived {
-        /// What became of them.
         fate: Fate,
-        /// The clock after that.
+        /// The node's clock afterwards.
         clock: Arc<[u32]>,
     },
-    /// A client's question has come.
+    /// A node has received a client's request.
     Asked {
-        /// It was known already, or given up by its client.
+        /// The request is a duplicate, or its client has abandoned it.
         copy: bool,
-        /// What it waits for.
+        /// The dependencies that the node lacks.
         missing: Arc<[u32]>,
-        /// The clock that it met.
+        /// The node's clock on arrival.
         clock: Arc<[u32]>,
     },
-    /// A write was applied.
     Applied {
-        /// The write.
         version: Arc<Version>,
-        /// The clock after that.
+        /// The node's clock afterwards.
         clock: Arc<[u32]>,
         /// Which version a reader of the key now gets.
         stored: VersionId,
-        /// Versions that are concurrent with that one and lost.
+        /// Concurrent versions that lost to `stored`.
         concurrent: Vec<VersionId>,
-        /// It had been held back.
+        /// The write had been held back.
         late: bool,
     },
-    /// A client has an answer, or none.
+    /// A client has received an answer or given up.
     Replied {
-        /// What it says.
         said: Said,
-        /// The client's dependencies after that.
+        /// The client's context afterwards.
         context: Arc<[u32]>,
     },
-    /// Nothing that the record does not say itself.
+    /// The record needs no annotation.
     Nothing,
 }
 
@@ -430,7 +404,7 @@ impl Protocol for CausalKv {
 impl Story for CausalKv {
     fn random_argument(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
         match param {
-            // Mostly one key, so that writes meet.
+            // Favour one key, so that writes conflict.
             "key" => Some(Value::Text(if bits.is_multiple_of(4) { "y" } else { "x" }.into())),
             "keys" => Payload::from_json(r#"["x","y"]"#).ok().map(Value::Json),
             _ => None,
@@ -454,7 +428,7 @@ impl Story for CausalKv {
         Some(words::message(ctx, message, &mut JsonObject::new(), Quoting::On))
     }
 
-    /// A write on its way to a peer. A repair carries many, and what it brings is applied on arrival: nothing waits.
+    /// Only `Replicate` counts. A repair carries many writes, which are applied on arrival without waiting.
     fn item_sent(message: &Message) -> Option<(NodeId, u64)> {
         match message {
             Message::Replicate(version) => Some((version.origin, version.seq.into())),
@@ -500,7 +474,7 @@ impl Story for CausalKv {
     }
 }
 
-/// A list of keys.
+/// Parses a list of keys.
 fn keys(payload: &Payload) -> Result<Arc<[Arc<str>]>, Misfit> {
     let read = || -> Result<Vec<Arc<str>>, InputError> {
         let doc = Doc::parse(payload.json())?;
@@ -513,7 +487,7 @@ fn keys(payload: &Payload) -> Result<Arc<[Arc<str>]>, Misfit> {
     Ok(read().map_err(|e| ("keys", e.what))?.into())
 }
 
-/// A clock given by hand: an object from names of nodes to numbers of writes; `null` where none is given.
+/// Parses a user-supplied clock: an object mapping node names to write counts, or `null`.
 fn vector(ctx: &Ctx, payload: &Payload) -> Result<Option<Arc<[u32]>>, Misfit> {
     let wrong = |what: String| Misfit::new("vector", what);
     let doc = Doc::parse(payload.json()).map_err(|e| wrong(e.what))?;

@@ -1,4 +1,4 @@
-//! A node: takes writes from clients and from its peers, and applies each when its past is there.
+//! A node: accepts writes from clients and peers, and applies each once its dependencies are applied.
 
 use super::replica::{Replica, Slot, Version};
 use super::{
@@ -9,20 +9,20 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A question of a client that needs more than is here.
+/// A client's request that is waiting for its dependencies.
 #[derive(Clone, Debug)]
 pub(super) struct Waiter {
     pub(super) client: NodeId,
     pub(super) n: u32,
     pub(super) question: Question,
     pub(super) deps: Arc<[u32]>,
-    /// When it is refused, in microseconds.
+    /// When the request will be refused.
     until_us: u64,
     /// It could not be answered on arrival.
     late: bool,
 }
 
-/// A write of a peer that is not applied yet.
+/// A peer's write that has not been applied yet.
 #[derive(Clone, Debug)]
 pub(super) struct Held {
     pub(super) version: Arc<Version>,
@@ -34,20 +34,20 @@ pub(super) struct Held {
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub(super) replica: Replica,
-    /// Writes of peers that came before something that they depend on.
+    /// Peers' writes that arrived before their dependencies.
     pub(super) buffer: Vec<Held>,
-    /// Questions of clients that know more than this node.
+    /// Requests whose dependencies this node lacks.
     pub(super) waiting: Vec<Waiter>,
-    /// The last put of each client that was applied here: recovered from the log.
+    /// Each client's last write accepted by this node. Recovered from the log.
     done: BTreeMap<NodeId, Arc<Version>>,
-    /// The last question of each client that is known of: it was asked here, or a write of a peer answers it.
+    /// Each client's highest request number, seen in a request or in a replicated write.
     latest: BTreeMap<NodeId, u32>,
     /// Which peer is next for anti-entropy.
     pub(super) next_peer: usize,
     checking: bool,
 }
 
-/// Starts a node from its log: clock, counter, store and answers all follow from it.
+/// Starts a node, rebuilding its clock, store and past answers from the log.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Node {
     let replica = Replica::of(ctx.setup.nodes.count(), me, ctx.setup.origin_tiebreak, &disk.log);
     let own = disk.log.iter().filter(|v| v.origin == me);
@@ -61,14 +61,13 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Nod
 }
 
 impl Node {
-    /// A client has asked its n-th question, here or elsewhere.
+    /// Records that a client has sent its `n`th request, to any node.
     fn hears_of(&mut self, client: NodeId, n: u32) {
         let latest = self.latest.entry(client).or_default();
         *latest = n.max(*latest);
     }
 }
 
-/// Handles one input.
 pub(super) fn step(ctx: &Ctx, me: NodeId, node: &mut Node, disk: &Disk, input: Input<'_, CausalKv>, out: &mut Effects) {
     match input {
         Input::Message { from, message } => match message {
@@ -92,7 +91,7 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, node: &mut Node, disk: &Disk, input: I
     }
 }
 
-/// Takes writes of peers into the buffer, and applies what can be.
+/// Buffers peers' writes and applies those that are ready.
 fn take_in(ctx: &Ctx, me: NodeId, node: &mut Node, versions: &[Arc<Version>], out: &mut Effects) {
     let (mut new, mut known) = (Vec::new(), 0u32);
     for version in versions {
@@ -114,7 +113,7 @@ fn take_in(ctx: &Ctx, me: NodeId, node: &mut Node, versions: &[Arc<Version>], ou
     out.with_input(Some(Note::Arrived { fate, clock: node.replica.clock.as_slice().into() }), None);
 }
 
-/// What a write of a peer waits for: its dependencies and the write before it.
+/// The missing dependencies of a peer's write, including its origin's previous write.
 pub(super) fn lacks(replica: &Replica, version: &Version) -> Vec<u32> {
     let mut needs = version.deps.to_vec();
     let own = &mut needs[usize::from(version.origin)];
@@ -122,13 +121,13 @@ pub(super) fn lacks(replica: &Replica, version: &Version) -> Vec<u32> {
     replica.missing(&needs)
 }
 
-/// The delivery check: applies and answers until nothing moves any more.
+/// Applies buffered writes and serves waiting requests until no more are ready.
 fn release(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
     loop {
         let Node { replica, buffer, waiting, latest, .. } = &mut *node;
-        // A repair may have brought what a second copy still waits for,
+        // Drop buffered writes that a repair has already delivered.
         buffer.retain(|held| !replica.knows(&held.version));
-        // or what a client has asked elsewhere since it gave up here.
+        // Drop requests whose client has since sent a later one to another node.
         waiting.retain(|w| latest.get(&w.client).is_none_or(|latest| *latest <= w.n));
         // §3.3: apply m when all that m depends on is applied.
         let ready = |held: &Held| ctx.setup.no_buffer || replica.is_next(&held.version);
@@ -161,7 +160,7 @@ fn apply(node: &mut Node, version: &Arc<Version>, late: bool, out: &mut Effects)
     out.deliver(note, Some(Entry(Change::Applied(Arc::clone(version)))));
 }
 
-/// Answers a question of which nothing is missing any more.
+/// Serves a request whose dependencies are all applied.
 fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: Waiter, out: &mut Effects) {
     let outcome = match &waiter.question {
         Question::Put { .. } | Question::Delete { .. } => {
@@ -193,12 +192,12 @@ fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: Waiter, out: &mut Effec
             held: (node.buffer.len() + node.waiting.len()) as u32,
         },
     };
-    // What lies between two sends makes them two events: the peers' and the client's.
+    // Updating the timers here keeps the replication and the answer in separate events.
     watch(ctx, node, out);
     out.send(waiter.client, Message::Answer { n: waiter.n, outcome });
 }
 
-/// Keeps the timers that anything held back needs.
+/// Arms or disarms the timers for buffered writes and waiting requests.
 fn watch(ctx: &Ctx, node: &mut Node, out: &mut Effects) {
     match node.waiting.iter().map(|w| w.until_us).min() {
         Some(until_us) => {
@@ -216,8 +215,8 @@ fn watch(ctx: &Ctx, node: &mut Node, out: &mut Effects) {
     node.checking = anything;
 }
 
-/// A client asks. A put that was seen before is answered again and never done twice; one that comes after a later question of the
-/// same client was given up long ago, and is not done: it would undo what the client has written since.
+/// Handles a client's request. A duplicate write is answered again but not reapplied. A write that arrives after a
+/// later request from the same client is ignored, since it could overwrite that client's newer writes.
 fn on_ask(
     ctx: &Ctx,
     me: NodeId,
@@ -226,7 +225,7 @@ fn on_ask(
     (client, n, question, deps): (NodeId, u32, &Question, &Arc<[u32]>),
     out: &mut Effects,
 ) {
-    // A client asks one thing at a time: whoever asks anew has given up what it asked before.
+    // A client has one request at a time, so a new one replaces any earlier one.
     node.waiting.retain(|w| w.client != client || w.n >= n);
     let noting = |copy: bool, missing: Vec<u32>, clock: &[u32]| {
         Some(Note::Asked { copy, missing: missing.into(), clock: clock.into() })
@@ -261,9 +260,9 @@ fn on_ask(
     release(ctx, me, node, out);
 }
 
-/// The patience for the first to run out is over: its client is told what is missing.
+/// Refuses the requests that have timed out, reporting their missing dependencies.
 fn expire(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
-    // A person may let the timer run out early: then it is the one whose time comes first.
+    // The user may fire the timer early. The request with the earliest deadline then expires.
     let first_us = node.waiting.iter().map(|w| w.until_us).min().unwrap_or(0).max(out.now_us());
     let (over, waiting) = std::mem::take(&mut node.waiting).into_iter().partition(|w| w.until_us <= first_us);
     node.waiting = waiting;
@@ -273,7 +272,7 @@ fn expire(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
         let missing: Arc<[u32]> = node.replica.missing(&waiter.deps).into();
         let answer = Message::Answer { n: waiter.n, outcome: Outcome::Missing(Arc::clone(&missing)) };
         match waiter.question.write() {
-            // On disk before the answer leaves: a copy of the write that comes later must not be done after all.
+            // Persist the refusal before answering, so that a late duplicate of the write is refused too.
             Some(_) => {
                 let entry = Entry(Change::Refused { client: waiter.client, refusal: Refusal { n: waiter.n, missing } });
                 out.send_noting(waiter.client, answer, Note::Nothing, Some(entry));

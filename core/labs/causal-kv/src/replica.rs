@@ -1,4 +1,4 @@
-//! What a node holds: versions of keys, and the order in which concurrent ones win.
+//! A node's data: the versions of each key, and conflict resolution between concurrent ones.
 
 use borsh::BorshSerialize;
 use lightcone_base::clock;
@@ -8,22 +8,22 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Name of a write: the node that took it and its number there, counted from 1.
+/// A write's origin and its sequence number there, starting at 1.
 pub type VersionId = (NodeId, u32);
 
-/// One write, wherever it stands.
+/// A write to a key.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct Version {
-    /// The node that took it from a client.
+    /// The node that accepted the write from a client.
     pub(super) origin: NodeId,
-    /// It is the origin's so-and-so-many-th write.
+    /// Sequence number among the origin's writes.
     pub(super) seq: u32,
     pub(super) key: Arc<str>,
-    /// `None`: it takes the value away.
+    /// `None` for a delete.
     pub(super) value: Option<Payload>,
-    /// How many writes of each node come before it.
+    /// How many writes of each node happened before this one.
     pub(super) deps: Arc<[u32]>,
-    /// Who asked for it, and in which of its questions.
+    /// The client and its request number.
     pub(super) client: NodeId,
     pub(super) n: u32,
 }
@@ -33,12 +33,12 @@ impl Version {
         (self.origin, self.seq)
     }
 
-    /// Its value in a few words.
+    /// The value, shortened for display.
     pub(super) fn shown(&self) -> String {
         self.value.as_ref().map_or_else(|| "deleted".into(), |value| shorten(&value.shown()))
     }
 
-    /// What one knows who has seen it: its dependencies and itself.
+    /// A vector clock covering this write and its dependencies.
     pub(super) fn vector(&self) -> Vec<u32> {
         let mut vector = self.deps.to_vec();
         let own = &mut vector[usize::from(self.origin)];
@@ -46,13 +46,13 @@ impl Version {
         vector
     }
 
-    /// Its place among the versions of a key. Whatever happened before it has a smaller sum, so that this
-    /// order of all versions extends the partial one; the origin parts those whose sums are equal.
+    /// The sort key for conflict resolution. Causally earlier writes have smaller sums, so this total order extends
+    /// happened-before. The origin breaks ties.
     pub(super) fn rank(&self) -> (u64, NodeId) {
         (self.vector().iter().map(|&n| u64::from(n)).sum(), self.origin)
     }
 
-    /// Whether the other one happened before this one.
+    /// Whether `other` happened before this write.
     pub(super) fn is_after(&self, other: &Version) -> bool {
         self.deps[usize::from(other.origin)] >= other.seq
     }
@@ -63,11 +63,11 @@ impl Version {
 pub(super) struct Slot {
     /// What a reader gets.
     pub(super) winner: Arc<Version>,
-    /// Those concurrent with it that lost.
+    /// Versions concurrent with the winner.
     pub(super) losers: Vec<Arc<Version>>,
 }
 
-/// Clock and store: what the log amounts to.
+/// The clock and store that result from a log.
 #[derive(Clone, Debug)]
 pub(super) struct Replica {
     /// How many writes of each node are in the store.
@@ -83,7 +83,7 @@ impl Replica {
         Replica { clock: vec![0; nodes], store: BTreeMap::new(), me, origin_tiebreak }
     }
 
-    /// What a log amounts to.
+    /// Replays a log.
     pub(super) fn of(nodes: usize, me: NodeId, origin_tiebreak: bool, log: &[Arc<Version>]) -> Replica {
         let mut replica = Replica::new(nodes, me, origin_tiebreak);
         for version in log {
@@ -92,12 +92,12 @@ impl Replica {
         replica
     }
 
-    /// What of `deps` is not here yet: for each node how many of its writes are needed, else 0.
+    /// The components of `deps` that exceed the clock; all others are 0.
     pub(super) fn missing(&self, deps: &[u32]) -> Vec<u32> {
         deps.iter().zip(&self.clock).map(|(&need, &have)| if need > have { need } else { 0 }).collect()
     }
 
-    /// Whether everything that `deps` counts is here.
+    /// Whether all writes in `deps` have been applied.
     pub(super) fn covers(&self, deps: &[u32]) -> bool {
         deps.iter().zip(&self.clock).all(|(need, have)| need <= have)
     }
@@ -107,12 +107,12 @@ impl Replica {
         version.seq <= self.clock[usize::from(version.origin)]
     }
 
-    /// Whether a version of a peer is the next one of its origin and all that it depends on is here.
+    /// Whether a peer's write can be applied: it is next from its origin and its dependencies are covered.
     pub(super) fn is_next(&self, version: &Version) -> bool {
         version.seq == self.clock[usize::from(version.origin)] + 1 && self.covers(&version.deps)
     }
 
-    /// Puts a version into the store and counts it.
+    /// Stores a version and advances the clock.
     pub(super) fn apply(&mut self, version: &Arc<Version>) {
         clock::merge(&mut self.clock[usize::from(version.origin)..][..1], &[version.seq]);
         let Some(slot) = self.store.get_mut(&version.key) else {
@@ -131,12 +131,12 @@ impl Replica {
 }
 
 impl Slot {
-    /// All that is there, the winner first.
+    /// All versions, winner first.
     pub(super) fn versions(&self) -> Arc<[Arc<Version>]> {
         std::iter::once(&self.winner).chain(&self.losers).cloned().collect()
     }
 
-    /// Of all that no later version has replaced, the largest rank wins.
+    /// Adds a version. The highest-ranked version that has not been superseded wins.
     fn compete(&mut self, version: &Arc<Version>) {
         let mut all = std::mem::take(&mut self.losers);
         if !version.is_after(&self.winner) {
@@ -150,8 +150,8 @@ impl Slot {
         self.losers = all;
     }
 
-    /// Broken on purpose: a node stores its own writes, and of others' that with the larger origin wins, whatever
-    /// it has seen. So what node1 writes over a value of node3 stands at node1, and nowhere else.
+    /// Broken on purpose: a node's own write always wins, and otherwise the larger origin does, regardless of
+    /// causality. If node1 overwrites a value from node3, only node1 shows the new value.
     fn compete_by_origin(&mut self, version: &Arc<Version>, wins: bool) {
         let concurrent = !version.is_after(&self.winner);
         let other = if wins { std::mem::replace(&mut self.winner, Arc::clone(version)) } else { Arc::clone(version) };
@@ -161,7 +161,6 @@ impl Slot {
         }
     }
 
-    /// Names of the versions that are concurrent with the winner and lost.
     pub(super) fn loser_ids(&self) -> Vec<VersionId> {
         self.losers.iter().map(|v| v.id()).collect()
     }

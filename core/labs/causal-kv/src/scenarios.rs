@@ -1,4 +1,4 @@
-//! Scenarios worth opening.
+//! The built-in scenarios.
 
 use lightcone_tables::Builtin;
 

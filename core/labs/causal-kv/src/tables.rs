@@ -5,19 +5,19 @@ use lightcone_tables::{
     DiagramStyle, HttpForm, HttpKey, LabSpec, Operation, Param, Performer, Rule, Switch, Takes, TimerSpec,
 };
 
-/// Most nodes: a clock of seven numbers can still be read in a label.
+/// A clock with seven components is still readable in a label.
 const NODES_MAX: u64 = 7;
-/// Most clients: with the nodes as many lanes as fit on a screen.
+/// Limits the clients so that all lanes fit on a screen.
 const CLIENTS_MAX: u64 = 9;
-/// Within so many microseconds of periods each node asks each of its peers: a settled system waits longer.
+/// Maximum time for a node to run anti-entropy with all its peers. Settling waits longer than this.
 pub(super) const ROUND_US_MAX: u64 = 2_000_000;
-/// Longest time that a setting takes, in microseconds.
+/// Upper limit of the time settings.
 const PATIENCE_US_MAX: u64 = 60_000_000;
-/// Largest number in a clock given by hand: sums of clocks stay small.
+/// Largest component of a user-supplied clock, to keep vector sums small.
 pub(super) const COUNT_MAX: u32 = 1_000_000;
-/// Most keys that are read together: as many as an answer can show.
+/// Maximum number of keys per read, so that the answer can be displayed.
 pub(super) const KEYS_MAX: usize = 16;
-/// Longest key, in bytes: a row's head.
+/// Keys must fit into a row header.
 const KEY_BYTES_MAX: usize = 100;
 
 const fn millis(name: &'static str, min_us: u64, default: &'static str, says: &'static str) -> Param {
@@ -93,7 +93,7 @@ static OPERATIONS: [Operation; 6] = [
     Operation { name: "status", at: &["client"], args: &ANY, says: "Asks a node for its clock." },
 ];
 
-/// A node's service: a client asks the node in the line.
+/// An HTTP request that a client sends to the addressed node.
 const fn form(method: &'static str, path: &'static str, operation: &'static str) -> HttpForm {
     let performer = Performer::Client { role: "client", key: "client_id" };
     HttpForm { method, path, at: &["node"], operation, asked: Some("node"), performer, query: &[], body: &[] }
@@ -187,7 +187,6 @@ static SWITCHES: [Switch; 5] = [
     ),
 ];
 
-/// What it means that a timer runs out.
 static TIMERS: [TimerSpec; 5] = [
     TimerSpec::new(
         "anti-entropy",

@@ -1,7 +1,7 @@
-//! Dialogues: each test is a scenario and what its processes then say to each other, one behaviour each.
+//! Golden tests: each runs a scenario for one behaviour and compares the messages exchanged.
 //!
-//! The expected dialogues stand in `golden/`. `UPDATE_EXPECT=1 cargo test` writes them anew; what then
-//! changes was to be checked by hand, against the head of the lab.
+//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any changes against the
+//! protocol described in `lib.rs`.
 
 use super::CausalKv;
 use lightcone_base::json::quote;
@@ -31,7 +31,7 @@ fn held(data: &Value) -> String {
     text
 }
 
-/// Periodic timers go without saying.
+/// The run's dialogue, without periodic timers.
 fn dialogue(run: &Run) -> String {
     golden::dialogue(run, |line| {
         let Line { node, peer, label, data, .. } = line;
@@ -53,7 +53,7 @@ fn dialogue(run: &Run) -> String {
     })
 }
 
-/// Runs acts and holds the dialogue against `golden/NAME.txt`.
+/// Runs `acts` and compares the dialogue with `golden/NAME.txt`.
 fn play(name: &str, setup: &str, acts: &[(&str, String)]) {
     let when = |when: &str| match when.strip_prefix('#') {
         Some(id) => format!("\"after_event\":{id}"),
@@ -199,7 +199,7 @@ fn a_put_that_nobody_answers_is_unknown_and_the_next_question_goes_on() {
 
 #[test]
 fn a_crash_between_the_log_and_the_answer_does_the_put_and_the_copy_is_known() {
-    // Records: 0 to 4 boots, 5 request, 6 send, 7 receive, 8 deliver: logged, and nobody told.
+    // Records: 0 to 4 boots, 5 request, 6 send, 7 receive, 8 deliver. After 8 the write is logged but not yet sent.
     let acts =
         [("1", put("client1", "node1", "x", "once")), ("#8", on("crash", "node1")), ("30", on("restart", "node1"))];
     play("crash-in-step", ",\"anti_entropy_ms\":200", &acts);

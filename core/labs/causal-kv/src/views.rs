@@ -1,4 +1,4 @@
-//! What is to be seen: fields, bands and the lab's panels.
+//! The lab's fields, bands and panels.
 
 use super::node::{Node, lacks};
 use super::replica::{Slot, VersionId};
@@ -11,7 +11,7 @@ use lightcone_trace::frame::{Band, Cell, Field, Mark, Panel};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Most rows of the table of stores: the first keys in their order.
+/// Maximum number of rows in the table of stores.
 const KEYS_SHOWN_MAX: usize = 60;
 
 type Saw<'a> = Seen<'a, CausalKv>;
@@ -36,7 +36,6 @@ pub(super) fn question_text(question: &Question) -> String {
     }
 }
 
-/// Named values of a process.
 pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
     match seen.state.map(|state| &state.0) {
         Some(Role::Client(client)) => {
@@ -63,10 +62,10 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
     }
 }
 
-/// The band of a lane: what is held back, what is asked.
+/// A lane's band: what a node is holding back, or that a client is waiting.
 pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
     match &seen.state?.0 {
-        // Writes that came too early, and clients whose past is not here yet.
+        // Buffered writes take precedence over waiting clients.
         Role::Node(node) => match (node.buffer.len() as u32, node.waiting.len() as u32) {
             (0, 0) => None,
             (0, n) => Some(Band { word: "clients", number: Some(n), tone: 4, ..Band::default() }),
@@ -76,14 +75,13 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
     }
 }
 
-/// The lab's panels.
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     vec![stores(ctx, seen), buffers(ctx, seen), clocks(ctx, seen)]
 }
 
 fn stores(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let nodes = &seen[..ctx.setup.nodes.count()];
-    // Collecting would sort, in more code than all the rest of this.
+    // `extend` instead of `collect`, whose sort would compile to more code than this whole function.
     let mut keys: BTreeSet<&Arc<str>> = BTreeSet::new();
     keys.extend(nodes.iter().flat_map(|s| s.durable.shown.store.keys()));
     let row = |key: &Arc<str>| {
@@ -169,7 +167,6 @@ fn clocks(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     }
 }
 
-/// Numbers for the metrics of a run.
 pub(super) fn metrics(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(&'static str, u64)> {
     let nodes = &seen[..ctx.setup.nodes.count()];
     let own = |(me, s): (usize, &Saw<'_>)| u64::from(s.durable.shown.clock[me]);

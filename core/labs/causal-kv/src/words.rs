@@ -9,7 +9,7 @@ use lightcone_kit::words::{Quoting, short_name, shorten, vector};
 use lightcone_trace::{Kind, NodeId};
 use std::sync::Arc;
 
-/// A write's name: `node1/2`.
+/// A write's id: `node1/2`.
 pub(super) fn id_text(ctx: &Ctx, (origin, seq): VersionId) -> String {
     format!("{}/{seq}", ctx.name(origin))
 }
@@ -18,7 +18,7 @@ pub(super) fn ids_text(ctx: &Ctx, ids: &[VersionId]) -> String {
     ids.iter().map(|id| id_text(ctx, *id)).collect::<Vec<_>>().join(", ")
 }
 
-/// What is missing: `node1/2, node3/1`, the last write that is needed of each node.
+/// The last write needed from each node: `node1/2, node3/1`.
 pub(super) fn missing_text(ctx: &Ctx, missing: &[u32]) -> String {
     let needed = missing.iter().enumerate().filter(|(_, n)| **n > 0);
     ids_text(ctx, &needed.map(|(k, n)| (k as NodeId, *n)).collect::<Vec<_>>())
@@ -29,7 +29,7 @@ fn id_json(ctx: &Ctx, (origin, seq): VersionId) -> String {
     o.text("origin", ctx.name(origin)).int("seq", seq).end()
 }
 
-/// What is missing by the names of nodes; nodes of which nothing is missing stay away.
+/// Missing dependencies as a JSON object keyed by node name, omitting zeros.
 fn named_missing(ctx: &Ctx, missing: &[u32]) -> String {
     let mut o = JsonObject::new();
     for (name, count) in ctx.names.iter().zip(missing).filter(|(_, count)| **count > 0) {
@@ -38,7 +38,7 @@ fn named_missing(ctx: &Ctx, missing: &[u32]) -> String {
     o.end()
 }
 
-/// `x = 1`.
+/// Formats a write as `x = 1` or `x deleted`.
 pub(super) fn pair(version: &Version, quoting: Quoting) -> String {
     match &version.value {
         Some(value) => format!("{} = {}", short_name(&version.key), quoting.value(value, shorten)),
@@ -46,7 +46,7 @@ pub(super) fn pair(version: &Version, quoting: Quoting) -> String {
     }
 }
 
-/// The value in `data`; of a deleted key none, and that is said.
+/// Adds the value to `data`: `null` and `deleted: true` for a tombstone.
 fn value_data(version: &Version, data: &mut JsonObject) {
     match &version.value {
         Some(value) => data.raw("value", value.json()),
@@ -118,12 +118,12 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject, quoti
     }
 }
 
-/// What a reader of a key gets, where that is a value.
+/// A key's winning version, unless it is a tombstone.
 fn live((_, versions): &(Arc<str>, Versions)) -> Option<&Version> {
     versions.as_ref().map(|versions| &*versions[0]).filter(|version| version.value.is_some())
 }
 
-/// Values and writes by their keys.
+/// Adds each key's value and write id to `data`.
 fn found_all(ctx: &Ctx, all: &[(Arc<str>, Versions)], data: &mut JsonObject) {
     let (mut values, mut writes) = (JsonObject::new(), JsonObject::new());
     for (key, versions) in all {
@@ -172,7 +172,7 @@ fn answer(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject, quoting: Quoting)
     }
 }
 
-/// `data` and a better label of a record with a note.
+/// Writes a note's `data` and returns a label to replace the record's default, if any.
 pub(super) fn note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
     match note {
         Note::Nothing => None,
@@ -249,7 +249,7 @@ const MEMORY: &str = "Ahamad et al. 1995, §3.3";
 const SESSIONS: &str = "Terry et al. 1994, §4";
 const CONFLICTS: &str = "Lloyd et al. 2011, §4.3";
 
-/// Why an event turned out as it did.
+/// The explanation of an event and its source.
 pub(super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let name = ctx.name(node);
     match note {
