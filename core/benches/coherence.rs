@@ -1,7 +1,7 @@
-//! How fast memory traces go through coherent caches: `cargo bench -p lightcone-core --bench coherence`.
+//! Throughput of the cache model on memory traces: `cargo bench -p lightcone-core --bench coherence`.
 //!
-//! Ten million accesses of four processors with caches of 8 kB, 8 ways, lines of 64 bytes, 95 of a hundred hits. Without
-//! `--bench` among its arguments, as in `cargo test --benches`, it only shows that it works.
+//! Ten million accesses by four processors with 8 kB, 8-way caches and 64-byte lines, at a 95% hit rate. Without
+//! `--bench`, as in `cargo test --benches`, this is only a smoke test.
 #![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
 
 use lightcone_core::coherence::{Access, Family, Geometry, System, TraceReader};
@@ -9,10 +9,10 @@ use std::hint::black_box;
 use std::time::Instant;
 
 const CPUS: usize = 4;
-/// Rounds of each measurement; the fastest counts, because whatever disturbs only slows down.
+/// Rounds per measurement. The fastest counts, since noise only adds time.
 const ROUNDS: usize = 3;
 
-/// Numbers that look random.
+/// An xorshift random number generator.
 struct Bits(u64);
 
 impl Bits {
@@ -24,8 +24,7 @@ impl Bits {
     }
 }
 
-/// Accesses of which about 95 of a hundred hit: mostly to a few lines of a processor's own, some to lines that all share,
-/// and some to lines that nobody had before.
+/// Accesses with a hit rate of about 95%: mostly to a few private lines, some to shared lines, some to new ones.
 fn accesses(count: usize) -> Vec<Access> {
     let mut bits = Bits(88_172_645_463_325_252);
     let mut fresh = 0x10_0000_0000;
@@ -39,7 +38,7 @@ fn accesses(count: usize) -> Vec<Access> {
                 fresh += 64;
                 fresh
             }
-            // Shared lines are mostly read, or they would go back and forth all the time.
+            // Shared lines are mostly read, or they would constantly bounce between caches.
             32..112 => {
                 return Access {
                     processor,
@@ -64,7 +63,7 @@ fn serve(system: &mut System, access: Access) {
     black_box(system.access(access.processor, access.write, access.address));
 }
 
-/// Accesses a second, the best of some rounds, and how many of a hundred hit.
+/// Accesses per second in the fastest round, and the hit rate in percent.
 fn measure(count: usize, mut round: impl FnMut() -> System) -> (f64, f64) {
     let (mut best, mut hits) = (f64::INFINITY, 0.0);
     for _ in 0..ROUNDS {

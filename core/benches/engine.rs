@@ -1,7 +1,7 @@
-//! How fast the engine is, measured against a bare event queue: `cargo bench -p lightcone-core --bench engine [-- queue]`, with a name
-//! that part alone: `memory`, `queue`, `seek` or `acts`.
+//! Engine speed compared with a bare event queue: `cargo bench -p lightcone-core --bench engine [-- PART]`.
 //!
-//! Without `--bench` among its arguments, as in `cargo test --benches`, it only shows that it works.
+//! `PART` is `memory`, `queue`, `seek` or `acts`. Without `--bench`, as in `cargo test --benches`, this is only a smoke
+//! test.
 #![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
 
 use lightcone_core::base::json::JsonObject;
@@ -17,9 +17,9 @@ use std::hint::black_box;
 use std::time::Instant;
 
 const PROCESSES: NodeId = 5;
-/// Messages under way at any time.
+/// Messages in transit at any time.
 const PENDING: u64 = 100;
-/// Rounds of each measurement; the fastest counts, because whatever disturbs only slows down.
+/// Rounds per measurement. The fastest counts, since noise only adds time.
 const ROUNDS: usize = 12;
 
 /// Each message that arrives is sent on to the next process.
@@ -83,7 +83,7 @@ impl Story for Relay {
     }
 }
 
-/// Pops and pushes events of 24 bytes, 100 of them pending. `note` hears of each: when it came, when it comes again, and its number.
+/// Pops and pushes 24-byte events, with 100 pending. `note` gets each event's time, its next time and its number.
 fn bare_queue(events: u64, mut note: impl FnMut(u64, u64, u64)) {
     let mut heap: BinaryHeap<Reverse<(u64, u64, u64)>> = (0..PENDING).map(|i| Reverse((i, i, i))).collect();
     let mut bits = 1u64;
@@ -99,7 +99,7 @@ fn bare_queue(events: u64, mut note: impl FnMut(u64, u64, u64)) {
     black_box(heap.len());
 }
 
-/// What a trace of [`Relay`] consists of, in plain lists that are used again and again.
+/// The trace of [`Relay`] in plain vectors, reused between rounds.
 #[derive(Default)]
 struct Notebook {
     records: Vec<Record>,
@@ -114,8 +114,7 @@ impl Notebook {
     }
 }
 
-/// The bare queue, and of each message that it stands for the records that the simulator writes: the least that a simulator with such a
-/// trace can do.
+/// The bare queue plus the records that the simulator would write: a lower bound for any simulator with this trace.
 fn bare_queue_with_records(book: &mut Notebook, events: u64) {
     let Notebook { records, messages, stamps } = book;
     records.clear();
@@ -154,7 +153,7 @@ fn relay() -> Run {
     Run::new(scenario)
 }
 
-/// Messages delivered and sent on, with the trace recorded.
+/// Relays messages in the simulator, recording the trace.
 fn simulator(messages: u64) {
     let mut run = relay();
     // A receive and the send that follows are two records.
@@ -169,10 +168,11 @@ fn seconds(mut work: impl FnMut(u64), events: u64) -> f64 {
     start.elapsed().as_secs_f64()
 }
 
-/// Events a second of the bare queue, of the one with records and of the simulator, by turns, so that whatever disturbs disturbs all.
+/// Events per second for the bare queue, the queue with records and the simulator. The rounds are interleaved so that
+/// noise affects all three alike.
 fn rates(events: u64) -> [f64; 3] {
-    // The GNU C library gives memory back to the system at once and fetches it again, page by page, in the
-    // next round, until a block as large as this was freed. What fresh pages cost is shown apart.
+    // Until a block this large has been freed, glibc returns memory to the system and faults it in again in every
+    // round. The cost of fresh pages is reported separately.
     drop(black_box(vec![1u8; (32 << 20) - (1 << 16)]));
     let mut book = Notebook::default();
     let mut best = [f64::INFINITY; 3];
@@ -187,7 +187,7 @@ fn rates(events: u64) -> [f64; 3] {
     best.map(|time| events as f64 / time)
 }
 
-/// Resident memory of this process in bytes, where the system tells.
+/// Resident memory of this process in bytes, if the system reports it.
 fn resident() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/statm").ok()?;
     Some(status.split_whitespace().nth(1)?.parse::<u64>().ok()? * 4096)
@@ -229,7 +229,7 @@ fn seek(records: u32, seeks: u64) -> f64 {
     times[times.len() / 2]
 }
 
-/// Milliseconds to read a scenario with so many acts, the fastest of some times.
+/// Milliseconds to parse a scenario with `acts` acts, best of several rounds.
 fn parse(acts: u64) -> f64 {
     let acts: Vec<String> = (0..acts)
         .map(|i| {

@@ -1,12 +1,12 @@
-//! How well the search for a bad run searches: the tables of `docs/exploration.md`.
+//! Measures how well exploration finds rule violations, for the tables in `docs/exploration.md`.
 //!
 //! `cargo bench -p lightcone-core --bench explore [-- WHAT ...]` prints
-//! - `speed`: runs a second of Raft with faults and all checks, and states a second when all orders are tried;
-//! - `coverage [RUNS]`: what as many guided and plain random runs have seen;
-//! - `table [SEEDS [LAB [SWITCH]]]`: for each switch the runs that it takes to find damage, and how small that becomes;
-//! - `sound [SECONDS [LAB]]`: the same search with nothing broken, so long for each lab.
+//! - `speed`: Raft runs per second with faults and all checks, and states per second in exhaustive search;
+//! - `coverage [RUNS]`: the coverage of equal numbers of guided and purely random runs;
+//! - `table [SEEDS [LAB [SWITCH]]]`: for each switch, the runs needed to find a violation, and its minimised size;
+//! - `sound [SECONDS [LAB]]`: the same search without switches, for `SECONDS` per lab.
 //!
-//! Without `--bench` among its arguments, as in `cargo test --benches`, it only shows that it works.
+//! Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
 
 #![allow(clippy::disallowed_types, reason = "it measures how long a search takes")]
 
@@ -21,11 +21,11 @@ use lightcone_core::tables::{RuleKind, Switch};
 use std::io::Write;
 use std::time::Instant;
 
-/// So many runs are tried at most for a switch; where none is bad, this number stands for them.
+/// Maximum number of runs per switch. Also the result if no run violates a rule.
 const RUNS_MAX: u64 = 200;
-/// Seeds of searches lie so far apart that they share no run.
+/// Distance between the seeds of two searches, so that they share no run.
 const APART: u64 = 1_000_003;
-/// Least runs of Raft a second, and states.
+/// Targets: Raft runs per second and states per second.
 const GOALS: (u64, u64) = (500, 200_000);
 
 fn main() {
@@ -163,7 +163,7 @@ fn row(lab: &'static dyn Lab, switch: &Switch, seeds: u64) -> String {
     format!("{head} | {median} | {found}/{seeds} | {seconds:.2} | {sizes} |")
 }
 
-/// Makes the next runs, up to the first bad one.
+/// Tries the next batch of runs, stopping at the first violation.
 fn batch(search: &mut Search, runs: u64) -> Option<(u64, Scenario)> {
     let from = search.next();
     let mut batch = Vec::new();

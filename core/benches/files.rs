@@ -6,7 +6,7 @@ use lightcone_core::histories::{Consistency, Limits, Verdict, guess, judge};
 use lightcone_core::imports::{Expression, read};
 use std::time::Instant;
 
-/// A name, a generator of a text with a given number of events or operations, and what to do with that text.
+/// A name, a generator of input with a given number of events or operations, and the function to time.
 type Case = (&'static str, fn(usize) -> String, fn(&str));
 
 const CASES: [Case; 6] = [

@@ -1,8 +1,9 @@
-//! How fast histories are judged: `cargo bench -p lightcone-core --bench histories [-- FILE ...]`.
+//! Speed of the history checker: `cargo bench -p lightcone-core --bench histories [-- FILE ...]`.
 //!
-//! Histories of a store with ten keys and one, ten or fifty clients that are never idle, made at random; or those of files, a store's or a register's. Where
-//! Go is installed, [porcupine](https://github.com/anishathalye/porcupine) judges the same ones beside it: as it is downloaded, or from the folder
-//! that `LIGHTCONE_PORCUPINE` names. Without `--bench` among its arguments, as in `cargo test --benches`, it only shows that it works.
+//! Checks the given key-value or register histories, or else random ones with ten keys and 1, 10 or 50 busy clients. If
+//! Go is installed, [porcupine](https://github.com/anishathalye/porcupine) checks them too, for comparison. It is
+//! downloaded unless `LIGHTCONE_PORCUPINE` names a local copy. Without `--bench`, as in `cargo test --benches`, this is
+//! only a smoke test.
 #![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
 
 use lightcone_core::histories::{Consistency, History, Limits, Model, Verdict, guess, judge};
@@ -19,10 +20,10 @@ const KEYS: u64 = 10;
 const REQUESTS: u32 = 34;
 /// Histories of each size.
 const SEEDS: u64 = 8;
-/// Rounds of each measurement; the fastest counts, because whatever disturbs only slows down.
+/// Rounds per measurement. The fastest counts, since noise only adds time.
 const ROUNDS: usize = 3;
 
-/// Numbers that look random.
+/// An xorshift random number generator.
 struct Bits(u64);
 
 impl Bits {
@@ -37,12 +38,11 @@ impl Bits {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Moment {
     Call,
-    /// It takes effect.
     Effect,
     Return,
 }
 
-/// What clients saw of a store in which each request took effect at some instant between its call and its return, in porcupine's form.
+/// A random linearizable key-value history in porcupine's format.
 fn history(clients: usize, seed: u64) -> String {
     let mut bits = Bits(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1);
     let mut due: BinaryHeap<Reverse<(u64, Moment, usize)>> =
@@ -84,7 +84,7 @@ fn history(clients: usize, seed: u64) -> String {
     text
 }
 
-/// Seconds to judge a history, and the verdict.
+/// Seconds to check a history, and the verdict.
 fn ours(history: &History, model: Model) -> (f64, Verdict) {
     let mut best = (f64::INFINITY, Verdict::Unknown);
     for _ in 0..ROUNDS {
@@ -97,7 +97,7 @@ fn ours(history: &History, model: Model) -> (f64, Verdict) {
     best
 }
 
-/// What porcupine needs for each of these files, in seconds, with its verdict, unknown after ten seconds; none where it cannot be had.
+/// Porcupine's time in seconds and verdict for each file (unknown after 10 s); `None` if porcupine is unavailable.
 fn theirs(files: &[PathBuf]) -> Option<BTreeMap<String, (f64, Verdict)>> {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("benches").join("porcupine");
     let folder = std::env::temp_dir().join(format!("lightcone-porcupine-{}", std::process::id()));

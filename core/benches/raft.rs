@@ -1,7 +1,7 @@
-//! How fast Raft runs, with trace and checks on: `cargo bench -p lightcone-core --bench raft`.
+//! Speed of the Raft lab with trace and checks on: `cargo bench -p lightcone-core --bench raft`.
 //!
-//! Five servers, heartbeats every 50 ms, election timeouts of 150 to 300 ms, 20 requests a second. Without `--bench`
-//! among its arguments, as in `cargo test --benches`, it only shows that it works.
+//! Five servers, heartbeats every 50 ms, election timeouts of 150 to 300 ms, 20 requests per second. Without `--bench`,
+//! as in `cargo test --benches`, this is only a smoke test.
 #![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
 
 use lightcone_core::engine::run;
@@ -9,7 +9,7 @@ use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use std::time::Instant;
 
-/// Rounds of the measurement; the fastest counts, because whatever disturbs only slows down.
+/// Rounds per measurement. The fastest counts, since noise only adds time.
 const ROUNDS: usize = 7;
 
 fn scenario(seconds: u64) -> Scenario {

@@ -1,8 +1,7 @@
-//! How time and memory grow with the length of a run of 26 processes: `cargo bench -p lightcone-core --bench scale [-- RECORDS]`, up to so many
-//! records, ten million if nothing is said.
+//! Time and memory by run length, with 26 processes: `cargo bench -p lightcone-core --bench scale [-- RECORDS]`.
 //!
-//! Each run is made in a process of its own, since the memory of a process shrinks no more. Without `--bench` among its arguments, as in
-//! `cargo test --benches`, it only shows that it works.
+//! `RECORDS` is the maximum length, ten million by default. Each run gets its own OS process, because a process's
+//! memory does not shrink again. Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
 #![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
 
 use lightcone_core::engine::Run;
@@ -11,24 +10,24 @@ use lightcone_core::scenario::Scenario;
 use std::process::Command;
 use std::time::Instant;
 
-/// Requests of a workload, as many as there may be.
+/// Requests per workload: the maximum allowed.
 const REQUESTS: u64 = 100_000;
-/// So many of them come one after the other.
+/// Number of consecutive workloads.
 const TURNS: u64 = 60;
-/// Records that are made at a time, and that are kept, as by the command line.
+/// Records simulated per batch, and records retained, as on the command line.
 const STRETCH: u32 = 65_536;
 const KEEP: u32 = 1_000_000;
 
 struct Load {
     lab: &'static str,
     setup: &'static str,
-    /// What is asked for by turns, with arguments.
+    /// The operations to alternate between, with their arguments.
     asks: &'static [(&'static str, &'static str)],
     /// Milliseconds from one request to the next.
     every_ms: u64,
 }
 
-/// Each lab with 26 processes, or as many as it takes.
+/// Each lab with 26 processes, or as many as it allows.
 const LOADS: [Load; 8] = [
     Load { lab: "vector-clocks", setup: r#""processes":26"#, asks: &[("multicast", "")], every_ms: 5 },
     Load { lab: "total-order", setup: r#""processes":26"#, asks: &[("multicast", "")], every_ms: 50 },
@@ -50,7 +49,7 @@ const LOADS: [Load; 8] = [
     Load { lab: "mesi", setup: r#""caches":8"#, asks: &[("access", "")], every_ms: 2 },
 ];
 
-/// A scenario that asks for something again and again, for longer than anybody will wait.
+/// A scenario whose requests outlast any measurement.
 fn scenario(load: &Load) -> Scenario {
     let text = |until_ms: u64, acts: &str| {
         let (lab, setup) = (load.lab, load.setup);
@@ -75,7 +74,7 @@ fn scenario(load: &Load) -> Scenario {
     labs::parse(&text(TURNS * span_ms, &acts.join(","))).expect("a scenario")
 }
 
-/// Makes a run of so many records, and prints seconds and the largest memory in megabytes.
+/// Simulates `records` records, then prints the time in seconds and the peak memory in megabytes.
 fn measure(load: &Load, records: u32) {
     let mut run = Run::new(scenario(load));
     let start = Instant::now();

@@ -1,5 +1,5 @@
-//! The causal store under random faults, judged twice: by the lab's checks, and by a second implementation of
-//! each rule in this file, which reads nothing but the lines of the trace.
+//! The causal store under random faults. The lab's checks are compared with an independent implementation of each rule
+//! that reads only the trace.
 
 use crate::common::{Dice, all_cases, cases, on_all_processors, parse, read_lines};
 use lightcone_core::engine::Run;
@@ -17,7 +17,7 @@ const SWITCHES: [(&str, &str); 5] = [
     ("no-anti-entropy", "convergence"),
 ];
 
-/// Of a thousand random runs so many, at least, show what is broken: reads of two keys between two writes are rare.
+/// Minimum number of runs per thousand that must expose a switch. Two-key reads that straddle two writes are rare.
 fn least(switch: &str) -> u64 {
     if switch == "one-by-one" { 4 } else { 20 }
 }
@@ -26,7 +26,7 @@ fn ms(us: u64) -> String {
     format!("{}.{:03}", us / 1000, us % 1000)
 }
 
-/// A request of a client: mostly puts of one key, so that writes meet.
+/// A random client request: mostly puts to one key, so that writes conflict.
 fn request(dice: &mut Dice, nodes: u64, clients: u64) -> String {
     let node = if dice.percent(25) { "any".into() } else { format!("node{}", dice.range(1, nodes)) };
     let key = if dice.percent(75) { "x" } else { "y" };
@@ -135,7 +135,7 @@ fn clock_of(value: &Value) -> Clock {
     value.as_object().into_iter().flatten().map(|(k, v)| (k.clone(), v.as_u64().expect("a count"))).collect()
 }
 
-/// A write as the trace tells of it.
+/// A write, reconstructed from the trace.
 struct Born {
     key: String,
     /// Every write that happened before it.
@@ -143,7 +143,7 @@ struct Born {
     rank: (u64, String),
 }
 
-/// The rules, from the lines of a trace alone. Pasts are sets of writes here, not clocks.
+/// Checks the rules from the trace alone. Causal pasts are sets of writes here, not clocks.
 #[derive(Default)]
 struct Outside {
     broken: BTreeSet<&'static str>,
@@ -236,7 +236,7 @@ impl Outside {
         }
     }
 
-    /// Whether no value is older than what another one depends on.
+    /// Whether no value is older than a dependency of another.
     fn fit(&self, found: &[(String, Option<Id>)]) -> bool {
         let counts = |newer: &Id, other: &Id| {
             let counted = self.born[newer].past.iter().filter(|(origin, _)| *origin == other.0);
@@ -253,7 +253,7 @@ impl Outside {
         })
     }
 
-    /// A client has read or written a key, and was told which write that is.
+    /// Checks and records the version that a client read or wrote.
     fn told(&mut self, client: &str, key: String, write: Option<Id>, reads: bool) {
         let place = (client.to_string(), key);
         let rank = |id: &Id| self.born[id].rank.clone();
@@ -277,14 +277,14 @@ impl Outside {
         self.knows.entry(client.into()).or_default().extend(seen);
     }
 
-    /// What is to hold when nothing moves any more.
+    /// Checks the liveness rules.
     fn settled(&mut self, nodes: &[&String]) {
-        // A node that has applied nothing has told nobody its clock: then all others must have nothing either.
+        // A node that has applied nothing has no clock in the trace, which is fine only if no node has one.
         let clocks: BTreeSet<Option<&Clock>> = nodes.iter().map(|node| self.clocks.get(*node)).collect();
         if clocks.len() > 1 {
             self.broken.insert("convergence");
         }
-        // A write that was held and came another way is not held any more.
+        // A buffered write no longer counts once the node has applied it from another message.
         let waits = self.held.iter().any(|(node, held)| {
             held.iter().any(|id| self.clocks.get(node).and_then(|c| c.get(&id.0)).is_none_or(|have| *have < id.1))
         });
@@ -304,14 +304,14 @@ fn judge(run: &Run) -> BTreeSet<&'static str> {
     outside.broken
 }
 
-/// Runs, settles, and holds the two judgements against each other.
+/// Runs and settles a scenario, and asserts that both checkers report the same rules.
 fn rules_broken(seed: u64, broken: &str) -> BTreeSet<&'static str> {
     let text = scenario(seed, broken);
     let run = run_and_settle(parse(&text));
     let inside: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
     let mut outside = judge(&run);
     if !matches!(broken, "" | "\"one-by-one\"") {
-        // Where causes come after their effects, a past as a set and one as a clock are two things.
+        // Once causal order is violated, sets and clocks no longer describe the same past.
         outside.remove("fitting-reads");
         outside.extend(inside.get("fitting-reads"));
     }
@@ -319,8 +319,8 @@ fn rules_broken(seed: u64, broken: &str) -> BTreeSet<&'static str> {
     inside
 }
 
-/// Plays runs with a switch, a hundred at a time, until more than the least number of them shows it to its rule, and no more
-/// than a thousand. `LIGHTCONE_CASES=100` plays all of them.
+/// Plays up to a thousand runs with a switch, in batches of a hundred, until more than `least(switch)` violate its
+/// rule. `LIGHTCONE_CASES=100` plays all of them.
 fn hunt(who: &str, switch: &str, rule: &str, play: impl Fn(u64) -> BTreeSet<&'static str> + Sync) {
     let most = cases(1_000);
     let portion = if all_cases() { most } else { most.div_ceil(10) };

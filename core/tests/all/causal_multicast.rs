@@ -1,4 +1,4 @@
-//! Causal multicast under random faults, and its rules worked out a second time from the trace alone.
+//! Causal multicast under random faults, with its rules checked independently from the trace.
 
 use crate::common::{Dice, cases, parse, read_lines};
 use lightcone_core::engine::Run;
@@ -18,7 +18,7 @@ fn id(line: &Value) -> Id {
     (data["origin"].as_str().expect("an origin").into(), data["seq"].as_u64().expect("a number"))
 }
 
-/// What an outsider has learned from a trace.
+/// State reconstructed from the trace.
 #[derive(Default)]
 struct Story {
     /// Everything that a sender had sent or delivered when it sent.
@@ -27,9 +27,9 @@ struct Story {
     received: BTreeMap<String, BTreeSet<Id>>,
     delivered: BTreeMap<String, BTreeSet<Id>>,
     broken: BTreeSet<&'static str>,
-    /// The same of a message to one process, by its sender and its number among those.
+    /// The causal past of each unicast, by sender and unicast number.
     private: BTreeMap<(String, u64), BTreeSet<Id>>,
-    /// Messages to one process that have arrived there and were not read: receiver, sender and number.
+    /// Unicasts received but not yet read: receiver, sender and number.
     unread: BTreeSet<(String, String, u64)>,
     held: u64,
     /// Messages that waited though nothing was missing.
@@ -54,7 +54,7 @@ impl Story {
         let Some(node) = line["node"].as_str().map(str::to_string) else { return };
         self.delivered.entry(node.clone()).or_default();
         match line["kind"].as_str().expect("a kind") {
-            // A message to one process is no multicast: it has no number among them.
+            // A unicast has no multicast sequence number.
             kind @ ("send" | "receive" | "state") if line["data"].get("private").is_some() => {
                 let data = &line["data"];
                 let origin = data["origin"].as_str().expect("an origin").to_string();
@@ -100,7 +100,7 @@ impl Story {
         match self.pasts.get(&id) {
             Some(past) if !past.is_subset(delivered) => drop(self.broken.insert("causal-order")),
             Some(_) => {}
-            // A process alone has nobody to send to.
+            // With a single process, a multicast has no send record.
             None if id.0 == node => {}
             None => drop(self.broken.insert("no-duplication")),
         }
@@ -109,7 +109,7 @@ impl Story {
         }
     }
 
-    /// When the next message arrives, nothing waits in vain.
+    /// Counts deliverable messages that are still buffered when the next message arrives.
     fn look_at_the_buffer(&mut self, node: &str) {
         let (Some(received), delivered) = (self.received.get(node), &self.delivered[node]) else { return };
         let ripe = |id: &&Id| !delivered.contains(*id) && self.pasts[*id].is_subset(delivered);
@@ -117,8 +117,7 @@ impl Story {
     }
 }
 
-/// A random scenario: a workload and faults of any kind, more multicasts, links of different length, and
-/// crashes in the middle of steps.
+/// A random scenario with a workload, faults of every kind, extra multicasts, unequal link delays and mid-step crashes.
 fn scenario(seed: u64, broken: &[&'static str]) -> Scenario {
     let lab = find("causal-multicast").expect("the lab");
     let mut dice = Dice::new(seed);
@@ -154,7 +153,7 @@ fn scenario(seed: u64, broken: &[&'static str]) -> Scenario {
     scenario
 }
 
-/// The rules that the program's own checks found broken.
+/// The rules that the lab's own checks report as violated.
 fn accused(run: &Run) -> BTreeSet<&'static str> {
     run.violations().iter().map(|v| v.rule).collect()
 }
@@ -178,7 +177,7 @@ fn no_rule_is_ever_broken_and_nothing_is_stuck() {
     assert!(held > 0 && crashes > 0);
 }
 
-/// V at each record is what was delivered so far, and at home what was sent.
+/// Asserts that each record's vector counts the process's deliveries, and its sends in its own component.
 fn vectors_count_deliveries(lines: &[Value], seed: u64) {
     let mut counts: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     for line in lines {
@@ -200,7 +199,7 @@ fn vectors_count_deliveries(lines: &[Value], seed: u64) {
     }
 }
 
-/// Random runs with a switch: how often each rule is found broken, by the checks and from the trace alike.
+/// Asserts that random runs with `switch` violate `rule`, according to both the lab's checks and the trace.
 fn catch(switch: &'static str, rule: &'static str) {
     let mut caught = 0;
     let runs = cases(RUNS);

@@ -1,16 +1,16 @@
-//! Happened-before, worked out again from program order and messages alone, against the stamps.
+//! Compares the timestamps with happened-before, recomputed from program order and messages.
 
 use crate::common::{ALL, cases, parse, random_scenario, read_lines};
 use lightcone_core::engine::run;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// An event as an outside reader has it.
+/// An event as read from the trace.
 struct Event {
     id: u64,
     lamport: u64,
     vector: BTreeMap<String, u64>,
-    /// The events directly before it: its process's last one, and the send of what it received.
+    /// Direct predecessors: the process's previous event and, for a receive, the send.
     before: Vec<usize>,
 }
 

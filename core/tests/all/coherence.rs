@@ -1,4 +1,4 @@
-//! A walk through the states of MESI with every answer, from the shared data: on the caches alone, without messages.
+//! A MESI walkthrough with known answers from the shared data, run on the cache model without messages.
 
 use crate::common::{cases, shared_data};
 use lightcone_core::coherence::{
@@ -7,15 +7,15 @@ use lightcone_core::coherence::{
 use proptest::prelude::*;
 use serde_json::Value;
 
-/// A step: processor, whether it writes, line; what the bus then does; the line's states at P0 to P3; what is evicted.
+/// Processor, `R` or `W`, line, expected bus transaction, the line's states at P0 to P3, and the evicted line.
 type Step = (usize, char, char, Option<Transaction>, &'static str, Option<(char, State)>);
 
 const RD: Option<Transaction> = Some(Transaction::BusRd);
 const RDX: Option<Transaction> = Some(Transaction::BusRdX);
 const UPGR: Option<Transaction> = Some(Transaction::BusUpgr);
 
-/// The walk's answers by the number of the step there. Steps 22 and 23 have several accesses of one cycle, which the bus
-/// serves one after the other: who loses the line to another's write needs the data again.
+/// The expected results by step number. Steps 22 and 23 have several accesses in one cycle, which the bus serialises: a
+/// cache whose line is invalidated meanwhile must fetch it again.
 const WALK: [(u64, &[Step]); 24] = [
     (1, &[(0, 'R', 'A', RD, "EIII", None)]),
     (2, &[(0, 'R', 'A', None, "EIII", None)]),
@@ -51,7 +51,7 @@ const WALK: [(u64, &[Step]); 24] = [
     (24, &[(3, 'R', 'A', RD, "IISS", None)]),
 ];
 
-/// A, B and C fall into one set of two, D into the other.
+/// A, B and C map to one of the two sets, D to the other.
 fn address(line: char) -> u64 {
     match line {
         'A' => 0x000,
@@ -85,7 +85,7 @@ fn the_walk_through_all_states_has_the_answers_of_the_shared_table() {
     assert_eq!(counters.iter().map(|c| c.write_backs).collect::<Vec<_>>(), [3, 2, 3, 1], "P0 evicted B in step 21");
 }
 
-/// What the shared table says of a step, as far as it says it in words that always mean the same.
+/// Checks a step against the unambiguous keywords in the shared table's description of it.
 fn check_words(n: u64, expect: &str, steps: &[Step]) {
     let has = |t: Option<Transaction>| steps.iter().any(|s| s.3 == t);
     assert!(!expect.contains("BusRdX") || has(RDX), "step {n}: {expect}");
@@ -117,7 +117,7 @@ fn the_table_here_is_the_shared_one() {
     }
 }
 
-/// All accesses of a text read in pieces, or the line that is none.
+/// Parses a trace in chunks of `piece` bytes.
 fn read_in_pieces(text: &[u8], piece: usize) -> Result<Vec<Access>, BadLine> {
     let (mut reader, mut found, mut held) = (TraceReader::new(PROCESSORS_MAX), Vec::new(), Vec::new());
     for part in text.chunks(piece) {
@@ -129,7 +129,7 @@ fn read_in_pieces(text: &[u8], piece: usize) -> Result<Vec<Access>, BadLine> {
     Ok(found)
 }
 
-/// What lines of a trace are made of, and what they are not.
+/// Valid and invalid fragments of a memory trace.
 fn words() -> impl Strategy<Value = String> {
     let piece = prop_oneof![
         5 => Just("0 r 7fff3a\n".to_string()),

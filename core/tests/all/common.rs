@@ -1,4 +1,4 @@
-//! What several tests share: random scenarios, traces read as an outsider reads them, and the shared data.
+//! Shared test utilities: random scenarios, trace parsing and access to the shared data.
 
 use lightcone_core::base::random::{Purpose, draw, in_range};
 use lightcone_core::engine::Run;
@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::PathBuf;
 
-/// Numbers that follow from a seed alone, so that a failure that names its seed can be made again.
+/// Seeded random numbers, so that a failure can be reproduced from its seed.
 pub(crate) struct Dice {
     seed: u64,
     thrown: u64,
@@ -32,7 +32,7 @@ impl Dice {
         in_range(self.bits(), min, max)
     }
 
-    /// True in so many of a hundred cases.
+    /// True with the given probability.
     pub(crate) fn percent(&mut self, percent: u64) -> bool {
         self.range(1, 100) <= percent
     }
@@ -42,10 +42,10 @@ impl Dice {
     }
 }
 
-/// All that can be seen of a moment.
+/// Everything visible at one position of a run.
 pub(crate) type Moment = (Frame, Vec<Panel>);
 
-/// A scenario played to its end, with what its diagram needs.
+/// Plays a scenario to its end and builds its diagram index.
 pub(crate) fn played(json: &str) -> (Run, Index) {
     let scenario = parse(json);
     let until_us = scenario.until_us;
@@ -55,7 +55,7 @@ pub(crate) fn played(json: &str) -> (Run, Index) {
     (run, index)
 }
 
-/// The same of a built-in scenario.
+/// Like `played`, for a built-in scenario.
 pub(crate) fn played_builtin(lab: &str, id: &str) -> (Run, Index) {
     let lab = labs::find(lab).expect("the lab");
     played(&lab.spec().scenario(id).expect("the scenario").json())
@@ -70,41 +70,41 @@ fn percent() -> Option<u64> {
     std::env::var("LIGHTCONE_CASES").ok()?.parse().ok()
 }
 
-/// So many cases, scaled by `LIGHTCONE_CASES` (percent; 100 when it is not set), at least one.
+/// Scales a number of cases by `LIGHTCONE_CASES` (percent, default 100). Returns at least 1.
 pub(crate) fn cases(normal: u64) -> u64 {
     (normal * percent().unwrap_or(100) / 100).max(1)
 }
 
-/// Whether whoever runs the tests has time for all: `LIGHTCONE_CASES=100`, or more.
+/// Whether the full suite is requested, with `LIGHTCONE_CASES=100` or more.
 pub(crate) fn all_cases() -> bool {
     percent().is_some_and(|percent| percent >= 100)
 }
 
-/// The same for cases that take minutes: every day a tenth of them, and all with `LIGHTCONE_CASES=100`.
+/// Like `cases`, for slow tests: only a tenth, unless the full suite is requested.
 pub(crate) fn long_cases(normal: u64) -> u64 {
     cases(if all_cases() { normal } else { normal / 10 })
 }
 
-/// Public data with known answers: in `LIGHTCONE_DATA`, else beside the project. Who clones the project alone does not have
-/// them, so tests that read them are ignored unless `cargo xtask test` finds the folder.
+/// Reads public data with known answers from `LIGHTCONE_DATA` or from beside the project. The data is not in the
+/// repository, so tests that use it are ignored unless `cargo xtask test` finds the folder.
 pub(crate) fn shared_data(file: &str) -> String {
     let folder = std::env::var_os("LIGHTCONE_DATA")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data"), PathBuf::from);
     std::fs::read_to_string(folder.join(file)).unwrap_or_else(|e| panic!("{file}: {e}; see LIGHTCONE_DATA"))
 }
 
-/// What a random scenario has in it.
+/// Optional features of a random scenario.
 #[derive(Clone, Copy)]
 pub(crate) struct Spice {
-    /// Crashes, pauses, partitions, lossy links and message surgery.
+    /// Crashes, pauses, partitions, lossy links and acts on individual messages.
     pub(crate) faults: bool,
-    /// Acts that fall right behind a record, also in the middle of a step.
+    /// Acts that directly follow a record, even in the middle of a step.
     pub(crate) anchored: bool,
 }
 
 pub(crate) const ALL: Spice = Spice { faults: true, anchored: true };
 
-/// Time in thousandths of a millisecond as the scenario format writes it.
+/// Formats microseconds as the scenario format's decimal milliseconds.
 fn ms(us: u64) -> String {
     format!("{}.{:03}", us / 1000, us % 1000)
 }
@@ -192,7 +192,7 @@ pub(crate) fn random_scenario(seed: u64, spice: Spice, broken: &str) -> String {
         let when = if spice.anchored && dice.percent(25) {
             format!("\"after_event\":{}", dice.range(0, 250))
         } else if dice.percent(20) {
-            // Many acts at few instants: their order counts.
+            // Make acts share timestamps, to test their order.
             format!("\"at_ms\":{}", dice.range(0, 12) * 25)
         } else {
             format!("\"at_ms\":{}", ms(dice.range(0, until_us)))
@@ -211,7 +211,7 @@ pub(crate) fn random_scenario(seed: u64, spice: Spice, broken: &str) -> String {
     )
 }
 
-/// Reads a scenario that is known to be one.
+/// Parses a scenario that must be valid.
 pub(crate) fn parse(text: &str) -> Scenario {
     labs::parse(text).unwrap_or_else(|e| panic!("{e}\n{text}"))
 }
@@ -221,13 +221,13 @@ pub(crate) fn lines(run: &Run) -> Vec<String> {
     (0..run.trace().len()).map(|id| run.line(id)).collect()
 }
 
-/// The trace as whoever reads the file has it.
+/// The trace, serialised and parsed back as JSON.
 pub(crate) fn read_lines(run: &Run) -> Vec<Value> {
     let read = |line: &String| serde_json::from_str(line).unwrap_or_else(|e| panic!("{e}: {line}"));
     lines(run).iter().map(read).collect()
 }
 
-/// Says where two traces part.
+/// Asserts that two traces are equal, showing the first difference.
 pub(crate) fn assert_same_trace(a: &Run, b: &Run, what: &str) {
     let (one, two) = (lines(a), lines(b));
     for (x, y) in one.iter().zip(&two) {
@@ -237,7 +237,7 @@ pub(crate) fn assert_same_trace(a: &Run, b: &Run, what: &str) {
     assert_eq!(a.hash(), b.hash(), "{what}");
 }
 
-/// Plays many runs on all processors, each from its number, and adds up what they tell.
+/// Plays the numbered runs on all CPU cores and sums their results.
 pub(crate) fn on_all_processors<T: Default + Send>(
     runs: Range<u64>,
     play: impl Fn(u64, &mut T) + Sync,
@@ -258,10 +258,10 @@ pub(crate) fn on_all_processors<T: Default + Send>(
     total.into_inner().expect("no worker has failed")
 }
 
-/// A rule that has caught its switch in so many runs catches it.
+/// Number of runs in which a rule must catch its switch.
 const ENOUGH: u64 = 3;
 
-/// Random runs with a switch, so far.
+/// The results so far of the random runs with one switch.
 struct Hunt {
     switch: &'static str,
     rule: &'static str,
@@ -275,9 +275,10 @@ impl Hunt {
     }
 }
 
-/// Plays random runs with each switch of a lab, up to so many: its rule must catch it, and with the runs of `more` each rule
-/// must have fired. It goes on until both are so; `LIGHTCONE_CASES=100` plays all. `play` takes seeds and tells which rules
-/// fired in how many runs.
+/// Plays up to `runs` random runs with each switch of a lab. Asserts that each switch violates its rule, and that every
+/// rule fires or is listed in `more`. Stops as soon as both hold, unless `LIGHTCONE_CASES=100`.
+///
+/// `play` takes a switch and seeds, and returns the number of runs in which each rule fired.
 pub(crate) fn every_switch_is_caught(
     lab: &str,
     runs: u64,

@@ -1,5 +1,4 @@
-//! The console's lines against whatever people type: no line does harm, and what is understood is an act that a
-//! file could hold.
+//! Fuzzes the console parser: no line causes a panic, and every accepted line is an act that a scenario can store.
 
 use crate::common::cases;
 use lightcone_core::labs::LABS;
@@ -25,7 +24,7 @@ fn check(lab: usize, line: &str, cursor: usize) -> bool {
     }
 }
 
-/// Words of lines that are understood, and trouble.
+/// Words from valid commands, mixed with awkward ones.
 fn word() -> impl Strategy<Value = String> {
     let mut known: Vec<String> = VERBS.iter().flat_map(|v| v.usage.split(' ').map(String::from)).collect();
     for lab in LABS {
@@ -57,7 +56,7 @@ proptest! {
     }
 }
 
-/// The same with words that fit together more often, so that it is known how many lines are understood.
+/// Uses words that form valid lines more often, and checks that enough lines are accepted.
 #[test]
 fn lines_of_known_words_are_understood_often_enough_to_mean_something() {
     use proptest::strategy::ValueTree;

@@ -1,4 +1,4 @@
-//! Cuts, against the definition (for every receive inside, its send is inside) and against the stamps.
+//! Checks cuts against the timestamps and against the definition: if a receive is inside, so is its send.
 
 use crate::common::{ALL, Dice, cases, parse, random_scenario, read_lines};
 use lightcone_core::engine::run;
@@ -6,7 +6,7 @@ use lightcone_core::trace::causality::cut;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What an outside reader finds of a cut in the lines of a trace.
+/// The messages that cross a cut in either direction, computed from the trace.
 fn by_definition(lines: &[Value], names: &[String], bounds: &[u32]) -> (BTreeSet<u64>, BTreeSet<u64>) {
     let bound = |node: &Value| {
         let name = node.as_str().expect("the name of a process");
@@ -39,7 +39,7 @@ fn by_definition(lines: &[Value], names: &[String], bounds: &[u32]) -> (BTreeSet
     (backwards, in_flight)
 }
 
-/// Whether nobody inside knows of an event that is outside.
+/// Whether no event inside the cut knows of an event outside it.
 fn by_stamps(lines: &[Value], names: &[String], bounds: &[u32]) -> bool {
     let ticks = |l: &&Value| matches!(l["kind"].as_str(), Some("local" | "send" | "receive" | "timeout"));
     let mut own: BTreeMap<&str, u64> = names.iter().map(|n| (n.as_str(), 0)).collect();
@@ -67,7 +67,7 @@ fn a_cut_is_consistent_exactly_when_every_receive_inside_has_its_send_inside() {
         let (lines, names) = (read_lines(&run), run.names());
         let mut dice = Dice::new(seed);
         for turn in 0..40u64 {
-            // Lines far apart are hardly ever consistent, so some stay near one moment.
+            // Widely scattered bounds are rarely consistent, so keep some cuts close to one moment.
             let middle = dice.range(0, u64::from(run.trace().len()));
             let off = [0, 3, 12, 1_000_000][turn as usize % 4];
             let bound = |dice: &mut Dice| dice.range(middle.saturating_sub(off), middle + off) as u32;

@@ -1,4 +1,4 @@
-//! Exercises, answered a second time from what is given alone.
+//! Solves exercises independently, using only the information given to the student.
 
 use crate::common::{all_cases, cases};
 use lightcone_core::engine::run;
@@ -26,7 +26,7 @@ fn words(value: &Value) -> Vec<String> {
     value.as_array().expect("a list").iter().map(|v| v.as_str().expect("text").to_string()).collect()
 }
 
-/// The vector clock of each event: lane by lane, as far as the sendings are known, until all are.
+/// Computes each event's vector clock by repeatedly advancing each lane as far as the known sends allow.
 fn solve(given: &Value) -> Clocks {
     let lanes = given["lanes"].as_array().expect("lanes");
     let total: usize = lanes.iter().map(|l| l["events"].as_array().expect("events").len()).sum();
@@ -66,7 +66,7 @@ fn relation(a: &[u32], b: &[u32]) -> &'static str {
     }
 }
 
-/// All orders of some words.
+/// All permutations.
 fn orders(left: &[String]) -> Vec<Vec<String>> {
     if left.is_empty() {
         return vec![Vec::new()];
@@ -79,7 +79,7 @@ fn orders(left: &[String]) -> Vec<Vec<String>> {
     all
 }
 
-/// The messages that are received inside of a cut and sent outside; in the words of the answers.
+/// The messages received inside a cut but sent outside it, formatted as answers.
 fn cut(given: &Value, about: &[String]) -> BTreeSet<String> {
     let place = |event: &str| {
         let (process, number) = event.rsplit_once('.').expect("process and number");
@@ -110,15 +110,14 @@ fn in_order(given: &Value) -> Vec<(usize, &Value)> {
     all
 }
 
-/// What else is said of the message of a receive, and of a message of a send.
+/// The annotation of the first message that an event sends or receives.
 fn said(given: &Value, event: &Value) -> Option<String> {
     let message = words(&event["messages"]).into_iter().next()?;
     let known = given["messages"].as_array().expect("messages").iter().find(|m| m["id"] == message.as_str());
     known?["says"].as_str().map(String::from)
 }
 
-/// What waits after each event where multicasts are delivered in causal order: a multicast counts how many of each process its
-/// sender had delivered.
+/// The messages held back after each event in causal multicast. A multicast's vector counts its sender's deliveries.
 fn causal(given: &Value) -> BTreeMap<String, String> {
     let count = given["lanes"].as_array().expect("lanes").len();
     let mut delivered = vec![vec![0u32; count]; count];
@@ -147,7 +146,8 @@ fn causal(given: &Value) -> BTreeMap<String, String> {
     found
 }
 
-/// The same where they are delivered in one order for all: by Lamport's clocks, and when everybody has been heard of.
+/// The messages held back after each event in totally ordered multicast, which delivers in Lamport order once every
+/// process has been heard from.
 fn total(given: &Value) -> BTreeMap<String, String> {
     let count = given["lanes"].as_array().expect("lanes").len();
     let mut clocks = vec![0u32; count];
@@ -182,7 +182,7 @@ fn total(given: &Value) -> BTreeMap<String, String> {
     found
 }
 
-/// Role and term after each event, by the rules that the sheet has.
+/// Role and term after each event, following the rules on the exercise sheet.
 fn roles(given: &Value) -> BTreeMap<String, String> {
     let servers = given["lanes"]
         .as_array()
@@ -235,7 +235,7 @@ fn lines(given: &Value) -> BTreeMap<String, String> {
     found
 }
 
-/// Every right answer of a question, from what is given alone.
+/// All correct answers to a question, computed from the given information.
 fn answers(given: &Value, solved: &Clocks, about: &[String]) -> BTreeSet<String> {
     let one = |answer: String| BTreeSet::from([answer]);
     match given["kind"].as_str().expect("a kind") {
@@ -265,7 +265,7 @@ fn answers(given: &Value, solved: &Clocks, about: &[String]) -> BTreeSet<String>
     }
 }
 
-/// Holds an exercise against what is given in it; the first right answer to each question.
+/// Checks an exercise's answers and returns the first correct one for each question.
 fn hold(exercise: &Exercise) -> Vec<String> {
     let data: Value = serde_json::from_str(&exercise.json().expect("it is written")).expect("JSON");
     let solved = solve(&data);
@@ -287,7 +287,7 @@ fn who_reads_only_what_is_given_of_random_runs_comes_to_the_same_answers() {
     let mut said = BTreeMap::<&str, BTreeSet<String>>::new();
     for (number, lab) in (0..).zip(LABS) {
         for (kind, level) in lab.spec().exercises.all().flat_map(|k| Level::ALL.map(|l| (k, l))) {
-            // Some kinds are those of one lab alone.
+            // Some kinds exist in only one lab.
             let labs = LABS.iter().filter(|lab| lab.spec().exercises.all().any(|other| other == kind)).count() as u64;
             for seed in 0..cases(if all_cases() { 10_000 } else { 320 }).div_ceil(labs) {
                 // Neighbouring labs have different seeds.
@@ -367,7 +367,7 @@ fn a_setting_of_the_size_exists_and_takes_its_values() {
     }
 }
 
-/// The ground of a text.
+/// A text's bounding box.
 fn ground(shape: &Shape) -> Option<(Rect, &str)> {
     let Shape::Text { at, size, bold, anchor, text, along: None, .. } = shape else { return None };
     let w = text_width(text, *size, *bold);

@@ -1,4 +1,4 @@
-//! Every form of every scenario, read back by readers that know the form alone.
+//! Exports every scenario in every format and reads it back with independent parsers.
 
 use crate::common::{played, played_builtin};
 use lightcone_core::base::clock::Relation;
@@ -14,7 +14,7 @@ use lightcone_core::views::export::{Form, chosen, csv, jsonl, mermaid, plantuml,
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Most pairs of events of one run that are compared.
+/// Maximum number of event pairs compared per run.
 const PAIRS_MAX: usize = 40_000;
 
 fn texts(scene: &Scene) -> Vec<&str> {
@@ -95,7 +95,7 @@ fn json_lines_and_csv_have_a_line_for_each_record() {
 /// A host's name, its clock, and what happened.
 type Logged = (String, BTreeMap<String, u64>, String);
 
-/// Reads a log as ShiViz does: it knows the form, and nothing of Lightcone.
+/// Parses a log as ShiViz does, without using Lightcone's code.
 fn read_log(log: &str) -> Vec<Logged> {
     let mut lines = log.lines();
     assert_eq!(lines.next(), Some(r"(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)"));
@@ -141,7 +141,7 @@ fn a_log_for_shiviz_has_the_order_of_the_trace() {
     let mut compared = 0;
     each_scenario(|name, run, index| {
         compared += assert_same_order(name, run, &chosen(run, index, 0, u64::MAX));
-        // A stretch begins in the midst: clocks are counted anew, and the order stays.
+        // A range that starts mid-run renumbers the clocks but preserves the order.
         let until_us = run.scenario().until_us;
         compared += assert_same_order(name, run, &chosen(run, index, until_us / 5, until_us / 2));
     });
@@ -184,7 +184,7 @@ fn a_text_without_letters_is_none_for_tex() {
     let (run, index) = played(blank);
     let scene = lay_out(&run, &index, &View::whole(1_200.0, 3, 0.0, 100_000.0), &run.frame());
     let tex = tex::write(&scene, Theme::Light, "blank");
-    // TeX cannot press together what has no height.
+    // TeX cannot scale a box of zero height.
     assert!(tex.contains("{P1}") && !tex.contains("{ }") && !tex.contains("{~}") && !tex.contains("{\\ }"), "{tex}");
 }
 

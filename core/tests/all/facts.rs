@@ -1,5 +1,5 @@
-//! Facts with known answers: comparisons and a merge of vector clocks, from GoVector's tests. There identical clocks count
-//! as concurrent besides; here they are equal.
+//! Known answers from GoVector's tests for comparing and merging vector clocks. GoVector also counts identical clocks
+//! as concurrent; here they are only equal.
 
 use lightcone_core::base::clock::{Relation, compare, merge};
 
@@ -77,7 +77,7 @@ mod published {
         let mut clocks: Vec<Vec<u64>> = events.map(|line| clock(&line)).collect();
         let mut told: Vec<Vec<u64>> = serde_json::from_value(vectors.clone()).expect("lists of numbers");
         assert_eq!(clocks.len(), 19);
-        // Those of one time stand in the order of the processes there.
+        // The source lists simultaneous events in process order.
         clocks.sort();
         told.sort();
         assert_eq!(clocks, told);

@@ -1,4 +1,4 @@
-//! Figures for reports: the sizes that were asked for, and only what matters.
+//! Figures for reports have the requested size and show the relevant part of the run.
 
 use crate::common::{played, played_builtin};
 use lightcone_core::base::clock::Relation;
@@ -9,10 +9,10 @@ use lightcone_core::views::diagram::scene::{Anchor, Item, Scene, Shape};
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::diagram::{Axis, Index, Only, Preset, figure, font, lay_out, svg, usual};
 
-/// Of so many hundred messages in a figure so many bear their names.
+/// Minimum percentage of labelled messages in a figure.
 const NAMED_PERCENT: u32 = 80;
 
-/// Texts that reach over the edge of a picture.
+/// Texts that extend beyond the edge of the picture.
 fn outside(scene: &Scene) -> Vec<String> {
     let over = |shape: &Shape| {
         let Shape::Text { at, size, bold, anchor, text, .. } = shape else { return None };
@@ -28,7 +28,7 @@ fn outside(scene: &Scene) -> Vec<String> {
     scene.items.iter().filter_map(|item| over(&item.shape)).collect()
 }
 
-/// Texts on which ground was laid afterwards.
+/// Texts covered by a later fill.
 fn covered(scene: &Scene) -> Vec<String> {
     let mut covered = Vec::new();
     for (i, item) in scene.items.iter().enumerate().filter(|(_, item)| item.clipped) {
@@ -61,7 +61,7 @@ fn every_scenario_is_a_figure_in_every_size() {
                 marks += seen;
                 let picture = svg::write(&scene, &run, &index, Theme::Print, "", "");
                 assert!(picture.contains(&format!("width=\"{}mm\"", preset.width_mm())) || preset == Preset::Slide);
-                // The type is as large on paper as it says.
+                // The printed font size matches the preset.
                 let pt = 11.0 * preset.width_mm() / 25.4 * 72.0 / scene.width;
                 assert!((pt - preset.type_pt()).abs() < 0.01, "{name}: type of {pt} pt");
             }
@@ -77,12 +77,12 @@ fn a_figure_shows_the_moment_that_its_scenario_is_about() {
         for builtin in lab.spec().scenarios {
             let (run, index) = played(&builtin.json());
             let Some(last) = run.trace().count_until(builtin.stop_us).checked_sub(1) else { continue };
-            // What breaks a rule is about that.
+            // The figure of a run that violates a rule shows the violation instead.
             if run.is_violated() {
                 continue;
             }
             let axis = usual(run.scenario()).axis;
-            // A scenario says itself where its figure begins, or is named after its fault, or is about where it stops.
+            // The figure shows the scenario's explicit start time, the fault it is named after, or its stop time.
             let kinds = [Kind::Crash, Kind::Pause, Kind::Partition];
             let named = |&id: &RecordId| {
                 let kind = run.trace().record(id).kind;
@@ -118,7 +118,7 @@ fn the_messages_of_a_figure_bear_their_names() {
             }
         }
     }
-    // Where everybody answers everybody at once, a few names find no room.
+    // When all processes reply to each other at once, some labels do not fit.
     assert!(poor.len() * 50 < figures, "too few messages bear their names:\n{}", poor.join("\n"));
 }
 

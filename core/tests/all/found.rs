@@ -1,5 +1,4 @@
-//! Runs that the search for a bad run has found while nothing was broken on purpose, made small: what was wrong is mended, and they are
-//! sound now.
+//! Regression tests: minimised runs in which exploration found real bugs. They must now satisfy all rules.
 
 use lightcone_core::engine::explore::{attempt, by_itself, run_and_settle};
 use lightcone_core::engine::{Run, run};

@@ -1,4 +1,4 @@
-//! Histories: against the answers of others, against a search over all orders, and the labs' own.
+//! Tests the history checker against published verdicts, a brute-force search and the labs' own histories.
 
 mod broken;
 mod brute;
@@ -49,7 +49,8 @@ fn the_longest_prefix_and_what_breaks_it_are_told() {
 
 #[test]
 fn one_key_that_breaks_is_enough_however_hard_another_is() {
-    // In porcupine's form: at key 0 many appends at once and a read of none of them, at key 1 a read of what nobody wrote.
+    // In porcupine's format. Key 0: many concurrent appends and a read that sees none. Key 1: a read of a value that
+    // was never written.
     let line = |process: u32, sort: &str, call: &str, key: u32, value: &str| {
         format!("{{:process {process}, :type :{sort}, :f :{call}, :key \"{key}\", :value {value}}}\n")
     };
@@ -75,7 +76,7 @@ fn one_key_that_breaks_is_enough_however_hard_another_is() {
 
 #[test]
 fn a_limit_is_answered_with_unknown() {
-    // Many writes at once, and somebody finds what none of them has written.
+    // Many concurrent writes, and an operation that sees a value that none of them wrote.
     let with = |states, operation: &str, asked: &str, found: &str| {
         let each = |sort: &str| -> String {
             (0..12).map(|n| format!("{{:process {n}, :type :{sort}, :f :write, :value {n}}}\n")).collect()
@@ -91,7 +92,7 @@ fn a_limit_is_answered_with_unknown() {
     };
     assert_eq!(with(1_000, "cas", "[77 1]", "[77 1]"), (Verdict::Unknown, "unknown\n".into()));
     assert_eq!(with(1_000_000, "cas", "[77 1]", "[77 1]").0, Verdict::No);
-    // That nothing leads to a read is seen at once; how far one comes is another question.
+    // An impossible read is detected at once, but finding the longest valid prefix still needs a search.
     let (verdict, text) = with(10, "read", "nil", "77");
     assert!(verdict == Verdict::No && text.contains("how far one comes is not known"), "{text}");
     let (verdict, text) = with(1_000, "read", "nil", "77");

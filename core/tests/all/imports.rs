@@ -1,4 +1,4 @@
-//! Broken logs of every kind: what is wrong has its line and one sentence, the rest is drawn, nothing panics.
+//! Malformed logs never cause a panic. Each problem is reported in one sentence with its line, and the rest is drawn.
 
 use crate::common::{Dice, long_cases, on_all_processors};
 use lightcone_core::base::text::plain_lines;
@@ -31,7 +31,7 @@ fn whole(form: Form, dice: &mut Dice) -> String {
     text
 }
 
-/// What breaks a log: bytes, and whole pieces of it elsewhere.
+/// Corrupts a log by changing bytes and misplacing whole pieces.
 fn broken(text: &str, dice: &mut Dice) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for _ in 0..dice.range(1, 4) {
@@ -63,7 +63,7 @@ fn a_million_broken_logs_are_read_as_far_as_they_go() {
             let text = broken(&whole(form, &mut dice), &mut dice);
             let text = plain_lines(&text);
             assert!(Upload::of(&text).is_none(), "seed {seed}");
-            // It is read in its own form and in the one that it seems to have.
+            // Parse it both in its original format and in the detected one.
             for form in [Some(form), Form::guess(&text)].into_iter().flatten() {
                 let log = read_known(&text, 1, form);
                 let lines = text.matches('\n').count() + 1;

@@ -1,4 +1,4 @@
-//! Every scenario of every lab, laid out in many ways: no text lies on another, on an arrow's head or on a mark.
+//! In many layouts of every scenario, no text overlaps another text, an arrowhead or a mark.
 
 use crate::common::{is_sampled, on_all_processors};
 use lightcone_core::engine::Run;
@@ -7,10 +7,10 @@ use lightcone_core::tables::{Builtin, ClockLabels};
 use lightcone_core::views::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
 use lightcone_core::views::diagram::{Axis, Index, LOGICAL_STEP, Orientation, View, font, lay_out};
 
-/// What two texts may share by rounding, in pixels.
+/// Overlap allowed for rounding, in pixels.
 const TOLERANCE: f32 = 0.6;
 
-/// The ground that the letters of a text stand on.
+/// The bounding boxes of a text's letters.
 fn grounds(item: &Item) -> Vec<(Rect, &str)> {
     let Shape::Text { at, size, bold, anchor, text, along, .. } = &item.shape else { return Vec::new() };
     let w = font::text_width(text, *size, *bold);
@@ -24,7 +24,7 @@ fn grounds(item: &Item) -> Vec<(Rect, &str)> {
     let Some((dx, dy)) = *along else {
         return vec![(shrunk(Rect { x, y: at.1 - up, w, h: up + down }), text)];
     };
-    // Of a slanted text, letter by letter: squares inside each, so that what they meet is really met.
+    // Approximate rotated text by small squares inside its letters, which avoids false overlaps.
     let count = (w / 4.0).ceil();
     let letter = |i: usize| {
         let (off, high) = ((i as f32 + 0.5) * w / count - w / 2.0, (up + down) * 0.6);
@@ -38,7 +38,7 @@ fn shrunk(r: Rect) -> Rect {
     Rect { x: r.x + TOLERANCE, y: r.y + TOLERANCE, w: r.w - 2.0 * TOLERANCE, h: r.h - 2.0 * TOLERANCE }
 }
 
-/// Points of the outline of a mark or of a head, a pixel apart; nothing for what texts may stand on.
+/// Points one pixel apart on the outline of a mark or arrowhead. Empty for shapes that text may cover.
 fn outline(item: &Item) -> Vec<Point> {
     if !item.clipped {
         return Vec::new();
@@ -58,7 +58,7 @@ fn outline(item: &Item) -> Vec<Point> {
     }
 }
 
-/// The least and the greatest of the points along both axes.
+/// The corners of the points' bounding box.
 fn around(points: &[Point]) -> (Point, Point) {
     let none = ((f32::MAX, f32::MAX), (f32::MIN, f32::MIN));
     points
@@ -66,7 +66,7 @@ fn around(points: &[Point]) -> (Point, Point) {
         .fold(none, |(least, most), p| ((least.0.min(p.0), least.1.min(p.1)), (most.0.max(p.0), most.1.max(p.1))))
 }
 
-/// Whether some of what lies between these two corners can lie in the rectangle: most marks are far from most texts.
+/// Whether a bounding box intersects `rect`. A cheap filter, since most marks are far from most texts.
 fn meets(rect: &Rect, (least, most): (Point, Point)) -> bool {
     least.0 <= rect.x + rect.w && most.0 >= rect.x && least.1 <= rect.y + rect.h && most.1 >= rect.y
 }
@@ -77,13 +77,13 @@ fn along(a: Point, b: Point) -> Vec<Point> {
     (0..=steps as usize).map(|i| at(i as f32)).collect()
 }
 
-/// What lies on one another in a scene.
+/// Describes all overlaps in a scene.
 fn overlaps(scene: &Scene) -> Vec<String> {
     let texts: Vec<(Rect, &str)> = scene.items.iter().flat_map(grounds).collect();
     let mut found = Vec::new();
     for (i, (a, said)) in texts.iter().enumerate() {
         for (b, other) in &texts[i + 1..] {
-            // Letters of one slanted text are neighbours.
+            // The boxes of one rotated text may overlap each other.
             if a.overlaps(b) && !std::ptr::eq(*said, *other) {
                 found.push(format!("“{said}” {a:?} lies on “{other}” {b:?}"));
             }
@@ -128,7 +128,7 @@ fn views(run: &Run, index: &Index, end_us: u64, now_us: u64, moment: usize) -> V
                             labels,
                             folded: axis == Axis::Story,
                             orientation,
-                            // In another order where more is to be seen of each lane.
+                            // Zoomed views also reorder the lanes.
                             order: if zoom > 1.0 { vec![2, 0] } else { Vec::new() },
                             now_us: Some(now_us),
                             ..View::whole(width, run.names().len(), -0.02 * span, 1.03 * span / zoom)
@@ -142,7 +142,7 @@ fn views(run: &Run, index: &Index, end_us: u64, now_us: u64, moment: usize) -> V
     views
 }
 
-/// What was looked at, and what was wrong.
+/// How much was checked, and the failures.
 #[derive(Default)]
 struct Looked {
     texts: usize,
@@ -150,7 +150,7 @@ struct Looked {
     wrong: Vec<String>,
 }
 
-/// Looks at a scenario at three of its moments, in all views.
+/// Checks a scenario at three moments, in all views.
 fn look(lab: &str, builtin: &Builtin, looked: &mut Looked) {
     let scenario = labs::parse(&builtin.json()).expect("a built-in scenario");
     let until_us = scenario.until_us;
@@ -165,7 +165,7 @@ fn look(lab: &str, builtin: &Builtin, looked: &mut Looked) {
             .filter(|&id| lightcone_core::trace::causality::is_event(run.trace().record(id)))
             .collect();
         for (i, mut view) in views(&run, &index, until_us, run.now_us(), moment).into_iter().enumerate() {
-            // With two events chosen in some of them.
+            // Select two events in some views.
             if i % 3 == 0 && events.len() > 4 {
                 view.chosen = [Some(events[events.len() / 3]), Some(events[events.len() / 2])];
             }

@@ -1,4 +1,4 @@
-//! Lanes in another order: everything that happens on a lane goes with it.
+//! When lanes are reordered, everything on a lane moves with it.
 
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs;

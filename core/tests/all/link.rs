@@ -1,4 +1,4 @@
-//! The reliable link layer: whatever the links and the processes do, messages are handed up once and in order.
+//! The reliable link layer delivers messages exactly once and in order, despite link and process faults.
 
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::Run;
@@ -8,7 +8,7 @@ use lightcone_core::tables::{LabSpec, Operation, Param, Setup, Takes, Values};
 use lightcone_core::trace::{Kind, NodeId};
 use std::collections::BTreeMap;
 
-/// Sends a number to another process; that is all.
+/// A protocol that only sends a number to another process.
 #[derive(Clone, Copy, Debug)]
 struct Pipe;
 
@@ -66,7 +66,7 @@ impl Story for Pipe {
     }
 }
 
-/// Messages handed up on each link, by their number on it.
+/// The sequence numbers delivered on each link.
 fn handed_up(run: &Run) -> BTreeMap<(NodeId, NodeId), Vec<u32>> {
     let mut links: BTreeMap<_, Vec<u32>> = BTreeMap::new();
     for record in run.trace().records.iter_from(0).filter(|r| r.kind == Kind::Receive) {

@@ -1,4 +1,4 @@
-//! The loads that labs have by name, and the values that forms offer.
+//! The labs' named loads, and the values that forms suggest.
 
 use lightcone_core::base::json::{JsonObject, list, millis_text, quote};
 use lightcone_core::engine::run;
@@ -8,13 +8,13 @@ use lightcone_core::tables::{Group, Load};
 use lightcone_core::trace::Kind;
 use lightcone_core::trace::frame::Panel;
 
-/// Requests of one load that are tried here.
+/// Maximum number of requests tested per load.
 const REQUESTS_MAX: u64 = 300;
 
-/// Time for what waits when the last request was made: the usual network is slow.
+/// Time to drain the backlog after the last request; the default network is slow.
 const BACKLOG_US: u64 = 60_000_000;
 
-/// A workload for a group, as a form would ask for it.
+/// The workload that the load form would create for a group.
 fn workload(scenario: &Scenario, group: &Group, count: u64) -> String {
     let operation = scenario.lab.spec().operation(group.operation).expect("a load names an operation");
     let able = scenario.processes().into_iter().filter(|p| operation.at.is_empty() || operation.at.contains(&p.role));
@@ -83,7 +83,7 @@ fn what_is_suggested_for_an_argument_can_be_asked_for() {
                 assert!(!values.is_empty(), "{} {} {}", lab.spec().id, operation.name, param.name);
                 several += usize::from(values.len() > 1);
             }
-            // With the first of each the request makes sense.
+            // The first suggestion for each argument must give a valid request.
             let at = processes.iter().position(|p| operation.at.is_empty() || operation.at.contains(&p.role));
             let node = &processes[at.expect("somebody takes it")].name;
             let mut line = format!("{node} {}", operation.name);

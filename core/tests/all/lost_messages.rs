@@ -1,13 +1,13 @@
-//! Nothing hangs on a single message: each message of a short run is dropped once, one run each, in every lab that loses messages
-//! for good, and after settling each rule holds.
+//! No single lost message breaks a lab with unreliable links. Each message of a short run is dropped in turn, and all
+//! rules must hold after settling.
 
 use crate::common::{on_all_processors, parse};
 use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::run;
 use lightcone_core::trace::Kind;
 
-/// Short runs in which everything happens that a message can tell of: grants, waits, wounds, expiry, releases, reads; writes,
-/// reads and buffered writes.
+/// Short runs that cover every kind of message: grants, waits, wounds, expiry, releases and reads for the locks;
+/// writes, reads and buffered writes for the store.
 const RUNS: [(&str, &str); 5] = [
     (
         "locks, one after the other",
@@ -64,7 +64,7 @@ fn a_lost_message_is_made_up_for_whichever_it_is() {
         let messages = sent.len() as u64;
         assert!(messages > 10, "{what}: {messages} messages");
         let play = |id: u64, found: &mut Vec<String>| {
-            // It is dropped as soon as it has left; those that act in between may have sent more.
+            // Drop the message immediately after its send record.
             let after = sent[id as usize];
             let drop = format!(r#",{{"after_event":{after},"act":{{"message":{{"id":{id},"drop":true}}}}}}]}}"#);
             let lossy = text.strip_suffix("]}").map(|head| format!("{head}{drop}")).expect("it ends with its acts");

@@ -1,5 +1,5 @@
-//! Every scenario of every lab and many random runs, laid out in many ways: a mark stands at its instant, as ticks and the
-//! cursor do, no arrow runs backwards, and marks of one lane do not lie on one another.
+//! In many layouts of built-in and random runs, marks, ticks and the cursor are drawn at the right time, no arrow
+//! points backwards, and the marks of a lane do not overlap.
 
 use crate::common::{cases, is_sampled, on_all_processors, parse};
 use lightcone_core::engine::Run;
@@ -11,10 +11,10 @@ use lightcone_core::views::diagram::scene::{EventPlace, Part, Scene, Shape};
 use lightcone_core::views::diagram::theme::{Ink, Theme};
 use lightcone_core::views::diagram::{Axis, Index, Orientation, View, is_dense, lay_out, svg};
 
-/// Pixels by which a place may be off through rounding.
+/// Allowed rounding error, in pixels.
 const ROUNDING: f32 = 0.02;
 
-/// Views of a stretch of a run.
+/// The views in which a run is checked.
 fn views(run: &Run, index: &Index, end_us: u64, now_us: u64, moment: usize) -> Vec<View> {
     let mut views = Vec::new();
     for orientation in [Orientation::Right, Orientation::Down] {
@@ -41,7 +41,7 @@ fn views(run: &Run, index: &Index, end_us: u64, now_us: u64, moment: usize) -> V
     views
 }
 
-/// Where an instant stands along the time, in pixels.
+/// The pixel position of an instant along the time axis.
 fn place(view: &View, scene: &Scene, units: f64) -> f32 {
     let (start, length) = scene.stretch();
     start + ((units - view.from) / (view.to - view.from) * f64::from(length)) as f32
@@ -72,7 +72,7 @@ fn wrong_places(run: &Run, index: &Index, view: &View, scene: &Scene) -> Vec<Str
             {
                 let time = text.strip_suffix(" ms");
                 let Some(ms) = time.and_then(|ms| ms.parse::<f64>().ok()) else { continue };
-                // Downwards a tick's text is written beside it: its baseline is below its middle.
+                // On a vertical axis, the label is centred beside its tick, so its baseline is below the tick.
                 let middle = if view.orientation == Orientation::Down { at.1 - size * 0.35 } else { at.0 };
                 let right = place(view, scene, index.units_at(view.axis, run.trace(), ms * 1e3));
                 if (middle - right).abs() > 0.5 {
@@ -92,14 +92,14 @@ fn wrong_places(run: &Run, index: &Index, view: &View, scene: &Scene) -> Vec<Str
     wrong
 }
 
-/// So many marks of a lane have room at one place at any distance of lanes.
+/// Number of marks that always fit at one point of a lane, whatever the lane spacing.
 const FEW: usize = 4;
 
-/// A few marks that lie on one another, and marks nearer to another lane than to their own.
+/// Reports overlaps among at most `FEW` marks, and marks closer to another lane than to their own.
 fn hidden_marks(run: &Run, scene: &Scene) -> Vec<String> {
     let hovers = |id: u32| matches!(run.trace().record(id).kind, Kind::Request | Kind::Reply | Kind::Boot);
     let mut wrong = Vec::new();
-    // All that a mark can be near to is in its own row.
+    // A mark can only collide with marks in its own row.
     let row = |id: u32| (run.trace().record(id).node, hovers(id));
     let places: Vec<_> = scene.events.iter().map(|event| (row(event.id), scene.along(event.at).0, event)).collect();
     for (i, (own, _, a)) in places.iter().enumerate() {
@@ -125,7 +125,7 @@ fn hidden_marks(run: &Run, scene: &Scene) -> Vec<String> {
     wrong
 }
 
-/// Looks at a run in all views, at three of its moments; how many marks it has seen.
+/// Checks a run at three moments, in all views. Returns the number of marks checked.
 fn look(run: &mut Run, what: &str) -> usize {
     let end_us = run.scenario().until_us.max(1);
     let mut index = Index::default();
@@ -199,7 +199,7 @@ fn in_the_story_time_never_runs_back_and_marks_of_a_process_stand_apart() {
                 let back = index.us_at(Axis::Story, trace, place(id));
                 assert!((back - us).abs() <= us.max(1e6) * 1e-5, "{name} {seed}: record {id} of {us} us reads {back}");
             }
-            // The same run gives the same picture, however much of it is known.
+            // The layout must not depend on how far the run has been simulated.
             let mut half = Run::new(run.scenario().clone());
             half.seek(trace.len() / 2);
             let mut known = Index::default();

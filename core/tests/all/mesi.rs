@@ -1,7 +1,7 @@
-//! Random runs of the caches with every kind of fault, judged a second time.
+//! Random runs of the caches with every kind of fault, checked independently.
 //!
-//! The second judge reads lines of the trace alone: states, what the bus says, and what processors were told. With
-//! nothing broken on purpose neither judge finds anything; with a switch on they find the same.
+//! The second checker reads only the trace: state changes, bus records and replies. Without a switch, neither checker
+//! may report a violation; with one, both must report the same.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
 mod requests;
@@ -38,7 +38,7 @@ fn setup(dice: &mut Dice, caches: u64, broken: &str) -> String {
     let latency = |dice: &mut Dice, most| if dice.percent(30) { "0".into() } else { ms(dice.range(1, most)) };
     let keyed = places.starts_with("\"lines");
     let memory = if keyed { "{\"k1\":\"old\",\"k2\":7}" } else { "{\"0x1000\":\"old\",\"1008\":7}" };
-    // A switch breaks what it is there for in MESI; in the others it may have nothing to break.
+    // Use switches only with MESI, since they may have no effect in the other protocols.
     let protocol = if broken.is_empty() {
         dice.of(&[
             "mesi",
@@ -74,7 +74,7 @@ fn setup(dice: &mut Dice, caches: u64, broken: &str) -> String {
     )
 }
 
-/// Something in the caches at the start, now and then.
+/// Random initial cache contents, often none.
 fn contents(dice: &mut Dice, protocol: &str, keyed: bool) -> String {
     if dice.percent(60) {
         return String::new();
@@ -94,7 +94,7 @@ fn contents(dice: &mut Dice, protocol: &str, keyed: bool) -> String {
     format!(",\"contents\":{{{all}}}")
 }
 
-/// Requests of one kind; `hot` is a key that they are all about.
+/// A workload of one operation. If `hot` is set, all requests use that key.
 fn load(dice: &mut Dice, op: &str, caches: u64, until_us: u64, hot: Option<&str>) -> String {
     let mut nodes: Vec<String> = (1..=caches).filter(|_| dice.percent(80)).map(|i| format!("\"C{i}\"")).collect();
     if nodes.is_empty() {
@@ -125,7 +125,7 @@ fn faults(dice: &mut Dice, caches: u64, until_us: u64, acts: &mut Vec<String>) {
         let node = if dice.percent(20) { "bus".into() } else { format!("C{}", dice.range(1, caches)) };
         let at_us = dice.range(0, until_us);
         let end = ms(at_us + dice.range(1, 150_000));
-        // Half of the faults fall right behind some record, and so often into the middle of a step.
+        // Half of the faults directly follow a record, which is often in the middle of a step.
         let start = if dice.percent(50) {
             format!("\"after_event\":{}", dice.range(caches + 1, 260))
         } else {
@@ -184,7 +184,7 @@ fn scenario(seed: u64, broken: &str) -> String {
             acts.push(load(&mut dice, op, caches, until_us, None));
         }
     }
-    // Half of the runs are about one line most of the time: then requests meet, as those must that are to show a stale upgrade.
+    // Half of the runs focus on one line, to provoke the races that expose a stale upgrade.
     if dice.percent(50) || broken == "stale-upgrade" {
         for op in ["read", "read", "write"] {
             let key = if setup.contains("\"lines\"") { "k1" } else { dice.of(&["0x1000", "0x1008"]) };
@@ -217,16 +217,16 @@ struct Outside {
     copies: BTreeMap<(String, String), (String, Content)>,
     memory: BTreeMap<String, Content>,
     last: BTreeMap<String, Content>,
-    /// Who has flushed a line for a transaction that has not taken place yet; and whether he has crashed since.
+    /// The cache that flushed each line for an uncommitted transaction, and whether it has since crashed.
     flushing: BTreeMap<String, (String, bool)>,
-    /// Who has crashed with his write-back of a line under way.
+    /// The cache that crashed during its write-back of each line.
     returns: BTreeMap<String, String>,
     open: Option<String>,
-    /// MOESI: lines of which a cache has crashed that had them, so that memory may be older and nobody answers for them.
+    /// MOESI: lines with a crashed holder, for which memory may be stale although they have no owner.
     orphans: BTreeSet<String>,
     moesi: bool,
     through: bool,
-    /// Caches whose write was told by a change of state, before the reply.
+    /// Caches whose write was already recorded by a state change, before the reply.
     told: BTreeSet<String>,
     replies: u64,
     lost: u64,
@@ -262,7 +262,7 @@ impl Outside {
             outside.memory.entry(line).or_default().insert(key, value.clone());
         }
         outside.last = outside.memory.clone();
-        // What is in the caches at the start: one line in all that is drawn here.
+        // Initial cache contents. The random scenarios preload only one line.
         let contents: Vec<(String, String, Value)> = setup["contents"]
             .as_object()
             .into_iter()
@@ -404,7 +404,7 @@ impl Outside {
         let place = (node.to_string(), line.clone());
         let told = self.told.remove(node);
         if data["access"] == "write" {
-            // What a change of state has told of comes here again: it was written then.
+            // The reply may repeat a write that a state change has already recorded.
             let value = data["value"].clone();
             if let Some((_, content)) = self.copies.get_mut(&place) {
                 content.insert(key.clone(), value.clone());
@@ -431,7 +431,7 @@ fn judge(run: &Run, setup: &Value) -> Outside {
     outside
 }
 
-/// What misses of lines were that had been taken away.
+/// Classifies a run's coherence misses from its trace.
 fn judge_sharing(run: &Run, setup: &Value) -> sharing::Misses {
     let mut judge = sharing::Judge::new(setup);
     for id in 0..run.trace().len() {
@@ -444,7 +444,7 @@ fn judge_sharing(run: &Run, setup: &Value) -> sharing::Misses {
     judge.misses
 }
 
-/// What runs came to.
+/// Statistics summed over runs.
 #[derive(Default)]
 struct Tally {
     runs: u64,
@@ -468,7 +468,7 @@ fn play(seed: u64, broken: &str, tally: &mut Tally) {
     let inside: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
     let both: BTreeSet<&str> = inside.iter().copied().filter(|rule| *rule != "stuck").collect();
     assert_eq!(both, outside.broken, "the two judges, seed {seed} [{broken}] {:?}\n{scenario_text}", run.violations());
-    // That judge knows those protocols alone in which who gives a modified line gives it to memory, too.
+    // The sharing checker supports only protocols that update memory when a modified line is supplied.
     let known = given["setup"]["write"].is_null() && given["setup"]["protocol"] != "moesi";
     if broken.is_empty() && known && given["setup"]["contents"].is_null() {
         let misses = judge_sharing(&run, &given["setup"]);
@@ -496,7 +496,6 @@ fn play(seed: u64, broken: &str, tally: &mut Tally) {
     }
 }
 
-/// Plays many runs on all processors.
 fn play_all(seeds: Range<u64>, broken: &str) -> Tally {
     let add = |total: &mut Tally, tally: Tally| {
         total.runs += tally.runs;
@@ -526,7 +525,7 @@ fn no_fault_breaks_a_rule_and_every_access_ends() {
         t.lost,
         t.counts
     );
-    // The runs mean something only if all that is hard has happened in them.
+    // Make sure that the runs covered all the difficult cases.
     if t.runs >= 1_000 {
         let names =
             ["i_to_e", "i_to_s", "i_to_m", "e_to_m", "s_to_m", "m_to_s", "e_to_s", "m_to_i", "e_to_i", "s_to_i"];
@@ -566,7 +565,7 @@ fn going_back_and_forth_shows_the_same_moments() {
         for _ in 0..30 {
             let goal = dice.range(0, u64::from(frames[frames.len() - 1].0.position)) as u32;
             run.seek(goal);
-            // A crash with what dies by it is one step.
+            // A crash and the records of what it loses form one step.
             let there = frames.iter().find(|f| f.0.position >= goal).expect("stepping went that far");
             assert_eq!(moment(&run), *there, "seed {seed}, position {goal}");
         }

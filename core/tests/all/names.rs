@@ -1,4 +1,4 @@
-//! The view at first of every scenario: messages bear their names, and marks of a process stand apart.
+//! In every scenario's default view, messages are labelled and a process's marks are well separated.
 
 use crate::common::played;
 use lightcone_core::engine::Run;
@@ -10,14 +10,14 @@ use lightcone_core::trace::frame::Frame;
 use lightcone_core::views::diagram::{Axis, Index, View, WHOLE, lay_out, usual};
 use std::collections::BTreeSet;
 
-/// Size of the diagram in a window of 1440×900, and how much of the story is in sight there, in units.
+/// Size of the diagram in a 1440×900 window, and the number of story-axis units visible in it.
 const SIZE: (f32, f32) = (1_440.0, 450.0);
 const UNITS: f64 = 20.0;
-/// Of so many hundred messages that are not routine, so many bear their names.
+/// Minimum percentage of non-routine messages that have a label.
 const NAMED_PERCENT: u32 = 80;
-/// Least distance between two marks of a process in the story, in pixels.
+/// Minimum distance between two marks of a process on the story axis.
 const APART_PX: f32 = 20.0;
-/// Windows that are looked at, one after the other: of a long run its beginning.
+/// Maximum number of consecutive windows checked, from the start of the run.
 const WINDOWS: usize = 30;
 
 /// A run with what its diagram needs.

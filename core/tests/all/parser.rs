@@ -1,5 +1,4 @@
-//! The scenario parser against whatever people, links and mutators come up with: it never panics, what it
-//! accepts it writes back the same, and what it refuses it explains with a path.
+//! Fuzzes the scenario parser: it never panics, accepted input round-trips, and every error has a JSON path.
 
 use crate::common::{ALL, Dice, cases, long_cases, random_scenario};
 use lightcone_core::labs;
@@ -8,7 +7,7 @@ use lightcone_core::scenario::Scenario;
 use proptest::prelude::*;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// Numbers at which limits lie, and beyond them.
+/// Numbers at and beyond the limits.
 const ODD_NUMBERS: [&str; 34] = [
     "0",
     "-0",
@@ -46,7 +45,7 @@ const ODD_NUMBERS: [&str; 34] = [
     "1e-06",
 ];
 
-/// Words that mean something somewhere, and words that are trouble.
+/// Keywords of the format, and awkward tokens.
 const ODD_TOKENS: [&str; 60] = [
     "null",
     "true",
@@ -110,7 +109,7 @@ const ODD_TOKENS: [&str; 60] = [
     "\"/get?key=%C3&key\"",
 ];
 
-/// Splits JSON, roughly, into strings, words, numbers and signs.
+/// Roughly splits JSON into strings, words, numbers and punctuation.
 fn tokens(text: &str) -> Vec<&str> {
     let bytes = text.as_bytes();
     let mut tokens = Vec::new();
@@ -146,7 +145,7 @@ fn mutate_tokens(dice: &mut Dice, seed: &[&str], other: &[&str]) -> String {
         let is_number = tokens[i].starts_with(|c: char| c.is_ascii_digit());
         match dice.range(0, 9) {
             0..=3 => {
-                // A number for a number, most of the time: that is where limits lie.
+                // Mostly replace one number with another, since most limits are numeric.
                 let start = i;
                 let number = (0..tokens.len())
                     .map(|k| (start + k) % tokens.len())
@@ -217,7 +216,7 @@ fn arbitrary_json(dice: &mut Dice, depth: u64) -> String {
     }
 }
 
-/// Parses; what is accepted must come back the same from both written forms.
+/// Parses `text` and, if it is accepted, asserts that it round-trips through both output forms.
 fn check(text: &str) -> Option<Scenario> {
     let scenario = match labs::parse(text) {
         Ok(scenario) => scenario,
@@ -235,7 +234,7 @@ fn check(text: &str) -> Option<Scenario> {
     Some(scenario)
 }
 
-/// Runs a scenario as far as 2,000 records and looks at everything.
+/// Runs a scenario for up to 2,000 records and exercises all its output.
 fn try_out(scenario: Scenario) -> u32 {
     let until_us = scenario.until_us;
     let mut run = lightcone_core::engine::Run::new(scenario);
@@ -272,7 +271,7 @@ fn corpus() -> Vec<String> {
     corpus
 }
 
-/// A million with `LIGHTCONE_CASES=100`; else a tenth of that.
+/// A million inputs with `LIGHTCONE_CASES=100`, otherwise a tenth of that.
 #[test]
 fn a_million_inputs_of_all_kinds_do_no_harm() {
     let corpus = corpus();
@@ -540,7 +539,7 @@ fn what_is_wrong_in_an_act_is_named_with_its_path() {
     assert_eq!(error(&text), "$.acts[0].act.request.args.message: a value may be nested 64 deep, this is 65 deep");
 }
 
-/// Fifty a second is one every 20 ms; three a second are no more than three, with the least time that allows.
+/// 50 per second is one every 20 ms. For 3 per second the interval is rounded up, so the rate is never exceeded.
 #[test]
 fn a_rate_is_another_way_to_say_how_often() {
     for lab in LABS {

@@ -1,19 +1,19 @@
-//! What people put into a message, in every lab that carries what they say: it arrives as it was, labels stay
-//! short, every line of the trace is JSON, and what cannot be is refused – from a file and from a console.
+//! User payloads, from files and from the console, in every lab that carries them: they arrive unchanged, labels stay
+//! short, the trace stays valid JSON, and invalid payloads are rejected.
 
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, find};
 use lightcone_core::scenario::Scenario;
 use serde_json::Value;
 
-/// How the labs let somebody say something: before and behind the payload, for the console and for a file.
+/// How to send a payload in one lab.
 struct Mouth {
     lab: &'static str,
     node: &'static str,
     operation: &'static str,
-    /// The argument that carries it, and the field of `data` of a delivery.
+    /// The names of the payload's argument and of its field in a delivery's `data`.
     carries: (&'static str, &'static str),
-    /// Deliveries of one such thing with three processes or nodes.
+    /// Deliveries per payload with three processes or nodes.
     deliveries: usize,
 }
 
@@ -29,7 +29,7 @@ const MOUTHS: [Mouth; 3] = [
     Mouth { lab: "causal-kv", node: "client2", operation: "put", carries: ("value", "value"), deliveries: 3 },
 ];
 
-/// A label is to be read in a line of a table or beside an arrow: the longest value, and words around it.
+/// A label, including its value, must fit in a table row or beside an arrow.
 const LABEL_CHARS_MAX: usize = 120;
 
 impl Mouth {
@@ -82,7 +82,7 @@ fn payloads() -> Vec<String> {
     all
 }
 
-/// JSON without the spaces between its tokens, as it comes back.
+/// JSON without whitespace between tokens, as the trace stores it.
 fn compact(json: &str) -> String {
     lightcone_core::base::json::Payload::from_json(json).expect("a payload").json().to_string()
 }
@@ -126,10 +126,10 @@ fn the_console_takes_the_same_payloads_and_makes_the_same_acts() {
             if mouth.operation == "multicast" {
                 assert_eq!(scenario.read_line(&format!("{node} {operation} {payload}")).as_ref(), Ok(&act), "{shown}");
             }
-            // The act in words is as short as the label of its record.
+            // An act's description has the same length limit as a label.
             assert!(act.words(&scenario.names()).chars().count() <= LABEL_CHARS_MAX, "{shown}");
         }
-        // A word needs no quotes, a word that runs from right to left neither.
+        // A single word needs no quotes, even in a right-to-left script.
         let (node, operation, arg) = (mouth.node, mouth.operation, mouth.carries.0);
         for word in ["hello", "שלום", "it's", "a,b", "<b>"] {
             let act = scenario.read_act(&mouth.act(&format!("\"{word}\""))).expect("an act");
@@ -186,7 +186,7 @@ fn what_cannot_be_is_refused_by_file_and_console_alike() {
             assert!(typed.starts_with(&format!("{place}: {what}")), "{typed}");
         }
     }
-    // Types that an operation looks into.
+    // Payloads that the operation interprets are validated.
     let account = Scenario::empty(find("total-order").expect("a lab"));
     for wrong in ["{\"add\":1e30}", "{\"add\":1.5}", "{\"mul_percent\":-101}"] {
         let typed = account.read_line(&format!("P1 multicast {wrong}")).expect_err(wrong);
@@ -194,7 +194,7 @@ fn what_cannot_be_is_refused_by_file_and_console_alike() {
     }
     let store = Scenario::empty(find("causal-kv").expect("a lab"));
     for (line, column) in [
-        // A client is no node to ask, and does not ask itself.
+        // The target of a request must be a node, not a client.
         ("client1 put client1 x 1", 13),
         ("client1 put node=client1", 18),
         ("client1 put key=\"\u{d7ff}\" vector=7", 28),
@@ -205,7 +205,7 @@ fn what_cannot_be_is_refused_by_file_and_console_alike() {
     }
 }
 
-/// What one sends to oneself is never lost: an act on the link to oneself is refused in the trace and changes nothing.
+/// A process's messages to itself are never lost, so an act on that link is recorded as refused and has no effect.
 #[test]
 fn a_link_to_oneself_is_refused_in_the_trace() {
     for mouth in &MOUTHS {

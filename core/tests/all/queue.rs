@@ -1,7 +1,7 @@
-//! Random runs of the message queue with every kind of fault, judged a second time.
+//! Random runs of the message queue with every kind of fault, checked independently.
 //!
-//! Faults end while up to R−1 brokers are still down; consumers drain the queues, and the second judge, which reads lines of
-//! the trace alone, asks Jepsen's total queue whether anything was lost. Then all come back and settle.
+//! Faults end with up to R−1 brokers still down, and consumers drain the queues. A second checker then applies Jepsen's
+//! total-queue test to the trace. Finally all brokers restart and the run settles.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
 use crate::common::{Dice, every_switch_is_caught, long_cases, on_all_processors, parse};
@@ -17,7 +17,7 @@ const RUNS: u64 = 3_000;
 /// Random runs with each switch, at most.
 const BROKEN_RUNS: u64 = 300;
 
-/// Times in microseconds after the faults have ended: until consumers begin to drain, and until all is judged.
+/// Time from the end of the faults until consumers start draining, and until the run is checked.
 const DRAIN_US: u64 = 2_500_000;
 const JUDGE_US: u64 = 14_000_000;
 
@@ -25,7 +25,7 @@ fn ms(us: u64) -> String {
     format!("{}.{:03}", us / 1000, us % 1000)
 }
 
-/// Who there is in a random run, and what it is set to.
+/// The processes and settings of a random run.
 struct Cast {
     brokers: u64,
     producers: u64,
@@ -48,7 +48,7 @@ impl Cast {
             (2, brokers.max(3), brokers.max(3))
         };
         let (all, shared) = (dice.percent(80) || !broken.is_empty(), dice.percent(15) && broken.is_empty());
-        // Who never acknowledges must not see the oldest message for ever.
+        // Without acknowledgements or a limit, consumers would receive the oldest message forever.
         let auto_ack = dice.percent(92);
         let max_receives = if auto_ack { dice.of(&[0, 2, 3, 5]) } else { 2 };
         let (producers, consumers) = (dice.range(1, 2), dice.range(1, 3));
@@ -158,7 +158,7 @@ fn whole(cast: &Cast, seed: u64, network: &str, acts: &[String], until_us: u64) 
     )
 }
 
-/// What consumers and producers do, and what goes wrong meanwhile.
+/// Random workloads and faults.
 fn busy(dice: &mut Dice, cast: &Cast, until_us: u64) -> Vec<String> {
     let mut acts = Vec::new();
     for queue in QUEUES.iter().take(dice.range(1, 3) as usize) {
@@ -189,7 +189,7 @@ fn busy(dice: &mut Dice, cast: &Cast, until_us: u64) -> Vec<String> {
     acts
 }
 
-/// Faults end: at most R−1 brokers stay down; with acks `leader`, or one store, nobody may. Then the queues are drained.
+/// Ends the faults and drains the queues. Up to R−1 brokers stay down, or none with acks `leader` or shared storage.
 fn calm(dice: &mut Dice, cast: &Cast, end_us: u64) -> Vec<String> {
     let down = if cast.all && !cast.shared { dice.range(0, cast.replicas - 1) } else { 0 };
     let down: BTreeSet<String> = (0..down).map(|_| format!("b{}", dice.range(1, cast.brokers))).collect();
@@ -209,7 +209,7 @@ fn calm(dice: &mut Dice, cast: &Cast, end_us: u64) -> Vec<String> {
     acts
 }
 
-/// A random scenario: first with its faults alone, so that none falls behind their end, then with the end.
+/// A random scenario. It is first run without its recovery phase, to make sure that no fault comes after recovery.
 fn scenario(seed: u64, broken: &str) -> String {
     let mut dice = Dice::new(seed ^ 0x9e0e);
     let cast = Cast::draw(&mut dice, broken);
@@ -235,15 +235,15 @@ fn scenario(seed: u64, broken: &str) -> String {
 /// Jepsen's total queue, from the lines of a trace alone.
 #[derive(Default)]
 struct TotalQueue {
-    /// What producers have sent: the name of a message, and what it says.
+    /// The body of each message sent by a producer, by id.
     attempted: BTreeMap<String, Value>,
-    /// What was answered.
+    /// Messages confirmed to their producer.
     answered: BTreeSet<String>,
-    /// What was processed, each time.
+    /// How often each message was processed.
     dequeued: BTreeMap<String, u64>,
     dead: BTreeSet<String>,
     unexpected: BTreeSet<String>,
-    /// Deliveries: what each receipt is for and the how many-th it was, and the highest of each broker and message.
+    /// Each receipt's message and delivery count, and (in `last`) the highest count per broker and message.
     given: BTreeMap<String, (String, u64)>,
     last: BTreeMap<(String, String), u64>,
     foreign_acks: u64,
@@ -311,7 +311,7 @@ fn judge(run: &Run) -> TotalQueue {
     total
 }
 
-/// What one run came to.
+/// Statistics summed over runs.
 #[derive(Default)]
 struct Tally {
     runs: u64,
@@ -323,7 +323,7 @@ struct Tally {
     dead: u64,
     moves: u64,
     drops: u64,
-    /// Runs with nothing broken on purpose in which a rule is.
+    /// Runs that violated a rule although no switch was on.
     wrong: Vec<String>,
     found: BTreeMap<&'static str, u64>,
 }
@@ -369,7 +369,6 @@ fn play(seed: u64, broken: &str, tally: &mut Tally) {
     }
 }
 
-/// Plays many runs on all processors.
 fn play_all(seeds: Range<u64>, broken: &str) -> Tally {
     let add = |total: &mut Tally, tally: Tally| {
         total.runs += tally.runs;
@@ -417,7 +416,7 @@ fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     every_switch_is_caught("queue", BROKEN_RUNS, &[], |switch, seeds| play_all(seeds, switch).found);
 }
 
-/// A short run in which much happens: a delivery that is over, an acknowledgement, a broker that joins, one that crashes.
+/// A short run with an expired delivery, an acknowledgement, a join and a broker crash.
 fn short(extra: &str) -> String {
     let ask = |at: u64, node: &str, op: &str, args: &str| {
         format!(
@@ -438,7 +437,7 @@ fn short(extra: &str) -> String {
     if !extra.is_empty() {
         acts.push(extra.into());
     }
-    // Whoever was crashed comes back; the queue is drained after that.
+    // Restart any crashed process, then drain the queue.
     for node in ["b1", "b2", "b3", "b4", "p1", "w1", "w2"] {
         acts.push(format!("{{\"at_ms\":1500,\"act\":{{\"restart\":{{\"node\":\"{node}\"}}}}}}"));
     }
@@ -453,7 +452,7 @@ fn short(extra: &str) -> String {
     )
 }
 
-/// The end of the part of the short run that is disturbed, in microseconds.
+/// Faults are injected into the short run up to this time.
 const SHORT_US: u64 = 700_000;
 
 fn hold_short(extra: &str) -> bool {
@@ -499,8 +498,8 @@ fn each_process_of_a_short_run_may_crash_at_each_record() {
     assert!(tried > 200);
 }
 
-/// The cases of Jepsen's checker tests (jepsen checker_test.clj, EPL-1.0; facts): a history of queue operations, and whether
-/// it is a total queue. In our words: `inv enq` is the producer's sending, `ok enq` its answer, `ok deq` a message processed.
+/// Histories and verdicts from Jepsen's total-queue tests (jepsen checker_test.clj, EPL-1.0; facts only). Here `inv
+/// enq` is a producer's send, `ok enq` its confirmation, and `ok deq` a processed message.
 #[test]
 fn the_second_judge_gives_the_answers_of_jepsens_checker() {
     let cases: [(&str, &[&str], bool); 6] = [
@@ -531,7 +530,9 @@ fn the_second_judge_gives_the_answers_of_jepsens_checker() {
     assert_eq!(TotalQueue::default().duplicates(), 0);
 }
 
-/// Prints the scenario of one seed: `LIGHTCONE_SEED=7 cargo test -p lightcone-core --test all queue -- --ignored --nocapture`.
+/// Prints the scenario of one seed:
+///
+/// `LIGHTCONE_SEED=7 cargo test -p lightcone-core --test all queue -- --ignored --nocapture`
 #[test]
 #[ignore = "for looking into one random run by hand"]
 fn show_one() {

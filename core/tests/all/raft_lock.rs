@@ -1,7 +1,7 @@
-//! Random runs of the lock manager on Raft with every kind of fault, judged a second time.
+//! Random runs of the Raft lock manager with every kind of fault, checked independently.
 //!
-//! The second judge reads lines of the trace alone: who leads, what was applied, with which effects. With nothing broken
-//! on purpose neither judge finds anything; with a switch on they find the same.
+//! The second checker reads only the trace: leaders, applied commands and their effects. Without a switch, neither
+//! checker may report a violation; with one, both must report the same.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
 use crate::common::{Dice, cases, every_switch_is_caught, on_all_processors, parse};
@@ -16,30 +16,30 @@ use std::time::Instant;
 
 /// Random runs with nothing broken.
 const RUNS: u64 = 5_000;
-/// Random runs of clients that hold locks for long, and are cut off, paused and crashed.
+/// Random runs in which clients hold locks for a long time and are isolated, paused and crashed.
 const HOLDING_RUNS: u64 = 3_000;
 /// Random runs with each switch, at most.
 const BROKEN_RUNS: u64 = 400;
-/// Twenty times the longest election timeout, in microseconds: so long after faults have ended every request has ended.
+/// Every request must finish within this time after the last fault: twenty times the longest election timeout.
 const ENDED_US: u64 = 20 * 300_000;
-/// Longest piece of work of a client that holds for long, in microseconds, for each of the three.
+/// The longest time a client works under a lock, times three clients.
 const HELD_US: u64 = 3 * 1_500_000;
 
-/// What a random scenario is biased to.
+/// Steers random scenarios towards a kind of failure.
 #[derive(Clone, Copy)]
 struct Bias {
     /// The switch that is on.
     broken: &'static str,
-    /// Settings that are the same in all runs, after those that are drawn.
+    /// Fixed settings that override the random ones.
     fixed: &'static str,
     /// Crashes follow each other closely, and elections are forced.
     stormy: bool,
-    /// Clients hold their locks for long, and faults are theirs.
+    /// Clients hold their locks for a long time, and faults target the clients.
     holding: bool,
 }
 
 impl Bias {
-    /// Whether clients ask for locks one by one, of both kinds, and do not always give them back.
+    /// Whether clients acquire shared and exclusive locks individually and do not always release them.
     fn raw(self) -> bool {
         matches!(self.broken, "holders-only-graph" | "victim-outside-cycle")
     }
@@ -88,7 +88,7 @@ fn faults(dice: &mut Dice, servers: u64, until_us: u64, stormy: bool, acts: &mut
             if dice.percent(15) { dice.of(&clients).to_string() } else { format!("S{}", dice.range(1, servers)) };
         let at_us = dice.range(0, until_us);
         let end = ms(at_us + dice.range(1, if stormy { 300_000 } else { 900_000 }));
-        // Half of the faults fall right behind some record: between a write and the message that promises it.
+        // Half of the faults directly follow a record, for example between a write and the message that confirms it.
         let start = if dice.percent(50) {
             format!("\"after_event\":{}", dice.range(servers + 3, 1_800))
         } else {
@@ -158,8 +158,8 @@ fn hold(dice: &mut Dice, servers: u64, until_us: u64, acts: &mut Vec<String>) {
                 pair(format!(r#"{{"partition":{{"groups":[["{who}","S{with}"]]}}}}"#), r#"{"heal":{}}"#.into());
             }
             _ => {
-                // Answers alone are slow or lost: a lease counts from when the question left. Slower than a lease they would
-                // never be in time.
+                // Delay or drop only the replies, since a lease counts from when the request was sent. The delay stays
+                // below the lease, or no reply would arrive in time.
                 let (from, delay) = (dice.range(1, servers), ms(dice.range(1, 200_000)));
                 let loss = dice.range(0, 90);
                 pair(
@@ -223,10 +223,10 @@ fn scenario(seed: u64, bias: Bias) -> String {
     )
 }
 
-/// Somebody who holds a lock: client, whether exclusive, and the number of the command.
+/// A lock holder: the client, whether the lock is exclusive, and the command number.
 type Held = (String, bool, u64);
 
-/// Exclusion, tokens, and one leader a term, from the lines of a trace alone.
+/// Checks mutual exclusion, tokens and one leader per term, from the trace alone.
 #[derive(Default)]
 struct Outside {
     broken: BTreeSet<&'static str>,
@@ -297,13 +297,13 @@ fn judge(run: &Run) -> Outside {
     outside
 }
 
-/// What one run came to.
+/// Statistics summed over runs.
 #[derive(Default)]
 struct Tally {
     runs: u64,
     records: u64,
     crashes: u64,
-    /// Crashes right behind a write.
+    /// Crashes directly after a write.
     cut_short: u64,
     deliveries: u64,
     leaders: u64,
@@ -316,7 +316,7 @@ fn play(seed: u64, bias: Bias, tally: &mut Tally) {
     let scenario_text = scenario(seed, bias);
     let scenario = parse(&scenario_text);
     let until_us = scenario.until_us;
-    // A safety rule needs no settling, and what is broken on purpose may never come to rest.
+    // Safety rules need no settling, and a deliberately broken run may never settle.
     let run = if bias.settles() { run_and_settle(scenario) } else { run(scenario) };
     let outside = judge(&run);
     let inside: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
@@ -349,7 +349,6 @@ fn play(seed: u64, bias: Bias, tally: &mut Tally) {
     }
 }
 
-/// Plays many runs on all processors.
 fn play_all(seeds: Range<u64>, bias: Bias) -> Tally {
     let add = |total: &mut Tally, tally: Tally| {
         total.runs += tally.runs;
@@ -395,7 +394,7 @@ fn what_clients_believe_to_hold_is_true_however_long_they_are_away() {
     assert!(t.longest_us <= ENDED_US + HELD_US, "a request has ended only {} ms after faults had", t.longest_us / 1000);
 }
 
-/// Each switch with what its runs are biased to.
+/// The bias used for each switch.
 const SWITCHES: [Bias; 13] = [
     Bias { broken: "vote-not-persisted", fixed: "prevote=false;check_quorum=false", stormy: true, ..SOUND },
     Bias { broken: "term-not-persisted", fixed: "", stormy: true, ..SOUND },
@@ -419,7 +418,7 @@ const SWITCHES: [Bias; 13] = [
 
 #[test]
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
-    // Two leaders of a term that meet are rare: a written scenario shows them.
+    // Random runs rarely have two leaders of one term that meet, so a built-in scenario covers that.
     let builtin = find("raft-lock").expect("the lab").spec().scenario("broken-vote").expect("it is there");
     let more = [violated(&builtin.json()), violated(LATE_ACQUIRE)].concat();
     every_switch_is_caught("raft-lock", BROKEN_RUNS, &more, |switch, seeds| {

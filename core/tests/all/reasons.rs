@@ -1,4 +1,4 @@
-//! What is said of events: why a timer ran out, and which moments of a run are worth going to.
+//! Explanations of timeouts, and the milestones of a run.
 
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};

@@ -1,4 +1,4 @@
-//! A run follows from its scenario alone; the cursor goes anywhere; acts made live replay exactly.
+//! A scenario fully determines its run, seeking reaches any position, and interactive acts replay exactly.
 
 use crate::common::{ALL, Dice, Moment, assert_same_trace, cases, lines, moment, parse, random_act, random_scenario};
 use lightcone_core::engine::{Run, run};
@@ -47,7 +47,7 @@ fn running_in_pieces_gives_the_same_trace_as_in_one_go() {
             }
         }
         pieces.seek_time(until_us, u32::MAX);
-        // Looking ahead may have made records behind the end.
+        // Lookahead may have produced records past the end.
         let (one, two) = (lines(&whole), lines(&pieces));
         assert_eq!(one[..], two[..one.len()], "seed {seed}");
         assert_eq!(moment(&whole), moment(&pieces), "seed {seed}");
@@ -80,7 +80,7 @@ fn seeking_anywhere_shows_the_moment_that_stepping_there_shows() {
             }
             let goal = dice.range(0, u64::from(run.trace().len())) as u32;
             run.seek(goal);
-            // A record that others belong to, such as a crash with the messages lost by it, is one step.
+            // A record and its dependent records, such as a crash and the messages it loses, form one step.
             let there = frames.iter().find(|f| f.0.position >= goal).expect("stepping went that far");
             assert_eq!(moment(&run), *there, "seed {seed}, position {goal}");
         }
@@ -151,7 +151,7 @@ fn a_run_of_a_hundred_thousand_records_keeps_few_snapshots_and_every_moment() {
     println!("{len} records, {} snapshots", run.snapshots());
 }
 
-/// Plays with a run as a person would: goes somewhere, also back, and does something there.
+/// Imitates a user: repeatedly seeks forwards or backwards and performs an act.
 fn play(run: &mut Run, dice: &mut Dice, acts: u64) {
     let n = run.names().len() as u64;
     for _ in 0..acts {
@@ -172,7 +172,7 @@ fn play(run: &mut Run, dice: &mut Dice, acts: u64) {
         }
         let act = random_act(dice, n, ALL);
         let act = run.scenario().read_act(&act).expect("an act");
-        // Often at the cursor, sometimes later, now and then later than what comes next.
+        // Act at the cursor or slightly later, sometimes after the next event.
         let later = if dice.percent(50) { 0 } else { dice.range(0, 5_000) };
         let at_us = run.now_us() + later;
         run.act(act, at_us);

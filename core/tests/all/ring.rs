@@ -1,5 +1,5 @@
-//! What consistent hashing promises, over 100,000 keys and 200 independent rings: who comes takes only for itself, who goes
-//! gives only its own, about one n-th moves, and the spread is what probability theory says it is.
+//! Properties of consistent hashing, over 100,000 keys and 200 independent rings: keys move only to a joining broker or
+//! from a leaving one, about 1/n of them move, and the spread of the shares matches the theory.
 
 use crate::common::cases;
 use lightcone_core::labs::queue::Ring;
@@ -17,7 +17,7 @@ fn ring<'a>(salt: u64, virtual_nodes: usize, brokers: impl IntoIterator<Item = &
     Ring::new(salt, virtual_nodes, brokers.into_iter().map(|(b, name)| (*b, name.as_str())))
 }
 
-/// Places of all keys on a ring.
+/// The positions of all keys on a ring.
 fn places(ring: &Ring) -> Vec<u64> {
     (0..KEYS).map(|key| ring.place(&format!("queue-{key}"))).collect()
 }
@@ -39,7 +39,7 @@ fn a_join_moves_keys_only_to_the_newcomer_and_a_leave_only_the_leavers() {
             moved += u64::from(was != is);
         }
         assert!(moved > 0);
-        // The other way round: the eleventh leaves, and each of its keys goes to whom it belonged before.
+        // Conversely, when any broker leaves, only its own keys move.
         for gone in 0..=BROKERS {
             let rest = ring(1, virtual_nodes, eleven.iter().filter(|(b, _)| *b != gone));
             for (place, was) in places.iter().zip(&new) {
@@ -82,7 +82,7 @@ fn the_share_that_moves_is_on_average_the_ideal_one() {
     }
 }
 
-/// Shares of brokers with V points each are those of a Dirichlet distribution: std/mean = √((n−1)/(nV+1)).
+/// With V points per broker, the shares follow a Dirichlet distribution: std/mean = √((n−1)/(nV+1)).
 #[test]
 fn the_spread_is_what_the_formula_says() {
     let ten = names(BROKERS);
@@ -155,7 +155,7 @@ fn shares_add_up_and_what_moves_is_measured_exactly() {
     assert!((moved * 10).abs_diff(own) < 5_000, "{moved} of {KEYS} keys, {own} ppm of the circle");
 }
 
-/// XXH64 of the empty string and of "a", as its specification's reference gives them: the places never change.
+/// Pins the ring positions to the reference XXH64 values of the empty string and of "a".
 #[test]
 fn the_hash_is_the_published_one() {
     let ring = Ring::new(0, 0, []);

@@ -1,4 +1,4 @@
-//! Delivery latency and hold-back time against numbers worked out by hand.
+//! Checks delivery latency and hold-back time against values derived in the comments.
 
 use crate::common::parse;
 use lightcone_core::engine::{Run, run};
@@ -13,7 +13,7 @@ fn drawn(run: &Run) -> Vec<Chart> {
     charts(run, run.scenario().until_us)
 }
 
-/// The values of a line that are there, in the order of time.
+/// A chart line's values in time order, skipping gaps.
 fn values(run: &Run, title: &str, line: &str) -> Vec<u64> {
     let charts = drawn(run);
     let chart = charts.iter().find(|c| c.title == title).unwrap_or_else(|| panic!("there is a chart {title}"));
@@ -55,14 +55,14 @@ fn a_total_order_costs_two_delays_for_everybody() {
     assert_eq!((values(&run, LATENCY, "median"), values(&run, LATENCY, "95 %")), (vec![20_000], vec![20_000]));
     assert_eq!((values(&run, HELD, "median"), values(&run, HELD, "95 %")), (vec![10_000], vec![10_000]));
     let waiting = values(&run, WAITING, "most");
-    // It waits from 15 to 25 ms: each of the sixty stretches is 1 ms long.
+    // The message waits from 15 to 25 ms, and each of the 60 buckets is 1 ms long.
     assert!(waiting.len() > 26);
     assert!((0..waiting.len()).all(|ms| waiting[ms] == u64::from((15..=25).contains(&ms))), "{waiting:?}");
 }
 
-/// P1's question needs 90 ms to P3, everything else 15 ms. Question at 10: at P2 at 25 (15 ms), at P3 at 100
-/// (90 ms). Reply at 40: at P1 at 55 (15 ms); at P3 at 55 too, held for 45 ms until 100 (60 ms). What P1 and P2
-/// deliver to themselves in the instant of sending is no latency of 0.
+/// The link from P1 to P3 takes 90 ms, all others 15 ms. The question, sent at 10, reaches P2 at 25 (15 ms) and P3 at
+/// 100 (90 ms). The reply, sent at 40, reaches P1 and P3 at 55 (15 ms), but P3 holds it for 45 ms until 100 (60 ms). A
+/// sender's immediate delivery to itself is not counted.
 #[test]
 fn a_held_reply_counts_its_wait() {
     let run = played(
@@ -78,9 +78,9 @@ fn a_held_reply_counts_its_wait() {
     assert_eq!(values(&run, HELD, "95 %"), [0, 0, 45_000]);
 }
 
-/// The same triangle of nodes. client1 writes x at node1 (10 ms there, applied at 15): at node2 at 25, at node3,
-/// 90 ms away, at 105. client2 reads x at node2 and writes y there, applied at 60: at node1 at 70; at node3 at 70
-/// too, held for 35 ms until 105 (45 ms).
+/// The same triangle in the store. node1 applies client1's write of x at 15. It reaches node2 at 25 and node3, 90 ms
+/// away, at 105. client2 reads x at node2 and writes y, which is applied at 60. It reaches node1 and node3 at 70, but
+/// node3 holds it for 35 ms until 105 (a latency of 45 ms).
 const TRIANGLE: &str = r#"
     "setup":{"wait_ms":500,"anti_entropy_ms":1000,"retry_ms":1000,"answer_ms":1000},
     "network":{"delay_ms":10},"acts":[
@@ -98,8 +98,8 @@ fn a_write_counts_from_its_own_node_to_each_peer() {
     assert_eq!(values(&run, HELD, "95 %"), [0, 0, 35_000]);
 }
 
-/// node3 crashes with y in its buffer, which is in memory, and misses x. Anti-entropy brings both, later: they
-/// count from the writes, not from the repair, and nothing that a crash has wiped out counts as waiting.
+/// node3 crashes, losing the buffered y and missing x. Anti-entropy repairs both. Their latency counts from the
+/// original writes, and the lost buffer entry no longer counts as waiting.
 #[test]
 fn what_anti_entropy_brings_counts_from_the_write() {
     let acts = r#",{"at_ms":80,"act":{"crash":{"node":"node3"}}},{"at_ms":120,"act":{"restart":{"node":"node3"}}}]"#;
@@ -111,15 +111,15 @@ fn what_anti_entropy_brings_counts_from_the_write() {
         .collect();
     let [x_us, y_us] = at[..] else { panic!("node3 applies x and y, not at {at:?}") };
     assert!(x_us > 120_000 && x_us == y_us, "one repair brings both");
-    // Of the two in one stretch of time the nearest rank below the middle is the smaller one.
+    // With two samples in a bucket, the nearest-rank median is the smaller one.
     assert_eq!(values(&run, LATENCY, "median").last(), Some(&(y_us - 60_000)));
     assert_eq!(values(&run, LATENCY, "95 %").last(), Some(&(x_us - 15_000)));
     assert_eq!(values(&run, WAITING, "most").last(), Some(&0));
     assert!(values(&run, HELD, "95 %").iter().all(|&us| us == 0), "what was held is forgotten with the memory");
 }
 
-/// Every delay is 10 ms. S1 is told to stand at 10 and leads from 30 (PreVote aside, one round trip): 30 ms after the start.
-/// Its no-op is committed a round trip later, and so is each command.
+/// Every delay is 10 ms. S1 is made to start an election at 10 and, without PreVote, is elected one round trip later,
+/// at 30. Its no-op and each command take one round trip to commit.
 #[test]
 fn a_lab_that_measures_has_charts_of_its_own() {
     let run = played(
@@ -130,7 +130,7 @@ fn a_lab_that_measures_has_charts_of_its_own() {
     );
     assert_eq!(values(&run, "Without a leader until elected", "median"), [30_000]);
     assert_eq!(values(&run, "From append to commit", "95 %")[0], 20_000);
-    // There and back, with a round trip of the servers between.
+    // The client's round trip plus one round trip among the servers.
     assert_eq!(values(&run, "From asking for a lock to the grant", "median"), [40_000]);
     let followed = values(&run, "Followed by a majority", "share");
     assert_eq!((followed[0], followed[20]), (0, 100));
@@ -138,8 +138,8 @@ fn a_lab_that_measures_has_charts_of_its_own() {
     assert_eq!(none, [], "what has no samples is not drawn");
 }
 
-/// c1 holds a lock and crashes at 900: its session is over some 900 ms later. Then servers crash and come back, and apply
-/// again what they have on disk. The leader is zk3.
+/// c1 crashes at 900 while holding a lock, and its session expires about 900 ms later. Servers then crash, restart and
+/// replay their logs. The leader is zk3.
 #[test]
 fn an_expiry_counts_once_whoever_applies_it_and_however_often() {
     let run = played(

@@ -1,4 +1,4 @@
-//! The rules of the simulated world, one by one, with a protocol made for the purpose.
+//! Tests the simulator's semantics rule by rule, using a toy protocol.
 
 mod toy;
 
@@ -8,7 +8,7 @@ use lightcone_core::scenario::Scenario;
 use serde_json::Value;
 use toy::LAB;
 
-/// A run of the toy: acts as `when act`, one a line, over links of 10 ms.
+/// Runs the toy protocol over 10 ms links. Each line of `acts` has the form `when act`.
 fn toy(acts: &str) -> Run {
     let mut scenario = Scenario::empty(&LAB);
     scenario.network.delay = lightcone_core::tables::Delay::Constant(10_000);
@@ -185,7 +185,7 @@ fn a_person_can_fire_a_timer_that_runs() {
 
 #[test]
 fn an_act_comes_after_the_events_of_its_time_and_acts_of_one_time_in_the_order_of_the_file() {
-    // The ping sent at 2 arrives at 12: before the crash of that time, which comes before the pause of P3.
+    // The ping sent at 2 arrives at 12, before that instant's crash, which in turn precedes the pause of P3.
     let run = toy(r#"12 {"crash":{"node":"P2"}}
            12 {"pause":{"node":"P3"}}
            2 {"request":{"node":"P1","op":"ping","args":{"to":"P2"}}}
@@ -290,7 +290,8 @@ fn what_arrives_across_a_partition_while_it_is_cut_is_lost_and_nothing_else() {
     let ping = |at: u32, from: &str, to: &str| {
         format!("{at} {{\"request\":{{\"node\":\"{from}\",\"op\":\"ping\",\"args\":{{\"to\":\"{to}\"}}}}}}\n")
     };
-    // Cut from 20 to 40. Sent before and arriving in it: lost. Sent in it and arriving after it: delivered.
+    // The partition lasts from 20 to 40. Arrival time decides: a message that arrives during it is lost, and one sent
+    // during it that arrives later is delivered.
     let acts = ping(5, "P1", "P3")
         + &ping(15, "P1", "P3")
         + &ping(16, "P1", "P2")
@@ -328,7 +329,7 @@ fn messages_to_a_crashed_process_are_lost_on_arrival() {
 
 #[test]
 fn a_crash_loses_what_a_pause_kept_and_says_so() {
-    // P2 has four things to do when it goes on; it is paused again in the middle of the first, and then crashes.
+    // P2 resumes with four queued inputs, is paused again in the middle of the first, and then crashes.
     let run = toy(r#"1 {"pause":{"node":"P2"}}
            2 {"request":{"node":"P1","op":"ping","args":{"to":"P2","says":"a"}}}
            3 {"request":{"node":"P3","op":"ping","args":{"to":"P2","says":"b"}}}
@@ -414,7 +415,7 @@ fn a_workload_that_has_nobody_to_send_to_is_refused_and_does_not_stop_the_run() 
     assert_eq!(refused[0]["data"]["reason"], "nothing fits the argument to of send");
 }
 
-/// An act of any kind on the toy.
+/// A random act of any kind for the toy protocol.
 fn toy_act(dice: &mut Dice) -> String {
     let node = dice.range(1, 3);
     let to = node % 3 + 1;

@@ -1,4 +1,4 @@
-//! A run told as a story: what only keeps the system going is a rhythm that can be counted, and comes out where it matters.
+//! The story view collapses routine messages into countable marks and draws them in full where they matter.
 
 use crate::common::played_builtin;
 use lightcone_core::engine::Run;
@@ -43,7 +43,7 @@ fn routine_is_a_rhythm_that_can_be_counted_and_no_arrow() {
 fn what_a_chosen_event_knows_of_others_by_comes_out() {
     let (run, index) = played_builtin("raft-lock", "leader-crash");
     let trace = run.trace();
-    // The last mark of a follower before its leader crashes: all that it knows of it is by heartbeats.
+    // A follower's timeout after its leader crashes. The follower has heard from the leader only through heartbeats.
     let crash = (0..trace.len()).find(|&id| trace.record(id).kind == Kind::Crash).expect("the leader crashes");
     let leader = trace.record(crash).node;
     let timeout = (crash..trace.len())

@@ -1,7 +1,7 @@
-//! Random runs of totally ordered multicast with every kind of fault, judged a second time.
+//! Random runs of totally ordered multicast with every kind of fault, checked independently.
 //!
-//! The second judge reads the lines of the trace alone, as somebody who has only the file. With nothing
-//! broken on purpose neither judge finds anything; with a switch on they find the same.
+//! The second checker reads only the trace. Without a switch, neither checker may report a violation; with one, both
+//! must report the same.
 
 use crate::common::{cases, read_lines};
 use lightcone_core::base::random::Dice;
@@ -16,10 +16,10 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Random runs of each kind.
 const RUNS: u64 = 1000;
 
-/// A message's name: sender and number.
+/// A message id: sender and sequence number.
 type Name = (String, u64);
 
-/// What a trace tells of multicasts and deliveries.
+/// The multicasts and deliveries in a trace.
 #[derive(Default)]
 struct Told {
     sent: BTreeSet<Name>,
@@ -60,7 +60,7 @@ fn tell(run: &Run) -> Told {
     told
 }
 
-/// The account as the contract defines it; a balance stops where JSON readers stop being exact.
+/// Applies a payload to the account as specified. The balance is clamped to the integers that JSON readers keep exact.
 fn apply(balance: i128, payload: &Value) -> i128 {
     let number = |key: &str| payload.get(key).and_then(Value::as_i64).map(i128::from);
     let most = (1i128 << 53) - 1;

@@ -1,4 +1,4 @@
-//! What the trace format promises to outside readers, held against built-in and random scenarios.
+//! Checks the guarantees of the trace format on built-in and random scenarios.
 
 use crate::common::{ALL, cases, parse, random_scenario, read_lines};
 use lightcone_core::engine::{Run, run};
@@ -47,14 +47,14 @@ struct Reader {
     lamports: BTreeMap<String, u64>,
     /// For each message its send, its receiver and the send's vector.
     sent: BTreeMap<u64, (u64, String, Value)>,
-    /// For each message the copies that came to an end.
+    /// For each message, the copies that were received or dropped.
     ended: BTreeMap<u64, Vec<u64>>,
     /// For each message the copy that arrived last.
     arrived: BTreeMap<u64, u64>,
     requests: BTreeMap<u64, Value>,
-    /// The lab is about clocks: its events carry the protocol's own, before and after.
+    /// In a clock lab, events carry the protocol's own clock before and after.
     clock_lab: bool,
-    /// Messages travel over the reliable links, which keep those that are not acknowledged.
+    /// The lab uses reliable links, which retain unacknowledged messages.
     links: bool,
 }
 
@@ -69,7 +69,7 @@ impl Reader {
         assert!(line["data"].is_object() && line["label"].is_string() && line.get("node").is_some());
         assert!(line.get("cause").is_none_or(|c| int(c) < index as u64), "a cause comes before its effect");
         if self.clock_lab && matches!(kind, "send" | "receive" | "local" | "deliver") {
-            // A vector by process, or Lamport's number.
+            // Either a vector keyed by process or a Lamport timestamp.
             let is_clock = |clock: &Value| clock.is_object() || clock.is_u64();
             assert!(is_clock(&line["data"]["before"]) && is_clock(&line["data"]["after"]), "before and after");
         }
@@ -115,7 +115,7 @@ impl Reader {
             let sent = (int(&line["id"]), text(&message["to"]).to_string(), line["vector"].clone());
             assert!(self.sent.insert(int(&message["id"]), sent).is_none(), "a message is sent once");
         }
-        // Elsewhere a server may answer a client and tell it some news at once.
+        // In other labs, one event may send a client both a reply and a notification.
         assert!(!self.clock_lab || to.len() == messages.len(), "a multicast names nobody twice");
     }
 
@@ -157,7 +157,7 @@ impl Reader {
     }
 }
 
-/// Every message has come to an end, is under way, or waits at a process: none vanishes.
+/// Asserts that every message was received or dropped, is in transit, or is queued at a process.
 fn nothing_vanishes(run: &Run, reader: &Reader, what: &str) {
     let frame = run.frame();
     let under_way: BTreeSet<u64> = frame.in_flight.iter().filter_map(|f| f.message).map(u64::from).collect();

@@ -1,8 +1,8 @@
-//! Random runs of ZooKeeper's locks with every kind of fault, judged a second time.
+//! Random runs of ZooKeeper locks with every kind of fault, checked independently.
 //!
-//! The second judge reads lines of the trace alone: which nodes the transactions have made and ended, who says that he was
-//! granted what, and what the file has accepted. With nothing broken on purpose neither judge finds anything; with a switch
-//! on they find the same.
+//! The second checker reads only the trace: created and deleted znodes, the grants that clients report, and the
+//! accesses that the file accepted. Without a switch, neither checker may report a violation; with one, both must
+//! report the same.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
 use crate::common::{Dice, cases, every_switch_is_caught, on_all_processors, parse};
@@ -18,27 +18,27 @@ use std::time::Instant;
 const RUNS: u64 = 3_000;
 /// Random runs with each switch, at most.
 const BROKEN_RUNS: u64 = 300;
-/// So long after faults have ended every request has ended, in microseconds: the longest session, twice, and all the work.
+/// Every request must finish within this time after the last fault: twice the longest session, plus all the work.
 const ENDED_US: u64 = 20_000_000;
 
-/// How clients sleep, apart from what else goes wrong.
+/// How clients are paused, in addition to the other faults.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Naps {
     No,
-    /// For longer than their session, again and again, also several at a time.
+    /// Repeatedly, for longer than their session timeout, and sometimes several at once.
     Long,
-    /// One at a time, and just so long that the next one has read what it counts from and has not written yet.
+    /// One at a time, resuming after the next holder has read the counter but before it writes.
     Between,
 }
 
-/// What a random scenario is biased to.
+/// Steers random scenarios towards a kind of failure.
 #[derive(Clone, Copy)]
 struct Bias {
     /// The switch that is on.
     broken: &'static str,
-    /// Settings that are the same in all runs, after those that are drawn.
+    /// Fixed settings that override the random ones.
     fixed: &'static str,
-    /// Its damage is seen in the end alone.
+    /// Settle the run, because the violation shows only at the end.
     settles: bool,
     /// Faults follow each other closely.
     stormy: bool,
@@ -88,11 +88,12 @@ fn faults(dice: &mut Dice, (servers, clients): (u64, u64), until_us: u64, stormy
             _ => "file".to_string(),
         };
         let at_us = dice.range(0, until_us - 1_000);
-        // Also longer than the longest session.
+        // Some faults outlast the longest session timeout.
         let longest_us = if dice.percent(30) { 2_500_000 } else { 500_000 };
-        // Settling does not make a slow link fast, and no session lives on one that is slower than itself.
+        // End the fault within the run: settling does not reset delays, and no session survives a link slower than its
+        // timeout.
         let end = ms((at_us + dice.range(1, longest_us)).min(until_us));
-        // Half of the faults fall right behind some record: between a write and the message that promises it.
+        // Half of the faults directly follow a record, for example between a write and the message that confirms it.
         let timed = format!("\"at_ms\":{}", ms(at_us));
         let start = if dice.percent(50) {
             format!("\"after_event\":{}", dice.range(servers + clients + 3, 2_500))
@@ -151,7 +152,7 @@ fn naps(dice: &mut Dice, clients: u64, until_us: u64, naps: Naps, acts: &mut Vec
             }
         }
         Naps::Between => {
-            // There is always somebody who counts, and somebody who waits to.
+            // Keep one client incrementing and another waiting at all times.
             let names: Vec<String> = (1..=clients).map(|i| format!("\"c{i}\"")).collect();
             acts.push(format!(
                 "{{\"at_ms\":300,\"act\":{{\"workload\":{{\"op\":\"increment\",\"nodes\":[{}],\"count\":8,\"every_ms\":10}}}}}}",
@@ -189,7 +190,7 @@ fn scenario(seed: u64, bias: Bias) -> String {
             ));
         }
     }
-    // Locks by hand, given back or cancelled later.
+    // Explicit lock requests, released or cancelled later.
     for _ in 0..dice.range(0, 4) {
         let (client, at_us) = (dice.range(1, clients), dice.range(300_000, until_us));
         let path = dice.of(&["/lock", "/a/b"]);
@@ -229,19 +230,19 @@ fn scenario(seed: u64, bias: Bias) -> String {
     )
 }
 
-/// A lock's node, as the transactions have it.
+/// A lock's znode, reconstructed from the transactions.
 struct Node {
     token: u64,
     shared: bool,
 }
 
-/// Exclusion, order, the file and agreement, from the lines of a trace alone.
+/// Checks mutual exclusion, grant order, the file and agreement, from the trace alone.
 #[derive(Default)]
 struct Outside {
     broken: BTreeSet<&'static str>,
-    /// The transaction at each place, with its text.
+    /// The text of the transaction at each log position.
     history: BTreeMap<u64, String>,
-    /// Nodes of locks that have not ended, by path.
+    /// Existing lock znodes, by path.
     nodes: BTreeMap<String, Node>,
     granted: BTreeMap<String, u64>,
     counter: Option<u64>,
@@ -321,7 +322,7 @@ impl Outside {
                 if in_the_way {
                     self.broken.insert("mutual-exclusion");
                 }
-                // Who learns of his grant when his node is gone has none.
+                // A grant does not count if the client's znode has already been deleted.
                 if exclusive && self.nodes.contains_key(&node) {
                     let last = self.granted.insert(path, token).unwrap_or(0);
                     if last >= token {
@@ -344,7 +345,7 @@ impl Outside {
         self.highest = self.highest.max(token);
         let counts = data["deed"] == "count";
         self.increments += u64::from(counts);
-        // What was there before the first access is what the file began with.
+        // The first access establishes the counter's initial value.
         let expected = self.counter.map_or(value, |counter| counter + u64::from(counts));
         if expected != value {
             self.broken.insert("no-lost-increment");
@@ -363,13 +364,13 @@ fn judge(run: &Run) -> Outside {
     outside
 }
 
-/// What one run came to.
+/// Statistics summed over runs.
 #[derive(Default)]
 struct Tally {
     runs: u64,
     records: u64,
     crashes: u64,
-    /// Crashes right behind a write.
+    /// Crashes directly after a write.
     cut_short: u64,
     transactions: u64,
     expired: u64,
@@ -431,7 +432,6 @@ fn play(seed: u64, bias: Bias, tally: &mut Tally) {
     }
 }
 
-/// Plays many runs on all processors.
 fn play_all(seeds: Range<u64>, bias: Bias) -> Tally {
     let add = |total: &mut Tally, tally: Tally| {
         total.runs += tally.runs;
@@ -483,7 +483,7 @@ fn no_fault_breaks_a_rule_and_the_counter_is_the_number_of_accepted_increments()
     assert!(t.runs < 100 || t.cut_short > 0 && t.leaders > t.runs && t.rejected > 0 && t.doubled > 0);
 }
 
-/// Each switch with what its runs are biased to.
+/// The bias used for each switch.
 const SWITCHES: [Bias; 11] = [
     Bias { broken: "no-fencing", fixed: "work_ms=300;session_ms=400", settles: false, stormy: true, naps: Naps::Long },
     Bias {

@@ -1,4 +1,4 @@
-//! Broken texts: one sentence with the line, never a panic.
+//! Malformed histories produce a one-sentence error with a line number, never a panic.
 
 use crate::common::{Dice, cases};
 use lightcone_core::histories::{Consistency, Limits, Model, judge, read};

@@ -1,4 +1,4 @@
-//! Small random histories, judged a second time by looking at all orders.
+//! Compares the checker with a brute-force search over all orders, on small random histories.
 
 use super::verdict;
 use crate::common::{Dice, cases};
@@ -10,7 +10,7 @@ fn random(dice: &mut Dice, model: Model, unique: bool) -> String {
     random_of(dice, model, unique, (3, 6), &["x", "y"])
 }
 
-/// The same with so many operations on these keys.
+/// Like `random`, with the given keys and range for the number of operations.
 fn random_of(dice: &mut Dice, model: Model, unique: bool, count: (u64, u64), keys: &[&str]) -> String {
     let processes = dice.range(2, 3);
     let mut free: Vec<u64> = (0..processes).collect();
@@ -55,11 +55,11 @@ fn random_of(dice: &mut Dice, model: Model, unique: bool, count: (u64, u64), key
     text
 }
 
-/// What clients saw of a text that grows and is overwritten; now and then a read found something that it cannot have found.
+/// A random history of appends, puts and gets on one string. Some reads return an impossible value.
 fn texts(dice: &mut Dice) -> String {
     let processes = dice.range(2, 4) as usize;
     let (mut text, mut held, mut left) = (String::new(), String::new(), dice.range(4, 7));
-    // For each process what it does, with its value, and whether that has taken effect.
+    // Each process's pending operation, its value, and whether it has taken effect.
     let mut open: Vec<Option<(&str, String, bool)>> = vec![None; processes];
     let said = |operation: &str, value: &str| match (operation, value) {
         ("put", "7") => value.to_string(),
@@ -70,7 +70,7 @@ fn texts(dice: &mut Dice) -> String {
         match &mut open[process] {
             None if left > 0 => {
                 let operation = dice.of(&["append", "append", "get", "get", "put"]);
-                // Now and then a number, behind which nothing can be put.
+                // Sometimes put a number, which cannot be appended to.
                 let number = operation == "put" && dice.percent(15);
                 let value = if number { "7".into() } else { char::from(b'a' + left as u8).to_string() };
                 let asked = if operation == "get" { "nil".into() } else { said(operation, &value) };
@@ -103,7 +103,7 @@ fn texts(dice: &mut Dice) -> String {
 
 type Store = BTreeMap<Option<String>, Value>;
 
-/// One operation after the other, as plainly as can be.
+/// The sequential specification: applies an operation and returns whether its result is legal.
 fn apply(store: &mut Store, operation: &Operation) -> bool {
     let key = operation.key.as_deref().map(String::from);
     let held = store.get(&key).cloned().unwrap_or(Value::Nil);
@@ -130,7 +130,7 @@ fn apply(store: &mut Store, operation: &Operation) -> bool {
     }
 }
 
-/// Whether some order of the operations keeps what comes before what, and is one in which they could happen.
+/// Whether some legal order of the operations respects `before`.
 fn some_order(
     operations: &[&Operation],
     before: &dyn Fn(&Operation, &Operation) -> bool,
@@ -169,8 +169,8 @@ fn by_brute_force(history: &History, consistency: Consistency) -> bool {
     some_order(&all, order, &mut Vec::new(), &Store::new())
 }
 
-/// Causal memory by its definition: for each way in which reads can have seen writes, causality, and for each process some
-/// order of all writes and its own reads that keeps it, in which each read sees its write.
+/// Checks causal memory by its definition, trying every assignment of reads to writes. Each process needs an order of
+/// all writes and its own reads that respects causality and in which each read sees its assigned write.
 fn causal_by_brute_force(operations: &[Operation]) -> bool {
     let reads: Vec<usize> = (0..operations.len()).filter(|n| operations[*n].call.only_reads()).collect();
     let mut choices: Vec<Vec<Option<usize>>> = Vec::new();
@@ -304,7 +304,7 @@ fn a_prefix_is_linearizable_and_one_operation_more_is_not() {
             assert!(!late, "it keeps real time; seed {seed}:\n{text}");
         }
         let Some(breaks) = judgement.breaks.first() else { continue };
-        // All that had returned before it is placed; with its return, brute force finds nothing either.
+        // The history is valid until this operation returns; from then on, brute force finds no order either.
         let end = history.operations[*breaks].returned.expect("it has returned").place;
         let cut = |upto: usize| {
             let mut part = history.clone();

@@ -1,4 +1,4 @@
-//! The histories of the labs say what the labs are.
+//! The labs' histories satisfy the consistency models that the labs claim.
 
 use crate::common::{Dice, cases, on_all_processors, parse};
 use lightcone_core::engine::{Run, run};
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// Random runs of each lab with nothing broken.
 const RUNS: u64 = 400;
 
-/// The verdict on a run, with what there is to say.
+/// The verdict on a run's history, and its explanation.
 fn judged(run: &Run, model: Model, consistency: Consistency) -> (Verdict, String) {
     let text = history::write(run);
     let history = read(&text, model).unwrap_or_else(|e| panic!("{e}\n{text}"));
@@ -26,7 +26,7 @@ fn builtin(name: &str) -> Run {
     run(parse(&find(lab).expect("the lab").spec().scenario(id).expect("the scenario").json()))
 }
 
-/// A random scenario of clients that ask for this and that, with faults.
+/// A random scenario with mixed client requests and faults.
 fn scenario(lab: &str, seed: u64, broken: &str) -> String {
     let mut dice = Dice::new(seed ^ 0x1157);
     let (clients, servers): (&[&str], &[&str]) = match lab {
@@ -36,7 +36,7 @@ fn scenario(lab: &str, seed: u64, broken: &str) -> String {
     };
     let mut acts = Vec::new();
     let mut act = |at: u64, act: String| acts.push(format!("{{\"at_ms\":{at},\"act\":{act}}}"));
-    // The store answers at once, so its clients meet only where they are quick.
+    // The store answers at once, so its requests overlap only if the gaps are short.
     let gap = if lab == "causal-kv" { 80 } else { 500 };
     for client in clients {
         let mut at = dice.range(200, 200 + gap);
@@ -48,7 +48,7 @@ fn scenario(lab: &str, seed: u64, broken: &str) -> String {
         }
     }
     if lab == "causal-kv" {
-        // Servers that are far from each other, and clients near them: what one has written another does not see at once.
+        // Slow links between the servers make a write visible at one server long before the others.
         for from in servers {
             for to in servers.iter().filter(|to| *to != from) {
                 let delay = dice.range(100, 400);
@@ -82,7 +82,7 @@ fn scenario(lab: &str, seed: u64, broken: &str) -> String {
     )
 }
 
-/// What a client asks for, one thing after the other.
+/// A random sequence of requests for one client.
 fn requests(dice: &mut Dice, lab: &str) -> Vec<(&'static str, String)> {
     match lab {
         "raft-lock" => {
@@ -91,7 +91,7 @@ fn requests(dice: &mut Dice, lab: &str) -> Vec<(&'static str, String)> {
             let acquire = ("acquire", format!("{{{what},\"lock_type\":\"{mode}\"}}"));
             match dice.range(0, 5) {
                 0 => vec![("locks", "{}".into())],
-                // What is left out has its default, and that counts too.
+                // Omitted arguments must enter the history with their defaults.
                 3 => vec![("acquire", "{}".into()), ("release", "{\"resource_id\":\"a\"}".into())],
                 4 => vec![
                     acquire,
@@ -161,7 +161,7 @@ fn a_broken_rule_shows_in_the_history() {
         let (verdict, said) = judged_run(&builtin(name));
         assert_eq!(verdict, Verdict::No, "{name}: {said}");
     }
-    // Not by one seed alone.
+    // The violation must not depend on one particular seed.
     let lab = find("raft-lock").expect("the lab");
     let stale = parse(&lab.spec().scenario("broken-reads").expect("the scenario").json());
     let broken = (0..20).filter(|seed| {
@@ -186,7 +186,7 @@ fn what_a_history_does_not_tell_hides_nothing_else() {
         let (verdict, said) = judged_run(&run(scenario));
         assert_eq!(verdict, Verdict::No, "{name}: {said}");
     }
-    // Two at once are no error either, nor is what is done meanwhile.
+    // Concurrent increments are valid too, as is a read that overlaps them.
     let counted = r#"{"format":"lightcone/1","lab":"zk-lock","setup":{"clients":3},"network":{"delay_ms":5},"acts":[
         {"at_ms":500,"act":{"request":{"node":"c1","op":"increment","args":{"times":3}}}},
         {"at_ms":520,"act":{"request":{"node":"c2","op":"increment","args":{"times":1}}}},

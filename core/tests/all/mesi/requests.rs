@@ -1,4 +1,4 @@
-//! What can be asked of a cache: requests with mistakes, in their HTTP form, and made up in a mix.
+//! Requests to a cache: invalid requests, HTTP forms and generated mixes.
 
 use crate::common::parse;
 use lightcone_core::engine::{Run, run};
@@ -159,7 +159,7 @@ fn a_mix_of_ten_thousand_accesses_follows_from_the_seed() {
     assert_eq!(reads + writes, 10_000, "every access ends");
     assert!((2_800..3_200).contains(&writes), "{writes} of 10,000 write");
     assert_ne!(run(mix(6, 30, 50)).hash(), one.hash());
-    // Who shares nothing disturbs nobody; who only reads never writes back.
+    // Private data causes no coherence traffic, and reads cause no write-backs.
     let alone = run(mix(5, 30, 0));
     assert_eq!((count(&alone, "invalidations"), count(&alone, "cache_to_cache")), (0, 0));
     let readers = run(mix(5, 0, 100));

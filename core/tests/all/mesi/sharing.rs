@@ -1,22 +1,22 @@
-//! A second judge of false sharing, from the lines of a trace alone and by times instead of versions: it keeps the places
-//! of each cache, when a line was taken away from one, and when which word was written and by whom.
+//! An independent classifier of false sharing that reads only the trace and compares times instead of versions. It
+//! tracks each cache's slots, when their lines were invalidated, and when and by which cache each word was written.
 
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// When a word was written, as the number of the record, and by whom.
+/// The record id and the cache of each word's last write.
 type Writes = BTreeMap<String, (u64, String)>;
 
-/// A place of a cache.
+/// A cache slot.
 #[derive(Clone, Debug, Default)]
 struct Place {
     line: String,
     valid: bool,
-    /// The record at which another cache's write took the line away.
+    /// The record at which another cache's write invalidated the line.
     taken: Option<u64>,
 }
 
-/// What misses of lines that had been taken away were.
+/// Coherence misses, in total and by cause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Misses {
     pub(super) coherence: u64,
@@ -24,20 +24,19 @@ pub(super) struct Misses {
     pub(super) by_false_sharing: u64,
 }
 
-/// The judge.
 pub(super) struct Judge {
     sets: u64,
     ways: usize,
     line_bytes: Option<u64>,
     caches: BTreeMap<String, Vec<Place>>,
-    /// The writes that reads can find: in the order of the bus, and those of them that memory has.
+    /// For each line, the latest writes in bus order, and those that have reached memory.
     last: BTreeMap<String, Writes>,
     memory: BTreeMap<String, Writes>,
-    /// Who flushes a line in the open transaction, what is in it, and whether he has crashed since.
+    /// The cache flushing each line in the open transaction, the flushed writes, and whether it has since crashed.
     flushing: BTreeMap<String, (String, Writes, bool)>,
-    /// Who has crashed with his write-back of a line under way, and what is in it.
+    /// The cache that crashed during its write-back of each line, and the writes in it.
     returns: BTreeMap<String, (String, Writes)>,
-    /// What was found when a cache got a line, until its processor is told.
+    /// Invalidation record and writes of the line that each cache has just fetched, kept until the reply.
     found: BTreeMap<String, Option<(u64, Writes)>>,
     pub(super) misses: Misses,
 }
@@ -70,7 +69,7 @@ impl Judge {
         (address / bytes % self.sets) as usize
     }
 
-    /// Takes in the next line of the trace.
+    /// Processes the next line of the trace.
     pub(super) fn line(&mut self, line: &Value) {
         let (data, id) = (&line["data"], line["id"].as_u64().expect("a number"));
         let node = line["node"].as_str().unwrap_or_default();
@@ -110,7 +109,7 @@ impl Judge {
         let places = self.caches.entry(node.into()).or_insert_with(|| vec![Place::default(); all]);
         let places = &mut places[set * ways..(set + 1) * ways];
         if from == "I" {
-            // Its own place from before, else the first that is free: an eviction made one, if there was none.
+            // Reuse the line's old slot, or else the first free one. Any eviction has already happened.
             let own = places.iter().position(|place| place.line == name);
             let free = || places.iter().position(|place| !place.valid).expect("there is a free place");
             let place = own.unwrap_or_else(free);

@@ -1,13 +1,13 @@
-//! A second model of the protocols, driven by tables that were written down from the literature alone.
+//! An independent model of the protocols, driven by tables taken from the literature.
 //!
-//! It shares nothing with the library: it reads its own tables, keeps lines in lists and values by address, and counts by
-//! the words of the contract. The library's caches and those on the simulated bus are held against it, access by access.
+//! It shares no code with the library: it has its own tables, data structures and counters. Both the library's caches
+//! and those on the simulated bus are compared with it, access by access.
 //!
 //! - MSI, MESI: Culler & Singh 1999, §5.3.1 and §5.3.2 (Figures 5.13 and 5.15).
-//! - MOESI: Sweazey & Smith 1986; the transitions of O as in Mainak Chaudhuri's course (NPTEL 106104025, lecture 18: "M to O:
-//!   on a BusRd/Flush (but no memory writeback)", "O to I: on CacheEvict/BusWB or {BusRdX, BusUpgr}", "O to M: on
-//!   PrWr/BusUpgr", "at most one cache").
-//! - MESIF: Goodman & Hum 2009: who read last has F, and only it, E and M answer.
+//! - MOESI: Sweazey & Smith 1986; the transitions of O as in Mainak Chaudhuri's course (NPTEL 106104025, lecture 18:
+//!   "M to O: on a BusRd/Flush (but no memory writeback)", "O to I: on CacheEvict/BusWB or {BusRdX, BusUpgr}",
+//!   "O to M: on PrWr/BusUpgr", "at most one cache").
+//! - MESIF: Goodman & Hum 2009: the most recent reader has F, and only F, E and M supply the line.
 //! - Write-through, V and I: Culler & Singh 1999, §5.3.1 (Figure 5.4), without and with allocation.
 
 use lightcone_core::coherence::{Family, Geometry, Rules, Supplier, System, rules_of};
@@ -18,12 +18,12 @@ use crate::common::{Dice, cases, parse, shared_data};
 
 /// Random accesses for each protocol.
 const ACCESSES: u64 = 100_000;
-/// So many of them in one run on the simulated bus.
+/// Accesses per run on the simulated bus.
 const A_RUN: u64 = 4_000;
 
-/// The rows are states; the columns PrRd, PrWr, BusRd, BusRdX, BusUpgr, BusWr, evict. A cell is the next state and what is
-/// done: `give` the line to the other cache, `flush` it to memory too, `lend` it if clean lines come from caches, `write` it
-/// back; or the transaction that is asked for. `E/S` is: alone or not.
+/// Rows are states; columns are PrRd, PrWr, BusRd, BusRdX, BusUpgr, BusWr and evict. A cell holds the next state and a
+/// bus transaction or an action: `give` the line to the other cache, `flush` it to memory too, `lend` it if caches
+/// supply clean lines, or `write` it back. `E/S` means E for the only holder, otherwise S.
 const MSI: &str = "
     M: M, M, S flush, I flush, -, -, I write
     S: S, M BusUpgr, S lend, I lend, I, -, I
@@ -64,7 +64,7 @@ struct Entry {
     words: Words,
 }
 
-/// What an access came to.
+/// The result of an access.
 #[derive(Debug, PartialEq)]
 struct Told {
     bus: String,
@@ -72,15 +72,14 @@ struct Told {
     value: Option<u64>,
 }
 
-/// The model.
 struct Model {
     table: BTreeMap<(String, &'static str), (String, String)>,
-    /// Whether caches give clean lines.
+    /// Whether caches supply clean lines.
     lend: bool,
     line_bytes: u64,
     sets: u64,
     ways: usize,
-    /// Of each cache its sets, the least recently used line first.
+    /// Each cache's sets, least recently used line first.
     caches: Vec<Vec<Vec<Entry>>>,
     memory: Words,
     counters: Vec<BTreeMap<&'static str, u64>>,
@@ -125,7 +124,7 @@ impl Model {
         self.memory.range(first..first + self.line_bytes).map(|(a, v)| (*a, *v)).collect()
     }
 
-    /// Lets the others see a transaction: whether one has the line, who gives it, and what is in it.
+    /// Snoops the other caches. Returns whether any has the line, the supplier and the data.
     fn snoop(&mut self, cpu: usize, column: &'static str, line: u64) -> (bool, Option<usize>, Words) {
         let (mut had, mut must, mut may) = (false, None, None);
         let mut words = self.memory_of(line);
@@ -155,7 +154,7 @@ impl Model {
             } else {
                 self.entry(other, line).expect("it is there").state = to;
             }
-            // Whoever has it clean has what an owner has; else it has what memory has.
+            // A clean copy equals the owner's or, without an owner, memory's.
             if must.is_none() {
                 words = if does == "lend" && self.lend { entry.words } else { words };
             }
@@ -163,7 +162,7 @@ impl Model {
         (had, must.or(may), words)
     }
 
-    /// Makes room for a line; whether something was written back.
+    /// Makes room for a line. Returns whether that required a write-back.
     fn make_room(&mut self, cpu: usize, line: u64) -> bool {
         let set = (line % self.sets) as usize;
         if self.caches[cpu][set].len() < self.ways {
@@ -229,7 +228,7 @@ impl Model {
         Told { bus: if bus.is_empty() { "none".into() } else { bus.join(" ") }, from, value }
     }
 
-    /// The processor reads or writes, and the line is the one used last.
+    /// Performs the read or write and marks the line as most recently used.
     fn finish(&mut self, cpu: usize, line: u64, to: String, write: Option<u64>, address: u64) -> Option<u64> {
         let set = (line % self.sets) as usize;
         let Some(place) = self.caches[cpu][set].iter().position(|entry| entry.line == line) else { return write };
@@ -261,7 +260,7 @@ fn all() -> Vec<(Family, Supplier, &'static str)> {
     all
 }
 
-/// A random access: cpu, value where it writes, address. Few lines, so that caches meet and evict.
+/// A random access: CPU, value if it writes, and address. Few lines are used, to cause conflicts and evictions.
 fn random(dice: &mut Dice, cpus: u64, lines: u64, number: u64) -> (usize, Option<u64>, u64) {
     let address = dice.range(0, lines * 4 - 1) * 8;
     (dice.range(0, cpus - 1) as usize, dice.percent(35).then_some(number), address)
@@ -300,7 +299,7 @@ fn tables_and_library_agree_on_states_and_counters() {
     }
 }
 
-/// A scenario of accesses one after the other, each with all the time that it needs.
+/// A scenario in which each access finishes before the next begins.
 fn scenario(rules: Rules, cpus: u64, seed: u64, accesses: &[(usize, Option<u64>, u64)]) -> String {
     let (protocol, write) = rules.family.settings();
     let acts: Vec<String> = accesses
@@ -329,7 +328,7 @@ fn shown(words: &Words) -> String {
     words.iter().map(|(address, value)| format!("{address:#x}: {value}")).collect::<Vec<_>>().join(", ")
 }
 
-/// Plays accesses on the simulated bus and in the model, and compares all that each of them says about each access.
+/// Plays random accesses on the simulated bus and in the model, and compares the results of each.
 fn hold(rules: Rules, table: &str, seed: u64) -> u64 {
     let mut dice = Dice::new(seed ^ 0x7461_626c);
     let cpus = dice.range(2, 4);
@@ -373,7 +372,7 @@ fn hold(rules: Rules, table: &str, seed: u64) -> u64 {
 #[test]
 fn tables_and_the_simulated_bus_agree_on_states_counters_and_data() {
     for (family, supplier, table) in all() {
-        // The two that are judged by this alone in full, the others in a few runs.
+        // MOESI and MESIF have no other reference, so they get the full number of runs.
         let full = matches!((family, supplier), (Family::Moesi | Family::Mesif, Supplier::Cache));
         let runs = if full { ACCESSES / A_RUN } else { 2 };
         let accesses: u64 = (0..cases(runs).max(1)).map(|seed| hold(Rules { family, supplier }, table, seed)).sum();
@@ -381,7 +380,7 @@ fn tables_and_the_simulated_bus_agree_on_states_counters_and_data() {
     }
 }
 
-/// A walk of a textbook: each access with the states after it, the bus and who gives the data.
+/// Checks a textbook example: the states after each access, the bus transaction and the supplier.
 fn walk(names: (&str, &str, &str), accesses: &str, expected: &[&str]) {
     let rules = rules_of(names.0, names.1, names.2).expect("they go together");
     let accesses: Vec<(usize, Option<u64>, u64)> = accesses
@@ -465,7 +464,7 @@ fn the_walks_of_textbooks_come_out() {
     );
 }
 
-/// The state of the machine in Hennessy & Patterson, "Computer Architecture", 4th edition, Figure 4.37, without P2 to P14.
+/// The state in Hennessy & Patterson, "Computer Architecture", 4th edition, Figure 4.37, without P2 to P14.
 const FIGURE: &str = "\"caches\":3,\"protocol\":\"msi\",\"size\":32,\"ways\":1,\"line\":8,\"memory\":{\"0x100\":\"0000\",\
     \"0x108\":\"0008\",\"0x110\":\"0010\",\"0x118\":\"0018\",\"0x120\":\"0020\",\"0x128\":\"0028\",\"0x130\":\"0030\"},\
     \"contents\":{\"C1\":{\"0x108\":\"S\",\"0x110\":{\"state\":\"M\",\"value\":\"0030\"}},\
@@ -473,7 +472,7 @@ const FIGURE: &str = "\"caches\":3,\"protocol\":\"msi\",\"size\":32,\"ways\":1,\
 
 #[test]
 fn an_exercise_begins_with_what_is_in_the_caches() {
-    // Exercise 4.1 there, each part from the figure: the access, the states of its line after it, its value, and memory's.
+    // Exercise 4.1. Each part starts from the figure and expects the line's states, the value and memory's value.
     for (cache, op, key, value, expected) in [
         ("C1", "read", "0x120", "", "S I S 0020 0x120: 0020"),
         ("C1", "write", "0x120", "0080", "M I I 0080 0x120: 0020"),
@@ -492,7 +491,7 @@ fn an_exercise_begins_with_what_is_in_the_caches() {
         let sheet = run.sheet().expect("a table");
         let row = sheet.rows.last().expect("a row");
         assert_eq!(format!("{} {} {}", row[2..5].join(" "), row[8], row[9]), expected, "{cache} {op} {key}");
-        // The write to 0x130 by C1 throws 0x110 out, which is modified there: memory gets it first.
+        // C1's write to 0x130 evicts the modified line 0x110, which is written back first.
         let back = row[5].starts_with("WriteBack");
         assert_eq!(back, (cache, key) == ("C1", "0x130"), "{row:?}");
     }

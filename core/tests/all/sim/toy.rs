@@ -1,4 +1,4 @@
-//! The protocol made for the purpose.
+//! A toy protocol for testing the simulator.
 
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::protocol::{Context, Input, Misfit, Of, Out, ProcessInfo, Protocol, Seen, Story};
@@ -6,7 +6,7 @@ use lightcone_core::tables::{LabSpec, Operation, Param, Takes, TimerSpec, Values
 use lightcone_core::trace::frame::Field;
 use lightcone_core::trace::{Kind, NodeId};
 
-/// Three processes that do what they are asked and know nothing.
+/// Three processes that only carry out requests.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Toy;
 
@@ -79,7 +79,7 @@ impl Protocol for Toy {
         *durable += write;
     }
 
-    /// The disk counts boots by ones and persisted steps by hundreds.
+    /// Each boot adds 1 to the value on disk, and each persisted step adds 100.
     fn boot(_: &Context<Self>, _: NodeId, durable: &u32, out: &mut Out<Self>) -> u32 {
         out.with_input(Some(format!("disk {durable}")), Some(1));
         *durable
