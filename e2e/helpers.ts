@@ -51,7 +51,6 @@ export interface Api {
   ready: Promise<Api>;
   scenario(): Record<string, unknown>;
   locate(event: number): { x: number; y: number } | null;
-  fail(after?: number): void;
   version: string;
 }
 
@@ -396,4 +395,26 @@ export async function ask(page: Page, operation: string, fields: Record<string, 
     else await field.fill(value);
   }
   await card.locator('.go').click();
+}
+
+/** What the browser reports during and after a panic. */
+export const PANIC_ERRORS = [/unreachable|RuntimeError|asked for a failure|already|closure invoked|null pointer/];
+
+/** Makes `setAttribute` throw from its `nth` call until the failure panel appears. Yew panics when that happens. */
+export async function breakRendering(page: Page, nth = 1): Promise<void> {
+  await page.evaluate((nth) => {
+    const original = Element.prototype.setAttribute;
+    let calls = 0;
+    Element.prototype.setAttribute = function (this: Element, name: string, value: string) {
+      if (++calls >= nth && document.getElementById('failed')!.hidden) throw new Error('the test asked for a failure');
+      original.call(this, name, value);
+    };
+  }, nth);
+}
+
+/** Makes the program panic, at the latest while it renders the help dialog. */
+export async function provokePanic(page: Page): Promise<void> {
+  await breakRendering(page);
+  await page.locator('body').dispatchEvent('keydown', { key: '?' });
+  await page.locator('#failed-save').waitFor();
 }

@@ -1,7 +1,7 @@
 // For everybody: axe finds nothing wherever it looks, everything is reached by Tab, the focus is seen.
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, header, isSmall, place, records, start, tab } from '../helpers.ts';
+import { PANIC_ERRORS, atEnd, header, isSmall, place, provokePanic, records, start, tab } from '../helpers.ts';
 
 test('axe finds nothing in any panel', async ({ page }) => {
   await atEnd(page);
@@ -42,17 +42,11 @@ test('axe finds nothing when things are crashed, chosen, broken and refused', as
 });
 
 test.describe('the failure panel', () => {
-  test.use({ expectedErrors: [/unreachable|RuntimeError|asked for a failure/] });
+  test.use({ expectedErrors: PANIC_ERRORS });
 
   test('has nothing for axe either', async ({ page }) => {
     await start(page);
-    await page.evaluate(() => {
-      try {
-        window.lightcone.fail();
-      } catch {
-        // The panel is what is looked at.
-      }
-    });
+    await provokePanic(page);
     await expect(page.getByRole('alertdialog')).toBeVisible();
     await page.getByText('What happened').click();
     await clean(page, 'the failure panel', '#failed');

@@ -120,8 +120,7 @@ test('every call is in the document, and every call of the document is there', a
   const there = await page.evaluate(() => Object.keys(window.lightcone).sort());
   const typed = /interface Lightcone \{([^]*?)\n\}/.exec(DOCUMENT)![1]!;
   const named = [...typed.matchAll(/^ {2}(\w+)[(:]/gm)].map((match) => match[1]!);
-  // `fail` is for tests, and the document says so beside the list.
-  expect([...named, 'fail'].sort()).toEqual(there);
+  expect(named.sort()).toEqual(there);
   const headings = [...DOCUMENT.matchAll(/^### `(\w+)\(/gm)].map((match) => match[1]!);
   expect([...headings, 'ready', 'version'].sort()).toEqual(named.sort());
 });

@@ -2,22 +2,16 @@
 import { pathToFileURL } from 'node:url';
 import { join } from 'node:path';
 import { SITE_FOLDER, expect, test } from '../fixtures.ts';
-import { header, ready, start, text } from '../helpers.ts';
+import { PANIC_ERRORS, header, provokePanic, ready, start, text } from '../helpers.ts';
 
 test.describe('a failure of the program', () => {
-  test.use({ expectedErrors: [/unreachable|RuntimeError|asked for a failure/] });
+  test.use({ expectedErrors: PANIC_ERRORS });
 
   test('shows a panel that keeps the scenario, saves it and starts again', async ({ page }) => {
     await start(page, '#lab=vector-clocks&scenario=crash');
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P3' } }));
     await (await header(page, 'Share')).focus();
-    await page.evaluate(() => {
-      try {
-        window.lightcone.fail();
-      } catch {
-        // What the page shows is what counts.
-      }
-    });
+    await provokePanic(page);
     const panel = page.getByRole('alertdialog', { name: 'The program has failed' });
     await expect(panel).toBeVisible();
     await expect(panel.getByRole('button', { name: 'Save the scenario' })).toBeFocused();
@@ -44,13 +38,7 @@ test.describe('a failure of the program', () => {
     await start(page);
     await page.locator('.tab[data-tab="act"]').evaluate((e: HTMLElement) => e.click());
     await page.locator('.card.act .go').click();
-    await page.evaluate(() => {
-      try {
-        window.lightcone.fail();
-      } catch {
-        // As above.
-      }
-    });
+    await provokePanic(page);
     const kept = JSON.parse(await page.getByLabel('The scenario', { exact: true }).inputValue()) as { acts: unknown[] };
     expect(kept.acts).toHaveLength(10);
   });

@@ -1,7 +1,7 @@
 // A page that stays open for long, in a browser that keeps nothing, beside another one, and while it fails: nothing is lost.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { halt, hash, header, ready, shownMs, start, toEnd } from '../helpers.ts';
+import { PANIC_ERRORS, breakRendering, halt, hash, header, ready, shownMs, start, toEnd } from '../helpers.ts';
 
 /** A run that is too long for a link, since no compression makes its words shorter. */
 const long = (page: Page, salt: number) =>
@@ -134,7 +134,7 @@ test('a million records fit, and then the page says so and offers the file', asy
 });
 
 test.describe('a failure in the midst of anything', () => {
-  test.use({ expectedErrors: [/unreachable|asked for a failure|already|closure invoked|null pointer/] });
+  test.use({ expectedErrors: PANIC_ERRORS });
 
   test('keeps the scenario and goes on with it, at twenty places', async ({ page }) => {
     test.slow();
@@ -143,13 +143,10 @@ test.describe('a failure in the midst of anything', () => {
     const panel = page.getByRole('alertdialog', { name: 'The program has failed' });
     for (let after = 1; after <= 20; after++) {
       await page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }));
-      const scenario = await page.evaluate((after) => {
-        const before = window.lightcone.scenario();
-        window.lightcone.fail(after);
-        return before;
-      }, after);
-      // Whatever is done now looks at the run, again and again.
-      for (const key of ['.', 'n', ',', 'End', 'Home', 'x']) if (!(await panel.isVisible())) await page.keyboard.press(key);
+      const scenario = await page.evaluate(() => window.lightcone.scenario());
+      await breakRendering(page, after);
+      // Each key renders a part of the page again.
+      for (const key of ['.', 'n', ',', 'End', 'Home', '?']) if (!(await panel.isVisible())) await page.keyboard.press(key);
       await expect(panel, `after ${after}`).toBeVisible();
       await expect(page.locator('#failed-what')).toContainText('asked for a failure');
       expect(JSON.parse(await page.getByLabel('The scenario', { exact: true }).inputValue()), `after ${after}`).toEqual(scenario);

@@ -10,38 +10,23 @@ pub(crate) struct Store<T = Session> {
     version: Cell<u64>,
     /// Told after every change.
     after: Box<dyn Fn(&T)>,
-    /// So many looks and changes from now one fails on purpose; 0 while none does.
-    fuse: Cell<u32>,
 }
 
 impl<T: 'static> Store<T> {
     /// Takes something in; `after` is told of every change.
     pub(crate) fn new(inner: T, after: impl Fn(&T) + 'static) -> Rc<Store<T>> {
         after(&inner);
-        Rc::new(Store { inner: RefCell::new(inner), version: Cell::new(0), after: Box::new(after), fuse: Cell::new(0) })
+        Rc::new(Store { inner: RefCell::new(inner), version: Cell::new(0), after: Box::new(after) })
     }
 
     /// Looks into it.
     pub(crate) fn read(&self) -> Ref<'_, T> {
-        self.burn();
         self.inner.borrow()
-    }
-
-    /// Lets the so-manieth look or change from now fail, in the midst of whatever is being done: tests see what is left then.
-    pub(crate) fn fail_after(&self, looks: u32) {
-        self.fuse.set(looks);
-    }
-
-    fn burn(&self) {
-        let left = self.fuse.get();
-        self.fuse.set(left.saturating_sub(1));
-        assert!(left != 1, "somebody asked for a failure, to see what it looks like");
     }
 
     /// Changes it, and says what came of that.
     pub(crate) fn change<R>(&self, change: impl FnOnce(&mut T) -> R) -> R {
         let mut inner = self.inner.borrow_mut();
-        self.burn();
         let said = change(&mut inner);
         drop(inner);
         self.version.set(self.version.get() + 1);

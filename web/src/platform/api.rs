@@ -142,14 +142,6 @@ pub(crate) fn install_api(
             point.into()
         }))
     });
-    let store = Rc::clone(session);
-    api.add("fail", move |after| {
-        store.fail_after(after.as_f64().map_or(1, |looks| looks as u32));
-        if after.is_undefined() {
-            drop(store.read());
-        }
-        Ok(JsValue::UNDEFINED)
-    });
     put(&api.object, "version", env!("CARGO_PKG_VERSION"));
     // index.html publishes the object and tells the scripts that wait for it.
     if let Ok(started) = Reflect::get(&window(), &"lightconeStarted".into()).and_then(JsCast::dyn_into::<Function>) {
