@@ -159,7 +159,8 @@ impl Picture<'_> {
         }
         let copy = if t.key.1 > 1 { format!(", copy {}", t.key.1) } else { String::new() };
         let arrives = millis_text(t.arrive_us);
-        let words = format!("{} from {} to {}{copy}, arrives at {arrives} ms", t.label, name(t.from), name(t.to));
+        let label = t.key.0.map_or_else(|| t.label.clone(), |id| self.s.run().quoted_message_label(id));
+        let words = format!("{label} from {} to {}{copy}, arrives at {arrives} ms", name(t.from), name(t.to));
         let (anchor, dx) = if a.0 < self.size.0 * 0.3 {
             ("start", "-6")
         } else if a.0 > self.size.0 * 0.7 {

@@ -3,6 +3,7 @@
 use crate::model::command::{Command, Tab};
 use crate::model::load::{Load, Stage, Wish};
 use crate::model::session::Session;
+use crate::model::words::listed_metrics;
 use crate::ui::controls::Props;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
@@ -88,7 +89,7 @@ fn numbers(load: &Load, s: &Session) -> Html {
         own.push(("answer after, median".into(), span_text(median)));
         own.push(("answer after, 95 %".into(), span_text(most)));
     }
-    let metrics = s.run().metrics();
+    let metrics = listed_metrics(s.run());
     let loads = s.lab().spec().loads;
     let told = |name: &str| loads.metrics.contains(&name);
     let text = |(name, value): &(&str, u64)| (name.replace('_', " "), grouped(*value));

@@ -2,6 +2,7 @@
 
 use crate::model::Model;
 use crate::model::command::{Command, Form};
+use crate::model::words::listed_metrics;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
 use lightcone_core::views::series::{BUCKETS, Chart, Line, charts};
@@ -28,7 +29,7 @@ pub(crate) struct Props {
 pub(crate) fn Metrics(props: &Props) -> Html {
     let s = props.model.get();
     let charts = charts(s.run(), s.end_us() as u64);
-    let numbers = s.run().metrics();
+    let numbers = listed_metrics(s.run());
     html! {
         <>
             <h2 class="sr">{ "Metrics" }</h2>
