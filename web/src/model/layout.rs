@@ -77,7 +77,8 @@ impl Edge {
 }
 
 /// What has the most room.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::Display, strum::EnumString)]
+#[strum(serialize_all = "lowercase")]
 pub(crate) enum Stage {
     /// The diagram.
     #[default]
@@ -86,16 +87,6 @@ pub(crate) enum Stage {
     Views,
     /// The lab's views, over the whole window.
     Whole,
-}
-
-impl Stage {
-    /// All of them with the names under which they are kept.
-    const ALL: [(Stage, &'static str); 3] =
-        [(Stage::Diagram, "diagram"), (Stage::Views, "views"), (Stage::Whole, "whole")];
-
-    fn id(self) -> &'static str {
-        Stage::ALL.iter().find(|(stage, _)| *stage == self).map_or("", |(_, id)| id)
-    }
 }
 
 /// How the screen is divided.
@@ -174,7 +165,7 @@ impl Layout {
     pub(crate) fn text(&self) -> String {
         let closed: Vec<&str> = self.closed.iter().map(|slot| slot.id()).collect();
         let below = self.below.map_or("-".into(), |px| px.to_string());
-        format!("{} {} {below} {} {}", self.left, self.right, closed.join(","), self.stage.id())
+        format!("{} {} {below} {} {}", self.left, self.right, closed.join(","), self.stage)
     }
 
     /// From text; what cannot be read stays as usual.
@@ -190,7 +181,7 @@ impl Layout {
         let is_closed = |id: &str| closed.split(',').any(|c| c == id);
         layout.closed = Slot::ALL.iter().filter(|(_, id, _)| is_closed(id)).map(|(slot, _, _)| *slot).collect();
         let stage = words.next().unwrap_or_default();
-        layout.stage = Stage::ALL.iter().find(|(_, id)| *id == stage).map_or(Stage::Diagram, |(stage, _)| *stage);
+        layout.stage = stage.parse().unwrap_or_default();
         layout
     }
 

@@ -15,19 +15,18 @@ mod task;
 mod tell;
 #[cfg(test)]
 mod tests;
+mod wire;
 
 pub(crate) use records::Chosen;
 pub(crate) use task::Task;
 pub(crate) use tell::Told;
 
-use lightcone_core::base::json::{Doc, InputError, JsonObject, quote};
-use lightcone_core::engine::explore::{CONDITION, Condition, Fault, Limits};
+use lightcone_core::engine::explore::{CONDITION, Limits};
 use lightcone_core::engine::shrink::{Pass, Size};
 use lightcone_core::histories::Model;
-use lightcone_core::labs;
-use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::views::export::Form;
+use serde::{Deserialize, Serialize};
 
 /// Most runs of one search.
 pub(crate) const RUNS_MAX: u64 = 10_000_000;
@@ -72,7 +71,7 @@ pub(crate) enum Job {
 }
 
 /// A run that breaks a rule.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Bad {
     /// Its scenario, as text.
     pub scenario: String,
@@ -95,7 +94,7 @@ pub(crate) struct Bad {
 }
 
 /// How small a bad run is by now.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Step {
     /// What was done last, in a few words.
     pub says: String,
@@ -140,7 +139,7 @@ impl Step {
 }
 
 /// What is told of a piece of work.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Word {
     /// So much of so much is done.
     Progress(u64, u64),
@@ -173,79 +172,6 @@ impl Job {
             Job::Judge { .. } => "Looking for an order",
         }
     }
-
-    /// The form that [`Task::read`] reads.
-    pub(crate) fn json(&self) -> String {
-        let mut o = JsonObject::new();
-        match self {
-            Job::Explore { scenario, runs, limits } => {
-                o.text("job", "explore").text("scenario", &scenario.to_json_line()).int("runs", *runs);
-                o.list("faults", limits.faults.iter().map(|f| quote(f.name())));
-                o.list("watched", limits.watched.iter().map(|rule| quote(rule)));
-                if let Some(most) = limits.most {
-                    o.int("most", most);
-                }
-                if let Some(condition) = &limits.condition {
-                    o.text("condition", condition.text());
-                }
-            }
-            Job::Shrink { scenario } => {
-                o.text("job", "shrink").text("scenario", &scenario.to_json_line());
-            }
-            Job::Records { scenario, known, form, chosen } => {
-                chosen.write(&mut o);
-                o.text("job", "records").text("scenario", &scenario.to_json_line());
-                o.int("known", *known).text("form", form.ending());
-            }
-            Job::Judge { text, model } => {
-                o.text("job", "judge").text("text", text).text("model", model.name());
-            }
-        }
-        o.end()
-    }
-
-    fn read(text: &str) -> Result<Job, InputError> {
-        let doc = Doc::parse(text)?;
-        let mut object = doc.object()?;
-        let kind = object.need("job")?;
-        if kind.string()? == "judge" {
-            let (text, model) = (object.need("text")?.string()?, object.need("model")?);
-            let name = model.string()?;
-            let found = Model::ALL.into_iter().find(|model| model.name() == name);
-            return found.map_or_else(|| model.error("there is no such model"), |model| Ok(Job::Judge { text, model }));
-        }
-        let scenario = labs::parse(&object.need("scenario")?.string()?)?;
-        match kind.string()?.as_str() {
-            "explore" => {
-                let runs = object.need("runs")?.int(0, RUNS_MAX)?;
-                let faults = object.need("faults")?.list()?.iter().map(read_fault).collect::<Result<_, _>>()?;
-                let rule = |doc: &Doc<'_>| read_rule(doc, scenario.lab);
-                let watched = object.need("watched")?.list()?.iter().map(rule).collect::<Result<_, _>>()?;
-                let most = object.take("most").map(|doc| doc.int(0, u64::from(FAULTS_MAX))).transpose()?;
-                let condition =
-                    object.take("condition").map(|doc| Condition::parse(&doc.string()?, scenario.lab.spec()));
-                let limits =
-                    Limits { faults, most: most.map(|n| n as u32), watched, condition: condition.transpose()? };
-                Ok(Job::Explore { scenario, runs, limits })
-            }
-            "shrink" => Ok(Job::Shrink { scenario }),
-            "records" => {
-                let form = object.need("form")?;
-                let Some(named) = Form::of_ending(&form.string()?) else { return form.error("there is no such form") };
-                let known = object.need("known")?.int(0, u64::from(u32::MAX))? as u32;
-                Ok(Job::Records { scenario, known, form: named, chosen: Chosen::read(&mut object)? })
-            }
-            _ => kind.error("there is no such work"),
-        }
-    }
-}
-
-fn read_fault(doc: &Doc<'_>) -> Result<Fault, InputError> {
-    Fault::named(&doc.string()?).map_or_else(|| doc.error("there is no such fault"), Ok)
-}
-
-fn read_rule(doc: &Doc<'_>, lab: &'static dyn Lab) -> Result<&'static str, InputError> {
-    lab.spec().rule(&doc.string()?).map_or_else(|| doc.error("the lab has no such rule"), |rule| Ok(rule.name))
 }
 
 impl Word {
@@ -258,109 +184,4 @@ impl Word {
     pub(crate) fn is_passing(&self) -> bool {
         matches!(self, Word::Progress(..) | Word::Tried(..) | Word::Shrinking(_))
     }
-
-    /// The form that [`Word::read`] reads.
-    pub(crate) fn json(&self) -> String {
-        let mut o = JsonObject::new();
-        match self {
-            Word::Progress(done, of) => o.int("done", *done).int("of", *of),
-            Word::Tried(runs, coverage) => o.int("tried", *runs).int("coverage", *coverage),
-            Word::Found(runs, coverage, bad) => {
-                o.int("found", *runs).int("coverage", *coverage).raw("bad", &bad.json())
-            }
-            Word::Shrinking(step) => o.raw("shrinking", &step.json()),
-            Word::Small(bad, steps) => o.list("small", steps.iter().map(Step::json)).raw("bad", &bad.json()),
-            Word::Nothing(runs, coverage) => o.int("nothing", *runs).int("coverage", *coverage),
-            Word::Covered(states, again, says) => o.int("covered", *states).int("again", *again).text("says", says),
-            Word::Text(text) => o.text("text", text),
-            Word::Error(what) => o.text("error", what),
-        };
-        o.end()
-    }
-
-    /// Reads what was told; what cannot be read is an error of its own.
-    pub(crate) fn read(text: &str) -> Word {
-        read_word(text).unwrap_or_else(|e| Word::Error(e.to_string()))
-    }
-}
-
-impl Bad {
-    fn json(&self) -> String {
-        let mut o = JsonObject::new();
-        o.text("scenario", &self.scenario).text("rule", &self.rule).text("explain", &self.explain);
-        o.int("record", self.record).bool("settle", self.settle).int("acts", self.acts);
-        o.int("processes", self.processes).int("events", self.events).int("at_us", self.at_us);
-        o.end()
-    }
-
-    fn read(doc: &Doc<'_>) -> Result<Bad, InputError> {
-        let mut o = doc.object()?;
-        Ok(Bad {
-            scenario: o.need("scenario")?.string()?,
-            rule: o.need("rule")?.string()?,
-            explain: o.need("explain")?.string()?,
-            record: number(&o.need("record")?)?,
-            settle: o.need("settle")?.bool()?,
-            acts: number(&o.need("acts")?)?,
-            processes: number(&o.need("processes")?)?,
-            events: number(&o.need("events")?)?,
-            at_us: o.need("at_us")?.int(0, u64::MAX)?,
-        })
-    }
-}
-
-impl Step {
-    fn json(&self) -> String {
-        let mut o = JsonObject::new();
-        o.text("says", &self.says).int("runs", self.runs).int("acts", self.acts);
-        o.int("processes", self.processes).int("events", self.events).end()
-    }
-
-    fn read(doc: &Doc<'_>) -> Result<Step, InputError> {
-        let mut o = doc.object()?;
-        Ok(Step {
-            says: o.need("says")?.string()?,
-            runs: number(&o.need("runs")?)?,
-            acts: number(&o.need("acts")?)?,
-            processes: number(&o.need("processes")?)?,
-            events: number(&o.need("events")?)?,
-        })
-    }
-}
-
-fn number(doc: &Doc<'_>) -> Result<u32, InputError> {
-    Ok(doc.int(0, u64::from(u32::MAX))? as u32)
-}
-
-fn read_word(text: &str) -> Result<Word, InputError> {
-    let doc = Doc::parse(text)?;
-    let mut o = doc.object()?;
-    if let Some(done) = o.take("done") {
-        return Ok(Word::Progress(done.int(0, u64::MAX)?, o.need("of")?.int(0, u64::MAX)?));
-    }
-    if let Some(tried) = o.take("tried") {
-        return Ok(Word::Tried(tried.int(0, u64::MAX)?, o.need("coverage")?.int(0, u64::MAX)?));
-    }
-    if let Some(found) = o.take("found") {
-        let coverage = o.need("coverage")?.int(0, u64::MAX)?;
-        return Ok(Word::Found(found.int(0, u64::MAX)?, coverage, Bad::read(&o.need("bad")?)?));
-    }
-    if let Some(step) = o.take("shrinking") {
-        return Ok(Word::Shrinking(Step::read(&step)?));
-    }
-    if let Some(steps) = o.take("small") {
-        let steps = steps.list()?.iter().map(Step::read).collect::<Result<_, _>>()?;
-        return Ok(Word::Small(Bad::read(&o.need("bad")?)?, steps));
-    }
-    if let Some(runs) = o.take("nothing") {
-        return Ok(Word::Nothing(runs.int(0, u64::MAX)?, o.need("coverage")?.int(0, u64::MAX)?));
-    }
-    if let Some(states) = o.take("covered") {
-        let again = o.need("again")?.int(0, u64::MAX)?;
-        return Ok(Word::Covered(states.int(0, u64::MAX)?, again, o.need("says")?.string()?));
-    }
-    if let Some(text) = o.take("text") {
-        return Ok(Word::Text(text.string()?));
-    }
-    Ok(Word::Error(o.need("error")?.string()?))
 }

@@ -2,10 +2,10 @@
 //!
 //! A short history is judged at once; what takes longer goes to the helper in the background, which does the same.
 
-mod told;
 mod trial;
+mod wire;
 
-pub(crate) use trial::{Found, Trial};
+pub(crate) use trial::{Finding, Trial};
 
 use super::Job;
 use crate::model::branches::opened::Opened;
@@ -29,7 +29,7 @@ pub(crate) struct Bench {
     /// What it is held against.
     pub model: Model,
     /// What was found, for each kind of consistency that was looked at so far.
-    pub found: Vec<Found>,
+    pub found: Vec<Finding>,
     /// Which of them is shown.
     pub shown: Consistency,
     /// Which key of it, where they are not shown together.
@@ -168,13 +168,13 @@ impl Bench {
 
     /// What the helper has found.
     pub(crate) fn hear(&mut self, text: &str) {
-        match told::read(text, self.model) {
+        match serde_json::from_str(text) {
             Ok(found) => self.take(found),
             Err(e) => self.fail(e.to_string()),
         }
     }
 
-    fn take(&mut self, found: Vec<Found>) {
+    fn take(&mut self, found: Vec<Finding>) {
         (self.found, self.going) = (found, None);
         self.brought += 1;
         self.draw();
@@ -186,7 +186,7 @@ impl Bench {
     }
 
     /// What was found about a kind of consistency.
-    pub(crate) fn found(&self, consistency: Consistency) -> Option<&Found> {
+    pub(crate) fn found(&self, consistency: Consistency) -> Option<&Finding> {
         let place = self.model.consistencies().iter().position(|other| *other == consistency)?;
         self.found.get(place)
     }
@@ -194,7 +194,7 @@ impl Bench {
     /// The judgements that are shown, the worst of them first.
     pub(crate) fn judgements(&self) -> &[Judgement] {
         let all = match self.found(self.shown) {
-            Some(Found::Parts(all)) => all.as_slice(),
+            Some(Finding::Parts(all)) => all.as_slice(),
             _ => return &[],
         };
         match self.part {
@@ -207,7 +207,7 @@ impl Bench {
     /// What there is to say about what is shown.
     pub(crate) fn sentence(&self) -> String {
         match (self.found(self.shown), self.judgements().first()) {
-            (Some(Found::Misfit(why)), _) => format!("{why}."),
+            (Some(Finding::Misfit(why)), _) => format!("{why}."),
             (_, Some(worst)) => sentence(&self.history, worst),
             _ => String::new(),
         }

@@ -1,12 +1,12 @@
 //! Which records of a run are written, in a form that the helper in the background understands as well as the page.
 
-use lightcone_core::base::json::{InputError, JsonObject, Object, list, quote};
 use lightcone_core::engine::Run;
 use lightcone_core::trace::RecordId;
 use lightcone_core::views::diagram::{Index, Only, sort_of_record};
+use serde::{Deserialize, Serialize};
 
 /// Records that are written.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Chosen {
     /// The first of them.
     pub first: RecordId,
@@ -33,21 +33,5 @@ impl Chosen {
         };
         let left_out = |id: RecordId| only.as_ref().is_some_and(|index| index.leaves_out(id)) || hidden(id);
         (self.first..self.end.min(run.trace().len())).filter(|&id| !left_out(id)).collect()
-    }
-
-    pub(super) fn write(&self, o: &mut JsonObject) {
-        o.int("first", u64::from(self.first)).int("end", u64::from(self.end));
-        o.raw("hidden", &list(self.hidden.iter().map(|sort| quote(sort))));
-        o.raw("past_of", &list(self.past_of.iter().map(ToString::to_string)));
-    }
-
-    pub(super) fn read(o: &mut Object<'_>) -> Result<Chosen, InputError> {
-        let all = u64::from(u32::MAX);
-        let first = o.need("first")?.int(0, all)?;
-        let end = o.need("end")?.int(first, all)?;
-        let hidden = o.need("hidden")?.list()?.iter().map(|sort| sort.string()).collect::<Result<_, _>>()?;
-        let past_of = o.need("past_of")?.list()?;
-        let past_of = past_of.iter().map(|id| id.int(0, all).map(|id| id as u32)).collect::<Result<_, _>>()?;
-        Ok(Chosen { first: first as u32, end: end as u32, hidden, past_of })
     }
 }

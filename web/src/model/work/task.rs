@@ -2,7 +2,6 @@
 
 use super::judge::Trial;
 use super::{Bad, Chosen, Job, Step, Word};
-use lightcone_core::base::json::InputError;
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::orders::{DEPTH, Next, Orders};
 use lightcone_core::engine::explore::{BATCH, Found, Limits, Search, Tried, run_and_settle};
@@ -49,7 +48,7 @@ enum State {
 impl Task {
     /// Reads a piece of work. What cannot be read is told by the first step.
     pub(crate) fn read(text: &str) -> Task {
-        let state = Job::read(text).map_or_else(|e: InputError| State::Wrong(e.to_string()), begin);
+        let state = Job::read(text).map_or_else(|e| State::Wrong(e.to_string()), begin);
         Task(state)
     }
 

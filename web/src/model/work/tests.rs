@@ -2,7 +2,8 @@
 
 use super::*;
 use lightcone_core::engine::Run;
-use lightcone_core::labs::LABS;
+use lightcone_core::engine::explore::{Condition, Fault};
+use lightcone_core::labs::{self, LABS};
 
 /// All words of a piece of work, through their written forms, as between the page and its helper.
 fn words(job: &str) -> Vec<Word> {
@@ -71,9 +72,9 @@ fn a_job_comes_through_its_written_form() {
     let (faults, watched) = (vec![Fault::Crash, Fault::Loss], vec!["total-order"]);
     let limits = Limits { faults, most: Some(3), watched, condition };
     let job = Job::Explore { scenario, runs: 7, limits };
-    assert_eq!(Job::read(&job.json()), Ok(job));
+    assert_eq!(Job::read(&job.json()).expect("a job"), job);
     let job = Job::Shrink { scenario: broken("total-order", "no-acks") };
-    assert_eq!(Job::read(&job.json()), Ok(job));
+    assert_eq!(Job::read(&job.json()).expect("a job"), job);
 }
 
 #[test]
@@ -109,9 +110,9 @@ fn records_are_written_as_the_page_would_write_them() {
 
 #[test]
 fn nonsense_is_an_error() {
-    for job in ["", "{\"job\":\"dance\"}", "{\"job\":\"explore\",\"scenario\":\"\"}"] {
+    for job in ["", r#"{"Dance":{}}"#, r#"{"Shrink":{"scenario":""}}"#] {
         assert!(matches!(words(job).as_slice(), [Word::Error(_)]), "{job}");
     }
     assert!(matches!(Word::read("{}"), Word::Error(_)));
-    assert!(matches!(Word::read("{\"small\":[],\"bad\":3}"), Word::Error(_)));
+    assert!(matches!(Word::read(r#"{"Small":[3,[]]}"#), Word::Error(_)));
 }

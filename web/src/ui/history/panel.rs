@@ -4,7 +4,7 @@ use super::chart::Chart;
 use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::command::history::Wish;
-use crate::model::work::judge::{Bench, BenchModel, Found};
+use crate::model::work::judge::{Bench, BenchModel, Finding};
 use crate::ui::controls::{Drop, choice, close, files_of, value_of};
 use lightcone_core::base::words::grouped;
 use lightcone_core::histories::{Consistency, KNOSSOS_DIFFERENCES, Model as Object, Verdict};
@@ -172,8 +172,8 @@ fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
     let one = |consistency: Consistency| {
         let (class, says) = match bench.found(consistency) {
             None => ("open", "…"),
-            Some(Found::Misfit(_)) => ("open", "–"),
-            Some(Found::Parts(parts)) => match parts.first().map(|worst| worst.verdict) {
+            Some(Finding::Misfit(_)) => ("open", "–"),
+            Some(Finding::Parts(parts)) => match parts.first().map(|worst| worst.verdict) {
                 Some(Verdict::Yes) => ("yes", "yes"),
                 Some(Verdict::No) => ("no", "no"),
                 _ => ("open", "unknown"),
@@ -197,7 +197,7 @@ fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
 
 /// Keys or locks, each with its own order, where they are too many for one chart.
 fn parts(bench: &Bench, on: &Callback<Wish>) -> Html {
-    let Some(Found::Parts(all)) = bench.found(bench.shown) else { return html! {} };
+    let Some(Finding::Parts(all)) = bench.found(bench.shown) else { return html! {} };
     if all.len() < 2 || bench.judgements().len() == all.len() {
         return html! {};
     }

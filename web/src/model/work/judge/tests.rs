@@ -9,9 +9,9 @@ const STALE: &str = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process
     {:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 1}\n";
 
 fn verdicts(bench: &Bench) -> Vec<Option<Verdict>> {
-    let worst = |found: &Found| match found {
-        Found::Parts(parts) => Some(parts[0].verdict),
-        Found::Misfit(_) => None,
+    let worst = |found: &Finding| match found {
+        Finding::Parts(parts) => Some(parts[0].verdict),
+        Finding::Misfit(_) => None,
     };
     bench.found.iter().map(worst).collect()
 }

@@ -1,7 +1,8 @@
 //! One history, asked all questions of its model, a little at a time.
 
-use super::told;
+use crate::model::work::wire::to_json;
 use lightcone_core::histories::{Consistency, History, Judgement, Judging, Limits, LineError, Model, read};
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// What a search may keep in a browser: beyond that it answers that it does not know.
@@ -10,10 +11,10 @@ const LIMITS: Limits = Limits { states: 5_000_000, bytes: 512 << 20 };
 const OF: u64 = 1_000;
 
 /// What was found about one kind of consistency.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Found {
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Finding {
     /// A judgement for each part, the worst first.
-    Parts(Vec<Judgement>),
+    Parts(#[serde(with = "super::wire")] Vec<Judgement>),
     /// It cannot be asked of this history, and why.
     Misfit(String),
 }
@@ -23,7 +24,7 @@ pub(crate) struct Trial {
     history: Rc<History>,
     model: Model,
     going: Option<Judging>,
-    found: Vec<Found>,
+    found: Vec<Finding>,
 }
 
 impl Trial {
@@ -42,17 +43,17 @@ impl Trial {
         match self.going.take() {
             None if consistency == Consistency::Causal && self.model == Model::Lock => {
                 self.found
-                    .push(Found::Misfit("Causal consistency is about reads and writes, and locks have none".into()));
+                    .push(Finding::Misfit("Causal consistency is about reads and writes, and locks have none".into()));
             }
             None => match Judging::new(&self.history, self.model, consistency, LIMITS) {
                 Ok(judging) => self.going = Some(judging),
-                Err(e) => self.found.push(Found::Misfit(e.what)),
+                Err(e) => self.found.push(Finding::Misfit(e.what)),
             },
             Some(mut judging) => {
                 if judging.step(&self.history) {
                     self.going = Some(judging);
                 } else {
-                    self.found.push(Found::Parts(judging.judgements(&self.history)));
+                    self.found.push(Finding::Parts(judging.judgements(&self.history)));
                 }
             }
         }
@@ -65,12 +66,12 @@ impl Trial {
         (self.found.len() as u64 * OF + going, self.model.consistencies().len() as u64 * OF)
     }
 
-    pub(super) fn into_found(self) -> Vec<Found> {
+    pub(super) fn into_found(self) -> Vec<Finding> {
         self.found
     }
 
     /// What was found, as it is told to the page.
     pub(crate) fn json(&self) -> String {
-        told::write(&self.found)
+        to_json(&self.found)
     }
 }
