@@ -25,11 +25,11 @@ const FIRST_NAME: &str = "main";
 
 /// What a person can ask of branches, of the list of acts and of the steps back.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum BranchCommand {
     /// Show another branch.
     Enter(BranchId),
     /// Show the next or the previous one.
-    Next(bool),
+    Next { below: bool },
     /// Make a branch here, with nothing changed yet.
     Copy,
     /// Give a branch another name.

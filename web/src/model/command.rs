@@ -100,9 +100,9 @@ pub(crate) enum Command {
     /// Play or pause.
     Play,
     /// One event forward or back.
-    Step(bool),
+    Step { forward: bool },
     /// To the beginning or the end.
-    Edge(bool),
+    Edge { end: bool },
     /// To an instant, in microseconds.
     Seek(f64),
     /// By a share of the run.
@@ -114,7 +114,7 @@ pub(crate) enum Command {
     /// An event is chosen, or none.
     Choose(Option<RecordId>),
     /// The next or previous event is chosen: in the place of the chosen one, or besides it.
-    ChooseNext(bool, bool),
+    SelectNext { forward: bool, extend: bool },
     /// Zoom by a factor around the cursor, where it is in sight.
     ZoomHere(f64),
     /// Zoom by a factor around a place of the window.
@@ -130,7 +130,7 @@ pub(crate) enum Command {
     /// What the axis shows.
     Axis(Axis),
     /// How the run is looked at.
-    Look(look::Wish),
+    Look(look::ViewCommand),
     /// The line over the lanes comes where the pointer is, or goes.
     Cut,
     /// The field for the search takes the focus.
@@ -140,7 +140,7 @@ pub(crate) enum Command {
     /// All faults end.
     Settle,
     /// Faster or slower.
-    Speed(bool),
+    Speed { faster: bool },
     /// An act.
     Act(Act),
     /// Back to where a message was sent, and something is done to it there.
@@ -161,21 +161,21 @@ pub(crate) enum Command {
     /// Goes to the record that decided an election, and lists the votes.
     Election(RecordId),
     /// To the next or previous moment of a scenario that is told step by step.
-    Moment(bool),
+    Moment { forward: bool },
     /// The moments that are still to come are wanted.
     KnowMoments,
     /// A line of the console.
     Line(String),
     /// The console is opened or closed.
-    Console(bool),
+    Console { open: bool },
     /// Something about a guide.
-    Guide(guide::Wish),
+    Guide(guide::GuideCommand),
     /// A switch of `setup.broken`.
     Switch(&'static str),
     /// Something about a load.
-    Load(load::Wish),
+    Load(load::LoadCommand),
     /// Something about branches, the list of acts, or the steps back.
-    Tree(branches::Wish),
+    Tree(branches::BranchCommand),
     /// A set-up field and its value as JSON.
     Setup(&'static str, String),
     /// A built-in scenario.
@@ -189,23 +189,23 @@ pub(crate) enum Command {
     /// Opens something, then shows warnings about how its file was read.
     WithWarnings(Box<Command>, Vec<String>),
     /// Something about a memory trace.
-    Memory(memory::Wish),
+    Memory(memory::MemoryCommand),
     /// Something about a history of operations.
-    History(history::Wish),
+    History(history::HistoryCommand),
     /// Something about a log of one's own program.
-    Log(log::Wish),
+    Log(log::LogCommand),
     /// Something about the search for a run that breaks a rule.
-    Explore(explore::Wish),
+    Explore(explore::ExploreCommand),
     /// Something about the cards “Make it go wrong yourself”.
-    Challenge(challenge::Wish),
+    Challenge(challenge::ChallengeCommand),
     /// The work in the background is stopped.
     StopWork,
     /// Something leaves the page.
     Export(Form),
     /// Something about what leaves the page for other programs.
-    Leave(export::Wish),
+    Leave(export::ExportCommand),
     /// Something about exercises.
-    Exercise(exercise::Wish),
+    Exercise(exercise::ExerciseCommand),
     /// A link to what is seen.
     CopyLink,
     /// Nothing but the diagram, or everything again.
@@ -227,7 +227,7 @@ pub(crate) enum Command {
     /// No more hints.
     NoHints,
     /// The list of keys.
-    Help(bool),
+    Help { open: bool },
     /// A menu was opened.
     Menu(Option<Menu>),
     /// The message at the foot is read.

@@ -6,7 +6,7 @@ mod walk;
 
 pub(crate) use player::{Goal, Player, PlayerRef, Progress, Verdict};
 
-pub(crate) use crate::model::command::guide::{Slide, Wish};
+pub(crate) use crate::model::command::guide::{GuideCommand, Slide};
 
 /// The guide that leads through all labs.
 pub(crate) const TOUR: &str = "tour";

@@ -10,11 +10,11 @@ const PATIENCE_US: u64 = 10_000_000;
 
 /// What a person can ask of loads.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum LoadCommand {
     /// The form is wanted.
     Form,
     /// Start one, acts as JSON; and whether it runs to its end at once.
-    Start(Vec<String>, bool),
+    Start { acts: Vec<String>, to_end: bool },
     /// Stand still.
     Stop,
     /// Go on to the end.

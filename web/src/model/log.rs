@@ -25,7 +25,7 @@ use std::rc::Rc;
 
 /// What a person can ask of a log.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum LogCommand {
     /// Files with their names and texts are opened, as one log.
     Open(Vec<(String, String)>),
     /// One that was open before a reload.
@@ -39,7 +39,7 @@ pub(crate) enum Wish {
     /// To an event, and it alone is chosen.
     Visit(u32),
     /// The next event is chosen, or the one before.
-    Step(bool),
+    Step { forward: bool },
     /// The pointer is over an event, or over none.
     Hover(Option<u32>),
     /// By a factor, around a place from the left, in pixels; without one around the middle.
@@ -53,7 +53,7 @@ pub(crate) enum Wish {
     /// A lane is collapsed, or opened.
     Collapse(u32),
     /// Whether stretches without messages are folded.
-    Story(bool),
+    Story { folded: bool },
     /// The stretch that begins with a step is opened, or folded again.
     Break(u32),
     /// A line over the lanes, or none any more.
@@ -67,17 +67,17 @@ pub(crate) enum Wish {
     /// A pattern of messages is looked for, from lane to lane.
     Pattern(Vec<(usize, usize)>),
     /// To the next event that was found, or the one before.
-    Hit(bool),
+    Hit { forward: bool },
     /// The execution that is compared with the one that is shown, if any is.
     Against(Option<usize>),
     /// To where the two part.
     Part,
     /// The same of the one that is compared.
-    Below(Box<Wish>),
+    Below(Box<LogCommand>),
     /// The log's events and messages in the simulator.
     Replay,
     /// The form for expressions is opened or closed.
-    Ask(bool),
+    Ask { open: bool },
     /// The expression that is being typed.
     Parser(String),
     /// What parts executions.
@@ -89,25 +89,37 @@ pub(crate) enum Wish {
     /// An expression that goes on is stopped.
     Stop,
     /// Whether pictures have all of it, and not only what is seen.
-    Whole(bool),
+    Whole { enabled: bool },
     /// A picture goes into a file.
     Save(Picture),
 }
 
-impl Wish {
+impl LogCommand {
     /// Whether it only moves what is looked at, and comes many times a second.
     pub(crate) fn only_looks(&self) -> bool {
         match self {
-            Wish::Below(wish) => wish.only_looks(),
-            wish => matches!(wish, Wish::Hover(_) | Wish::Zoom(..) | Wish::Pan(..) | Wish::Go(_) | Wish::Cross(..)),
+            LogCommand::Below(wish) => wish.only_looks(),
+            wish => matches!(
+                wish,
+                LogCommand::Hover(_)
+                    | LogCommand::Zoom(..)
+                    | LogCommand::Pan(..)
+                    | LogCommand::Go(_)
+                    | LogCommand::Cross(..)
+            ),
         }
     }
 
     /// Whether it changes what a reload comes back to.
     pub(crate) fn is_for_long(&self) -> bool {
         match self {
-            Wish::Found(asked, _) => asked.whole,
-            Wish::Open(_) | Wish::Again(_) | Wish::Close | Wish::Execution(_) | Wish::Ask(_) | Wish::Read => true,
+            LogCommand::Found(asked, _) => asked.whole,
+            LogCommand::Open(_)
+            | LogCommand::Again(_)
+            | LogCommand::Close
+            | LogCommand::Execution(_)
+            | LogCommand::Ask { .. }
+            | LogCommand::Read => true,
             _ => false,
         }
     }
@@ -191,32 +203,32 @@ pub(crate) fn may_be_log(text: &str) -> bool {
 
 impl Desk {
     /// Carries out what needs nobody else. What an expression must find, if anything.
-    pub(crate) fn carry_out(&mut self, wish: Wish) -> Option<Asked> {
+    pub(crate) fn carry_out(&mut self, wish: LogCommand) -> Option<Asked> {
         match wish {
-            Wish::Open(files) => return self.take(files),
-            Wish::Again(again) => return self.open_again(*again),
-            Wish::Close => *self = Desk::default(),
-            Wish::Execution(n) => self.show(n),
-            Wish::Ask(open) => {
+            LogCommand::Open(files) => return self.take(files),
+            LogCommand::Again(again) => return self.open_again(*again),
+            LogCommand::Close => *self = Desk::default(),
+            LogCommand::Execution(n) => self.show(n),
+            LogCommand::Ask { open } => {
                 self.ask.open = open;
                 return open.then(|| self.ask.trial(&self.text)).flatten();
             }
-            Wish::Parser(text) => {
+            LogCommand::Parser(text) => {
                 self.ask.parser = text;
                 return self.ask.trial(&self.text);
             }
-            Wish::Delimiter(text) => {
+            LogCommand::Delimiter(text) => {
                 self.ask.delimiter = text;
                 return self.ask.trial(&self.text);
             }
-            Wish::Read => return self.read_as_typed(),
-            Wish::Found(asked, matches) => self.found(&asked, matches),
-            Wish::Stop => self.ask.stop("It was stopped.".into()),
-            Wish::Whole(whole) => self.whole = whole,
-            Wish::Against(other) => self.compare(other),
-            Wish::Part => self.show_part(),
-            Wish::Save(_) | Wish::Replay => {}
-            Wish::Below(wish) => self.look(*wish, true),
+            LogCommand::Read => return self.read_as_typed(),
+            LogCommand::Found(asked, matches) => self.found(&asked, matches),
+            LogCommand::Stop => self.ask.stop("It was stopped.".into()),
+            LogCommand::Whole { enabled: whole } => self.whole = whole,
+            LogCommand::Against(other) => self.compare(other),
+            LogCommand::Part => self.show_part(),
+            LogCommand::Save(_) | LogCommand::Replay => {}
+            LogCommand::Below(wish) => self.look(*wish, true),
             wish => self.look(wish, false),
         }
         None
@@ -238,25 +250,28 @@ impl Desk {
     }
 
     /// Carries out a wish about one of the two. What is moved is moved in both, and what is chosen is chosen in one of them.
-    fn look(&mut self, wish: Wish, below: bool) {
+    fn look(&mut self, wish: LogCommand, below: bool) {
         let both = matches!(
             wish,
-            Wish::Zoom(..)
-                | Wish::Pan(..)
-                | Wish::Go(_)
-                | Wish::Fit
-                | Wish::Story(_)
-                | Wish::Search(_)
-                | Wish::Pattern(_)
+            LogCommand::Zoom(..)
+                | LogCommand::Pan(..)
+                | LogCommand::Go(_)
+                | LogCommand::Fit
+                | LogCommand::Story { .. }
+                | LogCommand::Search(_)
+                | LogCommand::Pattern(_)
         );
-        let lets_go = matches!(wish, Wish::Choose(_) | Wish::Visit(_) | Wish::Step(_) | Wish::Hit(_));
+        let lets_go = matches!(
+            wish,
+            LogCommand::Choose(_) | LogCommand::Visit(_) | LogCommand::Step { .. } | LogCommand::Hit { .. }
+        );
         let sheets = [Some((self.shown, &mut self.sheet)), self.other.as_mut().map(|o| (o.shown, &mut o.sheet))];
         for (n, (shown, sheet)) in sheets.into_iter().flatten().enumerate() {
             let Some(execution) = self.log.executions.get(shown) else { continue };
             if both || (n == 1) == below {
                 sheet.carry_out(execution, wish.clone());
             } else if lets_go {
-                sheet.carry_out(execution, Wish::Choose(None));
+                sheet.carry_out(execution, LogCommand::Choose(None));
             }
         }
     }
@@ -265,7 +280,7 @@ impl Desk {
         self.other = other.and_then(|shown| {
             let (above, below) = (self.log.executions.get(self.shown)?, self.log.executions.get(shown)?);
             let mut sheet = Sheet::new(below, self.sheet.size);
-            sheet.carry_out(below, Wish::Story(self.sheet.story));
+            sheet.carry_out(below, LogCommand::Story { folded: self.sheet.story });
             (sheet.step_px, sheet.scroll) = (self.sheet.step_px, self.sheet.scroll);
             Some(Other { shown, sheet, part: above.first_difference(below) })
         });
@@ -277,7 +292,7 @@ impl Desk {
         let Some(Other { shown, sheet, part: Some([above, below]) }) = &mut self.other else { return };
         for (shown, sheet, event) in [(self.shown, &mut self.sheet, above), (*shown, sheet, below)] {
             if let (Some(execution), Some(event)) = (self.log.executions.get(shown), event) {
-                sheet.carry_out(execution, Wish::Visit(*event));
+                sheet.carry_out(execution, LogCommand::Visit(*event));
             }
         }
     }

@@ -36,11 +36,11 @@ const USUAL: Shape = Shape { size: 8_192, ways: 8, line: 64, family: Family::Mes
 
 /// What a person can ask of a memory trace.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum MemoryCommand {
     /// A file is opened; or several, one for each processor.
     Open(Vec<FileId>),
     /// Whether addresses in the next file are decimal.
-    Decimal(bool),
+    Decimal { enabled: bool },
     /// A piece of a file has come.
     Piece(Piece),
     /// A trace is made up.
@@ -56,13 +56,13 @@ pub(crate) enum Wish {
     /// What the buttons go to.
     Seek(Sort),
     /// To the next or last one of that sort.
-    Find(bool),
+    Find { forward: bool },
     /// Whether counters are those of the whole trace, and not until here.
-    Whole(bool),
+    Whole { enabled: bool },
     /// Who uses which words of a line; again: not any more.
     Words(u64),
     /// Whether the buttons go through that line alone.
-    Only(bool),
+    Only { enabled: bool },
     /// The beginning of the trace goes onto the simulated bus.
     Simulate,
     /// The counters go to the clipboard.
@@ -206,32 +206,36 @@ pub(crate) fn looks_like_trace(head: &[u8]) -> bool {
 
 impl Desk {
     /// Carries out what needs nobody else.
-    pub(crate) fn carry_out(&mut self, wish: &Wish) {
+    pub(crate) fn carry_out(&mut self, wish: &MemoryCommand) {
         match wish {
-            Wish::Make(mix) => {
+            MemoryCommand::Make(mix) => {
                 self.begin(pattern_name(mix));
                 self.accesses = Rc::new(mix.accesses());
                 self.run_again();
             }
-            Wish::Shape(shape) => self.reshape(*shape),
-            Wish::Stop => self.stop(),
-            Wish::Go(position) => self.go(*position),
-            Wish::Seek(sort) => self.sort = *sort,
-            Wish::Find(forward) => {
+            MemoryCommand::Shape(shape) => self.reshape(*shape),
+            MemoryCommand::Stop => self.stop(),
+            MemoryCommand::Go(position) => self.go(*position),
+            MemoryCommand::Seek(sort) => self.sort = *sort,
+            MemoryCommand::Find { forward } => {
                 if let Some(number) = self.found(*forward) {
                     self.go(number);
                 }
             }
-            Wish::Whole(whole) => self.whole = *whole,
-            Wish::Only(only) => self.only = *only,
-            Wish::Words(base) => {
+            MemoryCommand::Whole { enabled: whole } => self.whole = *whole,
+            MemoryCommand::Only { enabled: only } => self.only = *only,
+            MemoryCommand::Words(base) => {
                 let open = self.line.as_ref().is_some_and(|(line, _)| line == base);
                 let words = self.study.as_ref().map(|s| s.words(&self.accesses, *base));
                 self.line = words.filter(|_| !open).map(|words| (*base, words));
             }
-            Wish::Decimal(decimal) => self.decimal = *decimal,
-            Wish::Open(_) | Wish::Piece(_) | Wish::Work | Wish::Simulate | Wish::CopyCounters => {}
-            Wish::Save | Wish::SaveTable => {}
+            MemoryCommand::Decimal { enabled: decimal } => self.decimal = *decimal,
+            MemoryCommand::Open(_)
+            | MemoryCommand::Piece(_)
+            | MemoryCommand::Work
+            | MemoryCommand::Simulate
+            | MemoryCommand::CopyCounters => {}
+            MemoryCommand::Save | MemoryCommand::SaveTable => {}
         }
     }
 

@@ -146,7 +146,7 @@ pub(crate) enum Msg {
     /// A key.
     Key(KeyboardEvent),
     /// Something to read.
-    Notice(String, bool),
+    Notice { text: String, is_error: bool },
     /// It was read.
     NoticeOver,
     /// A helper in the background has said something.
@@ -232,7 +232,7 @@ impl Component for App {
         };
         app.settle_in(ctx);
         if let Some(trouble) = trouble {
-            link.send_message(Msg::Notice(trouble, true));
+            link.send_message(Msg::Notice { text: trouble, is_error: true });
         }
         app
     }
@@ -268,7 +268,7 @@ impl Component for App {
                 Some(command) => self.carry_out(ctx, command),
                 None => return false,
             },
-            Msg::Notice(text, bad) => self.say(ctx, text, bad),
+            Msg::Notice { text, is_error: bad } => self.say(ctx, text, bad),
             Msg::NoticeOver => self.notice = None,
             Msg::Glossary(glossary) => self.glossary = Some(Rc::new(glossary)),
             Msg::Word(from, word) => return self.hear_from(ctx, from, word),

@@ -48,9 +48,9 @@ pub(crate) struct Compare {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum OtherClock {
     /// It begins to go by itself, or goes along again.
-    Own(bool),
+    Own { enabled: bool },
     /// To the next moment at which something happens, or back to the last one.
-    Step(bool),
+    Step { forward: bool },
     /// To a time, in microseconds.
     To(u64),
 }
@@ -84,13 +84,13 @@ impl Compare {
         let now_us = self.own_us.unwrap_or(shown_us);
         let trace = self.run.trace();
         self.own_us = match clock {
-            OtherClock::Own(own) => own.then_some(now_us),
+            OtherClock::Own { enabled: own } => own.then_some(now_us),
             OtherClock::To(us) => Some(us.min(self.until_us)),
-            OtherClock::Step(true) => {
+            OtherClock::Step { forward: true } => {
                 let next = trace.count_until(now_us);
                 Some(if next < trace.len() { trace.record(next).at_us } else { self.until_us })
             }
-            OtherClock::Step(false) => {
+            OtherClock::Step { forward: false } => {
                 let before = trace.first_at(now_us).checked_sub(1);
                 Some(before.map_or(0, |id| trace.record(id).at_us))
             }
@@ -170,20 +170,20 @@ mod tests {
         let plain = engine::run(first_scenario());
         let mut compare = Compare::new(&plain, 1, plain.fork(), 0);
         assert_eq!(compare.now_us(70_000.0), 70_000.0, "it goes along");
-        compare.set_clock(OtherClock::Own(true), 70_000);
+        compare.set_clock(OtherClock::Own { enabled: true }, 70_000);
         assert_eq!(compare.now_us(20_000.0), 70_000.0, "it stays where it was");
-        compare.set_clock(OtherClock::Step(false), 20_000);
+        compare.set_clock(OtherClock::Step { forward: false }, 20_000);
         assert_eq!(compare.own_us, Some(58_000));
-        compare.set_clock(OtherClock::Step(true), 20_000);
+        compare.set_clock(OtherClock::Step { forward: true }, 20_000);
         assert_eq!(compare.own_us, Some(70_000));
         compare.set_clock(OtherClock::To(u64::MAX), 20_000);
         assert_eq!(compare.own_us, Some(compare.until_us), "no further than both are known");
-        compare.set_clock(OtherClock::Step(true), 20_000);
+        compare.set_clock(OtherClock::Step { forward: true }, 20_000);
         assert_eq!(compare.own_us, Some(compare.until_us));
         compare.set_clock(OtherClock::To(0), 20_000);
-        compare.set_clock(OtherClock::Step(false), 20_000);
+        compare.set_clock(OtherClock::Step { forward: false }, 20_000);
         assert_eq!(compare.own_us, Some(0));
-        compare.set_clock(OtherClock::Own(false), 20_000);
+        compare.set_clock(OtherClock::Own { enabled: false }, 20_000);
         assert_eq!(compare.now_us(20_000.0), 20_000.0);
     }
 

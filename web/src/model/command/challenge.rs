@@ -2,7 +2,7 @@
 
 /// Something about the cards that a person can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wish {
+pub(crate) enum ChallengeCommand {
     /// A card is taken, or begun anew.
     Try(&'static str),
     /// A card is taken the other way round: its rule holds, and the person shows that it is needed.

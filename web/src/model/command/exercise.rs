@@ -37,7 +37,7 @@ impl Choice {
 
 /// A wish about exercises.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum ExerciseCommand {
     /// One is asked.
     Open,
     /// Another one.
@@ -45,7 +45,7 @@ pub(crate) enum Wish {
     /// No more.
     Close,
     /// Its sheet as a PDF, or the one with the answers.
-    Save(Choice, bool),
+    Save { choice: Choice, with_answers: bool },
     /// The sheet on paper.
     Print(Choice),
     /// A link that asks it, on the clipboard.

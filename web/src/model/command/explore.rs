@@ -24,7 +24,7 @@ impl Source {
 
 /// Something about a search that a person can ask for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Wish {
+pub(crate) enum ExploreCommand {
     /// A rule is watched or not.
     Watch(&'static str),
     /// A rule is broken on purpose or not.
@@ -50,5 +50,12 @@ pub(crate) enum Wish {
     /// It ends.
     Stop,
     /// What was found is opened: made small, or as it was found.
-    Open(bool),
+    Open(Found),
+}
+
+/// The two versions of a run that the search has found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Found {
+    Shrunk,
+    Original,
 }

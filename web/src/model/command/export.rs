@@ -86,7 +86,7 @@ pub(crate) enum Line {
 
 /// A wish about what leaves the page.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum ExportCommand {
     /// The choices are shown.
     Open,
     /// They are put away.

@@ -2,13 +2,13 @@
 
 /// What a person wishes of a guide.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum GuideCommand {
     /// The guide of the lab that is open.
     Open,
     /// The one through all labs.
     Tour,
     /// A guide was fetched: its name, its JSON, the step, and whether the run is that of an earlier visit.
-    Fetched(&'static str, String, usize, bool),
+    Fetched { name: &'static str, text: String, step: usize, restored: bool },
     /// To a step.
     To(usize),
     /// The step as the guide wants it, after the person has done something else.
@@ -24,7 +24,7 @@ pub(crate) enum Wish {
     /// A part of the page that the text speaks of.
     Panel(String),
     /// Large type and one key, or not.
-    Present(bool),
+    Present { enabled: bool },
     /// Moves through a presentation.
     Slide(Slide),
 }

@@ -4,7 +4,7 @@ use lightcone_core::histories::{Consistency, Model};
 
 /// What a person can ask of a history.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum HistoryCommand {
     /// The operations of the open run.
     Run,
     /// A text with its name.
@@ -18,9 +18,9 @@ pub(crate) enum Wish {
     /// An operation is chosen, or none.
     Choose(Option<usize>),
     /// The next or previous operation is chosen.
-    Next(bool),
+    Next { forward: bool },
     /// The search is given up.
     Stop,
     /// The chart goes into a file: as pixels, or else as SVG.
-    Save(bool),
+    Save { as_png: bool },
 }

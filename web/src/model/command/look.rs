@@ -5,7 +5,7 @@ use lightcone_core::views::diagram::Orientation;
 
 /// A wish that concerns only how the run is looked at.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Wish {
+pub(crate) enum ViewCommand {
     /// Which way time runs.
     Turn(Orientation),
     /// A lane is collapsed, or open again.
@@ -19,13 +19,13 @@ pub(crate) enum Wish {
     /// The search stops where it is.
     StopSearch,
     /// To the next hit, or to the one before.
-    Hit(bool),
+    Hit { forward: bool },
     /// A line over the lanes: for each where it is wanted, and the first record that is outside.
     Cut(Vec<(f64, RecordId)>),
     /// The line at one lane.
     CutLane(NodeId, f64, RecordId),
     /// The chosen lane's handle goes one event on or back.
-    CutStep(bool),
+    CutStep { forward: bool },
     /// Another lane's handle is chosen.
     CutChoose(NodeId),
     /// No line any more.

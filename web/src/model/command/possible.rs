@@ -1,6 +1,6 @@
 //! Why something is not possible at this moment: in a sentence, for whoever offers it.
 
-use super::look::Wish;
+use super::look::ViewCommand;
 use lightcone_core::trace::NodeId;
 use lightcone_core::trace::frame::Status;
 
@@ -18,12 +18,12 @@ pub(crate) fn why_not(status: Status, wish: &str) -> Option<&'static str> {
 }
 
 /// One place on or back among the lanes, and why that cannot be.
-pub(crate) fn step_lane(lanes: &[NodeId], node: NodeId, forward: bool) -> (Wish, Option<&'static str>) {
+pub(crate) fn step_lane(lanes: &[NodeId], node: NodeId, forward: bool) -> (ViewCommand, Option<&'static str>) {
     let here = lanes.iter().position(|lane| *lane == node).unwrap_or(0);
     let why_not = match forward {
         true if here + 1 >= lanes.len() => Some("It is the last lane."),
         false if here == 0 => Some("It is the first lane."),
         _ => None,
     };
-    (Wish::Lane(node, if forward { here + 1 } else { here.saturating_sub(1) }), why_not)
+    (ViewCommand::Lane(node, if forward { here + 1 } else { here.saturating_sub(1) }), why_not)
 }

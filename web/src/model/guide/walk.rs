@@ -1,7 +1,7 @@
 //! A long walk at random through labs, scenarios and guides, as somebody does who tries everything: nothing of what was left
 //! lives on, and the clock runs.
 
-use super::{Goal, Player, Wish};
+use super::{Goal, GuideCommand, Player};
 use crate::model::command::Command;
 use crate::model::session::Session;
 use lightcone_core::base::random::{Purpose, draw, in_range};
@@ -76,20 +76,20 @@ impl Walker {
         let player = Player::new(name, Guide::parse(&json).expect("a guide"));
         let step = self.one_of(player.guide.steps.len());
         self.player = Some(player);
-        self.wish(Wish::To(step));
+        self.wish(GuideCommand::To(step));
     }
 
     /// What the page does with a wish of the guide's panel.
-    fn wish(&mut self, wish: Wish) {
+    fn wish(&mut self, wish: GuideCommand) {
         let Some(player) = &mut self.player else { return };
         let s = &mut self.session;
         let step = match wish {
-            Wish::To(step) => step.min(player.guide.steps.len() - 1),
-            Wish::ShowMe if !player.is_elsewhere(s) => {
+            GuideCommand::To(step) => step.min(player.guide.steps.len() - 1),
+            GuideCommand::ShowMe if !player.is_elsewhere(s) => {
                 self.goal = player.show(s, true).expect("it can be shown");
                 return;
             }
-            Wish::Leave => {
+            GuideCommand::Leave => {
                 (self.player, self.goal) = (None, None);
                 s.point_at(Vec::new(), None);
                 return;
@@ -111,15 +111,15 @@ impl Walker {
         let event = self.one_of(self.session.run().trace().len().max(1) as usize) as u32;
         let commands = [
             Command::Play,
-            Command::Step(true),
-            Command::Step(false),
-            Command::Edge(false),
+            Command::Step { forward: true },
+            Command::Step { forward: false },
+            Command::Edge { end: false },
             Command::Choose(Some(event)),
             Command::Hover(Some(event)),
             Command::Axis(Axis::Logical),
             Command::Axis(Axis::Story),
             Command::Labels(ClockLabels::Vector),
-            Command::Speed(true),
+            Command::Speed { faster: true },
             Command::Zoom(0.5, 0.3),
             Command::Settle,
         ];
@@ -160,10 +160,10 @@ fn whatever_is_switched_to_nothing_of_what_was_left_lives_on() {
             4 => walker.guide(),
             5 => {
                 let step = walker.one_of(8);
-                walker.wish(Wish::To(step));
+                walker.wish(GuideCommand::To(step));
             }
-            6 => walker.wish(Wish::ShowMe),
-            7 => walker.wish(if walker.drawn.is_multiple_of(2) { Wish::Restore } else { Wish::Leave }),
+            6 => walker.wish(GuideCommand::ShowMe),
+            7 => walker.wish(if walker.drawn.is_multiple_of(2) { GuideCommand::Restore } else { GuideCommand::Leave }),
             _ => walker.use_it(),
         }
         walker.frames(3);

@@ -90,13 +90,13 @@ impl Kept {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::log::Wish;
+    use crate::model::log::LogCommand;
 
     fn reopened(desk: &Desk) -> Desk {
         let kept = Kept::parse(&desk.to_keep(true).expect("it is open")).expect("it was just written");
         let Kept::Log(log) = kept else { panic!("it is short") };
         let mut again = Desk::default();
-        again.carry_out(Wish::Again(log));
+        again.carry_out(LogCommand::Again(log));
         again
     }
 
@@ -106,12 +106,12 @@ mod tests {
         assert_eq!(desk.to_keep(true), None);
         let two = "== one\na {\"a\":1}\nö\n== two\na {\"a\":1}\nother\na {\"a\":2}\nmore\n";
         let files = [("a.log", two), ("b.log", "b {\"b\":1}\n“c”")].map(|(name, text)| (name.into(), text.into()));
-        desk.carry_out(Wish::Open(files.to_vec()));
+        desk.carry_out(LogCommand::Open(files.to_vec()));
         let again = reopened(&desk);
         let events = |desk: &Desk| desk.log.executions.iter().map(|e| format!("{e:?}")).collect::<Vec<_>>();
         assert_eq!((&again.files, &again.text, events(&again)), (&desk.files, &desk.text, events(&desk)));
         assert!(again.open && again.ask.open == desk.ask.open && again.ask.parser == desk.ask.parser);
-        desk.carry_out(Wish::Execution(desk.log.executions.len() - 1));
+        desk.carry_out(LogCommand::Execution(desk.log.executions.len() - 1));
         assert_eq!(reopened(&desk).shown, desk.shown);
     }
 
@@ -119,7 +119,7 @@ mod tests {
     fn one_that_is_too_long_is_kept_by_its_name() {
         let mut desk = Desk::default();
         let long = "a {\"a\":1}\nx\n".repeat(TEXT_MAX / 12 + 1);
-        desk.carry_out(Wish::Open(vec![("long.log".into(), long)]));
+        desk.carry_out(LogCommand::Open(vec![("long.log".into(), long)]));
         let kept = desk.to_keep(true).expect("it is open");
         assert!(kept.len() < 300);
         assert_eq!(Kept::parse(&kept), Ok(Kept::TooLong("long.log".into())));

@@ -1,6 +1,6 @@
 //! An execution as it is looked at: zoom, place, what is chosen and what was found.
 
-use super::Wish;
+use super::LogCommand;
 use lightcone_core::imports::Execution;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::{LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap};
@@ -152,9 +152,9 @@ impl Sheet {
         (self.scroll.0 / self.step_px.max(1.0), self.plot_width(execution) / self.step_px.max(1.0))
     }
 
-    pub(super) fn carry_out(&mut self, execution: &Execution, wish: Wish) {
+    pub(super) fn carry_out(&mut self, execution: &Execution, wish: LogCommand) {
         match wish {
-            Wish::Choose(event) => {
+            LogCommand::Choose(event) => {
                 self.chosen = match (event, self.chosen) {
                     (None, _) => [None, None],
                     (Some(n), [Some(a), None]) if n != a => [Some(a), Some(n)],
@@ -162,31 +162,31 @@ impl Sheet {
                     (Some(n), _) => [Some(n), None],
                 };
             }
-            Wish::Visit(event) => self.visit(execution, event),
-            Wish::Step(forward) => self.step(execution, forward),
-            Wish::Hover(event) => self.hover = event,
-            Wish::Zoom(factor, at) => {
+            LogCommand::Visit(event) => self.visit(execution, event),
+            LogCommand::Step { forward } => self.step(execution, forward),
+            LogCommand::Hover(event) => self.hover = event,
+            LogCommand::Zoom(factor, at) => {
                 let (left, right) = self.plot(execution);
                 let at = at.unwrap_or((left + right) / 2.0).max(left) - left;
                 let step_px = (self.step_px * factor).clamp(STEP_PX.0, STEP_PX.1);
                 self.scroll.0 = (self.scroll.0 + at) * step_px / self.step_px - at;
                 self.step_px = step_px;
             }
-            Wish::Pan(right, down) => self.scroll = (self.scroll.0 + right, self.scroll.1 + down),
-            Wish::Go(step) => self.scroll.0 = step * self.step_px,
-            Wish::Fit => {
+            LogCommand::Pan(right, down) => self.scroll = (self.scroll.0 + right, self.scroll.1 + down),
+            LogCommand::Go(step) => self.scroll.0 = step * self.step_px,
+            LogCommand::Fit => {
                 self.step_px = self.whole_px(execution).clamp(STEP_PX.0, WHOLE_PX);
                 self.scroll = (0.0, 0.0);
             }
-            Wish::Collapse(host) => {
+            LogCommand::Collapse(host) => {
                 let count = self.collapsed.len();
                 self.collapsed.retain(|other| *other != host);
                 if self.collapsed.len() == count {
                     self.collapsed.push(host);
                 }
             }
-            Wish::Story(story) => self.tell(execution, story, Vec::new()),
-            Wish::Break(step) => {
+            LogCommand::Story { folded: story } => self.tell(execution, story, Vec::new()),
+            LogCommand::Break(step) => {
                 let mut opened = std::mem::take(&mut self.opened);
                 match opened.iter().position(|other| *other == step) {
                     Some(place) => drop(opened.remove(place)),
@@ -194,13 +194,13 @@ impl Sheet {
                 }
                 self.tell(execution, self.story, opened);
             }
-            Wish::Cut | Wish::Cross(..) | Wish::CrossHere => self.carry_out_cut(execution, &wish),
-            Wish::Search(query) => {
+            LogCommand::Cut | LogCommand::Cross(..) | LogCommand::CrossHere => self.carry_out_cut(execution, &wish),
+            LogCommand::Search(query) => {
                 self.found = execution.find(&query);
                 (self.query, self.pattern, self.stops) = (query, Vec::new(), self.found.clone());
                 self.show_first(execution);
             }
-            Wish::Pattern(arrows) => {
+            LogCommand::Pattern(arrows) => {
                 let places = execution.find_pattern(&arrows);
                 self.stops = places.iter().map(|events| events[0]).collect();
                 self.found = places.concat();
@@ -211,7 +211,7 @@ impl Sheet {
                 }
                 self.show_first(execution);
             }
-            Wish::Hit(forward) => self.hit(execution, forward),
+            LogCommand::Hit { forward } => self.hit(execution, forward),
             _ => {}
         }
         self.stay_inside(execution);
@@ -227,18 +227,18 @@ impl Sheet {
         self.scroll.0 = if first <= 1 { 0.0 } else { before * self.step_px };
     }
 
-    fn carry_out_cut(&mut self, execution: &Execution, wish: &Wish) {
+    fn carry_out_cut(&mut self, execution: &Execution, wish: &LogCommand) {
         let (left, right) = self.plot(execution);
         let Some(map) = &self.map else { return };
         let place = |x: f32| (x - left + self.scroll.0) / self.step_px + 0.5;
         match (wish, &mut self.cut) {
-            (Wish::Cut, Some(_)) => self.cut = None,
-            (Wish::Cut, None) => {
+            (LogCommand::Cut, Some(_)) => self.cut = None,
+            (LogCommand::Cut, None) => {
                 let chosen = self.chosen[0].map(|event| map.place_of(map.step(event)) + 0.5);
                 self.cut = Some(LogCut::straight(map, execution, chosen.unwrap_or(place((left + right) / 2.0))));
             }
-            (Wish::Cross(host, x), Some(cut)) => cut.cross(map, *host, place(*x)),
-            (Wish::CrossHere, Some(cut)) => {
+            (LogCommand::Cross(host, x), Some(cut)) => cut.cross(map, *host, place(*x)),
+            (LogCommand::CrossHere, Some(cut)) => {
                 self.chosen[0].into_iter().for_each(|event| cut.cross_behind(map, execution, event));
             }
             _ => {}
@@ -303,7 +303,7 @@ impl Sheet {
     /// Scrolls to where an event can be seen.
     fn show(&mut self, execution: &Execution, event: u32) {
         if let Some(step) = self.map.as_ref().and_then(|map| map.folded(event)) {
-            self.carry_out(execution, Wish::Break(step));
+            self.carry_out(execution, LogCommand::Break(step));
         }
         let Some(map) = &self.map else { return };
         let (x, y) = map.place(execution, &self.look(), event);

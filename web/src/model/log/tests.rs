@@ -5,7 +5,7 @@ const GOVECTOR: &str = "a {\"a\":1}\nsends\nb {\"a\":1,\"b\":1}\nreceives\nb {\"
 fn opened(texts: &[(&str, &str)]) -> (Desk, Option<Asked>) {
     let mut desk = Desk::default();
     let files = texts.iter().map(|(name, text)| ((*name).to_string(), (*text).to_string())).collect();
-    let asked = desk.carry_out(Wish::Open(files));
+    let asked = desk.carry_out(LogCommand::Open(files));
     (desk, asked)
 }
 
@@ -41,21 +41,21 @@ fn an_unknown_form_asks_for_an_expression_and_tries_it() {
     let text = "12:00 a (1) up\n12:01 a (2) down\n";
     let (mut desk, asked) = opened(&[("x.log", text)]);
     assert!(asked.is_none() && desk.ask.open && desk.execution().is_none());
-    assert!(desk.carry_out(Wish::Parser("(?<host>a)".into())).is_none());
+    assert!(desk.carry_out(LogCommand::Parser("(?<host>a)".into())).is_none());
     assert!(matches!(&desk.ask.trial, Some(Err(what)) if what.contains("clock")));
     let parser = r"^\S+ (?<host>\S+) \((?<clock>\d+)\) (?<event>.*)$";
-    let trial = desk.carry_out(Wish::Parser(parser.into())).expect("something to try");
+    let trial = desk.carry_out(LogCommand::Parser(parser.into())).expect("something to try");
     assert!(!trial.whole && trial.text == text);
     let row = |at: u32, end: u32, event: u32| vec![at, end, at + 6, at + 7, at + 9, at + 10, event, end];
     let matches =
         Matches { parts: vec![0, 32, u32::MAX, u32::MAX, 2], rows: [row(0, 14, 12), row(15, 31, 27)].concat() };
-    desk.carry_out(Wish::Found(Box::new(trial), Ok(matches.clone())));
+    desk.carry_out(LogCommand::Found(Box::new(trial), Ok(matches.clone())));
     assert!(matches!(&desk.ask.trial, Some(Ok(log)) if log.executions[0].events.len() == 2));
-    let whole = desk.carry_out(Wish::Read).expect("something to find");
+    let whole = desk.carry_out(LogCommand::Read).expect("something to find");
     assert!(whole.whole && desk.ask.working);
-    desk.carry_out(Wish::Found(Box::new(whole.clone()), Err("it was stopped".into())));
+    desk.carry_out(LogCommand::Found(Box::new(whole.clone()), Err("it was stopped".into())));
     assert_eq!(desk.ask.trouble.as_deref(), Some("It was stopped."));
-    desk.carry_out(Wish::Found(Box::new(whole), Ok(matches)));
+    desk.carry_out(LogCommand::Found(Box::new(whole), Ok(matches)));
     assert!(!desk.ask.open && desk.execution().is_some_and(|e| &*e.events[1].text == "down"));
 }
 
@@ -75,21 +75,21 @@ fn events_are_chosen_compared_found_and_brought_into_sight() {
     let text: String = (1..=400).map(|n| format!("a {{\"a\":{n}}}\nstep {n}\n")).collect();
     let (mut desk, _) = opened(&[("x.log", &text)]);
     desk.resize(false, (800.0, 300.0));
-    desk.carry_out(Wish::Search("step 399".into()));
+    desk.carry_out(LogCommand::Search("step 399".into()));
     assert_eq!(desk.sheet.found, [398]);
     let seen = |desk: &Desk| desk.scene(false).events.iter().map(|event| event.id).collect::<Vec<_>>();
     assert!(seen(&desk).contains(&398) && seen(&desk).len() < 60);
-    desk.carry_out(Wish::Hit(true));
+    desk.carry_out(LogCommand::Hit { forward: true });
     assert_eq!((desk.sheet.chosen, desk.sheet.hit_place()), ([Some(398), None], Some(1)));
-    desk.carry_out(Wish::Step(true));
-    desk.carry_out(Wish::Choose(Some(3)));
+    desk.carry_out(LogCommand::Step { forward: true });
+    desk.carry_out(LogCommand::Choose(Some(3)));
     assert_eq!(desk.sheet.chosen, [Some(399), Some(3)]);
     let before = desk.sheet.step_px;
-    desk.carry_out(Wish::Zoom(2.0, Some(400.0)));
+    desk.carry_out(LogCommand::Zoom(2.0, Some(400.0)));
     assert!(desk.sheet.step_px > before);
-    desk.carry_out(Wish::Pan(-1e9, -1e9));
+    desk.carry_out(LogCommand::Pan(-1e9, -1e9));
     assert_eq!(desk.sheet.scroll, (0.0, 0.0));
-    desk.carry_out(Wish::Fit);
+    desk.carry_out(LogCommand::Fit);
     assert!(seen(&desk).len() > 200);
     assert_eq!(desk.scene(true).events.len(), 400);
 }
@@ -99,12 +99,12 @@ fn two_executions_are_compared_where_they_part() {
     let text = format!("{GOVECTOR}=== second ===\n{}", GOVECTOR.replace("thinks", "sleeps"));
     let (mut desk, _) = opened(&[("x.log", &text)]);
     assert_eq!(desk.log.executions[1].label, "second");
-    desk.carry_out(Wish::Against(Some(1)));
+    desk.carry_out(LogCommand::Against(Some(1)));
     assert_eq!(desk.other.as_ref().and_then(|other| other.part), Some([Some(2), Some(2)]));
     assert_eq!((desk.sheet.chosen[0], desk.sheet(true).expect("both").1.chosen[0]), (Some(2), Some(2)));
-    desk.carry_out(Wish::Below(Box::new(Wish::Choose(Some(1)))));
+    desk.carry_out(LogCommand::Below(Box::new(LogCommand::Choose(Some(1)))));
     assert_eq!(desk.sheet.chosen, [None; 2]);
-    desk.carry_out(Wish::Execution(1));
+    desk.carry_out(LogCommand::Execution(1));
     assert!(desk.sheet(true).is_none());
 }
 
@@ -115,16 +115,16 @@ fn idle_stretches_are_folded_and_open_for_what_is_visited() {
     let (mut desk, _) = opened(&[("x.log", &text)]);
     desk.resize(false, (800.0, 400.0));
     assert_eq!((desk.sheet.length(), desk.scene(true).events.len()), (9.0, 10));
-    desk.carry_out(Wish::Story(true));
+    desk.carry_out(LogCommand::Story { folded: true });
     let scene = desk.scene(true);
     assert_eq!((desk.sheet.length(), scene.events.len(), scene.folds.len()), (3.5, 3, 1), "steps 3 to 9 are idle");
     assert_eq!(scene.folds[0].from_us, 3);
-    desk.carry_out(Wish::Search("thinks 5".into()));
-    desk.carry_out(Wish::Hit(true));
+    desk.carry_out(LogCommand::Search("thinks 5".into()));
+    desk.carry_out(LogCommand::Hit { forward: true });
     assert_eq!((desk.sheet.chosen[0], desk.scene(true).events.len()), (Some(4), 10), "what was found can be seen");
-    desk.carry_out(Wish::Break(3));
+    desk.carry_out(LogCommand::Break(3));
     assert_eq!(desk.scene(true).events.len(), 3);
-    desk.carry_out(Wish::Story(false));
+    desk.carry_out(LogCommand::Story { folded: false });
     assert_eq!((desk.scene(true).events.len(), desk.scene(true).folds.len()), (10, 0));
 }
 
@@ -137,19 +137,19 @@ fn a_line_over_the_lanes_says_whether_it_is_a_state_that_can_have_been() {
         desk.sheet.cut_report(execution).map(|report| cut_words(execution, &report))
     };
     assert_eq!(says(&desk), None);
-    desk.carry_out(Wish::Choose(Some(1)));
-    desk.carry_out(Wish::Cut);
+    desk.carry_out(LogCommand::Choose(Some(1)));
+    desk.carry_out(LogCommand::Cut);
     assert!(says(&desk).is_some_and(|(torn, what)| !torn && what.starts_with("✓ Consistent")));
     assert_eq!(desk.scene(false).handles.len(), 2);
-    desk.carry_out(Wish::Cross(0, 0.0));
+    desk.carry_out(LogCommand::Cross(0, 0.0));
     let torn = "✕ Not consistent: “receives” at b, inside, knows of “sends” at a, outside.";
     assert_eq!(says(&desk), Some((true, torn.into())));
-    desk.carry_out(Wish::Story(true));
+    desk.carry_out(LogCommand::Story { folded: true });
     assert_eq!(says(&desk), Some((true, torn.into())), "it means the same however much is folded");
-    desk.carry_out(Wish::Choose(None));
-    desk.carry_out(Wish::Choose(Some(0)));
-    desk.carry_out(Wish::CrossHere);
+    desk.carry_out(LogCommand::Choose(None));
+    desk.carry_out(LogCommand::Choose(Some(0)));
+    desk.carry_out(LogCommand::CrossHere);
     assert!(says(&desk).is_some_and(|(torn, _)| !torn));
-    desk.carry_out(Wish::Cut);
+    desk.carry_out(LogCommand::Cut);
     assert_eq!(says(&desk), None);
 }

@@ -79,9 +79,9 @@ fn a_trace_that_is_too_long_is_cut_and_that_is_said() {
 #[test]
 fn stopping_keeps_what_is_there() {
     let mut desk = Desk::default();
-    desk.carry_out(&Wish::Make(mix(100_000)));
+    desk.carry_out(&MemoryCommand::Make(mix(100_000)));
     assert!(desk.work(|| true) && desk.is_busy());
-    desk.carry_out(&Wish::Stop);
+    desk.carry_out(&MemoryCommand::Stop);
     let run = desk.study.as_ref().map(Study::len);
     assert!(run.is_some_and(|n| n > 0 && n < 100_000) && !desk.is_busy(), "{run:?}");
     assert!(desk.trouble.clone().is_some_and(|t| t.contains("of 100,000 accesses were run")));
@@ -89,7 +89,7 @@ fn stopping_keeps_what_is_there() {
     let text = mix(1_000).accesses().text();
     let ticket = desk.open("u.txt".into(), text.len() as f64);
     assert_eq!(desk.take(ticket, Some(&text.as_bytes()[..2_000])), Wants::More);
-    desk.carry_out(&Wish::Stop);
+    desk.carry_out(&MemoryCommand::Stop);
     assert_eq!(desk.take(ticket, Some(&text.as_bytes()[2_000..])), Wants::Nothing, "what comes late is not taken");
     while desk.work(never) {}
     let (read, run) = (desk.accesses.len(), desk.study.as_ref().map_or(0, Study::len));
@@ -126,7 +126,7 @@ fn files_of_one_processor_each_take_turns() {
 #[test]
 fn addresses_are_decimal_where_one_says_so_and_the_table_has_each_access() {
     let mut desk = Desk::default();
-    desk.carry_out(&Wish::Decimal(true));
+    desk.carry_out(&MemoryCommand::Decimal { enabled: true });
     read(&mut desk, b"0 r 64\nP1 w 0x40\n", 4_096);
     assert_eq!(desk.accesses.text(), "0 r 40\n1 w 40\n");
     assert_eq!(
@@ -153,12 +153,12 @@ fn pieces_of_an_earlier_file_are_late() {
 #[test]
 fn other_caches_run_it_again_and_impossible_ones_change_nothing() {
     let mut desk = Desk::default();
-    desk.carry_out(&Wish::Make(mix(5_000)));
+    desk.carry_out(&MemoryCommand::Make(mix(5_000)));
     while desk.work(never) {}
     let before = desk.counters_json();
-    desk.carry_out(&Wish::Shape(Shape { line: 48, ..USUAL }));
+    desk.carry_out(&MemoryCommand::Shape(Shape { line: 48, ..USUAL }));
     assert!(desk.trouble.is_some() && desk.counters_json() == before && desk.shape == USUAL);
-    desk.carry_out(&Wish::Shape(Shape {
+    desk.carry_out(&MemoryCommand::Shape(Shape {
         size: 256,
         ways: 2,
         line: 32,
@@ -185,12 +185,12 @@ fn other_caches_hold_also_where_one_is_still_at_work() {
         let (head, tail) = text.as_bytes().split_at(100);
         assert_eq!(desk.take(ticket, Some(head)), Wants::More);
         if while_reading {
-            desk.carry_out(&Wish::Shape(small));
+            desk.carry_out(&MemoryCommand::Shape(small));
         }
         assert_eq!(desk.take(ticket, Some(tail)), Wants::Nothing);
         assert!(desk.work(|| true), "there is more to do than one look at the clock");
         if !while_reading {
-            desk.carry_out(&Wish::Shape(small));
+            desk.carry_out(&MemoryCommand::Shape(small));
         }
         while desk.work(never) {}
         assert_eq!(desk.shape, small);
@@ -201,34 +201,34 @@ fn other_caches_hold_also_where_one_is_still_at_work() {
 #[test]
 fn one_goes_from_miss_to_miss_and_looks_at_words() {
     let mut desk = Desk::default();
-    desk.carry_out(&Wish::Make(Mix { pattern: Pattern::Counters, ..mix(400) }));
+    desk.carry_out(&MemoryCommand::Make(Mix { pattern: Pattern::Counters, ..mix(400) }));
     while desk.work(never) {}
     let position = |desk: &Desk| desk.study.as_ref().map_or(0, Study::position);
     assert_eq!(position(&desk), 1);
-    desk.carry_out(&Wish::Seek(Sort::FalseSharing));
-    desk.carry_out(&Wish::Find(true));
+    desk.carry_out(&MemoryCommand::Seek(Sort::FalseSharing));
+    desk.carry_out(&MemoryCommand::Find { forward: true });
     let first = position(&desk);
     assert!(first > 1 && desk.step.as_ref().is_some_and(|s| s.course.is(Sort::FalseSharing)));
-    desk.carry_out(&Wish::Find(true));
-    desk.carry_out(&Wish::Find(false));
+    desk.carry_out(&MemoryCommand::Find { forward: true });
+    desk.carry_out(&MemoryCommand::Find { forward: false });
     assert_eq!(position(&desk), first);
-    desk.carry_out(&Wish::Find(false));
+    desk.carry_out(&MemoryCommand::Find { forward: false });
     assert_eq!(position(&desk), first, "there is none before it");
     let line = desk.study.as_ref().map(|s| s.costly(1)[0].0).expect("a line");
-    desk.carry_out(&Wish::Words(line));
+    desk.carry_out(&MemoryCommand::Words(line));
     assert_eq!(desk.line.as_ref().map(|(_, words)| words.len()), Some(4), "a word for each processor");
-    desk.carry_out(&Wish::Seek(Sort::Any));
-    desk.carry_out(&Wish::Go(0));
-    desk.carry_out(&Wish::Find(true));
+    desk.carry_out(&MemoryCommand::Seek(Sort::Any));
+    desk.carry_out(&MemoryCommand::Go(0));
+    desk.carry_out(&MemoryCommand::Find { forward: true });
     assert_eq!(position(&desk), 1);
     desk.line = Some((0x40, Vec::new()));
     assert_eq!(desk.found(true), None, "nobody uses that line");
-    desk.carry_out(&Wish::Only(false));
+    desk.carry_out(&MemoryCommand::Only { enabled: false });
     assert_eq!(desk.found(true), Some(2));
-    desk.carry_out(&Wish::Words(line));
-    desk.carry_out(&Wish::Words(line));
+    desk.carry_out(&MemoryCommand::Words(line));
+    desk.carry_out(&MemoryCommand::Words(line));
     assert_eq!(desk.line, None);
-    desk.carry_out(&Wish::Go(usize::MAX));
+    desk.carry_out(&MemoryCommand::Go(usize::MAX));
     assert_eq!(position(&desk), 400);
 }
 

@@ -100,7 +100,7 @@ mod tests {
     #[test]
     fn the_end_of_a_long_run_is_reached_in_pieces_and_is_the_same() {
         let mut pieces = long(300_000);
-        let _ = pieces.carry_out(Command::Edge(true));
+        let _ = pieces.carry_out(Command::Edge { end: true });
         assert!(pieces.ahead().is_some() && pieces.run().trace().len() <= AT_ONCE + 100);
         let mut frames = 0;
         while pieces.go_ahead(|| true) == Ahead::Going {
@@ -117,16 +117,16 @@ mod tests {
     #[test]
     fn it_stops_where_it_is_told_to_and_before_memory_is_full() {
         let mut session = long(3_600_000_000);
-        let _ = session.carry_out(Command::Edge(true));
+        let _ = session.carry_out(Command::Edge { end: true });
         session.go_ahead(|| true);
         session.stop_ahead();
         assert_eq!(session.ahead(), None);
         assert_eq!(session.view_us(), session.run().now_us() as f64);
         // Going somewhere else stops it, too.
-        let _ = session.carry_out(Command::Edge(true));
+        let _ = session.carry_out(Command::Edge { end: true });
         let _ = session.carry_out(Command::Seek(1000.0));
         assert_eq!((session.ahead(), session.view_us()), (None, 1000.0));
-        let _ = session.carry_out(Command::Edge(true));
+        let _ = session.carry_out(Command::Edge { end: true });
         assert_eq!(session.go_ahead(|| false), Ahead::Full);
         assert!(session.run().trace().len() >= RECORDS_MAX);
     }

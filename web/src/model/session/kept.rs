@@ -169,7 +169,7 @@ impl Session {
 
     fn set_search(&mut self, value: Option<&str>) -> bool {
         // What is wrong with a search stands below its field.
-        look::carry_out(self, look::Wish::Search(value.unwrap_or_default().into()));
+        look::carry_out(self, look::ViewCommand::Search(value.unwrap_or_default().into()));
         true
     }
 
@@ -245,10 +245,10 @@ mod tests {
         session.toggle_hidden(LINK_LAYER);
         session.change_speed(true);
         for wish in [
-            look::Wish::Turn(Orientation::Down),
-            look::Wish::Lane(2, 0),
-            look::Wish::Fold(1),
-            look::Wish::Search("kind:send \"a & b\"".into()),
+            look::ViewCommand::Turn(Orientation::Down),
+            look::ViewCommand::Lane(2, 0),
+            look::ViewCommand::Fold(1),
+            look::ViewCommand::Search("kind:send \"a & b\"".into()),
         ] {
             look::carry_out(&mut session, wish);
         }

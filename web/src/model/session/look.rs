@@ -1,6 +1,6 @@
 //! How a person looks at a run: which way time runs, which lanes are open, what is searched for, the cut.
 
-pub(crate) use crate::model::command::look::Wish;
+pub(crate) use crate::model::command::look::ViewCommand;
 use crate::model::session::Session;
 use lightcone_core::trace::causality::{self, Cut};
 use lightcone_core::trace::{Kind, MessageId, NodeId, RecordId};
@@ -95,28 +95,28 @@ impl Look {
 }
 
 /// Does what a wish asks for.
-pub(crate) fn carry_out(s: &mut Session, wish: Wish) {
+pub(crate) fn carry_out(s: &mut Session, wish: ViewCommand) {
     match wish {
-        Wish::Turn(orientation) => s.look.orientation = orientation,
-        Wish::Fold(node) => fold(s, node),
-        Wish::Lane(node, place) => move_lane(s, node, place),
-        Wish::HoverBelow(event) => {
+        ViewCommand::Turn(orientation) => s.look.orientation = orientation,
+        ViewCommand::Fold(node) => fold(s, node),
+        ViewCommand::Lane(node, place) => move_lane(s, node, place),
+        ViewCommand::HoverBelow(event) => {
             if let Some(compare) = &mut s.compare {
                 compare.hover = event;
             }
         }
-        Wish::Search(text) => search(s, text),
-        Wish::StopSearch => {
+        ViewCommand::Search(text) => search(s, text),
+        ViewCommand::StopSearch => {
             if let Some(finder) = &mut s.look.finder {
                 finder.stopped = true;
             }
         }
-        Wish::Hit(forward) => hit(s, forward),
-        Wish::Cut(handles) => {
+        ViewCommand::Hit { forward } => hit(s, forward),
+        ViewCommand::Cut(handles) => {
             let chosen = s.look.cut.as_ref().map_or(0, |cut| cut.chosen);
             s.look.cut = Some(CutTool { handles, chosen, report: Cut::default(), known: (0, u32::MAX) });
         }
-        Wish::CutLane(node, units, bound) => {
+        ViewCommand::CutLane(node, units, bound) => {
             if let Some(cut) = &mut s.look.cut
                 && let Some(handle) = cut.handles.get_mut(usize::from(node))
             {
@@ -124,16 +124,16 @@ pub(crate) fn carry_out(s: &mut Session, wish: Wish) {
                 (cut.chosen, cut.known) = (node, (0, u32::MAX));
             }
         }
-        Wish::CutStep(forward) => cut_step(s, forward),
-        Wish::CutChoose(node) => {
+        ViewCommand::CutStep { forward } => cut_step(s, forward),
+        ViewCommand::CutChoose(node) => {
             if let Some(cut) = &mut s.look.cut {
                 cut.chosen = node;
             }
         }
-        Wish::NoCut => s.look.cut = None,
-        Wish::Break(at) => open_break(s, at),
-        Wish::Routine => s.toggle_routine(),
-        Wish::Window(from, to) => {
+        ViewCommand::NoCut => s.look.cut = None,
+        ViewCommand::Break(at) => open_break(s, at),
+        ViewCommand::Routine => s.toggle_routine(),
+        ViewCommand::Window(from, to) => {
             if to - from >= crate::model::session::SPAN_MIN {
                 s.window = (from, to);
                 s.follow = false;
@@ -331,7 +331,7 @@ mod tests {
     #[test]
     fn a_search_goes_on_in_slices_and_its_hits_are_walked_through() {
         let mut s = played();
-        carry_out(&mut s, Wish::Search("kind:send".into()));
+        carry_out(&mut s, ViewCommand::Search("kind:send".into()));
         let mut slices = 0;
         while search_on(&mut s, || true) {
             slices += 1;
@@ -342,11 +342,11 @@ mod tests {
         let all = finder.search.hits().to_vec();
         for (i, id) in all.iter().enumerate() {
             // From the end the search goes on at the beginning.
-            carry_out(&mut s, Wish::Hit(true));
+            carry_out(&mut s, ViewCommand::Hit { forward: true });
             assert_eq!((s.chosen[0], s.run.position()), (Some(*id), id + 1));
             assert_eq!(s.look.finder.as_ref().and_then(Finder::place), Some(i + 1));
         }
-        carry_out(&mut s, Wish::Hit(false));
+        carry_out(&mut s, ViewCommand::Hit { forward: false });
         assert_eq!(s.chosen[0], all.iter().rev().nth(1).copied());
     }
 
@@ -357,17 +357,17 @@ mod tests {
         let receive = receive.expect("there is one");
         let node = s.run.trace().record(receive).node;
         let lanes = s.run.names().len();
-        carry_out(&mut s, Wish::Cut(vec![(0.0, 0); lanes]));
-        carry_out(&mut s, Wish::CutChoose(node));
+        carry_out(&mut s, ViewCommand::Cut(vec![(0.0, 0); lanes]));
+        carry_out(&mut s, ViewCommand::CutChoose(node));
         let cut = |s: &Session| s.look.cut.as_ref().expect("a cut").report.clone();
         assert!(cut(&s).is_consistent());
         let events = (0..=receive).filter(|&id| s.run.trace().record(id).node == node).count();
         for _ in 0..events {
-            carry_out(&mut s, Wish::CutStep(true));
+            carry_out(&mut s, ViewCommand::CutStep { forward: true });
         }
         assert_eq!(cut(&s).backwards, [(s.run.trace().record(receive).message, receive)]);
         assert!(verdict(&s, s.look.cut.as_ref().expect("a cut")).starts_with("Not consistent: "));
-        carry_out(&mut s, Wish::CutStep(false));
+        carry_out(&mut s, ViewCommand::CutStep { forward: false });
         assert!(cut(&s).is_consistent());
     }
 }

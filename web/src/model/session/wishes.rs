@@ -12,8 +12,8 @@ impl Session {
     pub(crate) fn carry_out(&mut self, command: Command) -> Option<Command> {
         match command {
             Command::Play => self.toggle_play(),
-            Command::Step(forward) => self.step(forward),
-            Command::Edge(end) => {
+            Command::Step { forward } => self.step(forward),
+            Command::Edge { end } => {
                 self.playing = false;
                 let to = if end { self.end_us() } else { 0.0 };
                 self.follow = true;
@@ -29,7 +29,7 @@ impl Session {
             Command::SeekEvent(id) => self.seek_event(id),
             Command::Hover(event) => self.hover = event,
             Command::Choose(event) => self.choose(event),
-            Command::ChooseNext(forward, besides) => self.choose_next(forward, besides),
+            Command::SelectNext { forward, extend } => self.select_next(forward, extend),
             Command::ZoomHere(factor) => self.zoom(factor, self.now_place()),
             Command::Zoom(factor, place) => self.zoom(factor, place),
             Command::Pan(share) => self.pan(share),
@@ -40,16 +40,16 @@ impl Session {
             Command::Hide(kind) => self.toggle_hidden(kind),
             Command::Look(wish) => look::carry_out(self, wish),
             Command::Settle => self.settle(),
-            Command::Speed(up) => self.change_speed(up),
+            Command::Speed { faster } => self.change_speed(faster),
             other => return Some(other),
         }
         None
     }
 
-    fn choose_next(&mut self, forward: bool, besides: bool) {
+    fn select_next(&mut self, forward: bool, extend: bool) {
         let trace = self.run.trace();
-        let first = self.chosen[0].filter(|_| besides);
-        let from = self.chosen[1].filter(|_| besides).or(self.chosen[0]).or(self.frame.event);
+        let first = self.chosen[0].filter(|_| extend);
+        let from = self.chosen[1].filter(|_| extend).or(self.chosen[0]).or(self.frame.event);
         let start = from.unwrap_or(0).min(trace.len());
         let fits = |id: &u32| is_event(trace.record(*id)) && first != Some(*id);
         let next = if forward { (start + 1..trace.len()).find(fits) } else { (0..start).rev().find(fits) };

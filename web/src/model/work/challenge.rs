@@ -11,7 +11,7 @@ mod tests;
 
 use super::{Bad, Job, Word};
 use crate::model::Store;
-pub(crate) use crate::model::command::challenge::Wish;
+pub(crate) use crate::model::command::challenge::ChallengeCommand;
 use crate::model::session::Session;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::labs;
@@ -166,17 +166,17 @@ impl Challenge {
     }
 
     /// Takes a wish in, and says what is to be done.
-    pub(crate) fn wish(&mut self, wish: Wish, session: &Session) -> Deed {
+    pub(crate) fn wish(&mut self, wish: ChallengeCommand, session: &Session) -> Deed {
         match wish {
-            Wish::Try(name) => self.begin(name, session.lab(), false),
-            Wish::Need(name) => self.begin(name, session.lab(), true),
-            Wish::Without => self.without(session),
-            Wish::Hint => self.hint(),
-            Wish::Compare => match &self.taken {
+            ChallengeCommand::Try(name) => self.begin(name, session.lab(), false),
+            ChallengeCommand::Need(name) => self.begin(name, session.lab(), true),
+            ChallengeCommand::Without => self.without(session),
+            ChallengeCommand::Hint => self.hint(),
+            ChallengeCommand::Compare => match &self.taken {
                 Some(Taken { machine: Machine::Small(bad, _), .. }) => Deed::Bad(Box::new(bad.clone())),
                 _ => Deed::Nothing,
             },
-            Wish::Leave => {
+            ChallengeCommand::Leave => {
                 self.taken = None;
                 Deed::Nothing
             }

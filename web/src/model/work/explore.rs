@@ -7,7 +7,7 @@ mod tests;
 
 use super::{Bad, Job, RUNS_MAX, Step, Word};
 use crate::model::Store;
-pub(crate) use crate::model::command::explore::{Source, Wish};
+pub(crate) use crate::model::command::explore::{ExploreCommand, Found, Source};
 use crate::model::session::Session;
 use lightcone_core::engine::explore::{Condition, Fault, Limits};
 use lightcone_core::scenario::Scenario;
@@ -22,7 +22,7 @@ pub(crate) enum Deed {
     /// The helper begins.
     Begin(Box<Job>),
     /// The helper stands still or goes on.
-    Pause(bool),
+    Pause { paused: bool },
     /// The helper ends.
     End,
     /// A run is opened at the record that breaks a rule.
@@ -191,37 +191,37 @@ impl Explorer {
     }
 
     /// Takes a wish in, and says what is to be done.
-    pub(crate) fn wish(&mut self, wish: Wish, session: &Session) -> Deed {
+    pub(crate) fn wish(&mut self, wish: ExploreCommand, session: &Session) -> Deed {
         match wish {
-            Wish::Watch(rule) => {
+            ExploreCommand::Watch(rule) => {
                 let mut rules = self.unwatched(session).to_vec();
                 turn(&mut rules, rule);
                 self.unwatched = Some((session.lab().spec().id, rules));
             }
-            Wish::Break(switch) => {
+            ExploreCommand::Break(switch) => {
                 let mut switches = self.broken(session);
                 turn(&mut switches, switch);
                 self.broken = Some((origin(session), switches));
             }
-            Wish::Allow(fault) => turn(&mut self.faults, fault),
-            Wish::Most(most) => self.most = most,
-            Wish::Runs(runs) => self.runs = runs.clamp(1, RUNS_MAX),
-            Wish::Source(source) => self.source = source,
-            Wish::Condition(text) => self.condition = text,
-            Wish::Start => return self.start(session),
-            Wish::Shrink => return self.shrink(session),
-            Wish::Pause | Wish::Resume => {
+            ExploreCommand::Allow(fault) => turn(&mut self.faults, fault),
+            ExploreCommand::Most(most) => self.most = most,
+            ExploreCommand::Runs(runs) => self.runs = runs.clamp(1, RUNS_MAX),
+            ExploreCommand::Source(source) => self.source = source,
+            ExploreCommand::Condition(text) => self.condition = text,
+            ExploreCommand::Start => return self.start(session),
+            ExploreCommand::Shrink => return self.shrink(session),
+            ExploreCommand::Pause | ExploreCommand::Resume => {
                 let State::Going(going) = &mut self.state else { return Deed::Nothing };
-                going.paused = wish == Wish::Pause;
+                going.paused = wish == ExploreCommand::Pause;
                 going.heard_ms = None;
-                return Deed::Pause(going.paused);
+                return Deed::Pause { paused: going.paused };
             }
-            Wish::Stop => {
+            ExploreCommand::Stop => {
                 let going = self.is_going();
                 self.end(true, None, None);
                 return if going { Deed::End } else { Deed::Nothing };
             }
-            Wish::Open(small) => return self.opened(small),
+            ExploreCommand::Open(found) => return self.opened(found),
         }
         Deed::Nothing
     }
@@ -283,9 +283,12 @@ impl Explorer {
         Deed::Begin(Box::new(Job::Shrink { scenario: session.run().scenario().clone() }))
     }
 
-    fn opened(&self, small: bool) -> Deed {
+    fn opened(&self, found: Found) -> Deed {
         let State::Over(outcome) = &self.state else { return Deed::Nothing };
-        let bad = if small { outcome.small.as_ref().map(|(bad, _)| bad) } else { outcome.whole.as_ref() };
+        let bad = match found {
+            Found::Shrunk => outcome.small.as_ref().map(|(bad, _)| bad),
+            Found::Original => outcome.whole.as_ref(),
+        };
         bad.map_or(Deed::Nothing, |bad| Deed::Open(Box::new(bad.clone())))
     }
 

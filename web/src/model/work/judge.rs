@@ -9,7 +9,7 @@ pub(crate) use trial::{Finding, Trial};
 
 use super::Job;
 use crate::model::branches::opened::Opened;
-pub(crate) use crate::model::command::history::Wish;
+pub(crate) use crate::model::command::history::HistoryCommand;
 use crate::model::{Model as Shared, Store};
 use lightcone_core::histories::{Consistency, History, Judgement, LineError, Model, Verdict, guess, read, sentence};
 use lightcone_core::trace::RecordId;

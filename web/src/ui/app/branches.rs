@@ -1,7 +1,7 @@
 //! Branches, the list of acts, the steps back: how those wishes are carried out, and the diagram below.
 
 use super::App;
-use crate::model::branches::{Compare, Wish};
+use crate::model::branches::{BranchCommand, Compare};
 use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::platform::{self, paint};
@@ -13,16 +13,19 @@ use yew::prelude::*;
 
 impl App {
     /// Carries such a wish out.
-    pub(super) fn carry_out_in_tree(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(super) fn carry_out_in_tree(&mut self, ctx: &Context<Self>, wish: BranchCommand) {
         // What was said of another branch does not hold for the one that comes.
         self.notice = None;
-        if matches!(wish, Wish::Undo | Wish::Redo | Wish::Enter(_) | Wish::Next(_)) {
+        if matches!(
+            wish,
+            BranchCommand::Undo | BranchCommand::Redo | BranchCommand::Enter(_) | BranchCommand::Next { .. }
+        ) {
             // Whatever a guide was on the way to belongs to the run that is left.
             self.goal = None;
         }
         let done = match wish {
-            Wish::Undo | Wish::Redo => {
-                let back = wish == Wish::Undo;
+            BranchCommand::Undo | BranchCommand::Redo => {
+                let back = wish == BranchCommand::Undo;
                 if let Some(what) = self.store.change(|s| s.travel(back)) {
                     self.uncover_diagram();
                     self.say(ctx, format!("{}: {what}.", if back { "Taken back" } else { "Done again" }), false);
@@ -30,7 +33,7 @@ impl App {
                 self.last_ms = None;
                 Ok(())
             }
-            Wish::Seed(text) => {
+            BranchCommand::Seed(text) => {
                 let next = self.store.read().with_seed(&text);
                 match next {
                     Ok(next) => self.open(next, format!("seed {}", text.trim())),
@@ -38,7 +41,9 @@ impl App {
                 }
                 return;
             }
-            Wish::OldFuture if self.store.read().compare().is_none() && self.store.read().other_future().is_none() => {
+            BranchCommand::OldFuture
+                if self.store.read().compare().is_none() && self.store.read().other_future().is_none() =>
+            {
                 self.say(ctx, "There is one future so far. Act in the past, and the old one stays.".into(), false);
                 Ok(())
             }
@@ -69,22 +74,22 @@ impl App {
     /// The notice offers to see the future that was left.
     pub(super) fn offer_old_future(&mut self) {
         if self.store.read().other_future().is_some() {
-            self.offer = Some(("Show both", Command::Tree(Wish::OldFuture)));
+            self.offer = Some(("Show both", Command::Tree(BranchCommand::OldFuture)));
         }
     }
 
     /// What a key asks for that has nothing to do with where the focus is, unless text is being typed there.
-    pub(super) fn tree_key(&self, e: &KeyboardEvent) -> Option<Wish> {
+    pub(super) fn tree_key(&self, e: &KeyboardEvent) -> Option<BranchCommand> {
         if platform::is_text(e.target()) || self.help || e.alt_key() {
             return None;
         }
         let key = e.key();
         let control = e.ctrl_key() || e.meta_key();
         match (control, key.as_str()) {
-            (true, "z") if !e.shift_key() => Some(Wish::Undo),
-            (true, "z" | "Z" | "y") => Some(Wish::Redo),
-            (false, "[") => Some(Wish::Next(false)),
-            (false, "]") => Some(Wish::Next(true)),
+            (true, "z") if !e.shift_key() => Some(BranchCommand::Undo),
+            (true, "z" | "Z" | "y") => Some(BranchCommand::Redo),
+            (false, "[") => Some(BranchCommand::Next { below: false }),
+            (false, "]") => Some(BranchCommand::Next { below: true }),
             _ => None,
         }
     }
@@ -131,31 +136,33 @@ fn mark(
     }
 }
 
-fn in_tree(s: &mut Session, wish: Wish) -> Result<(), lightcone_core::base::json::InputError> {
+fn in_tree(s: &mut Session, wish: BranchCommand) -> Result<(), lightcone_core::base::json::InputError> {
     match wish {
-        Wish::Enter(id) => s.enter(id),
-        Wish::Next(below) => {
+        BranchCommand::Enter(id) => s.enter(id),
+        BranchCommand::Next { below } => {
             if let Some(id) = s.tree().neighbour(below) {
                 s.enter(id);
             }
         }
-        Wish::Copy => s.copy_branch(),
-        Wish::Rename(id, name) => s.rename(id, &name),
-        Wish::Delete(id) => s.delete(id),
-        Wish::Compare(other) => s.compare_with(other),
-        Wish::OldFuture => {
+        BranchCommand::Copy => s.copy_branch(),
+        BranchCommand::Rename(id, name) => s.rename(id, &name),
+        BranchCommand::Delete(id) => s.delete(id),
+        BranchCommand::Compare(other) => s.compare_with(other),
+        BranchCommand::OldFuture => {
             let other = s.other_future().filter(|_| s.compare().is_none());
             s.compare_with(other);
         }
-        Wish::Beside(beside) => return s.compare_beside(beside),
-        Wish::ToDifference => s.show_difference(),
-        Wish::OtherClock(clock) => s.set_other_clock(clock),
-        Wish::Move(index, millis) => return s.move_act(index, &millis),
-        Wish::Change(index, json) => return s.change_act(index, &json),
-        Wish::Duplicate(index) => return s.duplicate_act(index),
-        Wish::Remove(index) => return s.remove_act(index),
-        Wish::Add(millis, json) => return s.add_act(&millis, &json),
-        Wish::Undo | Wish::Redo | Wish::Seed(_) => unreachable!("these concern more than the tree"),
+        BranchCommand::Beside(beside) => return s.compare_beside(beside),
+        BranchCommand::ToDifference => s.show_difference(),
+        BranchCommand::OtherClock(clock) => s.set_other_clock(clock),
+        BranchCommand::Move(index, millis) => return s.move_act(index, &millis),
+        BranchCommand::Change(index, json) => return s.change_act(index, &json),
+        BranchCommand::Duplicate(index) => return s.duplicate_act(index),
+        BranchCommand::Remove(index) => return s.remove_act(index),
+        BranchCommand::Add(millis, json) => return s.add_act(&millis, &json),
+        BranchCommand::Undo | BranchCommand::Redo | BranchCommand::Seed(_) => {
+            unreachable!("these concern more than the tree")
+        }
     }
     Ok(())
 }

@@ -43,7 +43,7 @@ impl App {
             self.last_ms = None;
         }
         // The menu's own veil makes the pointer leave the diagram.
-        let hovers = matches!(command, Command::Hover(_) | Command::Look(look::Wish::HoverBelow(_)));
+        let hovers = matches!(command, Command::Hover(_) | Command::Look(look::ViewCommand::HoverBelow(_)));
         if moves_time(&command) {
             self.goal = None;
         }
@@ -130,7 +130,7 @@ impl App {
             Command::Back(message, surgery) => self.act(ctx, |s| s.act_at_sending(message, surgery)),
             Command::Ask(arrow, at_us, place) => self.ask(ctx, arrow, at_us, place),
             Command::Send(request, arrow) => self.act(ctx, |s| ask::send(s, request, arrow)),
-            Command::Moment(forward) => {
+            Command::Moment { forward } => {
                 let words = self.store.change(|s| s.seek_moment(forward));
                 let none =
                     if forward { "No moment of this run is later." } else { "No moment of this run is earlier." };
@@ -156,7 +156,7 @@ impl App {
             Command::Split(..) | Command::Unsplit(_) | Command::Stage(_) | Command::Slot(_) | Command::UsualLayout => {
                 self.divide(&command);
             }
-            Command::Help(open) => self.help = open,
+            Command::Help { open } => self.help = open,
             Command::Menu(menu) => {
                 if menu.is_some() {
                     self.store.change(|s| {
@@ -188,7 +188,7 @@ impl App {
         let link = ctx.link().clone();
         platform::copy(&platform::address(), move |worked| {
             let text = if worked { "The link is on the clipboard." } else { "Copy the link from the address bar." };
-            link.send_message(Msg::Notice(text.into(), false));
+            link.send_message(Msg::Notice { text: text.into(), is_error: false });
         });
     }
 }
@@ -198,12 +198,20 @@ fn moves_time(command: &Command) -> bool {
     use Command::{Edge, Election, Moment, Seek, SeekEvent, Skip, Step, Visit, VisitRecord};
     matches!(
         command,
-        Step(_) | Moment(_) | Visit(_) | VisitRecord(_) | Election(_) | Edge(_) | Seek(_) | Skip(_) | SeekEvent(_)
+        Step { .. }
+            | Moment { .. }
+            | Visit(_)
+            | VisitRecord(_)
+            | Election(_)
+            | Edge { .. }
+            | Seek(_)
+            | Skip(_)
+            | SeekEvent(_)
     )
 }
 
 /// Whether a command opens something that is hidden while only the diagram is shown.
 fn needs_panels(command: &Command) -> bool {
     use Command::{Console, Find, Help, Menu, Stage};
-    matches!(command, Stage(_) | Help(true) | Console(true) | Find | Menu(Some(_)))
+    matches!(command, Stage(_) | Help { open: true } | Console { open: true } | Find | Menu(Some(_)))
 }

@@ -4,7 +4,7 @@ use super::mode::Mode;
 use super::{App, Msg};
 use crate::model::Model;
 use crate::model::command::{Command, Tab};
-use crate::model::guide::{Player, PlayerRef, TOUR, Wish};
+use crate::model::guide::{GuideCommand, Player, PlayerRef, TOUR};
 use crate::model::session::Session;
 use crate::platform;
 use crate::ui::guide::{GuidePanel, Presented};
@@ -54,10 +54,11 @@ impl App {
         let link = ctx.link().clone();
         platform::fetch_text(&format!("guides/{name}.json"), move |text| {
             link.send_message(match text {
-                Some(text) => Msg::Do(Command::Guide(Wish::Fetched(name, text, step, restored))),
-                None => {
-                    Msg::Notice("The guide cannot be loaded; the site may have been copied incompletely.".into(), true)
-                }
+                Some(text) => Msg::Do(Command::Guide(GuideCommand::Fetched { name, text, step, restored })),
+                None => Msg::Notice {
+                    text: "The guide cannot be loaded; the site may have been copied incompletely.".into(),
+                    is_error: true,
+                },
             });
         });
     }
@@ -68,51 +69,51 @@ impl App {
     }
 
     /// Carries out what concerns a guide.
-    pub(super) fn guide(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(super) fn guide(&mut self, ctx: &Context<Self>, wish: GuideCommand) {
         let done = match wish {
-            Wish::Open => {
+            GuideCommand::Open => {
                 crate::platform::guide_taken();
                 let lab = self.store.read().lab().spec().id;
                 self.fetch_guide(ctx, lab, 0, false);
                 Ok(())
             }
-            Wish::Tour => {
+            GuideCommand::Tour => {
                 crate::platform::guide_taken();
                 self.fetch_guide(ctx, TOUR, 0, false);
                 Ok(())
             }
-            Wish::Fetched(name, text, step, restored) => self.begin(name, &text, step, restored),
-            Wish::To(step) => self.enter(step),
-            Wish::Restore => self.with_player(|player, _| player.at).map_or(Ok(()), |at| self.enter(at)),
-            Wish::Leave => {
+            GuideCommand::Fetched { name, text, step, restored } => self.begin(name, &text, step, restored),
+            GuideCommand::To(step) => self.enter(step),
+            GuideCommand::Restore => self.with_player(|player, _| player.at).map_or(Ok(()), |at| self.enter(at)),
+            GuideCommand::Leave => {
                 self.leave_guide();
                 Ok(())
             }
-            Wish::Answer(given) => {
+            GuideCommand::Answer(given) => {
                 let goal = self.move_by_player(|player, s| player.submit(s, given, may_move()));
                 self.goal = goal.flatten();
                 // However long the answer is, the way on from it is in sight.
                 sight::bring_near(".guide-foot");
                 Ok(())
             }
-            Wish::ShowMe => self.show_me(),
-            Wish::Event(words) => self.show_event(&words),
-            Wish::Panel(panel) => {
+            GuideCommand::ShowMe => self.show_me(),
+            GuideCommand::Event(words) => self.show_event(&words),
+            GuideCommand::Panel(panel) => {
                 self.point_at(&panel);
                 self.bring_part(&panel);
                 Ok(())
             }
-            Wish::Present(true) => {
+            GuideCommand::Present { enabled: true } => {
                 self.mode = Mode::Present;
                 self.show_tab(Tab::Lab);
                 Ok(())
             }
-            Wish::Present(false) => {
+            GuideCommand::Present { enabled: false } => {
                 self.mode = Mode::Usual;
                 platform::forget_query();
                 Ok(())
             }
-            Wish::Slide(slide) => self.go_to_slide(slide),
+            GuideCommand::Slide(slide) => self.go_to_slide(slide),
         };
         self.last_ms = None;
         if let Err(what) = done {

@@ -78,7 +78,7 @@ impl App {
             Command::Act(act) if act.kind() == "crash" => 2,
             Command::Back(..) => 1 | 4,
             Command::Seek(us) | Command::Visit(us) if back(*us) => 4,
-            Command::Step(false) | Command::Edge(false) | Command::Moment(false) => 4,
+            Command::Step { forward: false } | Command::Edge { end: false } | Command::Moment { forward: false } => 4,
             Command::Skip(share) if *share < 0.0 => 4,
             Command::NoHints => ALL,
             Command::Builtin(..) => {

@@ -1,7 +1,7 @@
 //! Keys, as in a video player.
 
 use super::{App, Msg};
-use crate::model::branches::Wish;
+use crate::model::branches::BranchCommand;
 use crate::model::command::{Command, exercise, export};
 use crate::model::layout::Stage;
 use crate::model::look;
@@ -40,10 +40,10 @@ impl App {
             return self.log_key(e);
         }
         if self.leaving.is_some() {
-            return (key == "Escape").then_some(Command::Leave(export::Wish::Close));
+            return (key == "Escape").then_some(Command::Leave(export::ExportCommand::Close));
         }
         if self.exercise.choice.is_some() {
-            return (key == "Escape").then_some(Command::Exercise(exercise::Wish::Close));
+            return (key == "Escape").then_some(Command::Exercise(exercise::ExerciseCommand::Close));
         }
         if let Some(wish) = self.present_key(e) {
             return Some(Command::Guide(wish));
@@ -57,10 +57,10 @@ impl App {
         if key == "Escape" {
             let compares = self.store.read().compare().is_some();
             return Some(match (self.help, self.menu) {
-                (true, _) => Command::Help(false),
+                (true, _) => Command::Help { open: false },
                 (_, Some(_)) => Command::Menu(None),
                 _ if self.alone => Command::Alone,
-                _ if compares && self.store.read().chosen()[0].is_none() => Command::Tree(Wish::Compare(None)),
+                _ if compares && self.store.read().chosen()[0].is_none() => Command::Tree(BranchCommand::Compare(None)),
                 _ => Command::Choose(None),
             });
         }
@@ -88,11 +88,11 @@ impl App {
         let key = e.key();
         Some(match key.as_str() {
             " " | "k" if !platform::is_button(e.target()) => Command::Play,
-            "," => Command::Step(false),
-            "." => Command::Step(true),
+            "," => Command::Step { forward: false },
+            "." => Command::Step { forward: true },
             "ArrowLeft" => Command::Skip(-0.02),
             "ArrowRight" => Command::Skip(0.02),
-            "PageUp" | "PageDown" => Command::Moment(key == "PageDown"),
+            "PageUp" | "PageDown" => Command::Moment { forward: key == "PageDown" },
             "1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9" => {
                 let place = usize::from(key.as_bytes()[0] - b'1');
                 if place >= self.store.read().run().situations().len() {
@@ -100,27 +100,27 @@ impl App {
                 }
                 Command::Situation(place)
             }
-            "Home" => Command::Edge(false),
-            "End" => Command::Edge(true),
+            "Home" => Command::Edge { end: false },
+            "End" => Command::Edge { end: true },
             "+" | "=" => Command::ZoomHere(0.8),
             "-" => Command::ZoomHere(1.25),
             "0" => Command::Fit,
             "f" => Command::Follow,
-            "<" => Command::Speed(false),
-            ">" => Command::Speed(true),
-            "n" | "N" => Command::ChooseNext(true, e.shift_key()),
-            "p" | "P" => Command::ChooseNext(false, e.shift_key()),
-            "b" => Command::Tree(Wish::OldFuture),
+            "<" => Command::Speed { faster: false },
+            ">" => Command::Speed { faster: true },
+            "n" | "N" => Command::SelectNext { forward: true, extend: e.shift_key() },
+            "p" | "P" => Command::SelectNext { forward: false, extend: e.shift_key() },
+            "b" => Command::Tree(BranchCommand::OldFuture),
             "c" => Command::Cut,
-            "r" => Command::Look(look::Wish::Routine),
-            "o" => Command::Look(look::Wish::Break(None)),
+            "r" => Command::Look(look::ViewCommand::Routine),
+            "o" => Command::Look(look::ViewCommand::Break(None)),
             "v" => Command::Stage(Stage::Views),
             "w" => Command::Stage(Stage::Whole),
             "/" => Command::Find,
             "d" => Command::Alone,
             "t" => Command::Theme,
-            "`" | ":" => Command::Console(true),
-            "?" => Command::Help(true),
+            "`" | ":" => Command::Console { open: true },
+            "?" => Command::Help { open: true },
             _ => return None,
         })
     }

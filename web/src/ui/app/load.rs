@@ -3,7 +3,7 @@
 use super::App;
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::load::Wish;
+use crate::model::load::LoadCommand;
 use crate::model::session::Session;
 use crate::platform;
 use crate::ui::forms::LoadCard;
@@ -16,11 +16,11 @@ pub(super) const PICTURE_EVERY_MS: f64 = 120.0;
 
 impl App {
     /// Carries out a wish about loads.
-    pub(super) fn load(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(super) fn load(&mut self, ctx: &Context<Self>, wish: LoadCommand) {
         match wish {
             // It is drawn as soon as it can be.
-            Wish::Form => {}
-            Wish::Start(acts, to_end) => {
+            LoadCommand::Form => {}
+            LoadCommand::Start { acts, to_end } => {
                 let before = self.store.read().tree().current().id;
                 let started = self.store.change(|s| s.start_load(&acts, to_end));
                 match started {
@@ -28,9 +28,9 @@ impl App {
                     Err(e) => self.say(ctx, e.to_string(), true),
                 }
             }
-            Wish::Stop => self.store.change(Session::pause_load),
-            Wish::GoOn => self.store.change(Session::resume_load),
-            Wish::Close => self.store.change(Session::close_load),
+            LoadCommand::Stop => self.store.change(Session::pause_load),
+            LoadCommand::GoOn => self.store.change(Session::resume_load),
+            LoadCommand::Close => self.store.change(Session::close_load),
         }
     }
 

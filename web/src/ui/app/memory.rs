@@ -4,7 +4,7 @@ use super::opening::kept::TRACE;
 use super::{App, Msg};
 use crate::model::command::{Command, Tab};
 use crate::model::memory::FileId;
-use crate::model::memory::{DeskModel, PIECE_BYTES, Piece, Wants, Wish};
+use crate::model::memory::{DeskModel, MemoryCommand, PIECE_BYTES, Piece, Wants};
 use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_core::labs::LABS;
@@ -21,9 +21,9 @@ impl App {
     }
 
     /// Carries out a wish about a memory trace.
-    pub(super) fn memory(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(super) fn memory(&mut self, ctx: &Context<Self>, wish: MemoryCommand) {
         match wish {
-            Wish::Open(files) => {
+            MemoryCommand::Open(files) => {
                 let Some(&first) = files.first() else { return };
                 self.show_memory(ctx);
                 let ticket = if files.len() == 1 {
@@ -40,7 +40,7 @@ impl App {
                 self.keep_opened(TRACE, None);
                 fetch(ctx, first, ticket, 0.0);
             }
-            Wish::Piece(Piece { file, ticket, from, bytes }) => {
+            MemoryCommand::Piece(Piece { file, ticket, from, bytes }) => {
                 let wants = self.desk.change(|d| d.take(ticket, bytes.as_deref()));
                 if wants == Wants::More {
                     let read = bytes.map_or(0, |bytes| bytes.len());
@@ -52,13 +52,13 @@ impl App {
                     fetch(ctx, next, ticket, 0.0);
                 }
             }
-            Wish::Work => {}
-            Wish::Simulate => return self.simulate(ctx),
-            Wish::CopyCounters => return self.copy_counters(ctx),
-            Wish::Save => {
+            MemoryCommand::Work => {}
+            MemoryCommand::Simulate => return self.simulate(ctx),
+            MemoryCommand::CopyCounters => return self.copy_counters(ctx),
+            MemoryCommand::Save => {
                 return platform::save_text(&self.desk.read().accesses.text(), "memory-trace.txt", "text/plain");
             }
-            Wish::SaveTable => {
+            MemoryCommand::SaveTable => {
                 return platform::save_text(&self.desk.read().table_csv(), "memory-trace.csv", "text/csv");
             }
             other => self.desk.change(|d| d.carry_out(&other)),
@@ -75,7 +75,7 @@ impl App {
         let until = platform::now_ms() + SLICE_MS;
         if self.desk.change(|d| d.work(|| platform::now_ms() >= until)) {
             let link = ctx.link().clone();
-            Timeout::new(0, move || link.send_message(Msg::Do(Command::Memory(Wish::Work)))).forget();
+            Timeout::new(0, move || link.send_message(Msg::Do(Command::Memory(MemoryCommand::Work)))).forget();
         }
     }
 
@@ -113,7 +113,7 @@ impl App {
         platform::copy(&self.desk.read().counters_json(), move |worked| {
             let text =
                 if worked { "The counters are on the clipboard." } else { "The browser does not allow to copy." };
-            link.send_message(Msg::Notice(text.into(), !worked));
+            link.send_message(Msg::Notice { text: text.into(), is_error: !worked });
         });
     }
 }
@@ -123,6 +123,6 @@ fn fetch(ctx: &Context<App>, file: FileId, ticket: u32, from: f64) {
     let link = ctx.link().clone();
     platform::read_piece(file, from, from + PIECE_BYTES, move |bytes| {
         let piece = Piece { file, ticket, from, bytes };
-        link.send_message(Msg::Do(Command::Memory(Wish::Piece(piece))));
+        link.send_message(Msg::Do(Command::Memory(MemoryCommand::Piece(piece))));
     });
 }

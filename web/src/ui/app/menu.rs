@@ -153,7 +153,7 @@ fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
         entries.push(Entry { text: "fire a timer".into(), wish, why_not: Some("None is running here.") });
     }
     let text = if s.look().collapsed.contains(&node) { "open this lane" } else { "collapse this lane" };
-    entries.push(Entry { text: text.into(), wish: Command::Look(look::Wish::Fold(node)), why_not: None });
+    entries.push(Entry { text: text.into(), wish: Command::Look(look::ViewCommand::Fold(node)), why_not: None });
     let down = s.look().orientation == Orientation::Down;
     let lanes = s.look().lanes(s.run().names().len());
     for (forward, text) in [(false, ["move lane up", "move lane left"]), (true, ["move lane down", "move lane right"])]

@@ -2,7 +2,7 @@
 
 use super::{App, Msg};
 use crate::model::command::{Command, Tab};
-use crate::model::guide::Wish;
+use crate::model::guide::GuideCommand;
 use crate::model::layout::{Layout, Slot, Stage};
 use crate::model::session::{Session, read_millis};
 use crate::platform;
@@ -63,7 +63,7 @@ impl App {
         } else if let Some(list) = platform::query("embed") {
             let found = parts(&list).unwrap_or_else(|name| {
                 let text = format!("There is no part “{name}” to embed; there are diagram, {}.", PARTS.join(", "));
-                ctx.link().send_message(Msg::Notice(text, true));
+                ctx.link().send_message(Msg::Notice { text, is_error: true });
                 vec!["transport"]
             });
             self.layout = Layout::default();
@@ -89,9 +89,10 @@ impl App {
                     s.seek_far(at_us as f64);
                 });
             }
-            Err(e) => {
-                ctx.link().send_message(Msg::Notice(format!("The frame asks for a moment that is none. {e}"), true))
-            }
+            Err(e) => ctx.link().send_message(Msg::Notice {
+                text: format!("The frame asks for a moment that is none. {e}"),
+                is_error: true,
+            }),
         }
     }
 
@@ -155,7 +156,7 @@ impl App {
             return html! { <button class="alone-end" onclick={on.reform(|_| Command::Alone)}>{ "Show all panels" }</button> };
         }
         if self.mode == Mode::Present {
-            let onclick = on.reform(|_: MouseEvent| Command::Guide(Wish::Present(false)));
+            let onclick = on.reform(|_: MouseEvent| Command::Guide(GuideCommand::Present { enabled: false }));
             return html! { <button class="present-end" {onclick} aria-label="Leave the presentation">{ "×" }</button> };
         }
         if !self.mode.is_embedded() {

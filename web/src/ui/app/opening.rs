@@ -22,7 +22,7 @@ use yew::prelude::*;
 const STORED_LINES: &str = "lightcone.console";
 
 /// What a notice offers when another run has taken the place of the one that was open.
-const BACK_TO_IT: Option<(&str, Command)> = Some(("Back to it", Command::Tree(branches::Wish::Undo)));
+const BACK_TO_IT: Option<(&str, Command)> = Some(("Back to it", Command::Tree(branches::BranchCommand::Undo)));
 
 /// What was typed into the console in earlier visits.
 pub(super) fn kept_lines() -> LogRef {
@@ -44,7 +44,7 @@ impl App {
         match command {
             Command::Guide(wish) => self.guide(ctx, wish),
             Command::Line(line) => self.run_line(&line),
-            Command::Console(open) => self.console = open,
+            Command::Console { open } => self.console = open,
             Command::Tab(tab) => {
                 self.show_tab(tab);
                 self.open_beside(tab);

@@ -4,7 +4,7 @@ use super::guide::may_move;
 use super::mode::Mode;
 use super::{App, Msg};
 use crate::model::command::Command;
-use crate::model::guide::{Goal, Progress, Slide, Wish};
+use crate::model::guide::{Goal, GuideCommand, Progress, Slide};
 use crate::platform;
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
@@ -19,31 +19,31 @@ impl App {
                 let element = e.target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
                 let used = element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
                 if !used {
-                    link.send_message(Msg::Do(Command::Guide(Wish::Slide(Slide::Next))));
+                    link.send_message(Msg::Do(Command::Guide(GuideCommand::Slide(Slide::Next))));
                 }
             })
         })
     }
 
     /// What a key means before an audience.
-    pub(super) fn present_key(&self, e: &KeyboardEvent) -> Option<Wish> {
+    pub(super) fn present_key(&self, e: &KeyboardEvent) -> Option<GuideCommand> {
         let key = e.key();
         if self.mode != Mode::Present || e.ctrl_key() || e.meta_key() || e.alt_key() {
             return None;
         }
         if key == "Escape" {
-            return Some(Wish::Present(false));
+            return Some(GuideCommand::Present { enabled: false });
         }
         let writes = platform::is_typing(e.target());
         match key.as_str() {
-            "PageDown" => Some(Wish::Slide(Slide::Next)),
-            "PageUp" => Some(Wish::Slide(Slide::Previous)),
+            "PageDown" => Some(GuideCommand::Slide(Slide::Next)),
+            "PageUp" => Some(GuideCommand::Slide(Slide::Previous)),
             _ if writes => None,
             " " | "Enter" if platform::is_button(e.target()) => None,
-            " " | "ArrowRight" | "Enter" => Some(Wish::Slide(Slide::Next)),
-            "ArrowLeft" => Some(Wish::Slide(Slide::Previous)),
-            "Home" => Some(Wish::Slide(Slide::First)),
-            "End" => Some(Wish::Slide(Slide::Last)),
+            " " | "ArrowRight" | "Enter" => Some(GuideCommand::Slide(Slide::Next)),
+            "ArrowLeft" => Some(GuideCommand::Slide(Slide::Previous)),
+            "Home" => Some(GuideCommand::Slide(Slide::First)),
+            "End" => Some(GuideCommand::Slide(Slide::Last)),
             _ => None,
         }
     }
@@ -115,7 +115,7 @@ impl App {
                 },
                 Slide::First | Slide::Last => {
                     self.presented.clear();
-                    s.carry_out(Command::Edge(slide == Slide::Last));
+                    s.carry_out(Command::Edge { end: slide == Slide::Last });
                 }
             }
         });

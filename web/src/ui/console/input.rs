@@ -121,7 +121,7 @@ impl Component for Console {
                         oninput={link.callback(|_| Msg::Typed)} onkeydown={link.callback(move |e| heard(e, expanded))}
                         onblur={link.callback(|_| Msg::Left)} />
                     <button class="plain shut-console" aria-label="Close the console" title="Close the console (Esc)"
-                        onclick={props.on.reform(|_| Command::Console(false))}>{ "×" }</button>
+                        onclick={props.on.reform(|_| Command::Console { open: false })}>{ "×" }</button>
                     { self.list(ctx) }
                 </div>
             </section>
@@ -223,7 +223,7 @@ impl Console {
             "Escape" if count > 0 => self.close(),
             "Escape" => {
                 let _ = input.blur();
-                ctx.props().on.emit(Command::Console(false));
+                ctx.props().on.emit(Command::Console { open: false });
             }
             _ => return false,
         }

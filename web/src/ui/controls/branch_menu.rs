@@ -1,7 +1,7 @@
 //! The branch that is shown, at the foot, with a menu to change to another one.
 
 use super::{Drop, Props, close};
-use crate::model::branches::{Branch, Wish};
+use crate::model::branches::{Branch, BranchCommand};
 use crate::model::command::{Command, Tab};
 use lightcone_core::base::json::millis_text;
 use yew::prelude::*;
@@ -15,7 +15,7 @@ pub(crate) fn BranchMenu(props: &Props) -> Html {
         let id = branch.id;
         let onclick = props.on.reform(move |e: MouseEvent| {
             close(&e);
-            Command::Tree(Wish::Enter(id))
+            Command::Tree(BranchCommand::Enter(id))
         });
         let pressed = (id == current.id).to_string();
         let since = match branch.parent {

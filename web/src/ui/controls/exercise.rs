@@ -4,7 +4,7 @@ use super::leaving::{paint_small, use_modal};
 use super::{input_value, is_checked, segmented};
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::command::exercise::{Choice, Wish};
+use crate::model::command::exercise::{Choice, ExerciseCommand};
 use crate::model::work::exercise::make;
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::diagram::theme::Theme;
@@ -41,13 +41,13 @@ pub(crate) fn Exercises(props: &Props) -> Html {
     use_modal(place.clone());
     let model = props.model.clone();
     let exercise = use_memo(props.choice, move |choice| make(*choice, &model.get()).map(Rc::new));
-    let wish = |wish: Wish| props.on.reform(move |_: MouseEvent| Command::Exercise(wish));
+    let wish = |wish: ExerciseCommand| props.on.reform(move |_: MouseEvent| Command::Exercise(wish));
     let choice = props.choice;
     // The browser closes it, too: by the way back of a telephone, say.
-    let onclose = props.on.reform(|_: Event| Command::Exercise(Wish::Close));
+    let onclose = props.on.reform(|_: Event| Command::Exercise(ExerciseCommand::Close));
     html! {
         <dialog class="dialog leaving exercise" aria-label="Exercise" ref={place} {onclose}>
-            <button class="plain close" onclick={wish(Wish::Close)} aria-label="Close">{ "×" }</button>
+            <button class="plain close" onclick={wish(ExerciseCommand::Close)} aria-label="Close">{ "×" }</button>
             <h2>{ (*exercise).as_ref().map_or("Exercise", |made| made.title()) }</h2>
             <details open={!props.linked}><summary>{ "Which exercise" }</summary>{ chooser(props) }</details>
             { match &*exercise {
@@ -57,10 +57,10 @@ pub(crate) fn Exercises(props: &Props) -> Html {
                     <Sketch exercise={Rc::clone(made)} theme={props.theme} />
                     <Questions key={choice.text()} exercise={Rc::clone(made)} />
                     <div class="group wrap does">
-                        <button onclick={wish(Wish::Print(choice))}>{ "Print the sheet" }</button>
-                        <button onclick={wish(Wish::Save(choice, false))}>{ "Save the sheet" }</button>
-                        if !props.linked { <button onclick={wish(Wish::Save(choice, true))}>{ "Save the answers" }</button> }
-                        <button onclick={wish(Wish::CopyLink(choice))}>{ "Copy a link" }</button>
+                        <button onclick={wish(ExerciseCommand::Print(choice))}>{ "Print the sheet" }</button>
+                        <button onclick={wish(ExerciseCommand::Save { choice, with_answers: false })}>{ "Save the sheet" }</button>
+                        if !props.linked { <button onclick={wish(ExerciseCommand::Save { choice, with_answers: true })}>{ "Save the answers" }</button> }
+                        <button onclick={wish(ExerciseCommand::CopyLink(choice))}>{ "Copy a link" }</button>
                     </div>
                 </> },
             } }
@@ -71,7 +71,7 @@ pub(crate) fn Exercises(props: &Props) -> Html {
 /// What kind of exercise, how hard, and about which run.
 fn chooser(props: &Props) -> Html {
     let now = props.choice;
-    let take = props.on.reform(|choice: Choice| Command::Exercise(Wish::Take(choice)));
+    let take = props.on.reform(|choice: Choice| Command::Exercise(ExerciseCommand::Take(choice)));
     let kinds: Vec<(ExerciseKind, &str)> =
         props.model.get().lab().spec().exercises.all().map(|kind| (kind, kind.name())).collect();
     let on_number = {

@@ -3,10 +3,10 @@
 use super::drop::{Drop, close};
 use super::{Props as ModelProps, UndoButtons, choice, files_of, give_keys_back, value_of};
 use crate::model::Model;
-use crate::model::command::exercise::Wish as Exercise;
-use crate::model::command::export::{Line, Wish as Leaving};
+use crate::model::command::exercise::ExerciseCommand;
+use crate::model::command::export::{ExportCommand, Line};
 use crate::model::command::{Command, Form};
-use crate::model::guide::Wish;
+use crate::model::guide::GuideCommand;
 use crate::model::layout::{Layout, Slot};
 use lightcone_core::labs;
 use lightcone_core::labs::LABS;
@@ -46,7 +46,7 @@ pub(crate) fn Header(props: &Props) -> Html {
                 { panels_menu(&props.layout, on) }
                 <button class="icon" onclick={on.reform(|_| Command::Theme)} title="Light or dark (t)"
                     aria-label={if props.dark { "Light theme" } else { "Dark theme" }}>{ if props.dark { "☀" } else { "☾" } }</button>
-                <button class="icon" onclick={on.reform(|_| Command::Help(true))} aria-label="Keys and help" title="Keys and help (?)">{ "?" }</button>
+                <button class="icon" onclick={on.reform(|_| Command::Help { open: true })} aria-label="Keys and help" title="Keys and help (?)">{ "?" }</button>
             </div>
         </header>
     }
@@ -58,7 +58,8 @@ fn guide_button(lab: &str, open: bool, on: &Callback<Command>) -> Html {
         return html! {};
     }
     let new = !open && crate::platform::no_guide_taken();
-    let onclick = on.reform(move |_: MouseEvent| Command::Guide(if open { Wish::Leave } else { Wish::Open }));
+    let onclick =
+        on.reform(move |_: MouseEvent| Command::Guide(if open { GuideCommand::Leave } else { GuideCommand::Open }));
     html! {
         <button class={classes!("to-guide", new.then_some("primary"))} aria-pressed={open.to_string()} {onclick}
             title="A guide through this lab, beside the diagram">if new { <span class="long">{ "Take the guide" }</span><span class="short" aria-hidden="true">{ "Guide" }</span> } else { { "Guide" } }</button>
@@ -148,11 +149,11 @@ fn ExportMenu(props: &MenuProps) -> Html {
     let has_table = !props.model.get().lab().spec().sheet.is_empty();
     let leave = props.on.reform(|e: MouseEvent| {
         close(&e);
-        Command::Leave(Leaving::Open)
+        Command::Leave(ExportCommand::Open)
     });
     let exercise = props.on.reform(|e: MouseEvent| {
         close(&e);
-        Command::Exercise(Exercise::Open)
+        Command::Exercise(ExerciseCommand::Open)
     });
     html! {
         <Drop text="File">
@@ -176,7 +177,7 @@ fn ExportMenu(props: &MenuProps) -> Html {
                 </a>
                 { beside(Command::CopyLink, "Share", "copy a link that holds this whole run") }
                 { beside(Command::Theme, theme, "for the whole page") }
-                { beside(Command::Help(true), "Help", "keys and help") }
+                { beside(Command::Help { open: true }, "Help", "keys and help") }
                 { beside(Command::Reset, "Reset", "this scenario again from its beginning") }
         </Drop>
     }
@@ -187,7 +188,7 @@ fn embeds(on: &Callback<Command>) -> Html {
     let item = |line: Line, name: &'static str, note: &'static str| {
         let onclick = on.reform(move |e: MouseEvent| {
             close(&e);
-            Command::Leave(Leaving::CopyLine(line))
+            Command::Leave(ExportCommand::CopyLine(line))
         });
         html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
     };

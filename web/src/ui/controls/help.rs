@@ -88,7 +88,7 @@ pub(crate) fn Help(props: &Props) -> Html {
     let to = |part: &'static str, name: &'static str| {
         html! { <button onclick={move |_: MouseEvent| sight::bring(part)}>{ name }</button> }
     };
-    let close = props.on.reform(|_: MouseEvent| Command::Help(false));
+    let close = props.on.reform(|_: MouseEvent| Command::Help { open: false });
     html! {
         <div class="veil dim" onclick={close.clone()}>
             <div class="dialog" role="dialog" aria-modal="true" aria-label="Keys and help" tabindex="-1" ref={place}

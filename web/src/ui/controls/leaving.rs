@@ -3,7 +3,7 @@
 use super::{Typed, is_checked, segmented};
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::command::export::{Choice, What, Wish};
+use crate::model::command::export::{Choice, ExportCommand, What};
 use crate::model::session::{Session, read_millis};
 use crate::model::work::picture::{CAPTION_LINK_CHARS, caption_link, picture, records};
 use crate::platform::{self, paint};
@@ -81,9 +81,9 @@ pub(crate) fn Leaving(props: &Props) -> Html {
         let forms = forms.map(|form| (form, form.title()));
         segmented(name, &forms, now.form, update.reform(move |form| Choice { form, ..now }))
     };
-    let close = props.on.reform(|_: MouseEvent| Command::Leave(Wish::Close));
+    let close = props.on.reform(|_: MouseEvent| Command::Leave(ExportCommand::Close));
     // The browser closes it, too: by the way back of a telephone, say.
-    let onclose = props.on.reform(|_: Event| Command::Leave(Wish::Close));
+    let onclose = props.on.reform(|_: Event| Command::Leave(ExportCommand::Close));
     html! {
         <dialog class="dialog leaving" aria-label="Export" ref={place} {onclose}>
             <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
@@ -181,7 +181,7 @@ fn looks(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
 
 /// What can be done with it.
 fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
-    let button = |class: &'static str, text: &'static str, wish: Wish, why_not: Option<&'static str>| {
+    let button = |class: &'static str, text: &'static str, wish: ExportCommand, why_not: Option<&'static str>| {
         let onclick = on.reform(move |_: MouseEvent| Command::Leave(wish));
         html! { <button {class} {onclick} disabled={why_not.is_some()} title={why_not}>{ text }</button> }
     };
@@ -191,9 +191,9 @@ fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
     let no_text = why_not.or_else(|| long.then_some("This is too long for the clipboard: save it as a file."));
     html! {
         <div class="group wrap does">
-            { button("primary", "Save the file", Wish::Save(now), why_not) }
-            if now.is_picture() { { button("", "Copy as a picture", Wish::CopyPicture(now), why_not) } }
-            if now.is_text() { { button("", "Copy as text", Wish::CopyText(now), no_text) } }
+            { button("primary", "Save the file", ExportCommand::Save(now), why_not) }
+            if now.is_picture() { { button("", "Copy as a picture", ExportCommand::CopyPicture(now), why_not) } }
+            if now.is_text() { { button("", "Copy as text", ExportCommand::CopyText(now), no_text) } }
             if backwards { <span class="wrong" role="alert">{ why_not }</span> }
         </div>
     }

@@ -26,7 +26,7 @@ pub(crate) fn MomentsMenu(props: &Props) -> Html {
     let go = |forward: bool, what: &'static str, key: &'static str| {
         let onclick = props.on.reform(move |e: MouseEvent| {
             close(&e);
-            Command::Moment(forward)
+            Command::Moment { forward }
         });
         html! { <button class="way" {onclick}><span>{ key }</span><b>{ what }</b></button> }
     };

@@ -1,7 +1,7 @@
 //! One change back, one forward: the last thing done is named, and where there is none the button says so.
 
 use super::Props;
-use crate::model::branches::Wish;
+use crate::model::branches::BranchCommand;
 use crate::model::command::Command;
 use yew::prelude::*;
 
@@ -9,17 +9,18 @@ use yew::prelude::*;
 #[component]
 pub(crate) fn UndoButtons(props: &Props) -> Html {
     let s = props.model.get();
-    let button = |wish: Wish, name: &'static str, key: &str, what: Option<&str>, none: &str, path: &'static str| {
-        let title = what.map_or_else(|| none.to_string(), |what| format!("{name}: {what} ({key})"));
-        let onclick = props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
-        html! {
-            <button class="icon" aria-label={name} {title} disabled={what.is_none()} {onclick}>
-                <svg viewBox="0 0 20 20" aria-hidden="true"><path d={path} /></svg>
-            </button>
-        }
-    };
+    let button =
+        |wish: BranchCommand, name: &'static str, key: &str, what: Option<&str>, none: &str, path: &'static str| {
+            let title = what.map_or_else(|| none.to_string(), |what| format!("{name}: {what} ({key})"));
+            let onclick = props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+            html! {
+                <button class="icon" aria-label={name} {title} disabled={what.is_none()} {onclick}>
+                    <svg viewBox="0 0 20 20" aria-hidden="true"><path d={path} /></svg>
+                </button>
+            }
+        };
     let back = button(
-        Wish::Undo,
+        BranchCommand::Undo,
         "Undo",
         "Ctrl+Z",
         s.history().last(),
@@ -27,7 +28,7 @@ pub(crate) fn UndoButtons(props: &Props) -> Html {
         "M8 5 4 9l4 4M4 9h8a4 4 0 0 1 0 8H9",
     );
     let forward = button(
-        Wish::Redo,
+        BranchCommand::Redo,
         "Redo",
         "Ctrl+Shift+Z",
         s.history().next(),

@@ -11,7 +11,7 @@ use super::retime::{self, Head};
 use super::send;
 use crate::model::Model;
 use crate::model::command::{Command, Menu, Target};
-use crate::model::look::Wish;
+use crate::model::look::ViewCommand;
 use crate::model::session::Session;
 use gloo_timers::callback::Timeout;
 use lightcone_core::trace::NodeId;
@@ -218,17 +218,17 @@ fn place(e: &MouseEvent) -> Point {
 }
 
 /// With a line over the lanes, arrow keys move the chosen lane's handle, and Tab goes from lane to lane.
-fn cut_key(s: &Session, e: &KeyboardEvent) -> Option<Wish> {
+fn cut_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
     let chosen = s.look().cut.as_ref()?.chosen;
     let lanes = s.look().lanes(s.run().names().len());
     let here = lanes.iter().position(|lane| *lane == chosen)?;
     Some(match (e.key().as_str(), e.shift_key()) {
-        ("ArrowLeft" | "ArrowUp", _) => Wish::CutStep(false),
-        ("ArrowRight" | "ArrowDown", _) => Wish::CutStep(true),
+        ("ArrowLeft" | "ArrowUp", _) => ViewCommand::CutStep { forward: false },
+        ("ArrowRight" | "ArrowDown", _) => ViewCommand::CutStep { forward: true },
         // At the last lane the focus goes on as usual.
-        ("Tab", false) if here + 1 < lanes.len() => Wish::CutChoose(lanes[here + 1]),
-        ("Tab", true) if here > 0 => Wish::CutChoose(lanes[here - 1]),
-        ("Escape", _) => Wish::NoCut,
+        ("Tab", false) if here + 1 < lanes.len() => ViewCommand::CutChoose(lanes[here + 1]),
+        ("Tab", true) if here > 0 => ViewCommand::CutChoose(lanes[here - 1]),
+        ("Escape", _) => ViewCommand::NoCut,
         _ => return None,
     })
 }
@@ -397,12 +397,12 @@ impl Diagram {
             if let Some(name) = name {
                 let folds = folds(&ctx.props().model.get(), ctx.props(), name.node, down.start);
                 let menu = Command::Menu(Some(Menu { target: Target::Node(name.node), at: client }));
-                ctx.props().on.emit(if folds { Command::Look(Wish::Fold(name.node)) } else { menu });
+                ctx.props().on.emit(if folds { Command::Look(ViewCommand::Fold(name.node)) } else { menu });
                 return false;
             }
             let fold = ctx.props().scene.0.borrow().fold_at(down.start);
             if fold.is_some() {
-                ctx.props().on.emit(Command::Look(Wish::Break(fold)));
+                ctx.props().on.emit(Command::Look(ViewCommand::Break(fold)));
                 return false;
             }
             let event = ctx.props().scene.0.borrow().event_at(down.start);

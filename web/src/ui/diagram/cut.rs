@@ -2,7 +2,7 @@
 
 use super::SceneRef;
 use crate::model::command::Command;
-use crate::model::look::{Wish, bound_at, chosen_words, message_words, verdict};
+use crate::model::look::{ViewCommand, bound_at, chosen_words, message_words, verdict};
 use crate::model::session::Session;
 use crate::ui::controls::{Drop, Props};
 use lightcone_core::trace::{NodeId, RecordId};
@@ -15,16 +15,16 @@ const NEAR_PX: f32 = 8.0;
 const LISTED_MAX: usize = 40;
 
 /// The line where the pointer is, or at the cursor if that is in sight, or in the middle; none where there is one.
-pub(crate) fn cut_at_pointer(s: &Session, scene: &SceneRef) -> Wish {
+pub(crate) fn cut_at_pointer(s: &Session, scene: &SceneRef) -> ViewCommand {
     if s.look().cut.is_some() {
-        return Wish::NoCut;
+        return ViewCommand::NoCut;
     }
     let pointer = scene.pointer();
     let scene = scene.0.borrow();
     match pointer.filter(|p| scene.plot.is_some_and(|plot| plot.holds(*p))) {
         Some(p) => whole_line(s, &scene, p),
         None if (s.window().0..=s.window().1).contains(&s.now_units()) => {
-            Wish::Cut(vec![(s.now_units(), s.run().position()); s.run().names().len()])
+            ViewCommand::Cut(vec![(s.now_units(), s.run().position()); s.run().names().len()])
         }
         // Whoever looks at the past has it there.
         None => {
@@ -49,18 +49,18 @@ fn bound(s: &Session, scene: &Scene, node: NodeId, p: Point) -> RecordId {
 }
 
 /// A straight line through a point.
-pub(super) fn whole_line(s: &Session, scene: &Scene, p: Point) -> Wish {
+pub(super) fn whole_line(s: &Session, scene: &Scene, p: Point) -> ViewCommand {
     let at = units(s, scene, p);
-    Wish::Cut((0..s.run().names().len()).map(|node| (at, bound(s, scene, node as NodeId, p))).collect())
+    ViewCommand::Cut((0..s.run().names().len()).map(|node| (at, bound(s, scene, node as NodeId, p))).collect())
 }
 
 /// The line goes through a point where it crosses a lane.
-pub(super) fn one_lane(s: &Session, scene: &Scene, node: NodeId, p: Point) -> Wish {
-    Wish::CutLane(node, units(s, scene, p), bound(s, scene, node, p))
+pub(super) fn one_lane(s: &Session, scene: &Scene, node: NodeId, p: Point) -> ViewCommand {
+    ViewCommand::CutLane(node, units(s, scene, p), bound(s, scene, node, p))
 }
 
 /// The line goes where a pointer has crossed lanes, or follows it along one.
-pub(super) fn through(s: &Session, scene: &Scene, before: Point, at: Point) -> Vec<Wish> {
+pub(super) fn through(s: &Session, scene: &Scene, before: Point, at: Point) -> Vec<ViewCommand> {
     let (a, b) = (scene.along(before).1, scene.along(at).1);
     let crossing = |(node, lane): (usize, &f32)| {
         if (b - lane).abs() <= NEAR_PX {
@@ -80,7 +80,7 @@ pub(crate) fn CutBar(props: &Props) -> Html {
     let Some(cut) = &s.look().cut else { return html! {} };
     let consistent = cut.report.is_consistent();
     let flying = &cut.report.in_flight;
-    let close = props.on.reform(|_: MouseEvent| Command::Look(Wish::NoCut));
+    let close = props.on.reform(|_: MouseEvent| Command::Look(ViewCommand::NoCut));
     html! {
         <div class={classes!("cut-bar", (!consistent).then_some("torn"))}>
             <p role="status"><b>{ if consistent { "✓ " } else { "✕ " } }{ verdict(&s, cut) }</b>

@@ -2,7 +2,7 @@
 
 use crate::model::command::Target;
 use crate::model::command::possible::step_lane;
-use crate::model::look::Wish;
+use crate::model::look::ViewCommand;
 use crate::model::session::Session;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::Orientation;
@@ -21,8 +21,8 @@ fn others(s: &Session, scene: &Scene, node: NodeId, at: Point) -> (Vec<f32>, usi
 }
 
 /// The lane is let go where the pointer is.
-pub(super) fn dropped(s: &Session, scene: &Scene, node: NodeId, at: Point) -> Wish {
-    Wish::Lane(node, others(s, scene, node, at).1)
+pub(super) fn dropped(s: &Session, scene: &Scene, node: NodeId, at: Point) -> ViewCommand {
+    ViewCommand::Lane(node, others(s, scene, node, at).1)
 }
 
 /// Where the lane would come, with its name on that line.
@@ -52,7 +52,7 @@ pub(super) fn overlay(s: &Session, scene: &Scene, node: NodeId, at: Point) -> Ht
 }
 
 /// Alt with an arrow key across the time moves the lane that the keys are at.
-pub(super) fn key(s: &Session, target: Option<Target>, e: &KeyboardEvent) -> Option<Wish> {
+pub(super) fn key(s: &Session, target: Option<Target>, e: &KeyboardEvent) -> Option<ViewCommand> {
     let Some(Target::Node(node)) = target.filter(|_| e.alt_key() && !e.ctrl_key() && !e.meta_key()) else {
         return None;
     };

@@ -2,7 +2,7 @@
 
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::look::Wish;
+use crate::model::look::ViewCommand;
 use crate::model::session::{SPAN_MIN, Session};
 use crate::platform;
 use crate::platform::paint;
@@ -188,6 +188,6 @@ impl Overview {
                 (from, from + 2.0 * half)
             }
         };
-        ctx.props().on.emit(Command::Look(Wish::Window(from, to)));
+        ctx.props().on.emit(Command::Look(ViewCommand::Window(from, to)));
     }
 }

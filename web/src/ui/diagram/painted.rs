@@ -18,7 +18,7 @@ pub(crate) struct SceneRef(pub Rc<RefCell<Scene>>, Rc<Pointer>);
 struct Pointer {
     at: Cell<Option<Point>>,
     /// Who is told when that is let go which follows the pointer; none while nothing does.
-    pulls: RefCell<Option<Callback<()>>>,
+    on_drag_end: RefCell<Option<Callback<()>>>,
 }
 
 impl SceneRef {
@@ -40,17 +40,17 @@ impl SceneRef {
 
     /// Something follows the pointer from now on. False where it did already.
     pub(super) fn pull(&self, let_go: Callback<()>) -> bool {
-        self.1.pulls.replace(Some(let_go)).is_none()
+        self.1.on_drag_end.replace(Some(let_go)).is_none()
     }
 
     /// Nothing follows it any more.
     pub(super) fn pulled(&self) {
-        self.1.pulls.take();
+        self.1.on_drag_end.take();
     }
 
     /// Lets go of what follows the pointer, as if it had never been taken. False when nothing does.
     pub(crate) fn let_go(&self) -> bool {
-        let told = self.1.pulls.take();
+        let told = self.1.on_drag_end.take();
         told.as_ref().inspect(|told| told.emit(())).is_some()
     }
 

@@ -1,7 +1,7 @@
 //! The field for the search, with what it has found.
 
 use crate::model::command::Command;
-use crate::model::look::{Finder, Wish};
+use crate::model::look::{Finder, ViewCommand};
 use crate::ui::controls::{Props, input_value};
 use crate::ui::words::Glossed;
 use yew::prelude::*;
@@ -18,13 +18,13 @@ pub(super) fn SearchField(props: &Props) -> Html {
     let text = finder.map(|f| f.text.clone()).unwrap_or_default();
     let glossed = use_context::<Glossed>();
     let meaning = glossed.as_ref().and_then(|glossed| glossed.meaning(text.trim()));
-    let oninput = on.reform(|e: InputEvent| Command::Look(Wish::Search(input_value(&e))));
+    let oninput = on.reform(|e: InputEvent| Command::Look(ViewCommand::Search(input_value(&e))));
     let onkeydown = {
         let on = on.clone();
         Callback::from(move |e: KeyboardEvent| {
             let wish = match e.key().as_str() {
-                "Enter" => Wish::Hit(!e.shift_key()),
-                "Escape" => Wish::Search(String::new()),
+                "Enter" => ViewCommand::Hit { forward: !e.shift_key() },
+                "Escape" => ViewCommand::Search(String::new()),
                 _ => return,
             };
             e.prevent_default();
@@ -59,14 +59,14 @@ fn found(finder: &Finder, records: u32, on: &Callback<Command>) -> Html {
         },
     };
     let go = |forward: bool, name: &'static str, sign: &'static str| {
-        let onclick = on.reform(move |_: MouseEvent| Command::Look(Wish::Hit(forward)));
+        let onclick = on.reform(move |_: MouseEvent| Command::Look(ViewCommand::Hit { forward }));
         html! { <button {onclick} disabled={hits == 0} aria-label={name} title={name}>{ sign }</button> }
     };
     html! {
         <>
             <output class={classes!("hits", finder.trouble.is_some().then_some("bad"))} aria-live="polite">{ text }</output>
             if finder.is_working() && records > 0 {
-                <button onclick={on.reform(|_: MouseEvent| Command::Look(Wish::StopSearch))}>
+                <button onclick={on.reform(|_: MouseEvent| Command::Look(ViewCommand::StopSearch))}>
                     { format!("{} % · stop", u64::from(finder.search.seen()) * 100 / u64::from(records)) }
                 </button>
             }

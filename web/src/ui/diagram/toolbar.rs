@@ -3,7 +3,7 @@
 use super::search::SearchField;
 use crate::model::branches;
 use crate::model::command::Command;
-use crate::model::look::Wish;
+use crate::model::look::ViewCommand;
 use crate::model::session::Session;
 use crate::ui::controls::{Drop, Props, segmented};
 use lightcone_core::tables::ClockLabels;
@@ -53,7 +53,7 @@ fn routine(s: &Session, on: &Callback<Command>) -> Html {
         return html! {};
     }
     html! {
-        <button class="toggle routine" aria-pressed={(!s.folds()).to_string()} onclick={on.reform(|_| Command::Look(Wish::Routine))}
+        <button class="toggle routine" aria-pressed={(!s.folds()).to_string()} onclick={on.reform(|_| Command::Look(ViewCommand::Routine))}
             title="Heartbeats, keep-alives and their answers: as messages, or as strokes on the lanes (r)">{ "routine" }</button>
     }
 }
@@ -65,7 +65,7 @@ fn watch(s: &Session, on: &Callback<Command>) -> Html {
         <p class="watch" tabindex="0">
             if !broken.is_empty() {
                 <strong class="broken">{ format!("Broken on purpose: {}", broken.join(", ")) }</strong>
-                <button class="link beside" onclick={on.reform(|_| Command::Tree(branches::Wish::Beside(branches::Beside::Sound)))}
+                <button class="link beside" onclick={on.reform(|_| Command::Tree(branches::BranchCommand::Beside(branches::Beside::Sound)))}
                     title="The same run with all rules, beside this one">{ "compare with all rules" }</button>
             }
             <span>{ s.builtin().map_or("A scenario of your own.", |b| b.watch) }</span>
@@ -86,7 +86,7 @@ fn view_menu(s: &Session, on: &Callback<Command>) -> Html {
         |&kind: &&'static str| switch(kind, !s.hidden().contains(&kind), on.reform(move |_| Command::Hide(kind)));
     let lane = |(node, name): (usize, &String)| {
         let node = node as NodeId;
-        switch(name, !s.look().collapsed.contains(&node), on.reform(move |_| Command::Look(Wish::Fold(node))))
+        switch(name, !s.look().collapsed.contains(&node), on.reform(move |_| Command::Look(ViewCommand::Fold(node))))
     };
     html! {
         <Drop name="Clocks, axis, direction, messages and lanes" {text}>
@@ -98,7 +98,7 @@ fn view_menu(s: &Session, on: &Callback<Command>) -> Html {
             <b>{ "Axis" }</b>
             { segmented("Axis", &axes, s.axis(), on.reform(Command::Axis)) }
             <b>{ "Time runs" }</b>
-            { segmented("Time runs", &ways, s.look().orientation, on.reform(|way| Command::Look(Wish::Turn(way)))) }
+            { segmented("Time runs", &ways, s.look().orientation, on.reform(|way| Command::Look(ViewCommand::Turn(way)))) }
             if kinds.len() > 1 {
                 <b>{ "Shown messages" }</b>
                 <div class="switches" role="group" aria-label="Shown messages">{ for kinds.iter().map(kind) }</div>

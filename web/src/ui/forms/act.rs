@@ -8,7 +8,7 @@ use crate::model::Model;
 use crate::model::ask::{args_json, names_for, request_json, shown};
 use crate::model::command::Command;
 use crate::model::command::possible::why_not;
-use crate::model::load::Wish;
+use crate::model::load::LoadCommand;
 use crate::ui::controls::{Props, choice, value_of};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Operation, Param, Takes};
@@ -69,7 +69,7 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
             </button>
             if let Some(why) = refuse { <p class="why">{ format!("{}: {why}", names[at]) }</p> }
             <FaultBar model={props.model.clone()} on={props.on.clone()} />
-            <button class="link to-console" onclick={props.on.reform(|_| Command::Console(true))} title="A line with completion (`)">
+            <button class="link to-console" onclick={props.on.reform(|_| Command::Console { open: true })} title="A line with completion (`)">
                 { "type it in the console" }
             </button>
             <Many model={props.model.clone()} {operation} on={props.on.clone()} />
@@ -97,7 +97,7 @@ fn Many(props: &ManyProps) -> Html {
         let (wanted, on) = (wanted.clone(), props.on.clone());
         Callback::from(move |_: MouseEvent| {
             wanted.set(true);
-            on.emit(Command::Load(Wish::Form));
+            on.emit(Command::Load(LoadCommand::Form));
         })
     };
     let (model, on) = (props.model.clone(), props.on.clone());

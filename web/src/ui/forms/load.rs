@@ -5,7 +5,7 @@ use super::act::ManyProps;
 use super::argument::{Argument, Values};
 use crate::model::ask::{args_json, default_text};
 use crate::model::command::Command;
-use crate::model::load::Wish;
+use crate::model::load::LoadCommand;
 use crate::model::session::Session;
 use crate::ui::controls::{choice, input_value, is_checked, value_of};
 use lightcone_core::base::json::{JsonObject, Payload, list, millis_text, quote};
@@ -129,7 +129,7 @@ pub(crate) fn LoadForm(props: &ManyProps) -> Html {
         draft.groups.iter().map(|g| json(g, draft.operation(spec, g, props.operation), &processes)).collect();
     let start = |to_end: bool| {
         let acts = acts.clone();
-        props.on.reform(move |_: MouseEvent| Command::Load(Wish::Start(acts.clone(), to_end)))
+        props.on.reform(move |_: MouseEvent| Command::Load(LoadCommand::Start { acts: acts.clone(), to_end }))
     };
     let several = draft.groups.len() > 1;
     let one = |(place, g): (usize, &Group)| {

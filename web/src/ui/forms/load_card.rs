@@ -1,7 +1,7 @@
 //! How far a load is, and what came of it: a card that stands over the page until it is closed.
 
 use crate::model::command::{Command, Tab};
-use crate::model::load::{Load, Stage, Wish};
+use crate::model::load::{Load, LoadCommand, Stage};
 use crate::model::session::Session;
 use crate::model::words::listed_metrics;
 use crate::ui::controls::Props;
@@ -15,19 +15,19 @@ use yew::prelude::*;
 pub(crate) fn LoadCard(props: &Props) -> Html {
     let s = props.model.get();
     let Some(load) = s.load().filter(|load| load.is_in(s.run())) else { return html! {} };
-    let wish = |wish: Wish| props.on.reform(move |_: MouseEvent| Command::Load(wish.clone()));
+    let wish = |wish: LoadCommand| props.on.reform(move |_: MouseEvent| Command::Load(wish.clone()));
     let running = load.stage == Stage::Running;
     let (done, of) = (load.done(), load.of());
     html! {
         <section class={classes!("card", "load-card", (!running).then_some("still"))} aria-label="Load test">
             <h2>{ "Load test" }</h2>
-            <button class="plain shut-card" aria-label="Close the load test" onclick={wish(Wish::Close)}>{ "×" }</button>
+            <button class="plain shut-card" aria-label="Close the load test" onclick={wish(LoadCommand::Close)}>{ "×" }</button>
             <div class="far">
                 <progress max={of.to_string()} value={done.to_string()} aria-label="Load test"></progress>
                 if running {
-                    <button onclick={wish(Wish::Stop)}>{ "Stop" }</button>
+                    <button onclick={wish(LoadCommand::Stop)}>{ "Stop" }</button>
                 } else if load.stage == Stage::Stopped && load.left() > 0 {
-                    <button onclick={wish(Wish::GoOn)}>{ "Go on" }</button>
+                    <button onclick={wish(LoadCommand::GoOn)}>{ "Go on" }</button>
                 }
             </div>
             <p class="count">{ far(load) }</p>

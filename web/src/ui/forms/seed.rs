@@ -1,6 +1,6 @@
 //! The seed: all that is drawn by chance follows from it.
 
-use crate::model::branches::Wish;
+use crate::model::branches::BranchCommand;
 use crate::model::command::Command;
 use crate::ui::controls::{Props, Typed};
 use yew::prelude::*;
@@ -10,9 +10,10 @@ use yew::prelude::*;
 pub(crate) fn Seed(props: &Props) -> Html {
     let s = props.model.get();
     let seed = s.run().scenario().seed;
-    let on = props.on.reform(|text: String| Command::Tree(Wish::Seed(text)));
+    let on = props.on.reform(|text: String| Command::Tree(BranchCommand::Seed(text)));
     // Draws are hashed with the seed: the next number is as good as any, and can be found again.
-    let another = props.on.reform(move |_: MouseEvent| Command::Tree(Wish::Seed(seed.wrapping_add(1).to_string())));
+    let another =
+        props.on.reform(move |_: MouseEvent| Command::Tree(BranchCommand::Seed(seed.wrapping_add(1).to_string())));
     html! {
         <div class="row seed" title="All that is drawn by chance follows from it: the same seed, the same run.">
             <span>{ "seed" }</span>

@@ -1,7 +1,7 @@
 //! A question, what is typed or chosen, and what is said about it.
 
 use crate::model::Model;
-use crate::model::guide::Wish;
+use crate::model::guide::GuideCommand;
 use crate::model::guide::{PlayerRef, Progress, Verdict};
 use crate::ui::controls::input_value;
 use lightcone_core::views::guide::Answer;
@@ -15,7 +15,7 @@ pub(crate) struct Props {
     /// The guide.
     pub player: PlayerRef,
     /// Calls back.
-    pub on: Callback<Wish>,
+    pub on: Callback<GuideCommand>,
 }
 
 /// The question of a step.
@@ -31,7 +31,7 @@ pub(crate) fn Question(props: &Props) -> Html {
         let (on, typed) = (props.on.clone(), typed.clone());
         Callback::from(move |e: SubmitEvent| {
             e.prevent_default();
-            on.emit(Wish::Answer((*typed).clone()));
+            on.emit(GuideCommand::Answer((*typed).clone()));
         })
     };
     let values = if over { answer.given() } else { (*typed).clone() };
@@ -47,7 +47,7 @@ pub(crate) fn Question(props: &Props) -> Html {
                 { verdict(progress, answer) }
                 if progress.verdict == Verdict::Wrong {
                     { html(ask.said_to(&progress.given)) }
-                    <button type="button" onclick={props.on.reform(|_| Wish::ShowMe)}>{ "Show me" }</button>
+                    <button type="button" onclick={props.on.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
                 }
                 if over {
                     { html(&ask.right) }
@@ -73,7 +73,7 @@ fn fields(
     values: &[String],
     over: bool,
     typed: &UseStateHandle<Vec<String>>,
-    on: &Callback<Wish>,
+    on: &Callback<GuideCommand>,
 ) -> Html {
     let field = |i: usize, name: &str, count: usize, number: bool| {
         let typed = typed.clone();
@@ -100,7 +100,7 @@ fn fields(
             let option = |text: &String| {
                 let onclick = on.reform({
                     let text = text.clone();
-                    move |_: MouseEvent| Wish::Answer(vec![text.clone()])
+                    move |_: MouseEvent| GuideCommand::Answer(vec![text.clone()])
                 });
                 let chosen = values.first() == Some(text);
                 html! { <button type="button" aria-pressed={chosen.to_string()} disabled={over} {onclick}>{ text }</button> }

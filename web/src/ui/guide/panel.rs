@@ -3,7 +3,7 @@
 use super::ask::Question;
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::guide::Wish;
+use crate::model::guide::GuideCommand;
 use crate::model::guide::{Player, PlayerRef, TOUR};
 use crate::model::session::Session;
 use lightcone_core::views::guide::Check;
@@ -48,18 +48,18 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
     if player.is_elsewhere(&s) {
         return elsewhere(&player, s.lab().spec().title, &wish);
     }
-    let to = |step: usize| wish.reform(move |_: MouseEvent| Wish::To(step));
+    let to = |step: usize| wish.reform(move |_: MouseEvent| GuideCommand::To(step));
     let text = Html::from_html_unchecked(AttrValue::from(format!("<div>{}</div>", step.html)));
     html! {
         <section class="card guide" aria-label="Guide" tabindex={props.present.then_some("0")} onclick={links(&wish)}>
             <div class="guide-head">
                 <span>{ format!("{} · step {} of {count}", player.guide.title, at + 1) }</span>
                 if !props.present && player.name != TOUR {
-                    <button class="link" onclick={wish.reform(|_| Wish::Tour)} title="One guide through all labs, in twelve stops">{ "Tour" }</button>
+                    <button class="link" onclick={wish.reform(|_| GuideCommand::Tour)} title="One guide through all labs, in twelve stops">{ "Tour" }</button>
                 }
                 if !props.present {
-                    <button class="link" onclick={wish.reform(|_| Wish::Present(true))} title="Large type and one key, for a projector">{ "Present" }</button>
-                    <button class="plain" onclick={wish.reform(|_| Wish::Leave)} aria-label="Leave the guide" title="Leave the guide">{ "×" }</button>
+                    <button class="link" onclick={wish.reform(|_| GuideCommand::Present { enabled: true })} title="Large type and one key, for a projector">{ "Present" }</button>
+                    <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Leave the guide" title="Leave the guide">{ "×" }</button>
                 }
             </div>
             <div class="bar" role="progressbar" aria-label="Progress" aria-valuemin="0" aria-valuemax={count.to_string()} aria-valuenow={(at + 1).to_string()}>
@@ -74,7 +74,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
             if player.is_left_alone(&s) {
                 <div class="alone" role="status">
                     <span>{ "You have taken over." }</span>
-                    <button onclick={wish.reform(|_| Wish::Restore)}>{ "Back to the guide" }</button>
+                    <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
                 </div>
             }
             <div class="guide-foot">
@@ -82,7 +82,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
                 if at + 1 < count {
                     <button class={(!player.waits()).then_some("primary")} onclick={to(at + 1)}>{ "Next" }</button>
                 } else {
-                    <button class="primary" onclick={wish.reform(|_| Wish::Leave)}>{ "Finish" }</button>
+                    <button class="primary" onclick={wish.reform(|_| GuideCommand::Leave)}>{ "Finish" }</button>
                 }
             </div>
         </section>
@@ -90,39 +90,39 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
 }
 
 /// Another lab or scenario was opened: what the step says is about none of it, so only the ways on stand there.
-fn elsewhere(player: &Player, lab: &str, wish: &Callback<Wish>) -> Html {
+fn elsewhere(player: &Player, lab: &str, wish: &Callback<GuideCommand>) -> Html {
     let own = player.lab_of(player.at).is_some_and(|of| of.spec().title == lab);
     html! {
         <section class="card guide elsewhere" aria-label="Guide">
             <div class="guide-head">
                 <span>{ &player.guide.title }</span>
-                <button class="plain" onclick={wish.reform(|_| Wish::Leave)} aria-label="Leave the guide" title="Leave the guide">{ "×" }</button>
+                <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Leave the guide" title="Leave the guide">{ "×" }</button>
             </div>
             <div class="alone" role="status">
                 <span>{ "You have taken over." }</span>
-                <button onclick={wish.reform(|_| Wish::Restore)}>{ "Back to the guide" }</button>
-                if !own { <button onclick={wish.reform(|_| Wish::Open)}>{ format!("Guide to {lab}") }</button> }
+                <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
+                if !own { <button onclick={wish.reform(|_| GuideCommand::Open)}>{ format!("Guide to {lab}") }</button> }
             </div>
         </section>
     }
 }
 
 /// Words of the text that show what they speak of.
-fn links(wish: &Callback<Wish>) -> Callback<MouseEvent> {
+fn links(wish: &Callback<GuideCommand>) -> Callback<MouseEvent> {
     let wish = wish.clone();
     Callback::from(move |e: MouseEvent| {
         let element = e.target().and_then(|t| t.dyn_into::<Element>().ok());
         let Some(link) = element.and_then(|e| e.closest("[data-event],[data-panel]").ok().flatten()) else { return };
         if let Some(words) = link.get_attribute("data-event") {
-            wish.emit(Wish::Event(words));
+            wish.emit(GuideCommand::Event(words));
         } else if let Some(panel) = link.get_attribute("data-panel").filter(|_| link.tag_name() == "BUTTON") {
-            wish.emit(Wish::Panel(panel));
+            wish.emit(GuideCommand::Panel(panel));
         }
     })
 }
 
 /// What the person is to do, and whether it is done.
-fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<Wish>) -> Html {
+fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<GuideCommand>) -> Html {
     let done = player.progress[player.at].done;
     let html = |text: &str| Html::from_html_unchecked(AttrValue::from(format!("<p>{text}</p>")));
     html! {
@@ -137,8 +137,8 @@ fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<Wish>) -> H
                 }
                 { html(&check.hint) }
                 <div class="group wrap">
-                    <button onclick={wish.reform(|_| Wish::ShowMe)}>{ "Show me" }</button>
-                    <button onclick={wish.reform(|_| Wish::Restore)}>{ "Start this step again" }</button>
+                    <button onclick={wish.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
+                    <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Start this step again" }</button>
                 </div>
             }
         </div>

@@ -1,6 +1,6 @@
 //! The chart of a history: painted in the part that is in sight, so that its length does not matter.
 
-use crate::model::command::history::Wish;
+use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel};
 use crate::platform::{self, paint};
 use lightcone_core::histories::in_words;
@@ -19,7 +19,7 @@ pub(super) struct Props {
     pub bench: BenchModel,
     pub canvas: NodeRef,
     pub dark: bool,
-    pub on: Callback<Wish>,
+    pub on: Callback<HistoryCommand>,
 }
 
 /// How the chart is looked at; `size` is that of its canvas.
@@ -53,13 +53,13 @@ fn bring(canvas: &HtmlCanvasElement, bench: &Bench, operation: Option<usize>) {
 }
 
 /// What keys do on the chart.
-fn keys(on: &Callback<Wish>) -> Callback<KeyboardEvent> {
+fn keys(on: &Callback<HistoryCommand>) -> Callback<KeyboardEvent> {
     let on = on.clone();
     Callback::from(move |e: KeyboardEvent| {
         let wish = match e.key().as_str() {
-            "ArrowRight" => Wish::Next(true),
-            "ArrowLeft" => Wish::Next(false),
-            "Escape" => Wish::Choose(None),
+            "ArrowRight" => HistoryCommand::Next { forward: true },
+            "ArrowLeft" => HistoryCommand::Next { forward: false },
+            "Escape" => HistoryCommand::Choose(None),
             _ => return,
         };
         e.prevent_default();
@@ -116,7 +116,7 @@ pub(super) fn Chart(props: &Props) -> Html {
                 let bench = model.get();
                 bench.map.operation_at(&look(&bench, &frame, size), (at.0 as f32, at.1 as f32))
             };
-            on.emit(Wish::Choose(found));
+            on.emit(HistoryCommand::Choose(found));
         })
     };
     let on_key = keys(&props.on);

@@ -3,7 +3,7 @@
 use super::chart::Chart;
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::command::history::Wish;
+use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel, Finding};
 use crate::ui::controls::{Drop, choice, close, files_of, value_of};
 use lightcone_core::base::words::grouped;
@@ -30,7 +30,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn HistoryPanel(props: &Props) -> Html {
     let bench = props.bench.get();
-    let on: Callback<Wish> = props.on.reform(Command::History);
+    let on: Callback<HistoryCommand> = props.on.reform(Command::History);
     let (mark, own) = {
         let s = props.model.get();
         ((s.scenario_mark(), s.run().trace().len()), s.lab().capabilities().history)
@@ -41,7 +41,7 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
         let on = on.clone();
         use_effect_with(follow, move |follow| {
             if follow.is_some() {
-                on.emit(Wish::Run);
+                on.emit(HistoryCommand::Run);
             }
         });
     }
@@ -84,11 +84,11 @@ fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
     let wish = on.reform(Command::History);
     let on_model = wish.reform(|e: Event| {
         let name = value_of(&e);
-        Wish::Model(Object::ALL.into_iter().find(|model| model.name() == name).unwrap_or(Object::Register))
+        HistoryCommand::Model(Object::ALL.into_iter().find(|model| model.name() == name).unwrap_or(Object::Register))
     });
     let empty = bench.history.operations.is_empty();
-    let save = |pixels: bool, name: &'static str| {
-        html! { <button onclick={wish.reform(move |_: MouseEvent| Wish::Save(pixels))} title="Save this chart as a picture">{ name }</button> }
+    let save = |as_png: bool, name: &'static str| {
+        html! { <button onclick={wish.reform(move |_: MouseEvent| HistoryCommand::Save { as_png })} title="Save this chart as a picture">{ name }</button> }
     };
     html! {
         <div class="head">
@@ -101,7 +101,7 @@ fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
                         { for Object::ALL.map(|model| choice(model.name(), model == bench.model, named(model))) }
                     </select>
                 </label>
-                if own { <button onclick={wish.reform(|_| Wish::Run)}>{ "Back to this run" }</button> }
+                if own { <button onclick={wish.reform(|_| HistoryCommand::Run)}>{ "Back to this run" }</button> }
             }
             <label class="button">{ "Open a history…" }<input type="file" class="sr" onchange={on_file} /></label>
             { paste(&wish) }
@@ -123,7 +123,7 @@ fn named(model: Object) -> &'static str {
 }
 
 /// A field for a text that is on the clipboard.
-fn paste(on: &Callback<Wish>) -> Html {
+fn paste(on: &Callback<HistoryCommand>) -> Html {
     let onclick = {
         let on = on.clone();
         Callback::from(move |e: MouseEvent| {
@@ -131,7 +131,7 @@ fn paste(on: &Callback<Wish>) -> Html {
             let field = button.and_then(|b| b.parent_element()?.query_selector("textarea").ok()?);
             if let Some(field) = field.and_then(|f| f.dyn_into::<web_sys::HtmlTextAreaElement>().ok()) {
                 close(&e);
-                on.emit(Wish::Open("pasted".into(), field.value()));
+                on.emit(HistoryCommand::Open("pasted".into(), field.value()));
             }
         })
     };
@@ -156,19 +156,19 @@ const EXAMPLE: &str = "{:process 1, :type :invoke, :f :write, :value 1}
 ";
 
 /// How far the helper is, and the button that stops it.
-fn work(bench: &Bench, on: &Callback<Wish>) -> Html {
+fn work(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let Some((done, of)) = bench.going else { return html! {} };
     html! {
         <div class="progress" role="status">
             <span>{ "Looking for an order" }</span>
             <progress max={of.to_string()} value={done.to_string()} aria-label="How far it is"></progress>
-            <button onclick={on.reform(|_| Wish::Stop)}>{ "Stop" }</button>
+            <button onclick={on.reform(|_| HistoryCommand::Stop)}>{ "Stop" }</button>
         </div>
     }
 }
 
 /// The questions with their answers, and what the chosen one means here.
-fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
+fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let one = |consistency: Consistency| {
         let (class, says) = match bench.found(consistency) {
             None => ("open", "…"),
@@ -181,7 +181,7 @@ fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
         };
         let pressed = (consistency == bench.shown).to_string();
         html! {
-            <button {class} aria-pressed={pressed} title={consistency.means()} onclick={on.reform(move |_| Wish::Show(consistency))}>
+            <button {class} aria-pressed={pressed} title={consistency.means()} onclick={on.reform(move |_| HistoryCommand::Show(consistency))}>
                 { consistency.verdict() }{ " " }<b>{ says }</b>
             </button>
         }
@@ -196,12 +196,12 @@ fn verdicts(bench: &Bench, on: &Callback<Wish>) -> Html {
 }
 
 /// Keys or locks, each with its own order, where they are too many for one chart.
-fn parts(bench: &Bench, on: &Callback<Wish>) -> Html {
+fn parts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let Some(Finding::Parts(all)) = bench.found(bench.shown) else { return html! {} };
     if all.len() < 2 || bench.judgements().len() == all.len() {
         return html! {};
     }
-    let on_part = on.reform(|e: Event| Wish::Part(value_of(&e).parse().unwrap_or(0)));
+    let on_part = on.reform(|e: Event| HistoryCommand::Part(value_of(&e).parse().unwrap_or(0)));
     let part = |(n, judgement): (usize, &lightcone_core::histories::Judgement)| {
         let verdict = match judgement.verdict {
             Verdict::Yes => "yes",

@@ -1,7 +1,7 @@
 //! How a log is read: an expression, tried out on the first lines while it is typed.
 
 use crate::model::log::ask::{Ask, USUAL};
-use crate::model::log::{Desk, Wish};
+use crate::model::log::{Desk, LogCommand};
 use crate::ui::controls::input_value;
 use lightcone_core::imports::{Execution, Log};
 use yew::prelude::*;
@@ -12,11 +12,11 @@ const SHOWN: usize = 5;
 const LINES: usize = 12;
 
 /// The form.
-pub(super) fn ask(desk: &Desk, on: &Callback<Wish>) -> Html {
+pub(super) fn ask(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let ask = &desk.ask;
     let usual = |(name, expression, example): (&'static str, &'static str, &'static str)| {
         let pressed = (ask.parser == expression).to_string();
-        let onclick = on.reform(move |_: MouseEvent| Wish::Parser(expression.into()));
+        let onclick = on.reform(move |_: MouseEvent| LogCommand::Parser(expression.into()));
         html! { <button aria-pressed={pressed} {onclick}><b>{ name }</b><code>{ example }</code></button> }
     };
     let can_leave = desk.execution().is_some_and(|execution| !execution.events.is_empty());
@@ -29,19 +29,19 @@ pub(super) fn ask(desk: &Desk, on: &Callback<Wish>) -> Html {
                     other groups become fields that you can search." }</p>
                 <div class="log-usual">{ for USUAL.map(usual) }</div>
                 <label class="log-field"><span>{ "Expression" }</span>
-                    <input type="text" value={ask.parser.clone()} spellcheck="false" autocomplete="off" oninput={on.reform(|e: InputEvent| Wish::Parser(input_value(&e)))} />
+                    <input type="text" value={ask.parser.clone()} spellcheck="false" autocomplete="off" oninput={on.reform(|e: InputEvent| LogCommand::Parser(input_value(&e)))} />
                 </label>
                 <label class="log-field"><span>{ "Between executions" }</span>
                     <input type="text" value={ask.delimiter.clone()} spellcheck="false" autocomplete="off" placeholder="^=== (?<trace>.*) ===$, if there are several"
-                        oninput={on.reform(|e: InputEvent| Wish::Delimiter(input_value(&e)))} />
+                        oninput={on.reform(|e: InputEvent| LogCommand::Delimiter(input_value(&e)))} />
                 </label>
                 <div class="log-go">
                     if ask.working {
                         <progress aria-label="The expression goes through the log"></progress>
-                        <button onclick={on.reform(|_: MouseEvent| Wish::Stop)}>{ "Stop" }</button>
+                        <button onclick={on.reform(|_: MouseEvent| LogCommand::Stop)}>{ "Stop" }</button>
                     } else {
-                        <button class="primary" onclick={on.reform(|_: MouseEvent| Wish::Read)}>{ "Read the log" }</button>
-                        if can_leave { <button onclick={on.reform(|_: MouseEvent| Wish::Ask(false))}>{ "Leave it as it is" }</button> }
+                        <button class="primary" onclick={on.reform(|_: MouseEvent| LogCommand::Read)}>{ "Read the log" }</button>
+                        if can_leave { <button onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: false })}>{ "Leave it as it is" }</button> }
                     }
                 </div>
                 if let Some(trouble) = &ask.trouble { <p class="why bad" role="alert">{ trouble }</p> }

@@ -1,6 +1,6 @@
 //! The diagram of a log with its pointers: pan, zoom, choose, compare, collapse, cut.
 
-use crate::model::log::Wish;
+use crate::model::log::LogCommand;
 use crate::ui::diagram::SceneRef;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::scene::Point;
@@ -22,7 +22,7 @@ pub(super) struct Props {
     /// What it is, in words.
     pub label: AttrValue,
     /// Calls back.
-    pub on: Callback<Wish>,
+    pub on: Callback<LogCommand>,
 }
 
 /// A finger or a mouse button that is down.
@@ -39,13 +39,13 @@ fn place(e: &MouseEvent) -> Point {
 }
 
 /// What a pointer that moves asks for: one moves the picture, two bring it nearer.
-fn moved(downs: &mut [Down], e: &PointerEvent) -> Option<Wish> {
+fn moved(downs: &mut [Down], e: &PointerEvent) -> Option<LogCommand> {
     let at = place(e);
     let n = downs.iter().position(|down| down.id == e.pointer_id())?;
     let before = std::mem::replace(&mut downs[n].at, at);
     downs[n].moved += (at.0 - before.0).abs() + (at.1 - before.1).abs();
     if let Some(host) = downs[n].handle {
-        return Some(Wish::Cross(u32::from(host), at.0));
+        return Some(LogCommand::Cross(u32::from(host), at.0));
     }
     if downs[n].moved < CLICK_PX {
         return None;
@@ -53,30 +53,30 @@ fn moved(downs: &mut [Down], e: &PointerEvent) -> Option<Wish> {
     match downs.iter().find(|down| down.id != e.pointer_id()) {
         Some(other) => {
             let (now, then) = ((at.0 - other.at.0).abs().max(20.0), (before.0 - other.at.0).abs().max(20.0));
-            Some(Wish::Zoom(now / then, Some((at.0 + other.at.0) / 2.0)))
+            Some(LogCommand::Zoom(now / then, Some((at.0 + other.at.0) / 2.0)))
         }
-        None => Some(Wish::Pan(before.0 - at.0, before.1 - at.1)),
+        None => Some(LogCommand::Pan(before.0 - at.0, before.1 - at.1)),
     }
 }
 
 /// What a click asks for.
-fn clicked(scene: &SceneRef, at: Point) -> Wish {
+fn clicked(scene: &SceneRef, at: Point) -> LogCommand {
     let scene = scene.0.borrow();
     match (scene.name_at(at), scene.fold_at(at)) {
-        (Some(name), _) => Wish::Collapse(u32::from(name.node)),
-        (None, Some(step)) => Wish::Break(step as u32),
-        (None, None) => Wish::Choose(scene.event_at(at)),
+        (Some(name), _) => LogCommand::Collapse(u32::from(name.node)),
+        (None, Some(step)) => LogCommand::Break(step as u32),
+        (None, None) => LogCommand::Choose(scene.event_at(at)),
     }
 }
 
 /// What a wheel asks for.
-fn wheeled(e: &WheelEvent) -> Wish {
+fn wheeled(e: &WheelEvent) -> LogCommand {
     let unit = if e.delta_mode() == 1 { 20.0 } else { 1.0 };
     let (right, down) = ((e.delta_x() * unit) as f32, (e.delta_y() * unit) as f32);
     if e.shift_key() || right.abs() > down.abs() {
-        Wish::Pan(if right == 0.0 { down } else { right }, 0.0)
+        LogCommand::Pan(if right == 0.0 { down } else { right }, 0.0)
     } else {
-        Wish::Zoom(1.0 / (1.0 + (down * 0.0016).clamp(-0.33, 0.5)), Some(place(e).0))
+        LogCommand::Zoom(1.0 / (1.0 + (down * 0.0016).clamp(-0.33, 0.5)), Some(place(e).0))
     }
 }
 
@@ -107,7 +107,7 @@ pub(super) fn LogCanvas(props: &Props) -> Html {
             }
             let event = scene.0.borrow().event_at(place(&e));
             if under.replace(event) != event {
-                on.emit(Wish::Hover(event));
+                on.emit(LogCommand::Hover(event));
             }
         })
     };
@@ -131,6 +131,6 @@ pub(super) fn LogCanvas(props: &Props) -> Html {
     html! {
         <canvas ref={props.canvas.clone()} id={props.id} tabindex="0" role="img" aria-label={props.label.clone()}
             {onpointerdown} {onpointermove} onpointerup={onpointerup.clone()} onpointercancel={onpointerup}
-            onpointerleave={props.on.reform(|_: PointerEvent| Wish::Hover(None))} {onwheel} />
+            onpointerleave={props.on.reform(|_: PointerEvent| LogCommand::Hover(None))} {onwheel} />
     }
 }

@@ -5,7 +5,7 @@ use super::canvas::LogCanvas;
 use super::pattern::pattern;
 use super::side::side;
 use crate::model::command::Command;
-use crate::model::log::{Desk, DeskModel, Sheet, Wish, cut_words};
+use crate::model::log::{Desk, DeskModel, LogCommand, Sheet, cut_words};
 use crate::ui::controls::{Drop, choice, close, files_of, input_number, input_value, segmented, value_of};
 use crate::ui::diagram::SceneRef;
 use lightcone_core::base::words::grouped;
@@ -41,7 +41,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn LogPage(props: &Props) -> Html {
     let desk = props.desk.get();
-    let on: Callback<Wish> = props.on.reform(Command::Log);
+    let on: Callback<LogCommand> = props.on.reform(Command::Log);
     let shown = desk.execution().filter(|_| !desk.ask.open);
     html! {
         <>
@@ -53,7 +53,7 @@ pub(crate) fn LogPage(props: &Props) -> Html {
                     <section class="card log-diagram" aria-label="Space-time diagram of the log">
                         { sheet(props, &desk, false, &on) }
                         { parting(&desk, &on) }
-                        { sheet(props, &desk, true, &on.reform(|wish| Wish::Below(Box::new(wish)))) }
+                        { sheet(props, &desk, true, &on.reform(|wish| LogCommand::Below(Box::new(wish)))) }
                         { slider(&desk, execution, &on) }
                     </section>
                     { side(&desk, &on) }
@@ -66,7 +66,7 @@ pub(crate) fn LogPage(props: &Props) -> Html {
 }
 
 /// The diagram of an execution, with what the pointer is at.
-fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<Wish>) -> Html {
+fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<LogCommand>) -> Html {
     let Some((execution, sheet)) = desk.sheet(below) else { return html! {} };
     let (canvas, scene) = (props.canvases[usize::from(below)].clone(), props.scenes[usize::from(below)].clone());
     let id = if below { "other" } else { "diagram" };
@@ -79,7 +79,7 @@ fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<Wish>) -> Html {
 }
 
 /// Where two executions part, in words.
-fn parting(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn parting(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let (Some(other), Some(above)) = (&desk.other, desk.execution()) else { return html! {} };
     let Some(part) = other.part else {
         return html! { <p class="log-part">{ "Both executions are the same, event by event." }</p> };
@@ -97,7 +97,7 @@ fn parting(desk: &Desk, on: &Callback<Wish>) -> Html {
     };
     html! {
         <p class="log-part"><b>{ "First difference" }</b>{ format!(" at {}: {words}. ", host.map_or("", String::as_str)) }
-            <button class="link" onclick={on.reform(|_: MouseEvent| Wish::Part)}>{ "Show it" }</button></p>
+            <button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Part)}>{ "Show it" }</button></p>
     }
 }
 
@@ -111,7 +111,7 @@ fn size(execution: &Execution) -> String {
     format!("{} on {}", counted(execution.events.len(), "event"), counted(execution.hosts.len(), "host"))
 }
 
-fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<Wish>) -> Html {
+fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> Html {
     let name = match desk.files.as_slice() {
         [] => String::new(),
         [(name, _)] => name.clone(),
@@ -120,7 +120,7 @@ fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<Wish>) -> Html {
     let count = desk.execution().map(size);
     html! {
         <header class="top">
-            <button class="back primary" onclick={on.reform(|_: MouseEvent| Wish::Close)}>{ "← To the simulator" }</button>
+            <button class="back primary" onclick={on.reform(|_: MouseEvent| LogCommand::Close)}>{ "← To the simulator" }</button>
             <h1 title={name.clone()}>{ &name }</h1>
             <span class="says">{ count.unwrap_or_default() }</span>
             { executions(desk, on) }
@@ -136,17 +136,17 @@ fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<Wish>) -> Html {
     }
 }
 
-fn executions(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn executions(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     if desk.log.executions.len() < 2 {
         return html! {};
     }
-    let on_choice = on.reform(|e: Event| Wish::Execution(value_of(&e).parse().unwrap_or_default()));
+    let on_choice = on.reform(|e: Event| LogCommand::Execution(value_of(&e).parse().unwrap_or_default()));
     let option = |(n, execution): (usize, &Execution)| {
         let name = if execution.label.is_empty() { "execution" } else { &execution.label };
         let text = format!("{}. {name}: {} events", n + 1, grouped(execution.events.len() as u64));
         choice(n.to_string(), n == desk.shown, text)
     };
-    let on_other = on.reform(|e: Event| Wish::Against(value_of(&e).parse().ok()));
+    let on_other = on.reform(|e: Event| LogCommand::Against(value_of(&e).parse().ok()));
     let other = |(n, _): (usize, &Execution)| {
         let selected = desk.other.as_ref().is_some_and(|other| other.shown == n);
         (n != desk.shown).then(
@@ -164,24 +164,24 @@ fn executions(desk: &Desk, on: &Callback<Wish>) -> Html {
     }
 }
 
-fn pictures(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn pictures(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let item = |(form, name, note): (Form, &'static str, &'static str)| {
         let onclick = on.reform(move |e: MouseEvent| {
             close(&e);
-            Wish::Save(form)
+            LogCommand::Save(form)
         });
         html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
     };
     html! {
         <Drop text="Save picture">
-            { segmented("How much", &[(false, "what is seen"), (true, "the whole log")], desk.whole, on.reform(Wish::Whole)) }
+            { segmented("How much", &[(false, "what is seen"), (true, "the whole log")], desk.whole, on.reform(|enabled| LogCommand::Whole { enabled })) }
             { for PICTURES.map(item) }
         </Drop>
     }
 }
 
 /// Search and zoom.
-fn tools(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let sheet = &desk.sheet;
     let what = if sheet.pattern.is_empty() { "event" } else { "place" };
     let hits = match (sheet.looks_for_something(), sheet.hit_place(), sheet.stops.len()) {
@@ -191,15 +191,15 @@ fn tools(desk: &Desk, on: &Callback<Wish>) -> Html {
         (_, None, 1) => format!("1 {what}"),
         (_, None, count) => format!("{} {what}s", grouped(count as u64)),
     };
-    let button = |wish: Wish, name: &'static str, sign: &'static str| {
+    let button = |wish: LogCommand, name: &'static str, sign: &'static str| {
         html! { <button aria-label={name} title={name} onclick={on.reform(move |_: MouseEvent| wish.clone())}>{ sign }</button> }
     };
     let onkeydown = {
         let on = on.clone();
         Callback::from(move |e: KeyboardEvent| {
             let wish = match e.key().as_str() {
-                "Enter" => Wish::Hit(!e.shift_key()),
-                "Escape" => Wish::Search(String::new()),
+                "Enter" => LogCommand::Hit { forward: !e.shift_key() },
+                "Escape" => LogCommand::Search(String::new()),
                 _ => return,
             };
             e.prevent_default();
@@ -211,29 +211,29 @@ fn tools(desk: &Desk, on: &Callback<Wish>) -> Html {
             <div class="search" role="search">
                 <input id="search" type="text" value={sheet.query.clone()} placeholder="Search: words, or field=value" autocomplete="off" spellcheck="false"
                     aria-label="Search the events" title="All words must be there; host=P1 and other fields are exact; Enter goes from one to the next (/)"
-                    oninput={on.reform(|e: InputEvent| Wish::Search(input_value(&e)))} {onkeydown} />
+                    oninput={on.reform(|e: InputEvent| LogCommand::Search(input_value(&e)))} {onkeydown} />
                 <output class="hits" aria-live="polite">{ hits }</output>
                 if !sheet.found.is_empty() {
-                    <span class="group">{ button(Wish::Hit(false), "Previous one (Shift+Enter)", "‹") }{ button(Wish::Hit(true), "Next one (Enter)", "›") }</span>
+                    <span class="group">{ button(LogCommand::Hit { forward: false }, "Previous one (Shift+Enter)", "‹") }{ button(LogCommand::Hit { forward: true }, "Next one (Enter)", "›") }</span>
                 }
             </div>
             { pattern(sheet, on) }
             <span class="group" role="group" aria-label="Zoom">
-                { button(Wish::Zoom(0.7, None), "Zoom out (−)", "−") }
-                { button(Wish::Fit, "As much as can be seen (0)", "fit") }
-                { button(Wish::Zoom(1.4, None), "Zoom in (+)", "+") }
+                { button(LogCommand::Zoom(0.7, None), "Zoom out (−)", "−") }
+                { button(LogCommand::Fit, "As much as can be seen (0)", "fit") }
+                { button(LogCommand::Zoom(1.4, None), "Zoom in (+)", "+") }
             </span>
-            { segmented("Axis", &[(false, "every step"), (true, "story")], sheet.story, on.reform(Wish::Story)) }
-            <button class="toggle" aria-pressed={sheet.cut.is_some().to_string()} onclick={on.reform(|_: MouseEvent| Wish::Cut)}
+            { segmented("Axis", &[(false, "every step"), (true, "story")], sheet.story, on.reform(|folded| LogCommand::Story { folded })) }
+            <button class="toggle" aria-pressed={sheet.cut.is_some().to_string()} onclick={on.reform(|_: MouseEvent| LogCommand::Cut)}
                 title="A line over the lanes: is what lies before it a state that can have been? (c)">{ "Cut" }</button>
-            <button onclick={on.reform(|_: MouseEvent| Wish::Ask(true))} title="The expression that finds the events of this log">{ "How it is read…" }</button>
-            <button onclick={on.reform(|_: MouseEvent| Wish::Replay)} title="The same events and messages in the lab of vector clocks, where you can lose a message or crash a host">{ "Replay in the simulator" }</button>
+            <button onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })} title="The expression that finds the events of this log">{ "How it is read…" }</button>
+            <button onclick={on.reform(|_: MouseEvent| LogCommand::Replay)} title="The same events and messages in the lab of vector clocks, where you can lose a message or crash a host">{ "Replay in the simulator" }</button>
         </div>
     }
 }
 
 /// What the line over the lanes says.
-fn cut(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn cut(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let Some((execution, sheet)) = desk.sheet(false) else { return html! {} };
     let Some(report) = sheet.cut_report(execution) else { return html! {} };
     let (torn, says) = cut_words(execution, &report);
@@ -242,11 +242,11 @@ fn cut(desk: &Desk, on: &Callback<Wish>) -> Html {
         <div class={classes!("cut-bar", torn.then_some("torn"))}>
             <p role="status"><b>{ says }</b></p>
             if let Some(event) = here {
-                <button onclick={on.reform(|_: MouseEvent| Wish::CrossHere)}>
+                <button onclick={on.reform(|_: MouseEvent| LogCommand::CrossHere)}>
                     { format!("{} up to the chosen event", execution.hosts[event.host as usize]) }</button>
             }
             <span class="flying">{ format!("{} in flight", grouped(report.in_flight.len() as u64)) }</span>
-            <button class="plain" onclick={on.reform(|_: MouseEvent| Wish::Cut)} aria-label="No cut any more" title="No cut any more (c)">{ "×" }</button>
+            <button class="plain" onclick={on.reform(|_: MouseEvent| LogCommand::Cut)} aria-label="No cut any more" title="No cut any more (c)">{ "×" }</button>
         </div>
     }
 }
@@ -270,7 +270,7 @@ fn tip(desk: &Desk, (execution, sheet): (&Execution, &Sheet), scene: &SceneRef) 
 }
 
 /// Where in the log one is.
-fn slider(desk: &Desk, execution: &Execution, on: &Callback<Wish>) -> Html {
+fn slider(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html {
     let (first, seen) = desk.sheet.seen(execution);
     let last = desk.sheet.length() - seen;
     if last <= 0.5 {
@@ -279,6 +279,6 @@ fn slider(desk: &Desk, execution: &Execution, on: &Callback<Wish>) -> Html {
     let text = format!("from step {} of {}", desk.sheet.step_at(first), desk.sheet.steps());
     html! {
         <input class="log-place" type="range" min="0" max={(last.ceil() as u32 + 1).to_string()} step="any" value={first.to_string()}
-            aria-label="Place in the log" aria-valuetext={text} oninput={on.reform(|e: InputEvent| Wish::Go(input_number(&e) as f32))} />
+            aria-label="Place in the log" aria-valuetext={text} oninput={on.reform(|e: InputEvent| LogCommand::Go(input_number(&e) as f32))} />
     }
 }

@@ -1,6 +1,6 @@
 //! A pattern of messages, drawn from lane to lane, and found in the log.
 
-use crate::model::log::{Sheet, Wish};
+use crate::model::log::{LogCommand, Sheet};
 use crate::ui::controls::Drop;
 use lightcone_core::imports::PATTERN_LANES;
 use web_sys::PointerEvent;
@@ -22,17 +22,17 @@ const USUAL: [(&str, &[(usize, usize)]); 4] = [
 ];
 
 /// The button and what it drops.
-pub(super) fn pattern(sheet: &Sheet, on: &Callback<Wish>) -> Html {
+pub(super) fn pattern(sheet: &Sheet, on: &Callback<LogCommand>) -> Html {
     let usual = |(name, arrows): (&'static str, &'static [(usize, usize)])| {
-        html! { <button onclick={on.reform(move |_: MouseEvent| Wish::Pattern(arrows.to_vec()))}>{ name }</button> }
+        html! { <button onclick={on.reform(move |_: MouseEvent| LogCommand::Pattern(arrows.to_vec()))}>{ name }</button> }
     };
     html! {
         <Drop text="Pattern" name="Find a pattern of messages">
             <p class="says">{ "Draw messages from line to line: wherever messages go like that, whichever the hosts, they are found." }</p>
-            <Drawing arrows={sheet.pattern.clone()} on={on.reform(Wish::Pattern)} />
+            <Drawing arrows={sheet.pattern.clone()} on={on.reform(LogCommand::Pattern)} />
             <div class="log-patterns">
                 { for USUAL.map(usual) }
-                <button disabled={sheet.pattern.is_empty()} onclick={on.reform(|_: MouseEvent| Wish::Pattern(Vec::new()))}>{ "nothing" }</button>
+                <button disabled={sheet.pattern.is_empty()} onclick={on.reform(|_: MouseEvent| LogCommand::Pattern(Vec::new()))}>{ "nothing" }</button>
             </div>
         </Drop>
     }

@@ -1,6 +1,6 @@
 //! What a person should know of a log: what its order rests on, what is missing in it, and what cannot be.
 
-use crate::model::log::{Desk, Wish};
+use crate::model::log::{Desk, LogCommand};
 use lightcone_core::base::words::grouped;
 use lightcone_core::imports::{Clocks, Execution, Remark};
 use yew::prelude::*;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 const SHOWN: usize = 12;
 
 /// The remarks, where there are any.
-pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<Wish>) -> Html {
+pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html {
     let rests = match execution.clocks {
         Clocks::Vector => None,
         Clocks::Messages => Some(
@@ -42,7 +42,7 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<Wish>) -
             { list("These clocks cannot be", "bad", &execution.impossible, desk, execution, on) }
             { list("Missing in this log", "", &execution.gaps, desk, execution, on) }
             if let Some(left) = left {
-                <p class="says">{ left }{ " " }<button class="link" onclick={on.reform(|_: MouseEvent| Wish::Ask(true))}>{ "How it is read…" }</button></p>
+                <p class="says">{ left }{ " " }<button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })}>{ "How it is read…" }</button></p>
             }
         </section>
     }
@@ -54,7 +54,7 @@ fn list(
     remarks: &[Remark],
     desk: &Desk,
     execution: &Execution,
-    on: &Callback<Wish>,
+    on: &Callback<LogCommand>,
 ) -> Html {
     if remarks.is_empty() {
         return html! {};
@@ -64,7 +64,7 @@ fn list(
         let place = desk.place(remark.line);
         let place = match event {
             Some(n) => {
-                html! { <button class="link" onclick={on.reform(move |_: MouseEvent| Wish::Visit(n as u32))}>{ place }</button> }
+                html! { <button class="link" onclick={on.reform(move |_: MouseEvent| LogCommand::Visit(n as u32))}>{ place }</button> }
             }
             None => html! { <b>{ place }</b> },
         };

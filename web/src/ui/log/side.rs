@@ -1,16 +1,18 @@
 //! What is chosen: an event with its clock and its lines in the file, or two and how they stand.
 
 use super::remarks::remarks;
-use crate::model::log::{Desk, Sheet, Wish};
+use crate::model::log::{Desk, LogCommand, Sheet};
 use lightcone_core::imports::{Clocks, Execution, Relation};
 use yew::prelude::*;
 
 /// The column beside the diagram.
-pub(super) fn side(desk: &Desk, on: &Callback<Wish>) -> Html {
+pub(super) fn side(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let Some((execution, sheet)) = desk.sheet(false) else { return html! {} };
     // What is chosen in the lower one of two executions is told, where nothing is chosen above.
     let (of, sheet, to) = match desk.sheet(true) {
-        Some((of, below)) if sheet.chosen[0].is_none() => (of, below, on.reform(|wish| Wish::Below(Box::new(wish)))),
+        Some((of, below)) if sheet.chosen[0].is_none() => {
+            (of, below, on.reform(|wish| LogCommand::Below(Box::new(wish))))
+        }
         _ => (execution, sheet, on.clone()),
     };
     let told = match sheet.chosen {
@@ -34,8 +36,8 @@ pub(super) fn side(desk: &Desk, on: &Callback<Wish>) -> Html {
     }
 }
 
-fn visit(n: u32, text: String, on: &Callback<Wish>) -> Html {
-    html! { <button class="link" onclick={on.reform(move |_: MouseEvent| Wish::Visit(n))}>{ text }</button> }
+fn visit(n: u32, text: String, on: &Callback<LogCommand>) -> Html {
+    html! { <button class="link" onclick={on.reform(move |_: MouseEvent| LogCommand::Visit(n))}>{ text }</button> }
 }
 
 fn named(execution: &Execution, n: u32) -> String {
@@ -43,7 +45,7 @@ fn named(execution: &Execution, n: u32) -> String {
     format!("{}: {}", execution.hosts[event.host as usize], event.text)
 }
 
-fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Callback<Wish>) -> Html {
+fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Callback<LogCommand>) -> Html {
     let event = &execution.events[n as usize];
     let host = &execution.hosts[event.host as usize];
     let before = execution.events[..n as usize].iter().rev().find(|other| other.host == event.host);
@@ -88,7 +90,7 @@ fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Ca
     }
 }
 
-fn compared(execution: &Execution, a: u32, b: u32, on: &Callback<Wish>) -> Html {
+fn compared(execution: &Execution, a: u32, b: u32, on: &Callback<LogCommand>) -> Html {
     let (sign, name, sentence) = match execution.relation(a, b) {
         Relation::Before => ("a → b", "happened before", "b knows of a, so a may have caused it."),
         Relation::After => ("b → a", "happened before", "a knows of b, so b may have caused it."),

@@ -1,6 +1,6 @@
 //! The lines that cost most, and who uses which of their words.
 
-use crate::model::memory::{Desk, Wish};
+use crate::model::memory::{Desk, MemoryCommand};
 use lightcone_core::coherence::{Cause, LineTally, WordUse};
 use std::collections::BTreeMap;
 use yew::prelude::*;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 const WORDS_MAX: usize = 64;
 
 /// The table.
-pub(super) fn costly(desk: &Desk, on: &Callback<Wish>) -> Html {
+pub(super) fn costly(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let lines = &desk.overview.costly;
     html! {
         <section aria-label="Costly lines">
@@ -29,9 +29,9 @@ pub(super) fn costly(desk: &Desk, on: &Callback<Wish>) -> Html {
     }
 }
 
-fn line(desk: &Desk, base: u64, tally: &LineTally, on: &Callback<Wish>) -> Html {
+fn line(desk: &Desk, base: u64, tally: &LineTally, on: &Callback<MemoryCommand>) -> Html {
     let open = desk.line.as_ref().filter(|(line, _)| *line == base);
-    let onclick = on.reform(move |_: MouseEvent| Wish::Words(base));
+    let onclick = on.reform(move |_: MouseEvent| MemoryCommand::Words(base));
     html! {
         <>
             <tr>

@@ -1,6 +1,6 @@
 //! Where a trace comes from, how the caches are, and what leaves the page.
 
-use crate::model::memory::{DeskModel, Wish};
+use crate::model::memory::{DeskModel, MemoryCommand};
 use crate::ui::controls::{Drop, Typed, choice, close, files_of, is_checked, value_of};
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{ACCESSES_MAX, Family, LINES_MAX, Mix, Pattern, SIZE_BYTES_MAX, Shape, Supplier};
@@ -27,7 +27,7 @@ pub(super) struct Props {
     /// The desk.
     pub desk: DeskModel,
     /// Calls back.
-    pub on: Callback<Wish>,
+    pub on: Callback<MemoryCommand>,
 }
 
 /// The part.
@@ -41,11 +41,11 @@ pub(super) fn Head(props: &Props) -> Html {
         move |e: Event| {
             let files = files_of(&e);
             if !files.is_empty() {
-                on.emit(Wish::Open(files));
+                on.emit(MemoryCommand::Open(files));
             }
         }
     });
-    let wish = |wish: Wish| on.reform(move |_: MouseEvent| wish.clone());
+    let wish = |wish: MemoryCommand| on.reform(move |_: MouseEvent| wish.clone());
     html! {
         <div class="head">
             <div class="sources">
@@ -53,7 +53,7 @@ pub(super) fn Head(props: &Props) -> Html {
                     <input type="file" class="sr" multiple={true} onchange={on_file} />
                 </label>
                 <label class="switch" title="Addresses without 0x in the file that is opened next">
-                    <input type="checkbox" checked={desk.decimal} onchange={on.reform(|e: Event| Wish::Decimal(is_checked(&e)))} />{ "decimal addresses" }
+                    <input type="checkbox" checked={desk.decimal} onchange={on.reform(|e: Event| MemoryCommand::Decimal { enabled: is_checked(&e) })} />{ "decimal addresses" }
                 </label>
                 <MakeUp on={on.clone()} />
                 if !empty {
@@ -70,10 +70,10 @@ pub(super) fn Head(props: &Props) -> Html {
             <div class="shape">{ shape(desk.shape, on) }</div>
             if !empty && !desk.is_busy() {
                 <div class="out">
-                    <button onclick={wish(Wish::Simulate)} title="Opens a scenario with the first accesses, with messages and a diagram">{ "See its beginning on the bus" }</button>
-                    <button onclick={wish(Wish::CopyCounters)} title="As JSON, as the command line prints them">{ "Copy the counters" }</button>
-                    <button onclick={wish(Wish::Save)} title="As a file of lines: cpu r|w address">{ "Save the trace" }</button>
-                    <button onclick={wish(Wish::SaveTable)} title="Each access with the bus, the states after it and who gave the line, as CSV">{ "Save the table" }</button>
+                    <button onclick={wish(MemoryCommand::Simulate)} title="Opens a scenario with the first accesses, with messages and a diagram">{ "See its beginning on the bus" }</button>
+                    <button onclick={wish(MemoryCommand::CopyCounters)} title="As JSON, as the command line prints them">{ "Copy the counters" }</button>
+                    <button onclick={wish(MemoryCommand::Save)} title="As a file of lines: cpu r|w address">{ "Save the trace" }</button>
+                    <button onclick={wish(MemoryCommand::SaveTable)} title="Each access with the bus, the states after it and who gave the line, as CSV">{ "Save the table" }</button>
                 </div>
             }
         </div>
@@ -100,12 +100,12 @@ fn field(name: &'static str, value: u64, (min, max): (u64, u64), unit: &'static 
 }
 
 /// How the caches are.
-fn shape(shape: Shape, on: &Callback<Wish>) -> Html {
+fn shape(shape: Shape, on: &Callback<MemoryCommand>) -> Html {
     let number = |set: fn(&mut Shape, u64)| {
         on.reform(move |value| {
             let mut next = shape;
             set(&mut next, value);
-            Wish::Shape(next)
+            MemoryCommand::Shape(next)
         })
     };
     let on_family = on.reform(move |e: Event| {
@@ -113,11 +113,11 @@ fn shape(shape: Shape, on: &Callback<Wish>) -> Html {
         let family = Family::ALL.into_iter().find(|family| family.name() == named).unwrap_or_default();
         // There a clean line comes from the cache in F, or nothing is left of the protocol.
         let supplier = if family == Family::Mesif { Supplier::Cache } else { shape.supplier };
-        Wish::Shape(Shape { family, supplier, ..shape })
+        MemoryCommand::Shape(Shape { family, supplier, ..shape })
     });
     let on_supplier = on.reform(move |e: Event| {
         let supplier = if value_of(&e) == Supplier::Memory.name() { Supplier::Memory } else { Supplier::Cache };
-        Wish::Shape(Shape { supplier, ..shape })
+        MemoryCommand::Shape(Shape { supplier, ..shape })
     });
     html! {
         <>
@@ -142,7 +142,7 @@ fn shape(shape: Shape, on: &Callback<Wish>) -> Html {
 #[derive(Properties, PartialEq)]
 struct MakeUpProps {
     /// Calls back.
-    on: Callback<Wish>,
+    on: Callback<MemoryCommand>,
 }
 
 /// A trace that is made up.
@@ -168,7 +168,7 @@ fn MakeUp(props: &MakeUpProps) -> Html {
         let mix = *mix;
         props.on.reform(move |e: MouseEvent| {
             close(&e);
-            Wish::Make(mix)
+            MemoryCommand::Make(mix)
         })
     };
     let says = Pattern::ALL.iter().find(|(p, ..)| *p == mix.pattern).map_or("", |(.., says)| says);

@@ -5,7 +5,7 @@ use super::head::{Head, USUAL};
 use super::strip::strip;
 use super::views::{counters, moment};
 use crate::model::command::Command;
-use crate::model::memory::{Desk, DeskModel, Stage, Wish};
+use crate::model::memory::{Desk, DeskModel, MemoryCommand, Stage};
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{Mix, Pattern};
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn MemoryPanel(props: &Props) -> Html {
     let desk = props.desk.get();
-    let on: Callback<Wish> = props.on.reform(Command::Memory);
+    let on: Callback<MemoryCommand> = props.on.reform(Command::Memory);
     html! {
         <div class="memory-trace">
             <Head desk={props.desk.clone()} on={on.clone()} />
@@ -36,15 +36,15 @@ pub(crate) fn MemoryPanel(props: &Props) -> Html {
 }
 
 /// Patterns to begin with.
-fn patterns(on: &Callback<Wish>) -> Html {
+fn patterns(on: &Callback<MemoryCommand>) -> Html {
     let tile = |(pattern, name, says): (Pattern, &'static str, &'static str)| {
-        let onclick = on.reform(move |_: MouseEvent| Wish::Make(Mix { pattern, ..USUAL }));
+        let onclick = on.reform(move |_: MouseEvent| MemoryCommand::Make(Mix { pattern, ..USUAL }));
         html! { <button {onclick}><b>{ name }</b><span>{ says }</span></button> }
     };
     html! { <div class="patterns">{ for Pattern::ALL.map(tile) }</div> }
 }
 
-fn found(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn found(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let Some(study) = desk.study.as_ref().filter(|_| desk.stage == Stage::Still) else { return html! {} };
     html! {
         <>
@@ -61,7 +61,7 @@ fn found(desk: &Desk, on: &Callback<Wish>) -> Html {
 }
 
 /// How far the work is, and the button that stops it.
-fn work(desk: &Desk, on: &Callback<Wish>) -> Html {
+fn work(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let (says, done, of) = match desk.stage {
         Stage::Still => return html! {},
         Stage::Reading { done, of } => {
@@ -80,7 +80,7 @@ fn work(desk: &Desk, on: &Callback<Wish>) -> Html {
         <div class="progress" role="status">
             <span>{ &says }</span>
             <progress max={of.max(1.0).to_string()} value={done.to_string()} aria-label="How far it is"></progress>
-            <button onclick={on.reform(|_| Wish::Stop)}>{ "Stop" }</button>
+            <button onclick={on.reform(|_| MemoryCommand::Stop)}>{ "Stop" }</button>
         </div>
     }
 }

@@ -1,6 +1,6 @@
 //! The whole trace in a strip, with misses by their cause, and the way to any access.
 
-use crate::model::memory::{Desk, Wish};
+use crate::model::memory::{Desk, MemoryCommand};
 use crate::ui::controls::{Typed, choice, input_number, is_checked, value_of};
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{Cause, Sort, Study};
@@ -21,14 +21,14 @@ pub(super) const fn class(cause: Cause) -> &'static str {
 }
 
 /// The strip and what moves along it.
-pub(super) fn strip(desk: &Desk, study: &Study, on: &Callback<Wish>) -> Html {
+pub(super) fn strip(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     let stretches = &desk.overview.stretches;
     let at_click = {
         let len = study.len();
         on.reform(move |e: MouseEvent| {
             let target = e.current_target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
             let width = target.map_or(1, |t| t.get_bounding_client_rect().width().max(1.0) as i32);
-            Wish::Go((f64::from(e.offset_x()) / f64::from(width) * len as f64).ceil() as usize)
+            MemoryCommand::Go((f64::from(e.offset_x()) / f64::from(width) * len as f64).ceil() as usize)
         })
     };
     let place = study.position() as f64 / study.len().max(1) as f64 * stretches.len() as f64;
@@ -90,14 +90,14 @@ fn columns(stretches: &[[u32; 4]]) -> Html {
 }
 
 /// Slider, number and buttons.
-fn walk(desk: &Desk, study: &Study, on: &Callback<Wish>) -> Html {
+fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     let sort = desk.sort;
     let (here, all) = (study.position(), study.len());
-    let on_slide = on.reform(|e: InputEvent| Wish::Go(input_number(&e) as usize));
-    let on_number = on.reform(move |text: String| Wish::Go(text.trim().parse().unwrap_or(here)));
+    let on_slide = on.reform(|e: InputEvent| MemoryCommand::Go(input_number(&e) as usize));
+    let on_number = on.reform(move |text: String| MemoryCommand::Go(text.trim().parse().unwrap_or(here)));
     let on_sort = on.reform(|e: Event| {
         let name = value_of(&e);
-        Wish::Seek(Sort::ALL.iter().find(|(_, n)| *n == name).map_or(Sort::Any, |(sort, _)| *sort))
+        MemoryCommand::Seek(Sort::ALL.iter().find(|(_, n)| *n == name).map_or(Sort::Any, |(sort, _)| *sort))
     });
     let name = Sort::ALL.iter().find(|(s, _)| *s == sort).map_or("", |(_, name)| name);
     let step = |forward: bool| {
@@ -109,7 +109,7 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<Wish>) -> Html {
             (false, false) => format!("There is none before this: {name}"),
         };
         html! {
-            <button class="icon" disabled={!found} aria-label={title.clone()} {title} onclick={on.reform(move |_| Wish::Find(forward))}>
+            <button class="icon" disabled={!found} aria-label={title.clone()} {title} onclick={on.reform(move |_| MemoryCommand::Find { forward })}>
                 { if forward { "▸" } else { "◂" } }
             </button>
         }
@@ -125,7 +125,7 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<Wish>) -> Html {
                 </select>
                 { step(true) }
                 if let Some((line, _)) = &desk.line {
-                    <label class="switch"><input type="checkbox" checked={desk.only} onchange={on.reform(|e: Event| Wish::Only(is_checked(&e)))} />{ format!("only line {line:#x}") }</label>
+                    <label class="switch"><input type="checkbox" checked={desk.only} onchange={on.reform(|e: Event| MemoryCommand::Only { enabled: is_checked(&e) })} />{ format!("only line {line:#x}") }</label>
                 }
                 <span>{ "access" }</span>
                 <Typed name="Number of the access" kind="number" value={here.to_string()} min="0" max={all.to_string()} on={on_number} />

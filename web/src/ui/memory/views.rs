@@ -1,7 +1,7 @@
 //! What an access did, the caches at that moment, and the counters.
 
 use super::strip::class;
-use crate::model::memory::{Desk, Wish};
+use crate::model::memory::{Desk, MemoryCommand};
 use crate::ui::controls::segmented;
 use crate::ui::panels::cache_cards;
 use lightcone_core::base::words::grouped;
@@ -103,7 +103,7 @@ const COUNTED: [&str; 13] = [
 ];
 
 /// The counters of each cache, and their sums.
-pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<Wish>) -> Html {
+pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     let all = if desk.whole { study.counters() } else { study.counters_here() };
     let mut sum = Counters::default();
     all.iter().for_each(|c| sum.add(c));
@@ -119,8 +119,12 @@ pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<Wish>) -> Html 
             </tr>
         }
     };
-    let choice =
-        segmented("Until where", &[(false, "until here"), (true, "whole trace")], desk.whole, on.reform(Wish::Whole));
+    let choice = segmented(
+        "Until where",
+        &[(false, "until here"), (true, "whole trace")],
+        desk.whole,
+        on.reform(|enabled| MemoryCommand::Whole { enabled }),
+    );
     html! {
         <section aria-label="Counters">
             <div class="head"><h2>{ "Counters" }</h2>{ choice }</div>

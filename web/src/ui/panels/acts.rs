@@ -1,7 +1,7 @@
 //! The list of acts: all that is done to the run, to be read, moved, changed and deleted.
 
 use crate::model::Model;
-use crate::model::branches::Wish;
+use crate::model::branches::BranchCommand;
 use crate::model::command::Command;
 use crate::model::session::{ActRow, read_millis};
 use crate::ui::controls::{UndoButtons, input_value};
@@ -105,7 +105,7 @@ fn Row(props: &RowProps) -> Html {
             let wrong = time_trouble(&text);
             if wrong.is_none() {
                 time.set(None);
-                on.emit(Command::Tree(Wish::Move(index, text)));
+                on.emit(Command::Tree(BranchCommand::Move(index, text)));
             }
             trouble.set(wrong);
         })
@@ -117,7 +117,7 @@ fn Row(props: &RowProps) -> Html {
             let wrong = act_trouble(&model, &text);
             if wrong.is_none() {
                 json.set(None);
-                on.emit(Command::Tree(Wish::Change(index, text)));
+                on.emit(Command::Tree(BranchCommand::Change(index, text)));
             }
             trouble.set(wrong);
         })
@@ -129,8 +129,8 @@ fn Row(props: &RowProps) -> Html {
             trouble.set(None);
         })
     };
-    let wish = |wish: Wish| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
-    let to_time = known.clone().map(|text| wish(Wish::Move(index, text)));
+    let wish = |wish: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+    let to_time = known.clone().map(|text| wish(BranchCommand::Move(index, text)));
     let words = &row.words;
     html! {
         <li class={classes!(row.ahead.then_some("ahead"), row.by_hand.then_some("by-hand"))}>
@@ -149,8 +149,8 @@ fn Row(props: &RowProps) -> Html {
             <em>{ if row.by_hand { "yours" } else { "scenario" } }</em>
             <div class="group">
                 <button onclick={edit} aria-expanded={json.is_some().to_string()} aria-label={format!("Edit {words}")}>{ "edit" }</button>
-                <button onclick={wish(Wish::Duplicate(index))} aria-label={format!("Duplicate {words}")}>{ "duplicate" }</button>
-                <button onclick={wish(Wish::Remove(index))} aria-label={format!("Delete {words}")}>{ "delete" }</button>
+                <button onclick={wish(BranchCommand::Duplicate(index))} aria-label={format!("Duplicate {words}")}>{ "duplicate" }</button>
+                <button onclick={wish(BranchCommand::Remove(index))} aria-label={format!("Delete {words}")}>{ "delete" }</button>
             </div>
             if let Some(text) = (*json).clone() {
                 <Json name={format!("{words} as JSON")} {text} field={json.clone()} button="apply" on={apply} />
@@ -215,7 +215,7 @@ fn Adder(props: &AdderProps) -> Html {
             if wrong.is_none() {
                 time.set(None);
                 json.set(None);
-                on.emit(Command::Tree(Wish::Add(at.clone(), text.clone())));
+                on.emit(Command::Tree(BranchCommand::Add(at.clone(), text.clone())));
             }
             trouble.set(wrong);
         })

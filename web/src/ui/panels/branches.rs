@@ -1,7 +1,7 @@
 //! The tree of branches.
 
 use crate::model::Model;
-use crate::model::branches::{Beside, Branch, NAME_CHARS_MAX, Wish};
+use crate::model::branches::{Beside, Branch, BranchCommand, NAME_CHARS_MAX};
 use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::ui::controls::{Typed, UndoButtons, choice, value_of};
@@ -26,7 +26,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Branches(props: &Props) -> Html {
     let s = props.model.get();
-    let copy = props.on.reform(|_: MouseEvent| Command::Tree(Wish::Copy));
+    let copy = props.on.reform(|_: MouseEvent| Command::Tree(BranchCommand::Copy));
     html! {
         <div class="branches">
             <div class="head">
@@ -55,7 +55,7 @@ fn beside(s: &Session, on: &Callback<Command>) -> Html {
         if let Some(beside) = wanted(&value_of(&e)) {
             // The list says again what it is for.
             e.target_unchecked_into::<web_sys::HtmlSelectElement>().set_value("");
-            on.emit(Command::Tree(Wish::Beside(beside)));
+            on.emit(Command::Tree(BranchCommand::Beside(beside)));
         }
     });
     let broken = &s.run().scenario().setup.broken;
@@ -79,8 +79,8 @@ fn row(s: &Session, depth: usize, branch: &Branch, on: &Callback<Command>) -> Ht
     let id = branch.id;
     let current = id == s.tree().current().id;
     let compared = s.compare().as_ref().is_some_and(|c| c.other == id);
-    let wish = |wish: Wish| on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
-    let rename = on.reform(move |name: String| Command::Tree(Wish::Rename(id, name)));
+    let wish = |wish: BranchCommand| on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+    let rename = on.reform(move |name: String| Command::Tree(BranchCommand::Rename(id, name)));
     let parent = branch.parent.and_then(|p| s.tree().find(p));
     let since = match parent {
         Some(parent) => format!("forked at {} ms from “{}”", millis_text(branch.at_us), parent.name),
@@ -99,16 +99,16 @@ fn row(s: &Session, depth: usize, branch: &Branch, on: &Callback<Command>) -> Ht
     let style = format!("margin-left:{}px", depth.min(DEPTH_MAX) * STEP_PX);
     html! {
         <li key={id} class={classes!(current.then_some("current"), (depth > 0).then_some("twig"))} {style} aria-current={current.then_some("true")}>
-            <button class="node" onclick={wish(Wish::Enter(id))} disabled={current} title={enter_why}
+            <button class="node" onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why}
                 aria-label={if current { format!("{name} is shown") } else { format!("Show {name}") }}><i></i></button>
             <Typed class="name" maxlength={NAME_CHARS_MAX.to_string()} value={name.clone()} on={rename} name={format!("Name of {name}")} title="Type another name" />
             <span class="since">{ format!("{acts} · {since}") }</span>
             <div class="group">
-                <button onclick={wish(Wish::Enter(id))} disabled={current} title={enter_why} aria-label={format!("Enter {name}")}>
+                <button onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why} aria-label={format!("Enter {name}")}>
                     { if current { "shown" } else { "enter" } }</button>
-                <button onclick={wish(Wish::Compare(if compared { None } else { Some(id) }))} disabled={current} title={compare_why}
+                <button onclick={wish(BranchCommand::Compare(if compared { None } else { Some(id) }))} disabled={current} title={compare_why}
                     aria-pressed={compared.to_string()} aria-label={format!("Compare {name} with the one that is shown")}>{ "compare" }</button>
-                <button onclick={wish(Wish::Delete(id))} disabled={only} aria-label={format!("Delete {name}")}
+                <button onclick={wish(BranchCommand::Delete(id))} disabled={only} aria-label={format!("Delete {name}")}
                     title={if only { "It is the only branch." } else { "Let go of this branch; Undo brings it back" }}>{ "delete" }</button>
             </div>
         </li>

@@ -1,6 +1,6 @@
 //! Two runs compared, side by side: the first event at which they differ, in a sentence with both events.
 
-use crate::model::branches::{Compare, OtherClock, Wish};
+use crate::model::branches::{BranchCommand, Compare, OtherClock};
 use crate::model::command::Command;
 use crate::model::words::words_in;
 use crate::model::{Model, look};
@@ -40,7 +40,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let Some(compare) = &s.compare() else { return html! {} };
     let shown = s.tree().current().name.clone();
     let other = s.tree().find(compare.other).map(|b| b.name.clone()).unwrap_or_default();
-    let wish = |wish: Wish| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+    let wish = |wish: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
     let label = format!(
         "Space-time diagram of “{other}”: {} events so far, at {} milliseconds.",
         compare.frame.position,
@@ -49,18 +49,18 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let swap = compare.other;
     let (wheel, down, moved) = handles(props, &last, &pressed);
     let click = clicks(props, &pressed);
-    let leave = props.on.reform(|_: PointerEvent| Command::Look(look::Wish::HoverBelow(None)));
+    let leave = props.on.reform(|_: PointerEvent| Command::Look(look::ViewCommand::HoverBelow(None)));
     html! {
         <>
             <div class="compare">
                 <p role="status">{ sentence(s.run(), &shown, compare, &other) }</p>
                 { other_clock(props, compare, s.view_us()) }
                 <div class="group wrap">
-                    <button onclick={wish(Wish::ToDifference)} disabled={compare.first.is_none()}
+                    <button onclick={wish(BranchCommand::ToDifference)} disabled={compare.first.is_none()}
                         title={if compare.first.is_none() { "The two do not differ." } else { "To the moment of the first difference" }}>
                         { "to the difference" }</button>
-                    <button onclick={wish(Wish::Enter(swap))} title="Show the other one in its place, to act in it">{ "change places" }</button>
-                    <button onclick={wish(Wish::Compare(None))} title="Leave the comparison (Esc)">{ "leave" }</button>
+                    <button onclick={wish(BranchCommand::Enter(swap))} title="Show the other one in its place, to act in it">{ "change places" }</button>
+                    <button onclick={wish(BranchCommand::Compare(None))} title="Leave the comparison (Esc)">{ "leave" }</button>
                 </div>
             </div>
             <div class="which shown-name"><b>{ &shown }</b></div>
@@ -74,22 +74,23 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
 
 /// Whether the other run has a clock of its own, and where that stands.
 fn other_clock(props: &Props, compare: &Compare, shown_us: f64) -> Html {
-    let wish = |clock: OtherClock| props.on.reform(move |_: MouseEvent| Command::Tree(Wish::OtherClock(clock)));
+    let wish =
+        |clock: OtherClock| props.on.reform(move |_: MouseEvent| Command::Tree(BranchCommand::OtherClock(clock)));
     let own = compare.own_us.is_some();
     let now_us = compare.now_us(shown_us) as u64;
     let slide = props.on.reform(|e: InputEvent| {
         let to_us = input_number(&e).max(0.0) as u64;
-        Command::Tree(Wish::OtherClock(OtherClock::To(to_us)))
+        Command::Tree(BranchCommand::OtherClock(OtherClock::To(to_us)))
     });
     html! {
         <div class="group wrap other-clock">
-            <button onclick={wish(OtherClock::Own(!own))} aria-pressed={own.to_string()}
+            <button onclick={wish(OtherClock::Own { enabled: !own })} aria-pressed={own.to_string()}
                 title="Let the other run stand at another time than this one">{ "own clock" }</button>
             if own {
-                <button onclick={wish(OtherClock::Step(false))} aria-label="One event back, in the other run">{ "‹" }</button>
+                <button onclick={wish(OtherClock::Step { forward: false })} aria-label="One event back, in the other run">{ "‹" }</button>
                 <input type="range" min="0" max={compare.until_us.to_string()} value={now_us.to_string()} oninput={slide}
                     aria-label="Time of the other run" aria-valuetext={format!("{} milliseconds", millis_text(now_us))} />
-                <button onclick={wish(OtherClock::Step(true))} aria-label="One event on, in the other run">{ "›" }</button>
+                <button onclick={wish(OtherClock::Step { forward: true })} aria-label="One event on, in the other run">{ "›" }</button>
                 <output>{ format!("{} ms", millis_text(now_us)) }</output>
             }
         </div>
@@ -124,7 +125,7 @@ fn handles(
                 let event = scene.0.borrow().event_at(place(&e));
                 let before = model.get().compare().as_ref().and_then(|c| c.hover);
                 if event != before {
-                    on.emit(Command::Look(look::Wish::HoverBelow(event)));
+                    on.emit(Command::Look(look::ViewCommand::HoverBelow(event)));
                 }
             }
             let before = last.replace(place(&e));
@@ -151,11 +152,11 @@ fn clicks(props: &Props, pressed: &Rc<RefCell<Point>>) -> Callback<MouseEvent> {
             event.zip(s.compare()).map(|(event, c)| (c.run.trace().record(event).at_us, c.own_us.is_some()))
         };
         match moment {
-            Some((at_us, true)) => on.emit(Command::Tree(Wish::OtherClock(OtherClock::To(at_us)))),
+            Some((at_us, true)) => on.emit(Command::Tree(BranchCommand::OtherClock(OtherClock::To(at_us)))),
             Some((at_us, false)) => on.emit(Command::Seek(at_us as f64)),
             None => {}
         }
-        on.emit(Command::Look(look::Wish::HoverBelow(event)));
+        on.emit(Command::Look(look::ViewCommand::HoverBelow(event)));
     })
 }
 

@@ -8,7 +8,7 @@ use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::model::work::FAULTS_MAX;
 use crate::model::work::challenge::Challenge;
-use crate::model::work::explore::{Explorer, Source, Wish};
+use crate::model::work::explore::{ExploreCommand, Explorer, Source};
 use crate::ui::controls::{choice, value_of};
 use challenge::Cards;
 use lightcone_core::base::words::grouped;
@@ -48,10 +48,10 @@ pub(crate) fn Explore(props: &Props) -> Html {
                     <p class="says">{ "Try many runs in the background until a rule breaks. The bad run is then made as small as it can be." }</p>
                     { source(&e, going, &wish) }
                     <div class="start">
-                        <button class="primary" disabled={going} onclick={press(&wish, Wish::Start)}>{ "Start" }</button>
+                        <button class="primary" disabled={going} onclick={press(&wish, ExploreCommand::Start)}>{ "Start" }</button>
                         if bad {
                             <button disabled={going} title="The open run breaks a rule: take away all that is not needed for it"
-                                onclick={press(&wish, Wish::Shrink)}>{ "Make the open run small" }</button>
+                                onclick={press(&wish, ExploreCommand::Shrink)}>{ "Make the open run small" }</button>
                         }
                     </div>
                     { rules(&s, &e, going, &wish) }
@@ -66,7 +66,7 @@ pub(crate) fn Explore(props: &Props) -> Html {
 }
 
 /// What a button asks for.
-fn press(on: &Callback<Wish>, wish: Wish) -> Callback<MouseEvent> {
+fn press(on: &Callback<ExploreCommand>, wish: ExploreCommand) -> Callback<MouseEvent> {
     on.reform(move |_| wish.clone())
 }
 
@@ -80,15 +80,15 @@ fn check(name: &'static str, says: &'static str, on: bool, still: bool, wish: Ca
 }
 
 /// What is tried, and how many runs of it.
-fn source(e: &Explorer, still: bool, on: &Callback<Wish>) -> Html {
+fn source(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let chosen = on.reform(|e: Event| {
         let place = value_of(&e).parse().unwrap_or(0_usize);
-        Wish::Source(Source::ALL.get(place).map_or(Source::Random, |(source, _)| *source))
+        ExploreCommand::Source(Source::ALL.get(place).map_or(Source::Random, |(source, _)| *source))
     });
     let source =
         |(i, (source, name)): (usize, &(Source, &'static str))| choice(i.to_string(), *source == e.source, *name);
     let known = e.runs;
-    let runs = on.reform(move |e: Event| Wish::Runs(value_of(&e).parse().unwrap_or(known)));
+    let runs = on.reform(move |e: Event| ExploreCommand::Runs(value_of(&e).parse().unwrap_or(known)));
     let count = |n: &u64| choice(n.to_string(), *n == e.runs, grouped(*n));
     html! {
         <div class="source">
@@ -104,18 +104,18 @@ fn source(e: &Explorer, still: bool, on: &Callback<Wish>) -> Html {
     }
 }
 
-fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<Wish>) -> Html {
+fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let own = !e.condition.trim().is_empty();
     let row = |rule: &'static lightcone_core::tables::Rule| {
-        let wish = on.reform(move |_: Event| Wish::Watch(rule.name));
+        let wish = on.reform(move |_: Event| ExploreCommand::Watch(rule.name));
         check(rule.name, rule.says, e.watches(s, rule.name), still || own, wish)
     };
     // With every letter: whoever types while the run plays would else find the field as it was before.
-    let typed = on.reform(|e: InputEvent| Wish::Condition(value_of(&e)));
+    let typed = on.reform(|e: InputEvent| ExploreCommand::Condition(value_of(&e)));
     let (known, spec) = (e.condition.clone(), s.lab().spec());
     let added = on.reform(move |e: Event| {
         let and = if known.trim().is_empty() { "" } else { " and " };
-        Wish::Condition(format!("{}{and}{}", known.trim(), value_of(&e)))
+        ExploreCommand::Condition(format!("{}{and}{}", known.trim(), value_of(&e)))
     });
     let ready = |(text, says): (String, String)| html! { <option value={text}>{ says }</option> };
     html! {
@@ -138,10 +138,10 @@ fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<Wish>) -> Html {
     }
 }
 
-fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<Wish>) -> Html {
+fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let broken = e.broken(s);
     let row = |switch: &'static lightcone_core::tables::Switch| {
-        let wish = on.reform(move |_: Event| Wish::Break(switch.name));
+        let wish = on.reform(move |_: Event| ExploreCommand::Break(switch.name));
         check(switch.name, switch.says, broken.contains(&switch.name), still, wish)
     };
     html! {
@@ -152,12 +152,12 @@ fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<Wish>) -> Html
     }
 }
 
-fn faults(e: &Explorer, still: bool, on: &Callback<Wish>) -> Html {
+fn faults(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let row = |fault: Fault| {
-        let wish = on.reform(move |_: Event| Wish::Allow(fault));
+        let wish = on.reform(move |_: Event| ExploreCommand::Allow(fault));
         check(fault.name(), fault.says(), e.faults.contains(&fault), still, wish)
     };
-    let most = on.reform(|e: Event| Wish::Most(value_of(&e).parse().ok()));
+    let most = on.reform(|e: Event| ExploreCommand::Most(value_of(&e).parse().ok()));
     let count = |n: &u32| choice(n.to_string(), Some(*n) == e.most, n);
     html! {
         <fieldset class="many">

@@ -11,7 +11,7 @@ fn session(lab: &str, switches: &[&'static str]) -> Session {
 }
 
 fn begun(explorer: &mut Explorer, session: &Session) -> Box<Job> {
-    match explorer.wish(Wish::Start, session) {
+    match explorer.wish(ExploreCommand::Start, session) {
         Deed::Begin(job) => job,
         other => panic!("it begins: {other:?}"),
     }
@@ -31,11 +31,11 @@ fn work(explorer: &mut Explorer, job: &Job) -> String {
 #[test]
 fn a_search_starts_finds_makes_small_and_opens_at_the_violation() {
     let (mut explorer, session) = (Explorer::default(), session("total-order", &[]));
-    explorer.wish(Wish::Break("no-acks"), &session);
+    explorer.wish(ExploreCommand::Break("no-acks"), &session);
     assert_eq!(explorer.broken(&session), ["no-acks"]);
     let job = begun(&mut explorer, &session);
     assert!(explorer.is_going());
-    assert_eq!(explorer.wish(Wish::Start, &session), Deed::Refuse("A search goes on already.".into()));
+    assert_eq!(explorer.wish(ExploreCommand::Start, &session), Deed::Refuse("A search goes on already.".into()));
     let said = work(&mut explorer, &job);
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     let (small, steps) = outcome.small.clone().expect("it was made small");
@@ -47,8 +47,8 @@ fn a_search_starts_finds_makes_small_and_opens_at_the_violation() {
             && !steps.is_empty()
     );
     assert!(small.events < whole.events);
-    for (which, bad) in [(true, small), (false, whole)] {
-        assert_eq!(explorer.wish(Wish::Open(which), &session), Deed::Open(Box::new(bad.clone())));
+    for (which, bad) in [(Found::Shrunk, small), (Found::Original, whole)] {
+        assert_eq!(explorer.wish(ExploreCommand::Open(which), &session), Deed::Open(Box::new(bad.clone())));
         let mut opened = Session::new(labs::parse(&bad.scenario).expect("a scenario"));
         opened.go_to_violation(bad.settle);
         let first = &opened.run().violations()[0];
@@ -59,24 +59,24 @@ fn a_search_starts_finds_makes_small_and_opens_at_the_violation() {
 #[test]
 fn a_search_pauses_goes_on_and_stops_and_its_pace_does_not_count_pauses() {
     let (mut explorer, session) = (Explorer::default(), session("vector-clocks", &[]));
-    assert_eq!(explorer.wish(Wish::Pause, &session), Deed::Nothing);
+    assert_eq!(explorer.wish(ExploreCommand::Pause, &session), Deed::Nothing);
     begun(&mut explorer, &session);
     explorer.hear(Word::Tried(10, 5), 1_000.0);
     explorer.hear(Word::Tried(30, 6), 1_500.0);
-    assert_eq!(explorer.wish(Wish::Pause, &session), Deed::Pause(true));
-    assert_eq!(explorer.wish(Wish::Resume, &session), Deed::Pause(false));
+    assert_eq!(explorer.wish(ExploreCommand::Pause, &session), Deed::Pause { paused: true });
+    assert_eq!(explorer.wish(ExploreCommand::Resume, &session), Deed::Pause { paused: false });
     explorer.hear(Word::Tried(31, 6), 90_000.0);
     explorer.hear(Word::Tried(50, 7), 90_500.0);
     let State::Going(going) = &explorer.state else { panic!("it goes on") };
     assert_eq!((going.tried, going.coverage, going.paused, going.rate()), (50, 7, false, Some(40.0)));
-    assert_eq!(explorer.wish(Wish::Stop, &session), Deed::End);
+    assert_eq!(explorer.wish(ExploreCommand::Stop, &session), Deed::End);
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     assert!(outcome.stopped && outcome.whole.is_none() && outcome.tried == 50);
     // What a helper still says on its way out changes nothing.
     let before = explorer.clone();
     assert_eq!(explorer.hear(Word::Nothing(3, 2), 0.0), None);
     assert_eq!(explorer, before);
-    assert_eq!(explorer.wish(Wish::Stop, &session), Deed::Nothing);
+    assert_eq!(explorer.wish(ExploreCommand::Stop, &session), Deed::Nothing);
 }
 
 #[test]
@@ -91,29 +91,32 @@ fn who_stops_while_it_is_made_small_keeps_what_was_found() {
             break;
         }
     }
-    assert_eq!(explorer.wish(Wish::Stop, &session), Deed::End);
-    assert_eq!(explorer.wish(Wish::Open(true), &session), Deed::Nothing);
-    assert!(matches!(explorer.wish(Wish::Open(false), &session), Deed::Open(_)));
+    assert_eq!(explorer.wish(ExploreCommand::Stop, &session), Deed::End);
+    assert_eq!(explorer.wish(ExploreCommand::Open(Found::Shrunk), &session), Deed::Nothing);
+    assert!(matches!(explorer.wish(ExploreCommand::Open(Found::Original), &session), Deed::Open(_)));
 }
 
 #[test]
 fn what_cannot_be_searched_is_refused_with_a_sentence() {
     let (mut explorer, session) = (Explorer::default(), session("vector-clocks", &[]));
     for rule in session.lab().spec().rules {
-        explorer.wish(Wish::Watch(rule.name), &session);
+        explorer.wish(ExploreCommand::Watch(rule.name), &session);
     }
-    assert_eq!(explorer.wish(Wish::Start, &session), Deed::Refuse("Choose at least one rule to watch.".into()));
-    explorer.wish(Wish::Watch(session.lab().spec().rules[0].name), &session);
-    explorer.wish(Wish::Source(Source::Seeds), &session);
-    assert!(matches!(explorer.wish(Wish::Start, &session), Deed::Refuse(_)));
-    explorer.wish(Wish::Source(Source::Random), &session);
+    assert_eq!(
+        explorer.wish(ExploreCommand::Start, &session),
+        Deed::Refuse("Choose at least one rule to watch.".into())
+    );
+    explorer.wish(ExploreCommand::Watch(session.lab().spec().rules[0].name), &session);
+    explorer.wish(ExploreCommand::Source(Source::Seeds), &session);
+    assert!(matches!(explorer.wish(ExploreCommand::Start, &session), Deed::Refuse(_)));
+    explorer.wish(ExploreCommand::Source(Source::Random), &session);
     begun(&mut explorer, &session);
 }
 
 #[test]
 fn a_run_that_is_made_small_must_break_a_rule() {
     let (mut explorer, session) = (Explorer::default(), session("vector-clocks", &[]));
-    let Deed::Begin(job) = explorer.wish(Wish::Shrink, &session) else { panic!("it begins") };
+    let Deed::Begin(job) = explorer.wish(ExploreCommand::Shrink, &session) else { panic!("it begins") };
     assert!(work(&mut explorer, &job).starts_with("This could not be done."));
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     assert!(outcome.error.is_some() && outcome.small.is_none());
@@ -123,10 +126,10 @@ fn a_run_that_is_made_small_must_break_a_rule() {
 fn what_was_chosen_for_one_run_does_not_hold_for_another() {
     let mut explorer = Explorer::default();
     let (one, other) = (session("total-order", &[]), session("total-order", &["no-tiebreak"]));
-    explorer.wish(Wish::Break("no-acks"), &one);
+    explorer.wish(ExploreCommand::Break("no-acks"), &one);
     assert_eq!(explorer.broken(&one), ["no-acks"]);
     assert_eq!(explorer.broken(&other), ["no-tiebreak"]);
-    explorer.wish(Wish::Watch("total-order"), &one);
+    explorer.wish(ExploreCommand::Watch("total-order"), &one);
     assert!(!explorer.watches(&one, "total-order"));
     assert!(explorer.watches(&session("causal-kv", &[]), "total-order"));
 }

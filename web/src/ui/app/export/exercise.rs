@@ -3,7 +3,7 @@
 use super::App;
 use super::leave::copied;
 use crate::model::command::Command;
-use crate::model::command::exercise::{Choice, Wish};
+use crate::model::command::exercise::{Choice, ExerciseCommand};
 use crate::model::link::{self, Link};
 use crate::model::work::exercise::{first, make};
 use crate::platform;
@@ -39,15 +39,15 @@ impl App {
     }
 
     /// Carries out a wish about exercises.
-    pub(in crate::ui::app) fn ask_exercise(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(in crate::ui::app) fn ask_exercise(&mut self, ctx: &Context<Self>, wish: ExerciseCommand) {
         match wish {
-            Wish::Open => {
+            ExerciseCommand::Open => {
                 self.exercise.choice = Some(first(&self.store.read()));
                 self.exercise.linked = false;
             }
-            Wish::Take(choice) => self.exercise.choice = Some(choice),
-            Wish::Close => self.exercise.choice = None,
-            Wish::Save(choice, with_answers) => {
+            ExerciseCommand::Take(choice) => self.exercise.choice = Some(choice),
+            ExerciseCommand::Close => self.exercise.choice = None,
+            ExerciseCommand::Save { choice, with_answers } => {
                 let Ok(exercise) = make(choice, &self.store.read()) else { return };
                 let answers = if with_answers { "-answers" } else { "" };
                 let name =
@@ -55,13 +55,13 @@ impl App {
                 let title = self.store.read().title();
                 self.save_pdf(ctx, exercise.sheet(with_answers), (Theme::Print, title), name);
             }
-            Wish::Print(choice) => {
+            ExerciseCommand::Print(choice) => {
                 let Ok(exercise) = make(choice, &self.store.read()) else { return };
                 let sheet = svg::write_plain(&exercise.sheet(false), Theme::Print, exercise.title());
                 *self.exercise.paper.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
                 platform::print();
             }
-            Wish::CopyLink(choice) => {
+            ExerciseCommand::CopyLink(choice) => {
                 let text = self.exercise_link(choice);
                 let link = ctx.link().clone();
                 platform::copy(&text, move |worked| link.send_message(copied("link", worked)));

@@ -1,7 +1,7 @@
 //! What leaves the page for other programs: any form, of any part of the run, as a file or on the clipboard.
 
 use super::{App, TRACE_AT_ONCE};
-use crate::model::command::export::{Choice, Line, Wish};
+use crate::model::command::export::{Choice, ExportCommand, Line};
 use crate::model::session::Session;
 use crate::model::work::Job;
 use crate::model::work::embed::html;
@@ -25,9 +25,9 @@ const ALONE_SAYS_MS: u32 = 2_000;
 
 impl App {
     /// Carries out a wish about what leaves the page.
-    pub(in crate::ui::app) fn leave(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(in crate::ui::app) fn leave(&mut self, ctx: &Context<Self>, wish: ExportCommand) {
         self.leaving = match wish {
-            Wish::Open => {
+            ExportCommand::Open => {
                 self.store.change(Session::pause);
                 let s = self.store.read();
                 let mut choice = self.left.unwrap_or_else(|| Choice::first(self.theme));
@@ -38,13 +38,16 @@ impl App {
             _ => None,
         };
         match wish {
-            Wish::Open | Wish::Close => return,
-            Wish::Save(choice) => self.save(ctx, &choice),
-            Wish::CopyPicture(choice) => self.copy_picture(ctx, &choice),
-            Wish::CopyText(choice) => self.copy_text(ctx, &choice),
-            Wish::CopyLine(line) => self.copy_line(ctx, line),
+            ExportCommand::Open | ExportCommand::Close => return,
+            ExportCommand::Save(choice) => self.save(ctx, &choice),
+            ExportCommand::CopyPicture(choice) => self.copy_picture(ctx, &choice),
+            ExportCommand::CopyText(choice) => self.copy_text(ctx, &choice),
+            ExportCommand::CopyLine(line) => self.copy_line(ctx, line),
         }
-        let (Wish::Save(choice) | Wish::CopyPicture(choice) | Wish::CopyText(choice)) = wish else { return };
+        let (ExportCommand::Save(choice) | ExportCommand::CopyPicture(choice) | ExportCommand::CopyText(choice)) = wish
+        else {
+            return;
+        };
         self.left = Some(choice);
     }
 
@@ -118,7 +121,7 @@ impl App {
         let link = ctx.link().clone();
         let then = move |worked: bool| {
             if !worked {
-                link.send_message(Msg::Notice(too_large(), true));
+                link.send_message(Msg::Notice { text: too_large(), is_error: true });
             }
         };
         match painted(scene, theme, scale) {
@@ -143,14 +146,14 @@ impl App {
             }
             None => {
                 let text = "The PDF could not be written: the files of its typeface did not come.";
-                link.send_message(Msg::Notice(text.into(), true));
+                link.send_message(Msg::Notice { text: text.into(), is_error: true });
             }
         });
     }
 
     fn copy_picture(&self, ctx: &Context<Self>, choice: &Choice) {
         let Some(canvas) = painted(&self.picture(choice).scene, choice.theme, f64::from(choice.scale)) else {
-            ctx.link().send_message(Msg::Notice(too_large(), true));
+            ctx.link().send_message(Msg::Notice { text: too_large(), is_error: true });
             return;
         };
         let link = ctx.link().clone();
@@ -191,7 +194,7 @@ pub(super) fn copied(what: &str, worked: bool) -> Msg {
     } else {
         format!("This browser does not let the page put a {what} on the clipboard: save it as a file.")
     };
-    Msg::Notice(text, !worked)
+    Msg::Notice { text, is_error: !worked }
 }
 
 fn too_large() -> String {

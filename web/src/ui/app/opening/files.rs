@@ -29,9 +29,9 @@ pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
 /// The command that opens a text as a history, a log or a scenario.
 fn command_for(name: String, text: String) -> Command {
     if is_history(&text) {
-        Command::History(history::Wish::Open(name, text))
+        Command::History(history::HistoryCommand::Open(name, text))
     } else if may_be_log(&text) || is_log(&text) {
-        Command::Log(log::Wish::Open(vec![(name, text)]))
+        Command::Log(log::LogCommand::Open(vec![(name, text)]))
     } else {
         Command::Open(text)
     }
@@ -42,7 +42,10 @@ fn open_texts(link: html::Scope<App>, files: Vec<FileId>) {
     platform::read_texts(files, move |files| {
         let files = match files {
             Ok(files) => files,
-            Err(what) => return link.send_message(Msg::Notice(format!("This cannot be opened. {what}."), true)),
+            Err(what) => {
+                return link
+                    .send_message(Msg::Notice { text: format!("This cannot be opened. {what}."), is_error: true });
+            }
         };
         let (mut texts, mut warnings) = (Vec::new(), Vec::new());
         for (name, decoded) in files {
@@ -51,7 +54,7 @@ fn open_texts(link: html::Scope<App>, files: Vec<FileId>) {
         }
         let command = match <[_; 1]>::try_from(texts) {
             Ok([(name, text)]) => command_for(name, text),
-            Err(texts) => Command::Log(log::Wish::Open(texts)),
+            Err(texts) => Command::Log(log::LogCommand::Open(texts)),
         };
         link.send_message(Msg::Do(Command::WithWarnings(Box::new(command), warnings)));
     });
@@ -64,7 +67,7 @@ impl App {
         let link = ctx.link().clone();
         platform::read_piece(first, 0.0, HEAD_BYTES, move |head| {
             if head.is_some_and(|head| looks_like_trace(&head)) {
-                link.send_message(Msg::Do(Command::Memory(memory::Wish::Open(files))));
+                link.send_message(Msg::Do(Command::Memory(memory::MemoryCommand::Open(files))));
             } else {
                 open_texts(link, files);
             }

@@ -1,7 +1,7 @@
 //! A log of one's own program in place of the simulator: opened, read in the background, painted, saved as a picture.
 
 use crate::model::command::Command;
-use crate::model::log::{Desk, Kept, Wish};
+use crate::model::log::{Desk, Kept, LogCommand};
 use crate::model::session::Session;
 use crate::platform::{self, Matcher, paint};
 use crate::ui::app::{App, Msg};
@@ -24,15 +24,19 @@ const STORED: &str = "lightcone.log";
 
 impl App {
     /// Carries out a wish about a log.
-    pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, wish: LogCommand) {
         match &wish {
-            Wish::Save(form) => return self.save_log(ctx, *form),
-            Wish::Replay => return self.replay_log(ctx),
-            Wish::Open(_) | Wish::Again(_) => {
+            LogCommand::Save(form) => return self.save_log(ctx, *form),
+            LogCommand::Replay => return self.replay_log(ctx),
+            LogCommand::Open(_) | LogCommand::Again(_) => {
                 self.store.change(Session::pause);
                 (self.notice, self.matcher) = (None, None);
             }
-            Wish::Close | Wish::Stop | Wish::Found(..) | Wish::Parser(_) | Wish::Delimiter(_) => self.matcher = None,
+            LogCommand::Close
+            | LogCommand::Stop
+            | LogCommand::Found(..)
+            | LogCommand::Parser(_)
+            | LogCommand::Delimiter(_) => self.matcher = None,
             _ => {}
         }
         let is_for_long = wish.is_for_long();
@@ -43,7 +47,7 @@ impl App {
         let Some(asked) = asked else { return };
         let (link, about) = (ctx.link().clone(), asked.clone());
         self.matcher = Matcher::start(&asked, move |said| {
-            link.send_message(Msg::Do(Command::Log(Wish::Found(Box::new(about.clone()), said))));
+            link.send_message(Msg::Do(Command::Log(LogCommand::Found(Box::new(about.clone()), said))));
         });
         if self.matcher.is_none() {
             self.say(ctx, "This browser has no workers, in which an expression could be tried.".into(), true);
@@ -54,7 +58,7 @@ impl App {
     pub(in crate::ui::app) fn close_log(&mut self) {
         if self.log.read().open {
             self.matcher = None;
-            self.log.change(|desk| desk.carry_out(Wish::Close));
+            self.log.change(|desk| desk.carry_out(LogCommand::Close));
             self.keep_log();
         }
     }
@@ -68,7 +72,7 @@ impl App {
     pub(in crate::ui::app) fn reopen_log(&mut self, ctx: &Context<Self>) {
         let kept = platform::taken_here(STORED).filter(|_| platform::is_back() && !self.mode.is_embedded());
         match kept.and_then(|text| Kept::parse(&text).ok()) {
-            Some(Kept::Log(log)) => self.log(ctx, Wish::Again(log)),
+            Some(Kept::Log(log)) => self.log(ctx, LogCommand::Again(log)),
             Some(Kept::TooLong(name)) => self.say_too_long(ctx, &name),
             None => {}
         }
@@ -130,26 +134,26 @@ impl App {
         let key = e.key();
         let desk = self.log.read();
         if key == "Escape" && desk.ask.open && desk.execution().is_some() {
-            return Some(Command::Log(Wish::Ask(false)));
+            return Some(Command::Log(LogCommand::Ask { open: false }));
         }
         let elsewhere = e.ctrl_key() || e.meta_key() || e.alt_key() || platform::is_typing(e.target());
         if elsewhere || desk.ask.open {
             return None;
         }
         Some(Command::Log(match key.as_str() {
-            "Escape" => Wish::Choose(None),
-            "ArrowLeft" => Wish::Pan(-KEY_PX, 0.0),
-            "ArrowRight" => Wish::Pan(KEY_PX, 0.0),
-            "ArrowUp" => Wish::Pan(0.0, -KEY_PX),
-            "ArrowDown" => Wish::Pan(0.0, KEY_PX),
-            "Home" => Wish::Go(0.0),
-            "End" => Wish::Go(desk.sheet.length()),
-            "+" | "=" => Wish::Zoom(1.25, None),
-            "-" => Wish::Zoom(0.8, None),
-            "0" => Wish::Fit,
-            "n" => Wish::Step(true),
-            "p" => Wish::Step(false),
-            "c" => Wish::Cut,
+            "Escape" => LogCommand::Choose(None),
+            "ArrowLeft" => LogCommand::Pan(-KEY_PX, 0.0),
+            "ArrowRight" => LogCommand::Pan(KEY_PX, 0.0),
+            "ArrowUp" => LogCommand::Pan(0.0, -KEY_PX),
+            "ArrowDown" => LogCommand::Pan(0.0, KEY_PX),
+            "Home" => LogCommand::Go(0.0),
+            "End" => LogCommand::Go(desk.sheet.length()),
+            "+" | "=" => LogCommand::Zoom(1.25, None),
+            "-" => LogCommand::Zoom(0.8, None),
+            "0" => LogCommand::Fit,
+            "n" => LogCommand::Step { forward: true },
+            "p" => LogCommand::Step { forward: false },
+            "c" => LogCommand::Cut,
             "/" => return Some(Command::Find),
             "t" => return Some(Command::Theme),
             _ => return None,

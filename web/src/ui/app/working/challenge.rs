@@ -2,7 +2,7 @@
 
 use super::From;
 use crate::model::command::{Command, Tab};
-use crate::model::work::challenge::{Challenge, ChallengeRef, Deed, Machine, Wish};
+use crate::model::work::challenge::{Challenge, ChallengeCommand, ChallengeRef, Deed, Machine};
 use crate::model::work::{Job, Word};
 use crate::model::{Store, session::Session};
 use crate::platform::{self, Helper};
@@ -20,7 +20,7 @@ pub(in crate::ui::app) fn kept_cards() -> ChallengeRef {
 
 impl App {
     /// Carries out a wish about the cards.
-    pub(in crate::ui::app) fn challenge(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(in crate::ui::app) fn challenge(&mut self, ctx: &Context<Self>, wish: ChallengeCommand) {
         let deed = {
             let session = self.store.read();
             self.cards.change(|c| c.wish(wish, &session))

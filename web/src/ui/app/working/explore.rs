@@ -3,7 +3,7 @@
 use super::From;
 use crate::model::command::{Command, Tab};
 use crate::model::session::Session;
-use crate::model::work::explore::{Deed, Wish};
+use crate::model::work::explore::{Deed, ExploreCommand};
 use crate::model::work::{Bad, Job, Word};
 use crate::platform::{self, Helper};
 use crate::ui::app::{App, Msg};
@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 impl App {
     /// Carries out a wish about the search.
-    pub(in crate::ui::app) fn explore(&mut self, ctx: &Context<Self>, wish: Wish) {
+    pub(in crate::ui::app) fn explore(&mut self, ctx: &Context<Self>, wish: ExploreCommand) {
         let deed = {
             let session = self.store.read();
             self.explorer.change(|e| e.wish(wish, &session))
@@ -21,7 +21,7 @@ impl App {
         match deed {
             Deed::Nothing => {}
             Deed::Begin(job) => self.begin_search(ctx, &job),
-            Deed::Pause(still) => {
+            Deed::Pause { paused: still } => {
                 if let Some(helper) = &self.searcher {
                     helper.pause(still);
                 }

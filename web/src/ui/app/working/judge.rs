@@ -3,7 +3,7 @@
 use super::From;
 use crate::model::command::{Command, Tab};
 use crate::model::work::Word;
-use crate::model::work::judge::{BenchModel, Wish};
+use crate::model::work::judge::{BenchModel, HistoryCommand};
 use crate::platform::{self, Helper};
 use crate::ui::app::export::PNG_SCALE;
 use crate::ui::app::opening::kept::HISTORY;
@@ -22,10 +22,10 @@ impl App {
     }
 
     /// Carries out a wish about a history.
-    pub(in crate::ui::app) fn judge(&mut self, ctx: &Context<Self>, wish: Wish) {
-        let is_another = matches!(wish, Wish::Run | Wish::Open(..) | Wish::Model(_));
+    pub(in crate::ui::app) fn judge(&mut self, ctx: &Context<Self>, wish: HistoryCommand) {
+        let is_another = matches!(wish, HistoryCommand::Run | HistoryCommand::Open(..) | HistoryCommand::Model(_));
         match wish {
-            Wish::Run => {
+            HistoryCommand::Run => {
                 self.store.change(|s| s.know_all());
                 let operations = {
                     let s = self.store.read();
@@ -33,28 +33,28 @@ impl App {
                 };
                 self.bench.change(|b| b.take_run(operations));
             }
-            Wish::Open(name, text) => {
+            HistoryCommand::Open(name, text) => {
                 self.close_log();
                 self.bench.change(|b| b.open(name, text));
                 self.carry_out_opening(ctx, Command::Tab(Tab::History));
             }
-            Wish::Model(model) => self.bench.change(|b| b.set_model(model)),
-            Wish::Show(consistency) => self.bench.change(|b| b.show(consistency)),
-            Wish::Part(part) => self.bench.change(|b| b.show_part(part)),
-            Wish::Choose(operation) => return self.choose_operation(operation),
-            Wish::Next(forward) => {
+            HistoryCommand::Model(model) => self.bench.change(|b| b.set_model(model)),
+            HistoryCommand::Show(consistency) => self.bench.change(|b| b.show(consistency)),
+            HistoryCommand::Part(part) => self.bench.change(|b| b.show_part(part)),
+            HistoryCommand::Choose(operation) => return self.choose_operation(operation),
+            HistoryCommand::Next { forward } => {
                 let next = self.bench.read().next(forward);
                 if next.is_some() {
                     self.choose_operation(next);
                 }
                 return;
             }
-            Wish::Stop => {
+            HistoryCommand::Stop => {
                 self.judge = None;
                 self.bench.change(|b| b.fail("The search was stopped.".into()));
                 return;
             }
-            Wish::Save(pixels) => return self.save_history(ctx, pixels),
+            HistoryCommand::Save { as_png } => return self.save_history(ctx, as_png),
         }
         if is_another {
             self.keep_opened(HISTORY, self.bench.read().to_keep());
@@ -100,12 +100,12 @@ impl App {
         });
     }
 
-    fn save_history(&mut self, ctx: &Context<Self>, pixels: bool) {
+    fn save_history(&mut self, ctx: &Context<Self>, as_png: bool) {
         let (scene, name, picture) = {
             let bench = self.bench.read();
             let scene = lay_out_history(&bench.history, bench.judgements());
             let name = bench.file.clone().unwrap_or_else(|| "history".into());
-            let picture = (!pixels).then(|| svg::write_history(&scene, &bench.history, self.theme, &bench.sentence()));
+            let picture = (!as_png).then(|| svg::write_history(&scene, &bench.history, self.theme, &bench.sentence()));
             (scene, name, picture)
         };
         match picture {

@@ -2,7 +2,7 @@
 
 use crate::model::Model;
 use crate::model::command::Command;
-use crate::model::work::challenge::{Challenge, HINTS_MAX, Machine, Taken, Wish, cards};
+use crate::model::work::challenge::{Challenge, ChallengeCommand, HINTS_MAX, Machine, Taken, cards};
 use crate::ui::words::explained;
 use lightcone_core::labs;
 use yew::prelude::*;
@@ -37,9 +37,9 @@ pub(super) fn Cards(props: &Props) -> Html {
                 <p>{ explained(switch.says) }</p>
                 { taken.map(about).unwrap_or_default() }
                 <div class="group wrap">
-                    <button onclick={on.reform(move |_: MouseEvent| Wish::Try(name))}>{ if taken.is_some_and(|t| !t.holds) { "Begin anew" } else { "Try it" } }</button>
+                    <button onclick={on.reform(move |_: MouseEvent| ChallengeCommand::Try(name))}>{ if taken.is_some_and(|t| !t.holds) { "Begin anew" } else { "Try it" } }</button>
                     <button title="The rule holds. Find a run that goes well with it and wrong without it."
-                        onclick={on.reform(move |_: MouseEvent| Wish::Need(name))}>{ if taken.is_some_and(|t| t.holds) { "Begin anew" } else { "Show the rule is needed" } }</button>
+                        onclick={on.reform(move |_: MouseEvent| ChallengeCommand::Need(name))}>{ if taken.is_some_and(|t| t.holds) { "Begin anew" } else { "Show the rule is needed" } }</button>
                     if let Some(t) = taken { { buttons(t, &on) } }
                 </div>
             </li>
@@ -54,19 +54,19 @@ pub(super) fn Cards(props: &Props) -> Html {
     }
 }
 
-fn buttons(t: &Taken, on: &Callback<Wish>) -> Html {
+fn buttons(t: &Taken, on: &Callback<ChallengeCommand>) -> Html {
     html! {
         <>
             if t.holds {
-                <button class="primary" onclick={on.reform(|_: MouseEvent| Wish::Without)}>{ "The same run without the rule" }</button>
+                <button class="primary" onclick={on.reform(|_: MouseEvent| ChallengeCommand::Without)}>{ "The same run without the rule" }</button>
             }
             if t.hints < HINTS_MAX {
-                <button onclick={on.reform(|_: MouseEvent| Wish::Hint)}>{ if t.hints == 0 { "A hint" } else { "Another hint" } }</button>
+                <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Hint)}>{ if t.hints == 0 { "A hint" } else { "Another hint" } }</button>
             }
             if matches!(t.machine, Machine::Small(..)) {
-                <button onclick={on.reform(|_: MouseEvent| Wish::Compare)}>{ "Open the machine’s run" }</button>
+                <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Compare)}>{ "Open the machine’s run" }</button>
             }
-            <button onclick={on.reform(|_: MouseEvent| Wish::Leave)}>{ "Lay it aside" }</button>
+            <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Leave)}>{ "Lay it aside" }</button>
         </>
     }
 }

@@ -2,7 +2,7 @@
 
 use super::press;
 use crate::model::Model;
-use crate::model::work::explore::{Explorer, Going, Outcome, State, Wish};
+use crate::model::work::explore::{ExploreCommand, Explorer, Found, Going, Outcome, State};
 use crate::model::work::{Bad, Step};
 use crate::ui::words::explained;
 use lightcone_core::base::json::millis_text;
@@ -16,7 +16,7 @@ pub(super) struct Props {
     pub explorer: Model<Explorer>,
     /// The name of the lab that it is about, where another one is open.
     pub elsewhere: Option<&'static str>,
-    pub on: Callback<Wish>,
+    pub on: Callback<ExploreCommand>,
 }
 
 /// The right half of the panel.
@@ -38,11 +38,12 @@ pub(super) fn Result(props: &Props) -> Html {
     }
 }
 
-fn progress(going: &Going, on: &Callback<Wish>) -> Html {
+fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
     let shrinks = going.bad.is_some() || (going.runs == 0 && !going.orders);
     let (says, done, of) = if shrinks { ("Making it small", 0, 0) } else { ("Searching", going.tried, going.runs) };
     let says = if going.paused { "Paused" } else { says };
-    let (pause, wish) = if going.paused { ("Resume", Wish::Resume) } else { ("Pause", Wish::Pause) };
+    let (pause, wish) =
+        if going.paused { ("Resume", ExploreCommand::Resume) } else { ("Pause", ExploreCommand::Pause) };
     html! {
         <>
             <div class="far">
@@ -51,7 +52,7 @@ fn progress(going: &Going, on: &Callback<Wish>) -> Html {
                     <progress max={of.max(1).to_string()} value={done.to_string()} aria-label="Runs tried"></progress>
                 }
                 <button onclick={press(on, wish)}>{ pause }</button>
-                <button onclick={press(on, Wish::Stop)}>{ "Stop" }</button>
+                <button onclick={press(on, ExploreCommand::Stop)}>{ "Stop" }</button>
             </div>
             if going.orders {
                 { states(going.tried, going.coverage, going.rate()) }
@@ -109,7 +110,7 @@ fn broke(bad: &Bad) -> Html {
     }
 }
 
-fn over(outcome: &Outcome, on: &Callback<Wish>) -> Html {
+fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
     let searched = outcome.tried > 0;
     let bad = outcome.small.as_ref().map(|(bad, _)| bad).or(outcome.whole.as_ref());
     let says = match (bad, &outcome.error) {
@@ -137,10 +138,10 @@ fn over(outcome: &Outcome, on: &Callback<Wish>) -> Html {
             { sizes(outcome) }
             <div class="group wrap">
                 if outcome.small.is_some() {
-                    <button class="primary" onclick={press(on, Wish::Open(true))}>{ "Open the small run" }</button>
+                    <button class="primary" onclick={press(on, ExploreCommand::Open(Found::Shrunk))}>{ "Open the small run" }</button>
                 }
                 if outcome.whole.is_some() {
-                    <button onclick={press(on, Wish::Open(false))}>{ "Open it as it was found" }</button>
+                    <button onclick={press(on, ExploreCommand::Open(Found::Original))}>{ "Open it as it was found" }</button>
                 }
             </div>
             if let Some((_, steps)) = &outcome.small { { passes(steps) } }
