@@ -9,9 +9,10 @@ mod kept;
 mod load;
 pub(crate) mod look;
 mod moments;
-mod present;
+
 mod read;
 mod show;
+mod state;
 #[cfg(test)]
 mod tests;
 mod window;
@@ -24,7 +25,6 @@ pub(crate) use kept::Kept;
 use crate::model::branches::{BranchId, Compare, Tree};
 use crate::model::load::Load;
 use branching::Alive;
-use consequence::Consequence;
 use lightcone_core::base::clock::Relation;
 use lightcone_core::base::json::InputError;
 use lightcone_core::engine::Run;
@@ -35,15 +35,14 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::frame::{FlightFrame, Frame, Panel, Status};
 use lightcone_core::trace::{Act, Kind, MessageId, PlannedAct, RecordId, Surgery, When, Which, causality};
-use lightcone_core::views::diagram::{self, Axis, Index, LINK_LAYER, Usual, View};
+use lightcone_core::views::diagram::{self, Index, View};
 use look::Look;
 use show::Remake;
+use state::{Detail, Playback, Selection, Viewport};
 use std::cell::OnceCell;
 
 /// Simulated seconds a second; the last one is "as fast as possible".
 pub(crate) const SPEEDS: [f64; 11] = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, f64::INFINITY];
-/// Seconds that a scenario takes to play at the speed chosen for it.
-const PLAY_S: f64 = 9.0;
 /// Most new records in one frame: keeps a frame short however fast the clock runs.
 const RECORDS_A_FRAME: u32 = 6_000;
 /// How far a run goes on after its end while messages are under way, as a share of the view.
@@ -63,42 +62,13 @@ pub(crate) struct Session {
     panels: OnceCell<Vec<Panel>>,
     /// Id of the built-in scenario this began with.
     builtin: Option<&'static str>,
-    /// Whether the view clock runs.
-    playing: bool,
-    /// Place in [`SPEEDS`].
-    speed: usize,
-    /// The view clock, in microseconds.
-    view_us: f64,
-    /// What the diagram shows: left and right edge, in units of the axis.
-    window: (f64, f64),
-    /// Whether that was given from outside, and not yet shown in a diagram whose width is known.
-    window_given: bool,
-    /// The moment that a scenario is about: play stops there once, in microseconds.
-    rests_at: Option<f64>,
-    /// Whether the window follows the view clock.
-    follow: bool,
-    /// What the axis shows.
-    axis: Axis,
-    /// What stands beside events.
-    labels: ClockLabels,
-    /// How the run is looked at when nobody says how, and how wide the diagram is then, in pixels.
-    usual: (Usual, f64),
-    /// Whether what only keeps the system going is brought out of the folds of the story.
-    routine: bool,
-    /// Sorts of messages that are not shown.
-    hidden: Vec<&'static str>,
+    playback: Playback,
+    viewport: Viewport,
+    detail: Detail,
+    selection: Selection,
     /// How else it is looked at.
     look: Look,
-    /// The event under the pointer.
-    hover: Option<RecordId>,
-    /// The events that were chosen.
-    chosen: [Option<RecordId>; 2],
-    /// Events that a guide points at.
-    ringed: Vec<RecordId>,
-    /// From this event on clocks are covered: a guide asks for one.
-    veil: Option<RecordId>,
-    /// Whether a violation has stopped this run already.
-    stopped_at: Option<RecordId>,
+
     /// The branches.
     tree: Tree,
     /// What can be taken back.
@@ -116,10 +86,6 @@ pub(crate) struct Session {
     runs: u32,
     /// The same run, being made again to look at something else in it.
     remake: Option<Remake>,
-    /// What comes of the last act in the past, while the run plays on to it.
-    awaited: Option<Consequence>,
-    /// Where the run is going, in microseconds, while it works its way to a place far behind what is known.
-    ahead: Option<f64>,
 }
 
 impl Session {
@@ -130,8 +96,6 @@ impl Session {
         // Before time 0 is over no process runs, and nothing could be asked of any.
         run.seek_time(0, u32::MAX);
         let until_us = run.scenario().until_us as f64;
-        let wanted = until_us / 1e6 / PLAY_S;
-        let speed = SPEEDS.iter().rposition(|&s| s <= wanted * 1.3).unwrap_or(0);
         let builtin = run.scenario().builtin().map(|builtin| builtin.id);
         let frame = run.frame();
         let index = Index::of(&run);
@@ -142,24 +106,11 @@ impl Session {
             panels: OnceCell::new(),
             index,
             builtin,
-            playing: true,
-            speed,
-            view_us: 0.0,
-            window: (0.0, 1.0),
-            rests_at: None,
-            window_given: false,
-            follow: true,
-            axis: usual.axis,
-            labels,
-            usual: (usual, window::WIDE_PX),
-            routine: false,
-            hidden: vec![LINK_LAYER],
+            playback: Playback::new(until_us),
+            viewport: Viewport::new(usual),
+            detail: Detail::new(labels),
+            selection: Selection::default(),
             look: Look::default(),
-            hover: None,
-            chosen: [None, None],
-            ringed: Vec::new(),
-            veil: None,
-            stopped_at: None,
             tree: Tree::new(run.scenario(), builtin),
             history: History::default(),
             compare: None,
@@ -169,11 +120,10 @@ impl Session {
             load: None,
             runs: 0,
             remake: None,
-            awaited: None,
-            ahead: None,
+
             run,
         };
-        session.window = session.first_window();
+        session.viewport.window = session.first_window();
         session
     }
 
@@ -201,40 +151,34 @@ impl Session {
     /// Whether the run has come to its end: nothing is under way any more.
     pub(crate) fn at_end(&self) -> bool {
         let until = self.run.scenario().until_us as f64;
-        if self.view_us < until {
+        if self.playback.view_us < until {
             return false;
         }
-        let span = self.window.1 - self.window.0;
+        let span = self.viewport.span();
         // Frames of the link layer and heartbeats may be under way for ever.
         let tells = |f: &FlightFrame| !f.link && f.message.is_some_and(|id| !self.index.is_routine_message(id));
-        !self.frame.in_flight.iter().any(tells) || self.view_us >= until + span * AFTER_END
+        !self.frame.in_flight.iter().any(tells) || self.playback.view_us >= until + span * AFTER_END
     }
 
     /// Moves the view clock by so many seconds of a person's time. True when something is to be painted.
     pub(crate) fn tick(&mut self, seconds: f64) -> bool {
-        if !self.playing {
+        if !self.playback.playing {
             return false;
         }
-        let until = self.run.scenario().until_us as f64;
-        let speed = SPEEDS[self.speed];
-        let goal = if speed.is_finite() { self.view_us + seconds * speed * 1e6 } else { until.max(self.view_us) };
-        let goal = if self.view_us < until { goal.min(until) } else { goal };
-        let goal = self.awaited.as_ref().map_or(goal, |c| goal.min(c.at_us as f64).max(self.view_us));
-        self.rests_at = self.rests_at.filter(|&at| self.view_us < at);
-        let goal = self.rests_at.map_or(goal, |at| goal.min(at));
+        let goal = self.playback.next_goal(seconds, self.run.scenario().until_us as f64);
         let before = self.run.position();
         if self.run.seek_time(goal as u64, RECORDS_A_FRAME) {
-            self.view_us = goal;
+            self.playback.view_us = goal;
         } else {
-            self.view_us = self.run.now_us() as f64;
+            self.playback.view_us = self.run.now_us() as f64;
         }
         if self.run.position() != before {
             self.moved();
             self.stop_at_violation();
         }
         self.stop_at_consequence();
-        if self.at_end() || self.rests_at.is_some_and(|at| self.view_us >= at) {
-            self.playing = false;
+        if self.at_end() || self.playback.is_at_rest() {
+            self.playback.playing = false;
         }
         self.keep_in_view();
         true
@@ -242,14 +186,14 @@ impl Session {
 
     /// A violation stops the run at its first bad event.
     fn stop_at_violation(&mut self) {
-        let Some(first) = self.run.violations().into_iter().find(|v| self.stopped_at.is_none_or(|s| v.id > s)) else {
+        let Some(first) = self.run.violations().into_iter().find(|v| self.playback.stops_for(v.id)) else {
             return;
         };
-        self.stopped_at = Some(first.id);
+        self.playback.stopped_at = Some(first.id);
         self.run.seek(first.id + 1);
-        self.view_us = self.run.now_us() as f64;
-        self.playing = false;
-        self.chosen = [first.events.last().copied(), None];
+        self.playback.view_us = self.run.now_us() as f64;
+        self.playback.playing = false;
+        self.selection.chosen = [first.events.last().copied(), None];
         self.moved();
     }
 
@@ -279,55 +223,46 @@ impl Session {
 
     /// Lets the run end as much later as something usually takes in its lab.
     fn give_time(&mut self) {
-        self.run.extend(self.view_us as u64 + self.lab().spec().diagram.span_us);
+        self.run.extend(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
     }
 
     /// Play or pause; at the end, play begins again.
     pub(crate) fn toggle_play(&mut self) {
-        if self.ahead.is_some() {
+        if self.playback.ahead.is_some() {
             self.stop_ahead();
             return;
         }
-        if !self.playing && self.at_end() && !self.goes_on() {
+        if !self.playback.playing && self.at_end() && !self.goes_on() {
             self.seek_time(0.0);
-            self.follow = true;
-            self.stopped_at = None;
+            self.viewport.follow = true;
+            self.playback.stopped_at = None;
         }
-        self.playing = !self.playing;
-        self.awaited = None;
+        self.playback.playing = !self.playback.playing;
+        self.playback.awaited = None;
     }
 
     /// Whether a record belongs to a sort of messages that is not shown.
     pub(crate) fn is_hidden(&self, id: RecordId) -> bool {
-        let record = self.run.trace().record(id);
-        diagram::sort_of_record(&self.run, record).is_some_and(|sort| self.hidden.contains(&sort))
-    }
-
-    /// Shows or hides a sort of messages.
-    pub(crate) fn toggle_hidden(&mut self, kind: &'static str) {
-        match self.hidden.iter().position(|k| *k == kind) {
-            Some(i) => drop(self.hidden.remove(i)),
-            None => self.hidden.push(kind),
-        }
+        self.detail.hides(&self.run, id)
     }
 
     /// Ends all faults now and plays what follows, until nothing moves any more.
     pub(crate) fn settle(&mut self) {
-        let from_us = self.view_us;
+        let from_us = self.playback.view_us;
         self.run.seek_time(from_us as u64, u32::MAX);
         self.before_settling(&self.act_words(&Act::Settle));
         self.run.settle_from(from_us as u64);
         self.after_act();
         self.seek_time(from_us);
-        self.chosen = [None, None];
-        self.stopped_at = self.stopped_at.filter(|&id| id < self.run.position());
-        self.follow = true;
-        self.playing = true;
+        self.selection.choose(None);
+        self.playback.forget_stops_from(self.run.position());
+        self.viewport.follow = true;
+        self.playback.playing = true;
     }
 
     /// One record forward or back; what is not shown is passed over.
     pub(crate) fn step(&mut self, forward: bool) {
-        (self.playing, self.awaited) = (false, None);
+        (self.playback.playing, self.playback.awaited) = (false, None);
         self.stop_ahead();
         loop {
             let before = self.run.position();
@@ -341,9 +276,9 @@ impl Session {
                 break;
             }
         }
-        self.view_us = self.run.now_us() as f64;
+        self.playback.view_us = self.run.now_us() as f64;
         self.moved();
-        self.follow = true;
+        self.viewport.follow = true;
         self.keep_in_view();
     }
 
@@ -354,9 +289,9 @@ impl Session {
 
     /// To just behind a record.
     pub(crate) fn seek_event(&mut self, id: RecordId) {
-        (self.playing, self.awaited, self.ahead) = (false, None, None);
+        (self.playback.playing, self.playback.awaited, self.playback.ahead) = (false, None, None);
         self.run.seek(id.saturating_add(1).max(self.first_position()));
-        self.view_us = self.run.now_us() as f64;
+        self.playback.view_us = self.run.now_us() as f64;
         self.moved();
         self.show_now();
     }
@@ -364,16 +299,16 @@ impl Session {
     /// To an instant.
     pub(crate) fn seek_time(&mut self, at_us: f64) {
         let at_us = at_us.max(0.0);
-        (self.awaited, self.ahead) = (None, None);
+        (self.playback.awaited, self.playback.ahead) = (None, None);
         self.run.seek_time(at_us as u64, u32::MAX);
-        self.view_us = at_us;
+        self.playback.view_us = at_us;
         self.moved();
         self.show_now();
     }
 
     /// The end of what the scrubber shows, in microseconds.
     pub(crate) fn end_us(&self) -> f64 {
-        self.own_end_us().max(self.view_us)
+        self.own_end_us().max(self.playback.view_us)
     }
 
     /// Does something now. A finished run goes on, so that what was done can be seen to happen.
@@ -394,21 +329,21 @@ impl Session {
         for (i, act) in acts.iter().enumerate() {
             if i > 0 && matches!(act, Act::Message { .. }) {
                 // The act before this one may still have to send the message.
-                self.run.seek_time(self.view_us as u64, u32::MAX);
+                self.run.seek_time(self.playback.view_us as u64, u32::MAX);
             }
-            self.run.act(act.clone(), self.view_us as u64);
+            self.run.act(act.clone(), self.playback.view_us as u64);
         }
         // What was asked for is seen to happen, and not only to have been asked for.
         if self.run.frame().mid_step {
             // Not a record further: what comes later is nothing that anybody has seen.
-            self.run.seek_time(self.view_us as u64, u32::MAX);
+            self.run.seek_time(self.playback.view_us as u64, u32::MAX);
         }
         self.after_act();
         self.moved();
-        self.chosen = [None, None];
-        self.stopped_at = self.stopped_at.filter(|&id| id < self.run.position());
-        self.follow = true;
-        self.playing |= finished;
+        self.selection.choose(None);
+        self.playback.forget_stops_from(self.run.position());
+        self.viewport.follow = true;
+        self.playback.playing |= finished;
         // What comes of it may need more than a message: a disk, a bus, an election.
         if finished && !self.guided && self.frame.processes.iter().any(|process| !process.timers.is_empty()) {
             self.give_time();
@@ -462,29 +397,19 @@ impl Session {
 
     fn again(&self, scenario: Scenario) -> Session {
         let mut next = Session::new(scenario);
-        (next.labels, next.axis, next.speed) = (self.labels, self.axis, self.speed);
-        (next.routine, next.usual.1) = (self.routine, self.usual.1);
-        next.window = next.first_window();
-        next.hidden.clone_from(&self.hidden);
+        (next.viewport.axis, next.viewport.width_px) = (self.viewport.axis, self.viewport.width_px);
+        next.playback.speed = self.playback.speed;
+        next.viewport.window = next.first_window();
+        next.detail = self.detail.clone();
         next.look = self.look.again(next.run.names() == self.run.names());
         next.builtin = self.builtin;
         self.hand_tree_to(&mut next);
         next
     }
 
-    /// Chooses an event: the first one, then the one to compare it with, then a first one again.
-    pub(crate) fn choose(&mut self, id: Option<RecordId>) {
-        self.chosen = match (id, self.chosen) {
-            (None, _) => [None, None],
-            (Some(id), [Some(a), None]) if id != a => [Some(a), Some(id)],
-            (Some(id), [Some(a), None]) if id == a => [None, None],
-            (Some(id), _) => [Some(id), None],
-        };
-    }
-
     /// How the two chosen events stand to each other.
     pub(crate) fn relation(&self) -> Option<(RecordId, RecordId, Relation)> {
-        let [Some(a), Some(b)] = self.chosen else { return None };
+        let [Some(a), Some(b)] = self.selection.chosen else { return None };
         let len = self.run.trace().len();
         if a >= len || b >= len {
             return None;
@@ -501,12 +426,12 @@ impl Session {
     /// The event whose details are shown.
     pub(crate) fn shown(&self) -> Option<RecordId> {
         let len = self.run.trace().len();
-        self.hover.or(self.chosen[1]).or(self.chosen[0]).or_else(|| self.last_event()).filter(|&id| id < len)
+        self.selection.inspected().or_else(|| self.last_event()).filter(|&id| id < len)
     }
 
     /// Whether an event's clocks are covered, because a guide asks for them.
     pub(crate) fn is_veiled(&self, id: RecordId) -> bool {
-        self.veil.is_some_and(|from| id >= from)
+        self.selection.veil.is_some_and(|from| id >= from)
     }
 
     /// What the diagram shows in a picture of some size.
@@ -520,23 +445,19 @@ impl Session {
             order: self.look.order.clone(),
             cut: self.look.cut_line(),
             hits: Vec::new(),
-            from: self.window.0,
-            to: self.window.1,
-            axis: self.axis,
-            labels: self.labels,
-            focus: match self.chosen[1] {
-                // The pointer still lies on the one that was chosen last: both are looked at.
-                Some(_) => self.hover.filter(|id| !self.chosen.contains(&Some(*id))),
-                None => self.hover.or(self.chosen[0]),
-            },
-            chosen: self.chosen,
-            now_us: Some(self.view_us as u64),
-            seen_us: Some(self.view_us as u64),
+            from: self.viewport.window.0,
+            to: self.viewport.window.1,
+            axis: self.viewport.axis,
+            labels: self.detail.labels,
+            focus: self.selection.focus(),
+            chosen: self.selection.chosen,
+            now_us: Some(self.playback.view_us as u64),
+            seen_us: Some(self.playback.view_us as u64),
             folded: self.folds(),
-            hidden: self.hidden.clone(),
+            hidden: self.detail.hidden.clone(),
             lit,
-            ringed: self.ringed.clone(),
-            veil: self.veil,
+            ringed: self.selection.ringed.clone(),
+            veil: self.selection.veil,
             left_out: Vec::new(),
             millimetres: None,
         };
@@ -545,11 +466,6 @@ impl Session {
             view.hits = finder.search.hits_between(first, end).to_vec();
         }
         view
-    }
-
-    /// Faster or slower.
-    pub(crate) fn change_speed(&mut self, up: bool) {
-        self.speed = if up { (self.speed + 1).min(SPEEDS.len() - 1) } else { self.speed.saturating_sub(1) };
     }
 
     /// Whether a process runs.

@@ -55,7 +55,7 @@ impl Session {
             json: planned.act.json(self.run.names()),
             by_hand: by_hand[index],
             ahead: match planned.when {
-                When::At(us) => us > self.view_us as u64,
+                When::At(us) => us > self.playback.view_us as u64,
                 When::After(id) => id >= self.run.position(),
             },
         };
@@ -247,7 +247,7 @@ mod tests {
         let before = session.act_rows();
         assert!(before.iter().all(|r| !r.by_hand));
         session.add_act("59.5", r#"{"crash":{"node":"P3"}}"#).expect("an act");
-        assert!((session.view_us - 60_000.0).abs() < 0.5);
+        assert!((session.playback.view_us - 60_000.0).abs() < 0.5);
         let own: Vec<ActRow> = session.act_rows().into_iter().filter(|r| r.by_hand).collect();
         assert_eq!((own.len(), own[0].words.as_str(), own[0].at_us), (1, "crash P3", Some(59_500)));
         let index = own[0].index;
@@ -267,7 +267,7 @@ mod tests {
     /// Crashes P2 at the end of the first scenario, restarts it, and goes back to before that.
     fn crashed_and_back() -> (Session, u32) {
         let mut session = Session::new(first_scenario());
-        session.playing = false;
+        session.playback.playing = false;
         session.seek_time(session.end_us());
         let end = session.run.position();
         session.act(Act::Crash(1));
@@ -349,7 +349,7 @@ mod tests {
             (m.send, (m.from, m.to, m.n))
         };
         let mut session = Session::new(first_scenario());
-        session.playing = false;
+        session.playback.playing = false;
         session.seek_event(send);
         session.act_json(&format!(r#"{{"message":{{"id":{message},"drop":true}}}}"#)).expect("an act");
         assert_eq!(session.tree.branches().len(), 1);

@@ -23,22 +23,22 @@ pub(crate) enum Ahead {
 impl Session {
     /// To an instant: at once where that is soon done, else step by step, with [`Session::go_ahead`] from frame to frame.
     pub(crate) fn seek_far(&mut self, at_us: f64) {
-        if self.awaited.take().is_some_and(|awaited| awaited.plays) {
-            self.playing = false;
+        if self.playback.awaited.take().is_some_and(|awaited| awaited.plays) {
+            self.playback.playing = false;
         }
-        self.ahead = None;
+        self.playback.ahead = None;
         if self.run.seek_time(at_us.max(0.0) as u64, AT_ONCE) {
             self.seek_time(at_us);
             return;
         }
-        self.playing = false;
-        self.ahead = Some(at_us);
+        self.playback.playing = false;
+        self.playback.ahead = Some(at_us);
         self.show_ahead();
     }
 
     /// To an instant and nothing else, paused. False where the run has [`RECORDS_MAX`] records before that, and stands still.
     pub(crate) fn run_until(&mut self, at_us: f64) -> bool {
-        self.playing = false;
+        self.playback.playing = false;
         let left = RECORDS_MAX.saturating_sub(self.run.trace().len());
         let there = self.run.seek_time(at_us.max(0.0) as u64, left);
         self.seek_time(if there { at_us } else { self.run.now_us() as f64 });
@@ -47,12 +47,12 @@ impl Session {
 
     /// Where the run is going and where it is, in microseconds, while it goes ahead.
     pub(crate) fn ahead(&self) -> Option<(f64, f64)> {
-        self.ahead.map(|goal| (goal, self.run.now_us() as f64))
+        self.playback.ahead.map(|goal| (goal, self.run.now_us() as f64))
     }
 
     /// Goes on until it is time for something else.
     pub(crate) fn go_ahead(&mut self, mut is_time: impl FnMut() -> bool) -> Ahead {
-        let Some(goal) = self.ahead else { return Ahead::There };
+        let Some(goal) = self.playback.ahead else { return Ahead::There };
         loop {
             if self.run.seek_time(goal as u64, RECORDS_A_LOOK) {
                 self.seek_time(goal);
@@ -70,14 +70,14 @@ impl Session {
 
     /// Shows how far it has come.
     pub(crate) fn show_ahead(&mut self) {
-        self.view_us = self.run.now_us() as f64;
+        self.playback.view_us = self.run.now_us() as f64;
         self.moved();
         self.keep_in_view();
     }
 
     /// Stays where the run has come to.
     pub(crate) fn stop_ahead(&mut self) {
-        if self.ahead.take().is_some() {
+        if self.playback.ahead.take().is_some() {
             self.show_ahead();
         }
     }

@@ -104,7 +104,7 @@ impl Session {
         let (tree, mut look) = (self.tree.clone(), self.kept());
         // A step back leads to another moment, in which nobody has chosen anything yet.
         look.retain(|(key, _)| key != kept::CHOSEN);
-        Moment { tree, at_us: self.view_us, position, look, what, guided: self.guided }
+        Moment { tree, at_us: self.playback.view_us, position, look, what, guided: self.guided }
     }
 
     /// Before a change: this moment can be come back to. What a guide does is not the person's doing: however much that
@@ -147,14 +147,14 @@ impl Session {
         {
             self.run.seek(position);
         }
-        self.view_us = at_us;
+        self.playback.view_us = at_us;
         self.index = Index::default();
         if let Some(load) = &mut self.load {
             load.forget();
         }
-        (self.hover, self.chosen, self.awaited) = (None, [None, None], None);
+        (self.selection.hover, self.selection.chosen, self.playback.awaited) = (None, [None, None], None);
         look::arrive(self);
-        self.stopped_at = self.run.violations().iter().map(|v| v.id).max();
+        self.playback.stopped_at = self.run.violations().iter().map(|v| v.id).max();
         self.moved();
         self.show_now();
         self.compare_again();
@@ -163,12 +163,12 @@ impl Session {
     /// The scenario of the branch that is shown is another one: the run is made again, up to the same time.
     pub(super) fn replay(&mut self, scenario: Scenario) {
         // As far as anything was known: what is planned may be hours away.
-        let known_us = (self.run.trace().last_us() as f64).max(self.view_us);
+        let known_us = (self.run.trace().last_us() as f64).max(self.playback.view_us);
         self.run = Run::new(scenario);
         self.runs += 1;
         self.run.seek_time(known_us as u64, u32::MAX);
         self.tree.keep(self.run.scenario(), self.run.trace().len());
-        self.arrive(self.view_us, None);
+        self.arrive(self.playback.view_us, None);
     }
 
     /// Something else is opened in this one's place; that can be taken back.
@@ -201,26 +201,26 @@ impl Session {
 
     /// Before everything ends that was planned: where anything was, that makes a branch of its own.
     pub(super) fn before_settling(&mut self, words: &str) {
-        let now_us = self.view_us as u64;
+        let now_us = self.playback.view_us as u64;
         let ahead = |when: When| matches!(when, When::At(us) if us > now_us);
         let loses = self.in_the_past() || self.run.scenario().acts.iter().any(|a| ahead(a.when));
         self.about_to(words, loses);
     }
 
     fn about_to(&mut self, words: &str, loses: bool) {
-        let what = format!("{words} at {} ms", millis_text(self.view_us as u64));
+        let what = format!("{words} at {} ms", millis_text(self.playback.view_us as u64));
         self.remember(what);
         if loses {
             // The arguments of a request would make a long name of little meaning.
             let short = words.split(" {").next().unwrap_or(words);
-            self.fork(&format!("{short} at {} ms", millis_text(self.view_us as u64)));
+            self.fork(&format!("{short} at {} ms", millis_text(self.playback.view_us as u64)));
         }
     }
 
     fn fork(&mut self, name: &str) {
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         self.alive.put(self.tree.current().id, self.run.fork());
-        self.tree.fork(name, self.view_us as u64, self.run.position());
+        self.tree.fork(name, self.playback.view_us as u64, self.run.position());
         self.shown = self.tree.current().id;
     }
 
@@ -244,12 +244,12 @@ impl Session {
         }
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         let (before, compared) = (self.tree.current().id, self.compare.as_ref().map(|c| (c.other, c.own_us)));
-        let here_us = self.view_us as u64;
+        let here_us = self.playback.view_us as u64;
         let (at_us, own_us) = match compared {
             // Where two change places, each keeps its clock.
             Some((other, Some(own_us))) if other == id => (own_us as f64, Some(here_us)),
-            Some((_, own_us)) => (self.view_us, own_us),
-            None => (self.view_us, None),
+            Some((_, own_us)) => (self.playback.view_us, own_us),
+            None => (self.playback.view_us, None),
         };
         self.tree.enter(id);
         self.show(at_us, None);
@@ -307,7 +307,7 @@ impl Session {
             self.tree.show(field, &value);
         }
         self.builtin = self.tree.builtin;
-        self.playing = false;
+        self.playback.playing = false;
         self.show(moment.at_us, Some(moment.position));
         if elsewhere {
             let _ = self.set_kept(&moment.look);
@@ -348,7 +348,7 @@ impl Session {
         session.tree = saved.tree;
         session.builtin = session.tree.builtin;
         session.shown = session.tree.current().id;
-        session.playing = false;
+        session.playback.playing = false;
         session.show(saved.at_us as f64, Some(saved.position));
         let _ = session.set_kept(&saved.look);
         session
@@ -370,9 +370,9 @@ impl Session {
     /// Looks at the run as a link does.
     pub(crate) fn look_as(&mut self, link: &Link) -> Option<String> {
         let trouble = self.set_from_link(|key| link.value(key));
-        let chosen = self.chosen;
+        let chosen = self.selection.chosen;
         let moment = link.value("moment").and_then(|asked| self.seek_named_moment(&asked).err());
-        self.chosen = chosen;
+        self.selection.chosen = chosen;
         sentences([trouble, moment])
     }
 
@@ -391,7 +391,7 @@ impl Session {
             self.tree.rename(id, &name);
         }
         if let Some(position) = value("e").and_then(|e| e.parse::<u32>().ok()) {
-            self.arrive(self.view_us, Some(position));
+            self.arrive(self.playback.view_us, Some(position));
         }
         let look: Kept = kept::keys().filter_map(|key| value(key).map(|v| (key.to_string(), v))).collect();
         if look.is_empty() { None } else { self.set_kept(&look) }
@@ -404,7 +404,7 @@ impl Session {
         if let Some(builtin) = self.builtin.filter(|_| self.run.scenario().builtin().is_none()) {
             put("b", builtin.to_string());
         }
-        if self.run.trace().count_until(self.view_us as u64) != self.run.position() {
+        if self.run.trace().count_until(self.playback.view_us as u64) != self.run.position() {
             put("e", self.run.position().to_string());
         }
         let branch = self.tree.current();
@@ -436,7 +436,7 @@ mod tests {
     /// The first scenario, played to its end, with P2 crashed at 60 ms afterwards.
     fn branched() -> Session {
         let mut session = Session::new(first_scenario());
-        session.playing = false;
+        session.playback.playing = false;
         session.seek_time(session.own_end_us());
         session.seek_time(60_000.0);
         session.act_json(&crash("P2")).expect("an act");
@@ -454,7 +454,7 @@ mod tests {
         let of_branch = session.run.scenario().clone();
         session.enter(0);
         assert_eq!((session.run.trace().len(), session.run.hash()), (whole.trace().len(), whole.hash()));
-        assert!((session.view_us - 60_000.0).abs() < 0.5);
+        assert!((session.playback.view_us - 60_000.0).abs() < 0.5);
         session.enter(1);
         assert_eq!(*session.run.scenario(), of_branch);
     }
@@ -539,7 +539,7 @@ mod tests {
         // The same by a link.
         let pairs = session.link_pairs();
         let mut linked = Session::new(session.scenario());
-        linked.seek_time(session.view_us);
+        linked.seek_time(session.playback.view_us);
         let _ = linked.set_from_link(|key| pairs.iter().find(|(k, _)| k == key).map(|(_, v)| v.clone()));
         assert_eq!((linked.run.position(), linked.kept()), (position, session.kept()));
     }
@@ -552,7 +552,7 @@ mod tests {
         assert_eq!(first.at_us, 60_000);
         assert_eq!(session.run.label(first.record), "crash");
         session.show_difference();
-        assert_eq!(session.chosen[0], Some(first.record));
+        assert_eq!(session.selection.chosen[0], Some(first.record));
         session.seek_time(100_000.0);
         session.compare_follow();
         let position = |s: &Session| s.compare.as_ref().map(|c| c.run.position());

@@ -14,8 +14,8 @@ impl Session {
             let run = self.alive.take(&branch);
             let fork = run.fork();
             self.alive.put(branch.id, run);
-            let mut compare = Compare::new(&self.run, branch.id, fork, self.view_us as u64);
-            compare.follow(self.view_us as u64);
+            let mut compare = Compare::new(&self.run, branch.id, fork, self.playback.view_us as u64);
+            compare.follow(self.playback.view_us as u64);
             compare
         });
     }
@@ -66,7 +66,7 @@ impl Session {
 
     /// Lets the other run's clock go by itself, or along with the one of the run that is shown.
     pub(crate) fn set_other_clock(&mut self, clock: OtherClock) {
-        let shown_us = self.view_us as u64;
+        let shown_us = self.playback.view_us as u64;
         if let Some(compare) = &mut self.compare {
             compare.set_clock(clock, shown_us);
         }
@@ -75,7 +75,7 @@ impl Session {
 
     /// While two branches are compared: the other one's cursor goes along.
     pub(crate) fn compare_follow(&mut self) {
-        let at_us = self.view_us as u64;
+        let at_us = self.playback.view_us as u64;
         let Some(compare) = &mut self.compare else { return };
         compare.follow(compare.own_us.unwrap_or(at_us));
         if compare.first.is_none() && at_us > compare.until_us {
@@ -86,11 +86,11 @@ impl Session {
     /// To the first event at which the two branches differ.
     pub(crate) fn show_difference(&mut self) {
         let Some(first) = self.compare.as_ref().and_then(|c| c.first) else { return };
-        self.playing = false;
-        self.follow = true;
+        self.playback.playing = false;
+        self.viewport.follow = true;
         self.seek_time(first.at_us as f64);
         if first.there[0] {
-            self.chosen = [Some(first.record), None];
+            self.selection.chosen = [Some(first.record), None];
         }
     }
 }

@@ -110,34 +110,31 @@ impl Futures<'_> {
 impl Session {
     /// After an act in the past: the run plays on to what comes of it, compared with what would happen without it.
     pub(super) fn await_consequence(&mut self, without: Option<Run>, acts: &[Act], act: (RecordId, RecordId)) {
-        self.awaited = without.and_then(|mut without| {
+        self.playback.awaited = without.and_then(|mut without| {
             // Behind the end of a run, too, something comes of what is done.
-            let until_us = self.run.scenario().until_us.max(self.view_us as u64 + self.lab().spec().diagram.span_us);
+            let until_us =
+                self.run.scenario().until_us.max(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
             let mut with = self.run.fork();
             with.seek_time(until_us, AHEAD_MAX);
             without.seek_time(until_us, AHEAD_MAX);
             Futures { with: &with, without: &without, act }.consequence(acts)
         });
-        if let Some(awaited) = &mut self.awaited {
-            awaited.plays = !std::mem::replace(&mut self.playing, true);
+        if let Some(awaited) = &mut self.playback.awaited {
+            awaited.plays = !std::mem::replace(&mut self.playback.playing, true);
         }
     }
 
     /// What the run has just stopped at, once.
     pub(crate) fn take_consequence(&mut self) -> Option<String> {
-        let reached = self.awaited.as_ref().is_some_and(|c| self.view_us >= c.at_us as f64);
-        if !reached || self.playing {
-            return None;
-        }
-        self.awaited.take().map(|c| c.words)
+        self.playback.take_consequence()
     }
 
     /// Stops where the consequence is that the run plays on to.
     pub(super) fn stop_at_consequence(&mut self) {
-        let Some(awaited) = self.awaited.as_ref().filter(|c| self.view_us >= c.at_us as f64) else { return };
-        self.playing = false;
+        let Some(awaited) = self.playback.reached_consequence() else { return };
         let happened = |&id: &RecordId| id < self.run.position() && is_event(self.run.trace().record(id));
-        self.chosen = [awaited.record.filter(happened), None];
+        self.selection.chosen = [awaited.record.filter(happened), None];
+        self.playback.playing = false;
     }
 }
 
@@ -157,8 +154,8 @@ mod tests {
     }
 
     fn play(s: &mut Session) -> Option<String> {
-        assert!(s.playing, "it plays on by itself");
-        while s.playing {
+        assert!(s.playback.playing, "it plays on by itself");
+        while s.playback.playing {
             s.tick(0.016);
         }
         s.take_consequence()
@@ -171,14 +168,14 @@ mod tests {
         let due_us = s.run().trace().message(message).due_us;
         s.act_at_sending(message, Surgery::Drop);
         let words = play(&mut s).expect("something comes of it");
-        assert_eq!(s.view_us as u64, due_us);
+        assert_eq!(s.playback.view_us as u64, due_us);
         assert!(words.starts_with("What no longer happens"), "{words}");
         assert!(s.tree().current().name.contains(&s.run().message_label(message)), "{}", s.tree().current().name);
 
         let mut s = known(20_000.0);
         s.act_at_sending(message, Surgery::DeliverIn(90_000));
         play(&mut s).expect("it arrives later");
-        assert_eq!(s.view_us as u64, s.run().trace().message(message).sent_us + 90_000);
+        assert_eq!(s.playback.view_us as u64, s.run().trace().message(message).sent_us + 90_000);
         let chosen = s.chosen()[0].expect("its arrival");
         assert_eq!(
             (s.run().trace().record(chosen).kind, s.run().trace().record(chosen).message),
@@ -197,19 +194,19 @@ mod tests {
         s.seek_time(20_000.0);
         s.pause();
         s.act_json(r#"{"crash":{"node":"P2"}}"#).expect("an act");
-        assert!(!s.playing && s.awaited.is_none());
+        assert!(!s.playback.playing && s.playback.awaited.is_none());
         let mut s = known(20_000.0);
         s.act_json(r#"{"crash":{"node":"P2"}}"#).expect("an act");
-        assert!(s.playing && s.awaited.is_some());
+        assert!(s.playback.playing && s.playback.awaited.is_some());
         s.step(true);
-        assert!(!s.playing && s.awaited.is_none());
+        assert!(!s.playback.playing && s.playback.awaited.is_none());
         // What is awaited in one branch stops no other one.
         let mut s = known(20_000.0);
         let main = s.tree().current().id;
         s.act_json(r#"{"crash":{"node":"P2"}}"#).expect("an act");
-        assert!(s.awaited.is_some());
+        assert!(s.playback.awaited.is_some());
         s.enter(main);
-        assert!(s.awaited.is_none());
+        assert!(s.playback.awaited.is_none());
     }
 
     #[test]

@@ -63,30 +63,30 @@ impl Session {
     /// and where they are not as usual, `d` direction, `o` order of the lanes, `c` collapsed lanes, `r` routine messages
     /// brought out of the folds of the story, `q` search, `i` the events that are chosen.
     pub(crate) fn kept(&self) -> Kept {
-        let labels = LABELS.iter().find(|(l, _)| *l == self.labels).map_or("none", |(_, name)| name);
-        let axis = AXES.iter().find(|(axis, _)| *axis == self.axis).map_or("time", |(_, name)| name);
+        let labels = LABELS.iter().find(|(l, _)| *l == self.detail.labels).map_or("none", |(_, name)| name);
+        let axis = AXES.iter().find(|(axis, _)| *axis == self.viewport.axis).map_or("time", |(_, name)| name);
         let mut pairs = vec![
             ("l", labels.to_string()),
             ("a", axis.to_string()),
             (
                 "w",
-                if self.window == self.first_window() {
+                if self.viewport.window == self.first_window() {
                     USUAL.into()
                 } else {
-                    format!("{},{}", self.window.0, self.window.1)
+                    format!("{},{}", self.viewport.window.0, self.viewport.window.1)
                 },
             ),
-            ("f", u8::from(self.follow).to_string()),
-            ("p", self.speed.to_string()),
-            ("h", self.hidden.join(",")),
+            ("f", u8::from(self.viewport.follow).to_string()),
+            ("p", self.playback.speed.to_string()),
+            ("h", self.detail.hidden.join(",")),
         ];
         let look = &self.look;
-        let chosen: Vec<String> = self.chosen.iter().flatten().map(u32::to_string).collect();
+        let chosen: Vec<String> = self.selection.chosen.iter().flatten().map(u32::to_string).collect();
         let more = [
             ("d", if look.orientation == Orientation::Down { "down".into() } else { String::new() }),
             ("o", lanes_text(&look.order)),
             ("c", lanes_text(&look.collapsed)),
-            ("r", if self.routine { "1".into() } else { String::new() }),
+            ("r", if self.detail.routine { "1".into() } else { String::new() }),
             ("q", look.finder.as_ref().map_or_else(String::new, |f| f.text.clone())),
             (CHOSEN, chosen.join(",")),
         ];
@@ -99,7 +99,7 @@ impl Session {
         let value = |key: &str| kept.iter().find(|(k, _)| k == key).map(|(_, v)| v.as_str());
         let fits = LOOKS.map(|(key, read)| read(self, value(key)));
         // Where more was in sight, the cursor may have been.
-        if value("w") == Some(USUAL) && !(self.window.0..=self.window.1).contains(&self.now_units()) {
+        if value("w") == Some(USUAL) && !self.viewport.contains(self.now_units()) {
             self.keep_in_view();
         }
         let wrong = LOOKS.iter().zip(fits).filter(|(_, fits)| !fits);
@@ -112,40 +112,40 @@ impl Session {
     fn set_labels(&mut self, value: Option<&str>) -> bool {
         let found = LABELS.iter().find(|(_, name)| value == Some(name)).map(|(labels, _)| *labels);
         let found = found.filter(|l| *l != ClockLabels::Own || self.lab().spec().own_clock.is_some());
-        self.labels = found.unwrap_or(self.labels);
+        self.detail.labels = found.unwrap_or(self.detail.labels);
         found.is_some() || value.is_none()
     }
 
     fn set_axis_named(&mut self, value: Option<&str>) -> bool {
         let found = AXES.iter().find(|(_, name)| value == Some(name)).map(|(axis, _)| *axis);
-        if let Some(axis) = found.filter(|axis| *axis != self.axis) {
-            self.axis = axis;
-            self.window = self.first_window();
+        if let Some(axis) = found.filter(|axis| *axis != self.viewport.axis) {
+            self.viewport.axis = axis;
+            self.viewport.window = self.first_window();
         }
         found.is_some() || value.is_none()
     }
 
     fn set_speed(&mut self, value: Option<&str>) -> bool {
         let found = value.and_then(|p| p.parse::<usize>().ok()).filter(|&p| p < SPEEDS.len());
-        self.speed = found.unwrap_or(self.speed);
+        self.playback.speed = found.unwrap_or(self.playback.speed);
         found.is_some() || value.is_none()
     }
 
     fn set_window(&mut self, value: Option<&str>) -> bool {
         if value == Some(USUAL) {
-            self.window = self.first_window();
+            self.viewport.window = self.first_window();
             return true;
         }
         let edge = |text: &str| text.parse::<f64>().ok().filter(|e| e.abs() <= EDGE_MAX);
         let edges = value.and_then(|w| w.split_once(',')).and_then(|(a, b)| Some((edge(a)?, edge(b)?)));
         let found = edges.filter(|(from, to)| to - from >= SPAN_MIN);
-        self.window = found.unwrap_or(self.window);
-        self.window_given |= found.is_some();
+        self.viewport.window = found.unwrap_or(self.viewport.window);
+        self.viewport.window_given |= found.is_some();
         found.is_some() || value.is_none()
     }
 
     fn set_follow(&mut self, value: Option<&str>) -> bool {
-        self.follow = value != Some("0");
+        self.viewport.follow = value != Some("0");
         value.is_none_or(|f| f == "0" || f == "1")
     }
 
@@ -174,7 +174,7 @@ impl Session {
     }
 
     fn set_routine(&mut self, value: Option<&str>) -> bool {
-        self.routine = value == Some("1");
+        self.detail.routine = value == Some("1");
         value.is_none_or(|r| r == "0" || r == "1")
     }
 
@@ -183,7 +183,7 @@ impl Session {
         let Some(value) = value else { return true };
         let ids: Vec<Option<RecordId>> = value.split(',').map(|id| id.parse().ok()).collect();
         let known = |place: usize| ids.get(place).copied().flatten().filter(|&id| id < self.run.trace().len());
-        self.chosen = match (known(0), known(1)) {
+        self.selection.chosen = match (known(0), known(1)) {
             (None, second) => [second, None],
             both => both.into(),
         };
@@ -206,7 +206,7 @@ impl Session {
     fn set_hidden(&mut self, value: Option<&str>) -> bool {
         let Some(names) = value else { return true };
         self.hide_only(names);
-        names.split(',').all(|name| name.is_empty() || self.hidden.contains(&name))
+        names.split(',').all(|name| name.is_empty() || self.detail.hidden.contains(&name))
     }
 
     fn hide_only(&mut self, names: &str) {
@@ -221,10 +221,10 @@ impl Session {
             let index = Index::of(&whole);
             kinds.extend(index.kinds());
         }
-        self.hidden = Vec::new();
+        self.detail.hidden = Vec::new();
         for kind in kinds {
-            if wanted.contains(&kind) && !self.hidden.contains(&kind) {
-                self.hidden.push(kind);
+            if wanted.contains(&kind) && !self.detail.hidden.contains(&kind) {
+                self.detail.hidden.push(kind);
             }
         }
     }
@@ -240,10 +240,10 @@ mod tests {
     fn a_view_comes_back_and_nonsense_changes_nothing() {
         let mut session = Session::new(first_scenario());
         session.set_axis(Axis::Logical);
-        session.labels = ClockLabels::Both;
+        session.detail.labels = ClockLabels::Both;
         session.zoom(0.5, 0.2);
-        session.toggle_hidden(LINK_LAYER);
-        session.change_speed(true);
+        session.detail.toggle_hidden(LINK_LAYER);
+        session.playback.change_speed(true);
         for wish in [
             look::ViewCommand::Turn(Orientation::Down),
             look::ViewCommand::Lane(2, 0),
@@ -254,7 +254,7 @@ mod tests {
         }
         // What is chosen has happened.
         session.seek_event(2);
-        session.chosen = [Some(1), Some(2)];
+        session.selection.chosen = [Some(1), Some(2)];
         let kept = session.kept();
         let mut other = Session::new(first_scenario());
         other.seek_event(2);
@@ -310,7 +310,7 @@ mod tests {
         let kind = kinds(&mut session_of(spec))[1];
         let mut session = session_of(spec);
         session.set_kept(&vec![("h".into(), format!("{kind},nonsense"))]);
-        assert_eq!(session.hidden, [kind]);
+        assert_eq!(session.detail.hidden, [kind]);
     }
 
     fn session_of(spec: &'static lightcone_core::tables::LabSpec) -> Session {

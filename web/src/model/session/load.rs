@@ -28,7 +28,7 @@ impl Session {
             _ => format!("load of {} requests", grouped(workloads.iter().map(|w| w.count).sum())),
         };
         let before = self.run.position();
-        let from_us = self.view_us as u64;
+        let from_us = self.playback.view_us as u64;
         self.act_all(acts, &words);
         let is_start = |id: &u32| matches!(self.run.act_of(*id), Some(Act::Workload(w)) if *w == workloads[0]);
         let first = (before..self.run.position()).find(is_start).unwrap_or(before);
@@ -36,7 +36,7 @@ impl Session {
         self.run.extend(load.planned_end_us());
         self.after_act();
         self.load = to_end.then_some(load);
-        self.playing = !to_end;
+        self.playback.playing = !to_end;
         Ok(())
     }
 
@@ -60,16 +60,16 @@ impl Session {
             Some(load) => load.stage = Stage::Running,
             None => self.load = None,
         }
-        self.playing = false;
-        self.follow = true;
-        self.view_us = self.run.now_us() as f64;
+        self.playback.playing = false;
+        self.viewport.follow = true;
+        self.playback.view_us = self.run.now_us() as f64;
         self.moved();
     }
 
     /// Goes on with a load until it is time for something else.
     pub(crate) fn load_on(&mut self, mut is_time: impl FnMut() -> bool) {
         let Some(mut load) = self.load.take() else { return };
-        self.playing = false;
+        self.playback.playing = false;
         if !load.is_in(&self.run) {
             return;
         }
@@ -85,7 +85,7 @@ impl Session {
                 load.stage = Stage::Over;
             }
             // A broken rule ends it: what follows would drown that.
-            if self.run.violations().iter().any(|v| self.stopped_at.is_none_or(|s| v.id > s)) {
+            if self.run.violations().iter().any(|v| self.playback.stops_for(v.id)) {
                 load.stage = Stage::Stopped;
             }
         }
@@ -96,7 +96,7 @@ impl Session {
             self.run.extend(self.run.now_us());
             load.count(&self.run);
         }
-        self.view_us = self.run.now_us() as f64;
+        self.playback.view_us = self.run.now_us() as f64;
         self.keep_in_view();
         let running = load.stage == Stage::Running;
         self.load = Some(load);

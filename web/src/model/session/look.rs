@@ -135,8 +135,8 @@ pub(crate) fn carry_out(s: &mut Session, wish: ViewCommand) {
         ViewCommand::Routine => s.toggle_routine(),
         ViewCommand::Window(from, to) => {
             if to - from >= crate::model::session::SPAN_MIN {
-                s.window = (from, to);
-                s.follow = false;
+                s.viewport.window = (from, to);
+                s.viewport.follow = false;
             }
         }
     }
@@ -147,11 +147,14 @@ pub(crate) fn carry_out(s: &mut Session, wish: ViewCommand) {
 fn open_break(s: &mut Session, at: Option<u64>) {
     let now = s.now_units();
     let nearest = || {
-        let folds = s.index.gaps(s.window.0, s.window.1, s.run.trace().last_us().max(s.view_us as u64)).into_iter();
+        let folds = s
+            .index
+            .gaps(s.viewport.window.0, s.viewport.window.1, s.run.trace().last_us().max(s.playback.view_us as u64))
+            .into_iter();
         let far = |fold: &Fold| (f64::midpoint(fold.from, fold.to) - now).abs();
         folds.min_by(|a, b| far(a).total_cmp(&far(b))).map(|fold| fold.from_us)
     };
-    if let Some(from_us) = at.or_else(nearest).filter(|_| s.axis == Axis::Story) {
+    if let Some(from_us) = at.or_else(nearest).filter(|_| s.viewport.axis == Axis::Story) {
         s.index.toggle_fold(&s.run, from_us);
     }
 }
@@ -222,22 +225,22 @@ fn hit(s: &mut Session, forward: bool) {
     let node = s.run.trace().record(id).node;
     s.look.collapsed.retain(|lane| *lane != node);
     s.seek_event(id);
-    s.chosen = [Some(id), None];
-    let (at, (from, to)) = (units_of(s, id), s.window);
+    s.selection.chosen = [Some(id), None];
+    let (at, (from, to)) = (units_of(s, id), s.viewport.window);
     if !(from..=to).contains(&at) {
         let half = (to - from) / 2.0;
-        s.window = (at - half, at + half);
+        s.viewport.window = (at - half, at + half);
     }
 }
 
 /// Place of a record in units of the axis.
 fn units_of(s: &Session, id: RecordId) -> f64 {
-    s.index.units(s.axis, s.run.trace(), id)
+    s.index.units(s.viewport.axis, s.run.trace(), id)
 }
 
 /// The first record after a place of the axis.
 pub(crate) fn bound_at(s: &Session, units: f64) -> RecordId {
-    s.index.bound_at(s.axis, s.run.trace(), units)
+    s.index.bound_at(s.viewport.axis, s.run.trace(), units)
 }
 
 fn cut_step(s: &mut Session, forward: bool) {
@@ -268,7 +271,7 @@ pub(crate) fn refresh(s: &mut Session) {
         if revision != u32::MAX && (revision != known.1 || len > known.0) {
             // Other things have happened: the line stays where it is.
             for (place, bound) in &mut cut.handles {
-                *bound = s.index.bound_at(s.axis, trace, *place);
+                *bound = s.index.bound_at(s.viewport.axis, trace, *place);
             }
         }
         let bounds: Vec<RecordId> = cut.handles.iter().map(|(_, bound)| *bound).collect();
@@ -282,7 +285,7 @@ pub(super) fn keep_cut(s: &mut Session, before: Axis) {
     let Some(cut) = &mut s.look.cut else { return };
     let trace = s.run.trace();
     for (place, _) in &mut cut.handles {
-        *place = s.index.units_at(s.axis, trace, s.index.us_at(before, trace, *place).max(0.0));
+        *place = s.index.units_at(s.viewport.axis, trace, s.index.us_at(before, trace, *place).max(0.0));
     }
 }
 
@@ -343,11 +346,11 @@ mod tests {
         for (i, id) in all.iter().enumerate() {
             // From the end the search goes on at the beginning.
             carry_out(&mut s, ViewCommand::Hit { forward: true });
-            assert_eq!((s.chosen[0], s.run.position()), (Some(*id), id + 1));
+            assert_eq!((s.selection.chosen[0], s.run.position()), (Some(*id), id + 1));
             assert_eq!(s.look.finder.as_ref().and_then(Finder::place), Some(i + 1));
         }
         carry_out(&mut s, ViewCommand::Hit { forward: false });
-        assert_eq!(s.chosen[0], all.iter().rev().nth(1).copied());
+        assert_eq!(s.selection.chosen[0], all.iter().rev().nth(1).copied());
     }
 
     #[test]

@@ -1,6 +1,8 @@
 //! Moments of a run: those of a scenario that is told step by step, and those that its facts make, such as a crash, a
 //! timer that runs out, a new leader, the first answer. They are the chapters that a key leads through.
 
+mod present;
+
 use super::Session;
 use lightcone_core::tables::Step;
 use lightcone_core::trace::RecordId;
@@ -70,7 +72,7 @@ impl Session {
         if forward {
             self.know_moments();
         }
-        let here = self.view_us as u64;
+        let here = self.playback.view_us as u64;
         let chapters = self.chapters();
         let next = if forward {
             chapters.into_iter().find(|m| m.at_us > here)
@@ -84,7 +86,7 @@ impl Session {
     /// Who leads at the cursor, and who is for whom, in a sentence each; nothing where nobody counts votes.
     pub(crate) fn election_words(&self) -> Option<String> {
         let spec = self.lab().spec().phases?;
-        let at_us = self.view_us as u64;
+        let at_us = self.playback.view_us as u64;
         let here = self.index.phases().partition_point(|phase| phase.from_us <= at_us).checked_sub(1)?;
         let votes = |process: &ProcessFrame| {
             let given = process.badges.iter().filter(|badge| badge.sign == Sign::Have);
@@ -98,7 +100,7 @@ impl Session {
 
     /// Lets play stop, once, at the moment that a built-in scenario is about.
     pub(crate) fn rest_at_its_moment(&mut self) {
-        self.rests_at = self.builtin().map(|builtin| builtin.stop_us as f64);
+        self.playback.rests_at = self.builtin().map(|builtin| builtin.stop_us as f64);
     }
 
     fn visit_moment(&mut self, moment: &Moment) {
@@ -110,13 +112,13 @@ impl Session {
 
     /// Stops just after a record and clears the selection, so that the inspector explains this record.
     pub(crate) fn visit_record(&mut self, id: RecordId) {
-        self.chosen = [None, None];
+        self.selection.choose(None);
         self.seek_event(id);
     }
 
     /// To an instant, in microseconds, and stays there.
     pub(crate) fn visit(&mut self, at_us: f64) {
-        self.playing = false;
+        self.playback.playing = false;
         self.seek_time(at_us);
     }
 }
@@ -165,16 +167,16 @@ mod tests {
         let builtin = lab.spec().scenario("leader-crash").expect("it is there");
         let mut s = Session::new(labs::parse(&builtin.json()).expect("it is fine"));
         s.seek_named_moment("Crash").expect("there is a crash");
-        let crash = s.view_us;
+        let crash = s.playback.view_us;
         let place = s.chapters().iter().position(|m| m.at_us == crash as u64).expect("it is a moment");
         s.seek_named_moment("1").expect("there is a first one");
-        assert!(s.view_us < crash);
+        assert!(s.playback.view_us < crash);
         s.seek_named_moment(&(place + 1).to_string()).expect("by its number");
-        assert_eq!(s.view_us, crash);
+        assert_eq!(s.playback.view_us, crash);
         for wrong in ["0", "1000", "", "nothing of the kind", "-1", "99999999999999999999"] {
             let e = s.seek_named_moment(wrong).expect_err(wrong);
             assert!(e.contains("There is no moment") && e.contains("the first is"), "{e}");
-            assert_eq!(s.view_us, crash, "nothing is lost");
+            assert_eq!(s.playback.view_us, crash, "nothing is lost");
         }
     }
 
@@ -187,7 +189,7 @@ mod tests {
         ] {
             let builtin = lab.spec().scenario(id).expect("it is there");
             let mut s = Session::new(labs::parse(&builtin.json()).expect("it is fine"));
-            s.choose(Some(0));
+            s.selection.choose(Some(0));
             s.seek_named_moment("leads").expect("a leader is elected");
             assert_eq!(s.shown().map(|id| crate::model::words::words(&s, id)).as_deref(), Some(vote));
         }

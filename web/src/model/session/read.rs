@@ -28,42 +28,42 @@ impl Session {
 
     /// Whether the view clock runs.
     pub(crate) fn is_playing(&self) -> bool {
-        self.playing
+        self.playback.playing
     }
 
     /// Place in [`SPEEDS`].
     pub(crate) fn speed(&self) -> usize {
-        self.speed
+        self.playback.speed
     }
 
     /// The view clock, in microseconds.
     pub(crate) fn view_us(&self) -> f64 {
-        self.view_us
+        self.playback.view_us
     }
 
     /// What the diagram shows: left and right edge, in units of the axis.
     pub(crate) fn window(&self) -> (f64, f64) {
-        self.window
+        self.viewport.window
     }
 
     /// Whether the window follows the view clock.
     pub(crate) fn follows(&self) -> bool {
-        self.follow
+        self.viewport.follow
     }
 
     /// What the axis shows.
     pub(crate) fn axis(&self) -> Axis {
-        self.axis
+        self.viewport.axis
     }
 
     /// What stands beside events.
     pub(crate) fn labels(&self) -> ClockLabels {
-        self.labels
+        self.detail.labels
     }
 
     /// Sorts of messages that are not shown.
     pub(crate) fn hidden(&self) -> &[&'static str] {
-        &self.hidden
+        &self.detail.hidden
     }
 
     /// How else it is looked at.
@@ -73,22 +73,22 @@ impl Session {
 
     /// The event under the pointer.
     pub(crate) fn hover(&self) -> Option<RecordId> {
-        self.hover
+        self.selection.hover
     }
 
     /// The events that were chosen.
     pub(crate) fn chosen(&self) -> [Option<RecordId>; 2] {
-        self.chosen
+        self.selection.chosen
     }
 
     /// Events that a guide points at.
     pub(crate) fn ringed(&self) -> &[RecordId] {
-        &self.ringed
+        &self.selection.ringed
     }
 
     /// From this event on clocks are covered.
     pub(crate) fn veil(&self) -> Option<RecordId> {
-        self.veil
+        self.selection.veil
     }
 
     /// The branches.

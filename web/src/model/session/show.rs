@@ -81,7 +81,7 @@ impl Session {
         let Remake { mut run, field, value } = remake;
         let (position, until_us) = (self.run.position(), self.run.scenario().until_us);
         run.extend(until_us);
-        run.seek_time(self.view_us as u64, u32::MAX);
+        run.seek_time(self.playback.view_us as u64, u32::MAX);
         if run.position() != position {
             run.seek(position);
         }
@@ -106,7 +106,7 @@ mod tests {
         let lab = LABS.iter().find(|lab| lab.spec().shows.is_some()).expect("some lab shows one thing");
         let json = lab.spec().scenarios[1].json();
         let mut session = Session::new(labs::parse(&json).expect("a scenario"));
-        session.playing = false;
+        session.playback.playing = false;
         session.seek_time(1e9);
         (session, lab.spec().shows.expect("it was just looked for"))
     }
@@ -124,16 +124,25 @@ mod tests {
         session.act_json(r#"{"crash":{"node":"C2"}}"#).expect("an act");
         session.settle();
         session.seek_time(70_000.0);
-        session.playing = true;
+        session.playback.playing = true;
         session.zoom(0.5, 0.5);
-        session.choose(Some(12));
-        let state = |s: &Session| (s.run.trace().len(), s.run.position(), s.run.hash(), s.view_us, s.window, s.chosen);
+        session.selection.choose(Some(12));
+        let state = |s: &Session| {
+            (
+                s.run.trace().len(),
+                s.run.position(),
+                s.run.hash(),
+                s.playback.view_us,
+                s.viewport.window,
+                s.selection.chosen,
+            )
+        };
         let (before, bands, undo) =
             (state(&session), session.run.trace().bands.len(), session.history.last().map(String::from));
         look(&mut session, field, "\"a\"");
         assert_eq!(state(&session), before);
         assert_ne!(session.run.trace().bands.len(), bands);
-        assert!(session.playing);
+        assert!(session.playback.playing);
         assert_eq!(session.history.last().map(String::from), undo);
         // It stays while one goes back and from branch to branch.
         session.enter(0);

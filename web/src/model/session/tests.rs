@@ -10,8 +10,8 @@ fn playing_reaches_the_end_and_stops_there() {
     for _ in 0..100_000 {
         session.tick(0.016);
     }
-    assert!(!session.playing && session.at_end());
-    assert_eq!(session.view_us, session.run.scenario().until_us as f64);
+    assert!(!session.playback.playing && session.at_end());
+    assert_eq!(session.playback.view_us, session.run.scenario().until_us as f64);
 }
 
 #[test]
@@ -20,9 +20,9 @@ fn what_is_done_at_the_end_goes_on_until_something_comes_of_it() {
         let spec = labs::find(lab).expect("a lab").spec();
         let mut session = Session::new(labs::parse(&spec.scenarios[0].json()).expect("a scenario"));
         session.seek_time(session.end_us());
-        session.playing = false;
+        session.playback.playing = false;
         session.act_json(act).expect("an act");
-        while session.playing {
+        while session.playback.playing {
             session.tick(0.016);
         }
         session
@@ -30,10 +30,10 @@ fn what_is_done_at_the_end_goes_on_until_something_comes_of_it() {
     let caches = after("mesi", r#"{"request":{"node":"C1","op":"read","args":{"key":"k9"}}}"#);
     let trace = caches.run.trace();
     let of = |kind| (0..trace.len()).filter(|id| trace.record(*id).kind == kind).count();
-    assert_eq!(of(Kind::Reply), of(Kind::Request), "the read is answered at {}", caches.view_us);
+    assert_eq!(of(Kind::Reply), of(Kind::Request), "the read is answered at {}", caches.playback.view_us);
     let cluster = after("raft-lock", r#"{"crash":{"node":"S2"}}"#);
     let leads = |process: &ProcessFrame| process.band.as_ref().is_some_and(|band| band.word == "leader");
-    assert!(cluster.frame.processes.iter().any(leads), "somebody else leads: {:?}", cluster.view_us);
+    assert!(cluster.frame.processes.iter().any(leads), "somebody else leads: {:?}", cluster.playback.view_us);
 }
 
 #[test]
@@ -56,12 +56,12 @@ fn a_broken_rule_stops_the_run_at_its_first_bad_event() {
     let spec = LABS[0].spec();
     let broken = spec.scenario(spec.switches[0].scenario).expect("it is there");
     let mut session = Session::new(labs::parse(&broken.json()).expect("a scenario"));
-    while session.playing {
+    while session.playback.playing {
         session.tick(0.016);
     }
     let violation = session.run.violations().remove(0);
     assert_eq!(session.run.position(), violation.id + 1);
-    assert_eq!(session.chosen[0], violation.events.last().copied());
+    assert_eq!(session.selection.chosen[0], violation.events.last().copied());
 }
 
 #[test]

@@ -14,9 +14,9 @@ impl Session {
             Command::Play => self.toggle_play(),
             Command::Step { forward } => self.step(forward),
             Command::Edge { end } => {
-                self.playing = false;
+                self.playback.playing = false;
                 let to = if end { self.end_us() } else { 0.0 };
-                self.follow = true;
+                self.viewport.follow = true;
                 self.seek_far(to);
             }
             Command::Seek(us) => self.seek_far(us),
@@ -27,20 +27,20 @@ impl Session {
             Command::Visit(us) => self.visit(us),
             Command::VisitRecord(id) => self.visit_record(id),
             Command::SeekEvent(id) => self.seek_event(id),
-            Command::Hover(event) => self.hover = event,
-            Command::Choose(event) => self.choose(event),
+            Command::Hover(event) => self.selection.hover = event,
+            Command::Choose(event) => self.selection.choose(event),
             Command::SelectNext { forward, extend } => self.select_next(forward, extend),
-            Command::ZoomHere(factor) => self.zoom(factor, self.now_place()),
+            Command::ZoomHere(factor) => self.zoom(factor, self.viewport.fraction_of(self.now_units())),
             Command::Zoom(factor, place) => self.zoom(factor, place),
-            Command::Pan(share) => self.pan(share),
+            Command::Pan(share) => self.viewport.pan(share),
             Command::Fit => self.fit(),
-            Command::Follow => self.follow_now(),
-            Command::Labels(labels) => self.labels = labels,
+            Command::Follow => self.viewport.resume_following(self.now_units()),
+            Command::Labels(labels) => self.detail.labels = labels,
             Command::Axis(axis) => self.set_axis(axis),
             Command::Hide(kind) => self.toggle_hidden(kind),
             Command::Look(wish) => look::carry_out(self, wish),
             Command::Settle => self.settle(),
-            Command::Speed { faster } => self.change_speed(faster),
+            Command::Speed { faster } => self.playback.change_speed(faster),
             other => return Some(other),
         }
         None
@@ -48,44 +48,48 @@ impl Session {
 
     fn select_next(&mut self, forward: bool, extend: bool) {
         let trace = self.run.trace();
-        let first = self.chosen[0].filter(|_| extend);
-        let from = self.chosen[1].filter(|_| extend).or(self.chosen[0]).or(self.frame.event);
+        let first = self.selection.chosen[0].filter(|_| extend);
+        let from = self.selection.chosen[1].filter(|_| extend).or(self.selection.chosen[0]).or(self.frame.event);
         let start = from.unwrap_or(0).min(trace.len());
         let fits = |id: &u32| is_event(trace.record(*id)) && first != Some(*id);
         let next = if forward { (start + 1..trace.len()).find(fits) } else { (0..start).rev().find(fits) };
         if let Some(id) = next {
-            self.chosen = first.map_or([Some(id), None], |first| [Some(first), Some(id)]);
+            self.selection.chosen = first.map_or([Some(id), None], |first| [Some(first), Some(id)]);
         }
     }
 
     /// The view clock stops.
     pub(crate) fn pause(&mut self) {
-        self.playing = false;
+        self.playback.playing = false;
     }
 
     /// The view clock runs, and the window with it.
     pub(crate) fn play_on(&mut self) {
-        (self.playing, self.follow) = (true, true);
+        (self.playback.playing, self.viewport.follow) = (true, true);
     }
 
     /// The window goes with the view clock.
     pub(crate) fn follow_clock(&mut self) {
-        self.follow = true;
+        self.viewport.follow = true;
     }
 
     /// These events are chosen.
     pub(crate) fn choose_both(&mut self, events: [Option<RecordId>; 2]) {
-        self.chosen = events;
+        self.selection.chosen = events;
     }
 
     /// A guide points at events, and covers the clocks from one on.
     pub(crate) fn point_at(&mut self, events: Vec<RecordId>, covered_from: Option<RecordId>) {
-        (self.ringed, self.veil) = (events, covered_from);
+        (self.selection.ringed, self.selection.veil) = (events, covered_from);
     }
 
     /// This stands beside the events.
     pub(crate) fn show_labels(&mut self, labels: ClockLabels) {
-        self.labels = labels;
+        self.detail.labels = labels;
+    }
+
+    pub(crate) fn toggle_hidden(&mut self, kind: &'static str) {
+        self.detail.toggle_hidden(kind);
     }
 
     /// Time runs this way.

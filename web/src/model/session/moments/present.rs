@@ -3,7 +3,7 @@
 use super::Session;
 use lightcone_core::engine::Run;
 use lightcone_core::trace::{Kind, NO_NODE, RecordId};
-use lightcone_core::views::diagram::{Index, sort_of_record};
+use lightcone_core::views::diagram::Index;
 use lightcone_core::views::guide::whole;
 
 /// Whether an audience learns something from a record: not from what only keeps the system going, nor from what only arrives.
@@ -22,7 +22,7 @@ fn matters(run: &Run, index: &Index, id: RecordId) -> bool {
 impl Session {
     /// A run that would play by itself waits at its start instead. One opened at a given time stays there.
     pub(crate) fn wait_at_start(&mut self) {
-        if self.playing {
+        if self.playback.playing {
             self.visit(0.0);
         }
     }
@@ -31,8 +31,9 @@ impl Session {
     pub(crate) fn next_highlight(&self) -> Option<(RecordId, u64)> {
         let all = whole(&self.run);
         let (index, trace) = (Index::of(&all), all.trace());
-        let hidden = |id| sort_of_record(&all, trace.record(id)).is_some_and(|sort| self.hidden.contains(&sort));
-        let id = (self.run.position()..trace.len()).find(|&id| matters(&all, &index, id) && !hidden(id))?;
+
+        let id =
+            (self.run.position()..trace.len()).find(|&id| matters(&all, &index, id) && !self.detail.hides(&all, id))?;
         Some((id, trace.record(id).at_us))
     }
 
@@ -51,6 +52,6 @@ impl Session {
 
     /// The event that a presentation describes: the selected one, else the latest highlight.
     pub(crate) fn presented_event(&self) -> Option<RecordId> {
-        if self.chosen[0].is_some() { self.shown() } else { self.highlight_before(self.run.position()) }
+        if self.selection.chosen[0].is_some() { self.shown() } else { self.highlight_before(self.run.position()) }
     }
 }

@@ -1,0 +1,40 @@
+//! The events that the user or a guide points at.
+
+use lightcone_core::trace::RecordId;
+
+#[derive(Default)]
+pub(crate) struct Selection {
+    pub hover: Option<RecordId>,
+    /// The selected event, and a second one to compare it with.
+    pub chosen: [Option<RecordId>; 2],
+    /// Events that a guide highlights.
+    pub ringed: Vec<RecordId>,
+    /// Clocks are hidden from this event on, because a guide asks for them.
+    pub veil: Option<RecordId>,
+}
+
+impl Selection {
+    /// Chooses an event: the first one, then the one to compare it with, then a first one again.
+    pub(crate) fn choose(&mut self, id: Option<RecordId>) {
+        self.chosen = match (id, self.chosen) {
+            (None, _) => [None, None],
+            (Some(id), [Some(a), None]) if id != a => [Some(a), Some(id)],
+            (Some(id), [Some(a), None]) if id == a => [None, None],
+            (Some(id), _) => [Some(id), None],
+        };
+    }
+
+    /// The event that the inspector describes.
+    pub(crate) fn inspected(&self) -> Option<RecordId> {
+        self.hover.or(self.chosen[1]).or(self.chosen[0])
+    }
+
+    /// The event whose causal past and future are highlighted.
+    pub(crate) fn focus(&self) -> Option<RecordId> {
+        match self.chosen[1] {
+            // The pointer is still on the event just clicked, which must not hide the comparison.
+            Some(_) => self.hover.filter(|id| !self.chosen.contains(&Some(*id))),
+            None => self.hover.or(self.chosen[0]),
+        }
+    }
+}
