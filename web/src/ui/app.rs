@@ -10,46 +10,42 @@ mod guide;
 mod hints;
 mod keys;
 mod load;
-mod memory;
 mod menu;
 mod mode;
 mod opening;
-mod present;
 mod room;
+mod state;
 mod working;
 
-use crate::model::command::export::Choice;
-use crate::model::command::{Command, Form, Menu, Tab};
+use crate::model::command::{Command, Form};
 use crate::model::console::LogRef;
-use crate::model::guide::{Goal, PlayerRef};
 use crate::model::layout::{Edge, Layout};
 use crate::model::log;
 use crate::model::memory::{Desk, DeskRef};
 use crate::model::session::Session;
+use crate::model::work::Word;
 use crate::model::work::challenge::ChallengeRef;
 use crate::model::work::explore::{Explorer, ExplorerRef};
 use crate::model::work::judge::{Bench, BenchRef};
-use crate::model::work::{Told, Word};
 use crate::model::{Store, look};
-use crate::platform::{self, Frames, Helper, Matcher, Sizes, paint};
+use crate::platform::{self, Frames, paint};
 use crate::ui::app::menu::ContextMenu;
-use crate::ui::cluster::Tokens;
 use crate::ui::console::Console;
 use crate::ui::controls::{Header, Help, Leaving, Transport, close_when_left};
-use crate::ui::diagram::{CutBar, Diagram, Overview, SceneRef, Tip, Toolbar, paint_overview};
-use crate::ui::history::paint_history;
+use crate::ui::diagram::{CutBar, Diagram, Overview, SceneRef, Tip, Toolbar};
 use crate::ui::panels::{CompareBar, Spoken};
 use crate::ui::words::Glossed;
 use address::opened;
-use commands::{first_theme, hidden_clock};
-use gloo_timers::callback::{Interval, Timeout};
+use commands::first_theme;
 use lightcone_core::views::diagram::lay_out;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::glossary::Glossary;
 use mode::Mode;
-use std::cell::{Cell, RefCell};
+use state::{Canvases, Dialogs, Notices, Pacing, Tabs, drawable};
+use std::cell::Cell;
 use std::rc::Rc;
-use web_sys::{DragEvent, HtmlCanvasElement, KeyboardEvent};
+use web_sys::{DragEvent, KeyboardEvent};
+use working::Workers;
 use yew::prelude::*;
 
 /// Milliseconds between two drawings of the panels while the diagram moves: the eye reads no faster.
@@ -58,79 +54,37 @@ const PANELS_EVERY_MS: f64 = 90.0;
 const SEARCH_MS: f64 = 4.0;
 /// Offered where a run is too long for a link, or too long to go on.
 const SAVE_FILE: (&str, Command) = ("Save the file", Command::Export(Form::Scenario));
-/// Milliseconds that a notice stays.
-const NOTICE_MS: u32 = 6_000;
 
 /// The page.
 pub(crate) struct App {
     store: Rc<Store>,
     frames: Frames,
-    sizes: Sizes,
-    canvas: NodeRef,
-    overview: NodeRef,
-    /// The canvas of the branch that is compared.
-    other: NodeRef,
-    other_scene: SceneRef,
-    scene: SceneRef,
-    tokens: Tokens,
-    last_ms: Option<f64>,
-    panels_ms: f64,
-    /// While the panels still show how the diagram was looked at before.
-    panels_timer: Option<Timeout>,
+    pacing: Pacing,
+    canvases: Canvases,
+    notices: Notices,
+    dialogs: Dialogs,
+    workers: Workers,
+    tabs: Tabs,
+    guidance: guide::Guidance,
     address: address::Known,
+    hints: hints::Hints,
     theme: Theme,
     layout: Layout,
-    /// The panel that a small screen shows.
-    tab: Tab,
-    /// The panel in the column at the left, and the one in the middle, of a wide screen.
-    beside: Tab,
-    middle: Tab,
-    menu: Option<Menu>,
-    working: Option<working::Working>,
-    explorer: ExplorerRef,
-    /// The helper that searches.
-    searcher: Option<Helper>,
-    cards: ChallengeRef,
-    /// The helper that makes the machine's run of a card small.
-    rival: Option<Helper>,
-    help: bool,
-    /// A history of operations, the canvas of its chart, and the helper that judges it.
-    bench: BenchRef,
-    chart: NodeRef,
-    judge: Option<Helper>,
-    /// What may leave the page, while that is being chosen; and what left it last.
-    leaving: Option<Choice>,
-    left: Option<Choice>,
-    exercise: export::Asked,
-    /// Whether there is nothing but the diagram, for a screenshot.
+    mode: Mode,
+    embedder: Option<mode::Embedder>,
+    /// Only the diagram is shown, for a screenshot.
     alone: bool,
-    console: bool,
+    explorer: ExplorerRef,
+    cards: ChallengeRef,
+    /// The history of operations being checked.
+    bench: BenchRef,
+    /// The console's input and output.
     lines: LogRef,
+    /// The memory trace.
     desk: DeskRef,
     log: log::DeskRef,
-    /// An expression that goes through the log.
-    matcher: Option<Matcher>,
-    guide: Option<PlayerRef>,
-    goal: Option<Goal>,
-    /// Where the cursor was before each step of a presentation.
-    presented: Vec<Goal>,
-    mode: Mode,
-    /// Who is told where the run is, by its origin, and what it was told last.
-    telling: Option<(String, RefCell<Told>)>,
-    hints: hints::Hints,
-    notice: Option<(String, bool)>,
-    notice_timer: Option<Timeout>,
-    /// What the notice offers to do: the words of a button, and the wish behind it.
-    offer: Option<(&'static str, Command)>,
-    /// Whether two diagrams, only one and nothing else, or a log stood there when the page was drawn last.
-    drawn: (bool, bool, bool, i32),
-    /// Whether the diagram has got another size: what lies over it finds its places in the picture, once that is painted.
-    resized: bool,
-    /// What the words of the field mean, once that has been fetched.
+    /// `None` until it is fetched.
     glossary: Option<Rc<Glossary>>,
-    /// Frames until everything has its size: what is still being measured is not shown before.
-    fresh: u8,
-    _hidden: Interval,
 }
 
 /// What happens to the page.
@@ -150,7 +104,7 @@ pub(crate) enum Msg {
     /// It was read.
     NoticeOver,
     /// A helper in the background has said something.
-    Word(working::From, Word),
+    Word(working::WorkerRole, Word),
     /// Time to write the address.
     Address,
     /// The user has gone back or forward, or changed the address.
@@ -172,63 +126,32 @@ impl Component for App {
             let link = link.clone();
             move |ms| link.send_message(Msg::Frame(ms))
         });
-        let changed = listen(&link);
+        let canvases = Canvases::new(listen(&link));
         let layout = room::kept(session.lab().spec().id);
-        let scenes = [SceneRef::default(), SceneRef::default()];
-        let store = Store::new(session, watching(scenes.clone()));
-        let [scene, other_scene] = scenes;
         let mut app = App {
+            store: Store::new(session, watching(canvases.scenes())),
             frames,
-            sizes: Sizes::new(move || changed.emit(())),
-            canvas: NodeRef::default(),
-            overview: NodeRef::default(),
-            other: NodeRef::default(),
-            other_scene,
-            scene,
-            tokens: Tokens::default(),
-            last_ms: None,
-            panels_ms: 0.0,
-            panels_timer: None,
+            pacing: Pacing::new(link.clone()),
+            canvases,
+            notices: Notices::new(link.clone()),
+            dialogs: Dialogs::default(),
+            workers: Workers::default(),
+            tabs: Tabs::new(),
+            guidance: guide::Guidance::default(),
             address: address::Known::new(),
+            hints: hints::Hints::new(),
             theme: first_theme(),
             layout,
-            tab: Tab::Lab,
-            beside: Tab::Act,
-            middle: Tab::Lab,
-            menu: None,
-            working: None,
-            explorer: Store::new(Explorer::default(), |_| {}),
-            searcher: None,
-            cards: working::kept_cards(),
-            rival: None,
-            bench: Store::new(Bench::default(), |_| {}),
-            chart: NodeRef::default(),
-            judge: None,
-            help: false,
-            leaving: None,
-            left: None,
-            exercise: export::Asked::default(),
+            mode: Mode::Usual,
+            embedder: None,
             alone: false,
-            console: false,
+            explorer: Store::new(Explorer::default(), |_| {}),
+            cards: working::kept_cards(),
+            bench: Store::new(Bench::default(), |_| {}),
             lines: opening::kept_lines(),
             desk: Store::new(Desk::default(), |_| {}),
             log: Store::new(log::Desk::default(), |_| {}),
-            matcher: None,
-            guide: None,
-            goal: None,
-            presented: Vec::new(),
-            mode: Mode::Usual,
-            telling: None,
-            hints: hints::Hints::new(),
-            notice: None,
-            notice_timer: None,
-            offer: None,
-            drawn: (false, false, false, 0),
-            resized: false,
             glossary: None,
-            fresh: 2,
-            _hidden: hidden_clock(&link),
-            store,
         };
         app.settle_in(ctx);
         if let Some(trouble) = trouble {
@@ -239,7 +162,7 @@ impl Component for App {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Frame(ms) => return self.frame(ctx, ms) | std::mem::take(&mut self.resized),
+            Msg::Frame(ms) => return self.frame(ctx, ms) | self.canvases.take_resized(),
             Msg::Hidden => {
                 let session = self.store.read();
                 let moves = session.is_playing() || session.is_loading();
@@ -258,44 +181,39 @@ impl Component for App {
             Msg::Do(command) if command.only_looks() => {
                 // The diagram follows at once; what stands around it only so many times a second.
                 self.carry_out(ctx, command);
-                self.watch_guide();
+                self.guidance.watch(&self.store);
                 self.frames.ask();
                 self.plan_address(ctx);
-                return self.panels_are_due(ctx);
+                return self.pacing.panels_are_due();
             }
             Msg::Do(command) => self.carry_out(ctx, command),
             Msg::Key(e) => match self.key(&e) {
                 Some(command) => self.carry_out(ctx, command),
                 None => return false,
             },
-            Msg::Notice { text, is_error: bad } => self.say(ctx, text, bad),
-            Msg::NoticeOver => self.notice = None,
+            Msg::Notice { text, is_error } => self.notices.show(text, is_error),
+            Msg::NoticeOver => self.notices.dismiss(),
             Msg::Glossary(glossary) => self.glossary = Some(Rc::new(glossary)),
-            Msg::Word(from, word) => return self.hear_from(ctx, from, word),
+            Msg::Word(from, word) => return self.hear_from(from, word),
             Msg::Address => {
-                return self.keep_run(ctx);
+                return self.keep_run();
             }
-            Msg::Panels => {
-                self.panels_timer = None;
-                return self.panels_are_due(ctx);
-            }
+            Msg::Panels => return self.pacing.timer_expired(),
             Msg::Navigated => self.follow_address(ctx),
         }
-        self.watch_guide();
+        self.guidance.watch(&self.store);
         self.frames.ask();
         self.plan_address(ctx);
         true
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
-        self.sizes.watch(self.canvas.cast());
         let drawn = (self.store.read().compare().is_some(), self.alone, self.log.read().open, self.presented_px());
-        if std::mem::replace(&mut self.drawn, drawn) != drawn {
+        if self.canvases.rendered(drawn) {
             // The diagrams have another size now.
             let wide = self.wide();
             self.store.change(|s| s.fit_to(wide));
             self.frames.ask();
-            self.resized = true;
         }
     }
 
@@ -309,10 +227,10 @@ impl Component for App {
         let glossed = Glossed { glossary: self.glossary.clone(), lab: self.store.read().lab().spec().id };
         html! {
             <ContextProvider<Glossed> context={glossed}>
-            <div class={self.page_class()} data-tab={self.tab.id()} data-beside={self.beside.id()} data-middle={(!self.alone).then(|| self.middle.id())} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
+            <div class={self.page_class()} data-tab={self.tabs.small.id()} data-beside={self.tabs.left.id()} data-middle={(!self.alone).then(|| self.tabs.middle.id())} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
                 <button class="skip sr" onclick={|_: MouseEvent| platform::focus("#diagram")}>{ "To the diagram" }</button>
                 <Spoken model={model.clone()} on={on.clone()} />
-                <Header model={model.clone()} dark={self.theme == Theme::Dark} layout={self.layout.clone()} guide={self.guide.is_some()} on={on.clone()} />
+                <Header model={model.clone()} dark={self.theme == Theme::Dark} layout={self.layout.clone()} guide={self.guidance.player.is_some()} on={on.clone()} />
                 { self.left_view(&model, &on) }
                 <main class="middle">
                     { self.splitter(Edge::Left, &on) }
@@ -320,24 +238,24 @@ impl Component for App {
                     <section class="card diagram" aria-label="Space-time diagram">
                         <Toolbar model={model.clone()} on={on.clone()} />
                         <CutBar model={model.clone()} on={on.clone()} />
-                        <Diagram model={model.clone()} canvas={self.canvas.clone()} scene={self.scene.clone()} on={on.clone()} />
+                        <Diagram model={model.clone()} canvas={self.canvases.diagram.clone()} scene={self.canvases.scene.clone()} on={on.clone()} />
                         { self.hint_view(&on) }
-                        <Overview model={model.clone()} canvas={self.overview.clone()} on={on.clone()} />
-                        <Tip model={model.clone()} canvas={self.canvas.clone()} scene={self.scene.clone()} below={false} />
-                        <CompareBar model={model.clone()} canvas={self.other.clone()} scene={self.other_scene.clone()} on={on.clone()} />
+                        <Overview model={model.clone()} canvas={self.canvases.overview.clone()} on={on.clone()} />
+                        <Tip model={model.clone()} canvas={self.canvases.diagram.clone()} scene={self.canvases.scene.clone()} below={false} />
+                        <CompareBar model={model.clone()} canvas={self.canvases.other.clone()} scene={self.canvases.other_scene.clone()} on={on.clone()} />
                     </section>
                     { self.splitter(Edge::Below, &on) }
                     { self.middle_view(&model, &on) }
-                    if let Some(menu) = self.menu { <ContextMenu model={model.clone()} {menu} on={on.clone()} /> }
+                    if let Some(menu) = self.dialogs.menu { <ContextMenu model={model.clone()} {menu} on={on.clone()} /> }
                 </main>
                 { self.right_view(&model, &on) }
-                <Console model={model.clone()} log={self.lines.clone()} open={self.console} on={on.clone()} />
+                <Console model={model.clone()} log={self.lines.clone()} open={self.dialogs.console} on={on.clone()} />
                 { self.load_view(&model, &on) }
                 <Transport {model} on={on.clone()} />
                 { self.way_out(&on) }
-                if self.help { <Help on={on.clone()} /> }
-                if let Some(first) = self.leaving { <Leaving model={self.store.model()} {first} seen={self.seen()} on={on.clone()} /> }
-                { self.exercise_view(&on) }{ self.working_view(&on) }{ self.notice_view(&on) }
+                if self.dialogs.help { <Help on={on.clone()} /> }
+                if let Some(first) = self.dialogs.export_dialog { <Leaving model={self.store.model()} {first} seen={self.canvases.size()} on={on.clone()} /> }
+                { self.exercise_view(&on) }{ self.working_view(&on) }{ self.notices.view(&on) }
             </div>
             </ContextProvider<Glossed>>
         }
@@ -391,7 +309,7 @@ impl App {
         self.show_theme();
         platform::keep_focus();
         self.install_api(ctx);
-        export::print_figures(&self.store, &self.exercise.paper);
+        export::print_figures(&self.store, &self.dialogs.exercise.paper);
         self.enter_mode(ctx);
         let wide = self.wide();
         self.store.change(|s| s.fit_to(wide));
@@ -402,32 +320,10 @@ impl App {
         self.frames.ask();
     }
 
-    /// Whether the panels may be drawn now; if they were drawn a moment ago, they will be in a moment.
-    fn panels_are_due(&mut self, ctx: &Context<Self>) -> bool {
-        let left_ms = PANELS_EVERY_MS - (platform::now_ms() - self.panels_ms);
-        if left_ms <= 0.0 {
-            self.panels_ms = platform::now_ms();
-            self.panels_timer = None;
-            return true;
-        }
-        let link = ctx.link().clone();
-        self.panels_timer
-            .get_or_insert_with(|| Timeout::new(left_ms as u32 + 1, move || link.send_message(Msg::Panels)));
-        false
-    }
-
     /// Puts `window.lightcone` in place.
     fn install_api(&self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        let (scene, canvas) = (self.scene.clone(), self.canvas.clone());
-        let place = move |id| {
-            let scene = scene.0.borrow();
-            let at = scene.events.iter().find(|e| e.id == id)?.at;
-            let rect = canvas.cast::<HtmlCanvasElement>()?.get_bounding_client_rect();
-            let inside = scene.clip.is_some_and(|clip| clip.holds(at));
-            inside.then(|| (rect.left() + f64::from(at.0), rect.top() + f64::from(at.1)))
-        };
-        platform::install_api(&self.store, move || link.send_message(Msg::Changed), place);
+        platform::install_api(&self.store, move || link.send_message(Msg::Changed), self.canvases.locator());
     }
 
     /// Moves the view clock and paints. True when the panels are to be drawn too.
@@ -441,14 +337,13 @@ impl App {
         if self.store.read().ahead().is_some() {
             return self.ahead_frame(ctx, ms);
         }
-        let seconds = self.last_ms.map_or(0.0, |last| ((ms - last) / 1000.0).clamp(0.0, 1.0));
         let playing = self.store.read().is_playing();
-        self.last_ms = playing.then_some(ms);
+        let seconds = self.pacing.advance(ms, playing);
         if playing {
             self.store.change(|s| s.tick(seconds));
         }
-        self.watch_guide();
-        if self.watch_card(ctx) {
+        self.guidance.watch(&self.store);
+        if self.watch_card() {
             self.paint();
             self.plan_address(ctx);
             self.frames.ask();
@@ -457,25 +352,24 @@ impl App {
         let searching = self.search_on() | self.remake_on();
         let moved = self.paint();
         let still = self.store.read().is_playing();
-        if still || searching || self.fresh > 0 {
+        if still || searching || self.pacing.is_laying_out() {
             self.frames.ask();
         }
-        if self.fresh > 0 {
-            self.fresh -= 1;
-            if self.fresh == 0 {
+        if self.pacing.is_laying_out() {
+            let is_laid_out = self.pacing.count_layout_frame();
+            if is_laid_out {
                 fetch_glossary(ctx);
             }
-            return self.fresh == 0;
+            return is_laid_out;
         }
-        let due = ms - self.panels_ms >= PANELS_EVERY_MS;
-        if playing && (due || !still) {
-            self.panels_ms = ms;
+        if playing && (self.pacing.is_due(ms, PANELS_EVERY_MS) || !still) {
+            self.pacing.mark_rendered(ms);
             if !still {
                 self.after_stop(ctx);
             }
             return true;
         }
-        let follows = moved && !playing && self.panels_are_due(ctx);
+        let follows = moved && !playing && self.pacing.panels_are_due();
         follows || (searching && !playing)
     }
 
@@ -491,7 +385,7 @@ impl App {
 
     /// The run has stopped by itself: at its end, or because a rule was broken.
     fn after_stop(&mut self, ctx: &Context<Self>) {
-        self.last_ms = None;
+        self.pacing.restart_clock();
         self.plan_address(ctx);
         let newest = {
             let session = self.store.read();
@@ -500,26 +394,21 @@ impl App {
         };
         let came = self.store.change(Session::take_consequence);
         if let Some(v) = newest {
-            self.say(ctx, format!("Stopped: {} is broken. {}", v.rule, v.explain), true);
+            self.notices.error(format!("Stopped: {} is broken. {}", v.rule, v.explain));
         } else if let Some(came) = came {
-            self.say(ctx, came, false);
+            self.notices.info(came);
             self.offer_old_future();
         }
     }
 
     /// How wide the diagram is, or will be, in pixels.
     fn wide(&self) -> f64 {
-        let canvas = self.canvas.cast::<HtmlCanvasElement>().map(|canvas| f64::from(canvas.client_width()));
-        canvas.filter(|&wide| wide > 2.0).unwrap_or_else(platform::window_width) / self.mode.zoom()
+        self.canvases.width() / self.mode.zoom()
     }
 
     /// Paints everything. True where the lanes stand elsewhere than before: what lies over them has to follow.
     fn paint(&self) -> bool {
-        let Some(canvas) = self.canvas.cast::<HtmlCanvasElement>() else { return false };
-        let Some((ctx, w, h, scale)) = platform::fit_canvas(&canvas) else { return false };
-        if w < 2.0 || h < 2.0 {
-            return false;
-        }
+        let Some((ctx, w, h, scale)) = drawable(&self.canvases.diagram) else { return false };
         if self.store.read().compare().is_some() {
             self.store.change(Session::compare_follow);
         }
@@ -530,16 +419,11 @@ impl App {
         self.paint_other(session, &mut scene, &view);
         paint(&ctx, &scene, self.theme, scale * zoom);
         self.place_hint(&scene, zoom);
-        let moved = (&self.scene.0.borrow().lanes, self.scene.0.borrow().plot) != (&scene.lanes, scene.plot);
-        *self.scene.0.borrow_mut() = scene;
-        if let Some(canvas) = self.overview.cast::<HtmlCanvasElement>() {
-            paint_overview(&canvas, session, self.theme);
+        let moved = self.canvases.set_scene(scene);
+        self.canvases.paint_companions(session, &self.bench, self.theme);
+        if let Some(embedder) = &self.embedder {
+            embedder.notify(session);
         }
-        if let Some(canvas) = self.chart.cast::<HtmlCanvasElement>() {
-            paint_history(&canvas, &self.bench.read(), self.theme);
-        }
-        self.tokens.frame(session);
-        self.tell(session);
         moved
     }
 
@@ -548,8 +432,7 @@ impl App {
         session.turn(self.store.read().look().orientation);
         session.fit_to(self.wide());
         // Whatever a guide was on the way to belongs to the run that is left.
-        self.goal = None;
-        self.presented.clear();
+        self.guidance.forget_run();
         if self.mode == Mode::Present {
             session.wait_at_start();
         }
@@ -559,31 +442,10 @@ impl App {
         }
         self.store.change(|s| s.replace(session, what));
         self.uncover_diagram();
-        self.last_ms = None;
-    }
-
-    fn say(&mut self, ctx: &Context<Self>, text: String, bad: bool) {
-        self.notice = Some((text, bad));
-        self.offer = None;
-        let link = ctx.link().clone();
-        let stays_ms = if bad { 2 * NOTICE_MS } else { NOTICE_MS };
-        self.notice_timer = Some(Timeout::new(stays_ms, move || link.send_message(Msg::NoticeOver)));
+        self.pacing.restart_clock();
     }
 
     fn show_theme(&self) {
         platform::set_root("data-theme", if self.theme == Theme::Dark { "dark" } else { "light" });
-    }
-
-    fn notice_view(&self, on: &Callback<Command>) -> Html {
-        let Some((text, bad)) = &self.notice else { return html! { <div role="status" class="sr"></div> } };
-        html! {
-            <div class={classes!("notice", bad.then_some("bad"))} role={if *bad { "alert" } else { "status" }}>
-                <span>{ text }</span>
-                if let Some((words, wish)) = self.offer.clone() {
-                    <button onclick={on.reform(move |_| wish.clone())}>{ words }</button>
-                }
-                <button class="plain" onclick={on.reform(|_| Command::Dismiss)} aria-label="Dismiss">{ "×" }</button>
-            </div>
-        }
     }
 }

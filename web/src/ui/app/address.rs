@@ -100,7 +100,7 @@ impl App {
         self.leave_entry();
         let (session, trouble) = match asked {
             Some(Ok(opened)) => opened,
-            Some(Err(what)) => return self.say(ctx, what, true),
+            Some(Err(what)) => return self.notices.error(what),
             None => return,
         };
         let way = session.look().orientation;
@@ -110,9 +110,9 @@ impl App {
             self.store.change(|s| s.set_history(history));
         }
         // A notice may offer to undo something in the run that was left.
-        self.notice = None;
+        self.notices.dismiss();
         if let Some(trouble) = trouble {
-            self.say(ctx, trouble, true);
+            self.notices.error(trouble);
         }
         self.leave_guide();
         self.open_linked_guide(ctx);
@@ -126,17 +126,14 @@ impl App {
     }
 
     /// Writes the address and keeps everything for a reload. Where that is not possible it says so, once; whether it did.
-    pub(super) fn keep_run(&mut self, ctx: &Context<Self>) -> bool {
+    pub(super) fn keep_run(&mut self) -> bool {
         // A page within another one has nothing to keep.
         let lost = self.write_address() == Kept::Nowhere && !self.mode.is_embedded();
         let told = std::mem::replace(&mut self.address.told_lost, lost);
         if lost && !told {
-            self.say(
-                ctx,
-                "This browser has no room to keep so long a run: a reload loses it. Save it as a file.".into(),
-                true,
-            );
-            self.offer = Some(SAVE_FILE);
+            self.notices
+                .error("This browser has no room to keep so long a run: a reload loses it. Save it as a file.".into());
+            self.notices.offer(SAVE_FILE);
         }
         lost && !told
     }
@@ -151,8 +148,8 @@ impl App {
         let mut rest = vec![("t", (session.view_us() as u64).to_string())];
         let pairs = session.link_pairs();
         rest.extend(pairs.iter().map(|(key, value)| (key.as_str(), value.clone())));
-        rest.extend(self.guide_in_link().map(|guide| ("guide", guide)));
-        rest.extend(self.exercise.choice.map(|choice| ("x", choice.text())));
+        rest.extend(self.guidance.link_value().map(|guide| ("guide", guide)));
+        rest.extend(self.dialogs.exercise.choice.map(|choice| ("x", choice.text())));
         let scenario = session.scenario();
         let link = link::write(scenario.lab.spec().id, &scenario.to_json_line(), &rest);
         drop(session);

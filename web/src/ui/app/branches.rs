@@ -1,6 +1,7 @@
 //! Branches, the list of acts, the steps back: how those wishes are carried out, and the diagram below.
 
 use super::App;
+use super::state::drawable;
 use crate::model::branches::{BranchCommand, Compare};
 use crate::model::command::Command;
 use crate::model::session::Session;
@@ -8,54 +9,53 @@ use crate::platform::{self, paint};
 use crate::ui::diagram::mark_difference;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::{Axis, View, lay_out};
-use web_sys::{HtmlCanvasElement, KeyboardEvent};
-use yew::prelude::*;
+use web_sys::KeyboardEvent;
 
 impl App {
     /// Carries such a wish out.
-    pub(super) fn carry_out_in_tree(&mut self, ctx: &Context<Self>, wish: BranchCommand) {
+    pub(super) fn carry_out_in_tree(&mut self, wish: BranchCommand) {
         // What was said of another branch does not hold for the one that comes.
-        self.notice = None;
+        self.notices.dismiss();
         if matches!(
             wish,
             BranchCommand::Undo | BranchCommand::Redo | BranchCommand::Enter(_) | BranchCommand::Next { .. }
         ) {
             // Whatever a guide was on the way to belongs to the run that is left.
-            self.goal = None;
+            self.guidance.goal = None;
         }
         let done = match wish {
             BranchCommand::Undo | BranchCommand::Redo => {
                 let back = wish == BranchCommand::Undo;
                 if let Some(what) = self.store.change(|s| s.travel(back)) {
                     self.uncover_diagram();
-                    self.say(ctx, format!("{}: {what}.", if back { "Taken back" } else { "Done again" }), false);
+                    self.notices.info(format!("{}: {what}.", if back { "Taken back" } else { "Done again" }));
                 }
-                self.last_ms = None;
+                self.pacing.restart_clock();
                 Ok(())
             }
             BranchCommand::Seed(text) => {
                 let next = self.store.read().with_seed(&text);
                 match next {
                     Ok(next) => self.open(next, format!("seed {}", text.trim())),
-                    Err(e) => self.say(ctx, e.to_string(), true),
+                    Err(e) => self.notices.error(e.to_string()),
                 }
                 return;
             }
             BranchCommand::OldFuture
                 if self.store.read().compare().is_none() && self.store.read().other_future().is_none() =>
             {
-                self.say(ctx, "There is one future so far. Act in the past, and the old one stays.".into(), false);
+                self.notices.info("There is one future so far. Act in the past, and the old one stays.".into());
                 Ok(())
             }
             wish => self.store.change(|s| in_tree(s, wish)),
         };
         if let Err(e) = done {
-            self.say(ctx, e.to_string(), true);
+            self.notices.error(e.to_string());
         }
     }
 
     /// After an act: says so when it has begun a branch.
-    pub(super) fn say_branch(&mut self, ctx: &Context<Self>, before: u32) {
+    pub(super) fn say_branch(&mut self, before: u32) {
         let text = {
             let s = self.store.read();
             let branch = s.tree().current();
@@ -64,23 +64,23 @@ impl App {
         };
         match text {
             Some(text) => {
-                self.say(ctx, text, false);
+                self.notices.info(text);
                 self.offer_old_future();
             }
-            None => self.notice = None,
+            None => self.notices.dismiss(),
         }
     }
 
     /// The notice offers to see the future that was left.
     pub(super) fn offer_old_future(&mut self) {
         if self.store.read().other_future().is_some() {
-            self.offer = Some(("Show both", Command::Tree(BranchCommand::OldFuture)));
+            self.notices.offer(("Show both", Command::Tree(BranchCommand::OldFuture)));
         }
     }
 
     /// What a key asks for that has nothing to do with where the focus is, unless text is being typed there.
     pub(super) fn tree_key(&self, e: &KeyboardEvent) -> Option<BranchCommand> {
-        if platform::is_text(e.target()) || self.help || e.alt_key() {
+        if platform::is_text(e.target()) || self.dialogs.help || e.alt_key() {
             return None;
         }
         let key = e.key();
@@ -98,11 +98,7 @@ impl App {
     pub(super) fn paint_other(&self, session: &Session, scene: &mut Scene, view: &View) {
         let Some(compare) = session.compare() else { return };
         mark(compare, 0, session.run(), session.index(), scene, view);
-        let Some(canvas) = self.other.cast::<HtmlCanvasElement>() else { return };
-        let Some((ctx, w, h, scale)) = platform::fit_canvas(&canvas) else { return };
-        if w < 2.0 || h < 2.0 {
-            return;
-        }
+        let Some((ctx, w, h, scale)) = drawable(&self.canvases.other) else { return };
         let (width, height) = (w as f32, h as f32);
         let lit = compare.run.blamed();
         let mut below = View { width, height, focus: compare.hover, chosen: [None, None], lit, ..view.clone() };
@@ -119,7 +115,7 @@ impl App {
         let mut scene = lay_out(&compare.run, &compare.index, &below, &compare.frame);
         mark(compare, 1, &compare.run, &compare.index, &mut scene, &below);
         paint(&ctx, &scene, self.theme, scale);
-        *self.other_scene.0.borrow_mut() = scene;
+        *self.canvases.other_scene.0.borrow_mut() = scene;
     }
 }
 

@@ -8,16 +8,12 @@ use crate::model::session::Session;
 use crate::model::{ask, look};
 use crate::platform;
 use crate::ui::diagram::cut_at_pointer;
-use gloo_timers::callback::Interval;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::theme::Theme;
-use yew::html::Scope;
 use yew::prelude::*;
 
 /// Where the page keeps the theme for the next visit.
 const STORED_THEME: &str = "lightcone.theme";
-/// Milliseconds between two steps of the play clock in a hidden tab.
-const HIDDEN_EVERY_MS: u32 = 250;
 
 /// The theme of the last visit, else the one that the person's system has.
 pub(super) fn first_theme() -> Theme {
@@ -30,49 +26,43 @@ pub(super) fn first_theme() -> Theme {
     }
 }
 
-/// The play clock of a hidden tab, which gets no frames.
-pub(super) fn hidden_clock(link: &Scope<App>) -> Interval {
-    let link = link.clone();
-    Interval::new(HIDDEN_EVERY_MS, move || link.send_message(Msg::Hidden))
-}
-
 impl App {
     /// Carries a wish out: most concern the session alone.
     pub(super) fn carry_out(&mut self, ctx: &Context<Self>, command: Command) {
         if matches!(command, Command::Play) {
-            self.last_ms = None;
+            self.pacing.restart_clock();
         }
         // The menu's own veil makes the pointer leave the diagram.
         let hovers = matches!(command, Command::Hover(_) | Command::Look(look::ViewCommand::HoverBelow(_)));
         if moves_time(&command) {
-            self.goal = None;
+            self.guidance.goal = None;
         }
         if moves_time(&command) || matches!(command, Command::Play | Command::Settle) {
             self.store.change(Session::pause_load);
         }
         if matches!(command, Command::Settle) {
             // What was offered before would take this back.
-            self.notice = None;
+            self.notices.dismiss();
         }
         self.alone &= !needs_panels(&command);
         self.note_hint(&command);
         let left = self.store.change(|s| s.carry_out(command));
         match left {
             None if hovers => {}
-            None => self.menu = None,
+            None => self.dialogs.menu = None,
             Some(command) => self.carry_out_outside(ctx, command),
         }
     }
 
     /// Acts on the run, and reports a refusal or a new branch.
-    fn act(&mut self, ctx: &Context<Self>, act: impl FnOnce(&mut Session)) {
+    fn act(&mut self, act: impl FnOnce(&mut Session)) {
         let before = self.store.read().tree().current().id;
         self.store.change(act);
-        self.menu = None;
+        self.dialogs.menu = None;
         let refusal = self.store.read().refusal();
         match refusal {
-            Some(refusal) => self.say(ctx, refusal, true),
-            None => self.say_branch(ctx, before),
+            Some(refusal) => self.notices.error(refusal),
+            None => self.say_branch(before),
         }
     }
 
@@ -93,7 +83,7 @@ impl App {
             if let Some(before_us) = before_us {
                 self.store.change(|s| s.visit(before_us));
             }
-            return self.say(ctx, down, true);
+            return self.notices.error(down);
         }
         let mut offers = ask::leading(&self.store.read(), from, to);
         match offers.len() {
@@ -108,7 +98,7 @@ impl App {
                         None => format!("{nothing}."),
                     }
                 };
-                self.say(ctx, text, false);
+                self.notices.info(text);
             }
             1 => self.carry_out_outside(ctx, Command::Send(offers.remove(0).act, arrow)),
             _ => self.carry_out(ctx, Command::Menu(Some(Menu { target: Target::Offers(arrow), at }))),
@@ -118,35 +108,35 @@ impl App {
     /// Wishes that concern more than the session.
     fn carry_out_outside(&mut self, ctx: &Context<Self>, command: Command) {
         match command {
-            Command::Act(act) => self.act(ctx, |s| s.act(act)),
+            Command::Act(act) => self.act(|s| s.act(act)),
             Command::Written(json) => {
                 let read = self.store.read().run().scenario().read_act(&json);
                 match read {
-                    Ok(act) => self.act(ctx, |s| s.act(act)),
+                    Ok(act) => self.act(|s| s.act(act)),
                     // The menu stays open, so that the text can be corrected.
-                    Err(e) => self.say(ctx, e.to_string(), true),
+                    Err(e) => self.notices.error(e.to_string()),
                 }
             }
-            Command::Back(message, surgery) => self.act(ctx, |s| s.act_at_sending(message, surgery)),
+            Command::Back(message, surgery) => self.act(|s| s.act_at_sending(message, surgery)),
             Command::Ask(arrow, at_us, place) => self.ask(ctx, arrow, at_us, place),
-            Command::Send(request, arrow) => self.act(ctx, |s| ask::send(s, request, arrow)),
+            Command::Send(request, arrow) => self.act(|s| ask::send(s, request, arrow)),
             Command::Moment { forward } => {
                 let words = self.store.change(|s| s.seek_moment(forward));
                 let none =
                     if forward { "No moment of this run is later." } else { "No moment of this run is earlier." };
-                self.say(ctx, words.unwrap_or_else(|| none.into()), false);
+                self.notices.info(words.unwrap_or_else(|| none.into()));
             }
             Command::Election(id) => {
                 self.store.change(|s| s.visit_record(id));
                 let words = self.store.read().election_words();
                 if let Some(words) = words {
-                    self.say(ctx, words, false);
+                    self.notices.info(words);
                 }
             }
             Command::KnowMoments => self.store.change(Session::know_moments),
             // Of two things only the first is shown, and can be meant.
             Command::StopWork if self.store.read().ahead().is_some() => self.store.change(Session::stop_ahead),
-            Command::StopWork => self.working = None,
+            Command::StopWork => self.workers.export = None,
             Command::CopyLink => self.copy_link(ctx),
             Command::Theme => {
                 self.theme = if self.theme == Theme::Dark { Theme::Light } else { Theme::Dark };
@@ -156,7 +146,7 @@ impl App {
             Command::Split(..) | Command::Unsplit(_) | Command::Stage(_) | Command::Slot(_) | Command::UsualLayout => {
                 self.divide(&command);
             }
-            Command::Help { open } => self.help = open,
+            Command::Help { open } => self.dialogs.help = open,
             Command::Menu(menu) => {
                 if menu.is_some() {
                     self.store.change(|s| {
@@ -164,15 +154,15 @@ impl App {
                         s.pause_load();
                     });
                 }
-                self.menu = menu;
+                self.dialogs.menu = menu;
             }
             Command::Cut => {
-                let wish = cut_at_pointer(&self.store.read(), &self.scene);
+                let wish = cut_at_pointer(&self.store.read(), &self.canvases.scene);
                 self.store.change(|s| look::carry_out(s, wish));
                 platform::focus("#diagram");
             }
             Command::Find => platform::focus("#search"),
-            Command::Dismiss => self.notice = None,
+            Command::Dismiss => self.notices.dismiss(),
             // It was noted already.
             Command::NoHints => {}
             other => self.carry_out_opening(ctx, other),
@@ -181,8 +171,8 @@ impl App {
 
     fn copy_link(&mut self, ctx: &Context<Self>) {
         if self.write_address() != Kept::InLink {
-            self.say(ctx, "This run is too long for a link: save it as a file and send that.".into(), false);
-            self.offer = Some(SAVE_FILE);
+            self.notices.info("This run is too long for a link: save it as a file and send that.".into());
+            self.notices.offer(SAVE_FILE);
             return;
         }
         let link = ctx.link().clone();

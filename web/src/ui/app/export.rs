@@ -18,7 +18,6 @@ use lightcone_core::views::diagram::{lay_out, svg};
 use lightcone_core::views::export::Form as Written;
 use lightcone_core::views::series;
 use std::rc::Rc;
-use web_sys::HtmlCanvasElement;
 use yew::prelude::Context;
 
 /// Longest trace that is written at once, in records: a longer one takes more than 200 ms.
@@ -27,12 +26,6 @@ pub(super) const TRACE_AT_ONCE: u32 = 20_000;
 pub(super) const PNG_SCALE: f64 = 2.0;
 
 impl App {
-    /// The size of the diagram on the screen, in pixels; a usual one where it is not to be seen.
-    pub(super) fn seen(&self) -> (f32, f32) {
-        let canvas = self.canvas.cast::<HtmlCanvasElement>();
-        canvas.map_or((1200.0, 400.0), |c| (c.client_width().max(320) as f32, c.client_height().max(160) as f32))
-    }
-
     pub(super) fn export(&mut self, ctx: &Context<Self>, form: Form) {
         let store = Rc::clone(&self.store);
         let s = &*store.read();
@@ -61,11 +54,11 @@ impl App {
             }
             Form::Figure => {
                 let choice = Choice::figure();
-                let scene = picture(s, &choice, self.seen(), None).scene;
+                let scene = picture(s, &choice, self.canvases.size(), None).scene;
                 self.save_png(ctx, &scene, choice.theme, 2.0 * PNG_SCALE, format!("{name}-figure.png"));
             }
             Form::Svg | Form::PrintSvg | Form::Png => {
-                let view = as_seen(s, self.seen());
+                let view = as_seen(s, self.canvases.size());
                 let scene = lay_out(s.run(), s.index(), &view, s.frame());
                 if form == Form::Png {
                     self.save_png(ctx, &scene, self.theme, PNG_SCALE, format!("{name}.png"));

@@ -1,11 +1,13 @@
 //! How a guide is opened, gone through and left.
 
+mod present;
+
 use super::mode::Mode;
 use super::{App, Msg};
-use crate::model::Model;
 use crate::model::command::{Command, Tab};
-use crate::model::guide::{GuideCommand, Player, PlayerRef, TOUR};
+use crate::model::guide::{Goal, GuideCommand, Player, PlayerRef, TOUR};
 use crate::model::session::Session;
+use crate::model::{Model, Store};
 use crate::platform;
 use crate::ui::guide::{GuidePanel, Presented};
 use crate::ui::sight;
@@ -35,13 +37,47 @@ pub(super) fn lab_of(name: &str) -> &'static LabSpec {
     labs::find(name).unwrap_or(labs::LABS[0]).spec()
 }
 
-impl App {
+/// The open guide or presentation.
+#[derive(Default)]
+pub(super) struct Guidance {
+    pub player: Option<PlayerRef>,
+    /// Where the current animation stops.
+    pub goal: Option<Goal>,
+    /// The cursor before each step of a presentation.
+    presented: Vec<Goal>,
+}
+
+impl Guidance {
     /// What the address says of the guide.
-    pub(super) fn guide_in_link(&self) -> Option<String> {
-        let player = self.guide.as_ref()?.0.borrow();
+    pub(super) fn link_value(&self) -> Option<String> {
+        let player = self.player.as_ref()?.0.borrow();
         Some(format!("{}.{}", player.name, player.at + 1))
     }
 
+    pub(super) fn forget_run(&mut self) {
+        self.goal = None;
+        self.presented.clear();
+    }
+
+    /// Jumps to the goal. Returns whether there was one.
+    fn skip_animation(&mut self, store: &Store) -> bool {
+        self.goal.take().inspect(|goal| store.change(|s| goal.reach(s))).is_some()
+    }
+
+    /// Stops playback at the goal and checks the user's progress. Called after every frame.
+    pub(super) fn watch(&mut self, store: &Store) {
+        if self.goal.is_some_and(|goal| store.read().view_us() >= goal.at_us as f64) {
+            self.skip_animation(store);
+        } else if !store.read().is_playing() {
+            self.goal = None;
+        }
+        if let Some(player) = &self.player {
+            player.0.borrow_mut().watch(&store.read());
+        }
+    }
+}
+
+impl App {
     pub(super) fn open_linked_guide(&mut self, ctx: &Context<Self>) {
         if let Some((name, step)) = linked(&platform::hash()) {
             // With a run in the address the guide finds its own place again; without one it begins there.
@@ -91,7 +127,7 @@ impl App {
             }
             GuideCommand::Answer(given) => {
                 let goal = self.move_by_player(|player, s| player.submit(s, given, may_move()));
-                self.goal = goal.flatten();
+                self.guidance.goal = goal.flatten();
                 // However long the answer is, the way on from it is in sight.
                 sight::bring_near(".guide-foot");
                 Ok(())
@@ -115,21 +151,21 @@ impl App {
             }
             GuideCommand::Slide(slide) => self.go_to_slide(slide),
         };
-        self.last_ms = None;
+        self.pacing.restart_clock();
         if let Err(what) = done {
-            self.say(ctx, format!("The guide cannot go on: {what}."), true);
+            self.notices.error(format!("The guide cannot go on: {what}."));
         }
     }
 
     /// Lets the guide's player look at the session.
     pub(super) fn with_player<T>(&self, then: impl FnOnce(&mut Player, &Session) -> T) -> Option<T> {
-        let player = self.guide.as_ref()?;
+        let player = self.guidance.player.as_ref()?;
         Some(then(&mut player.0.borrow_mut(), &self.store.read()))
     }
 
     /// Lets the guide's player move the session.
     pub(super) fn move_by_player<T>(&self, then: impl FnOnce(&mut Player, &mut Session) -> T) -> Option<T> {
-        let player = self.guide.as_ref()?;
+        let player = self.guidance.player.as_ref()?;
         Some(self.store.change(|s| then(&mut player.0.borrow_mut(), s)))
     }
 
@@ -157,21 +193,21 @@ impl App {
         self.go_to_lab(player.lab_of(step))?;
         if restored {
             self.store.change(|s| player.attach(s, step))?;
-            self.guide = Some(PlayerRef(Rc::new(RefCell::new(player))));
+            self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
             return Ok(());
         }
-        self.guide = Some(PlayerRef(Rc::new(RefCell::new(player))));
+        self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
         self.enter(step)
     }
 
     pub(super) fn enter(&mut self, step: usize) -> Result<(), String> {
-        self.notice = None;
+        self.notices.dismiss();
         self.uncover_diagram();
         // In a lab that the person has opened meanwhile the guide's scenarios are not known.
         let lab = self.with_player(|player, _| player.lab_of(step)).flatten();
         self.go_to_lab(lab)?;
         let goal = self.move_by_player(|player, s| player.enter(s, step, may_move()));
-        self.goal = goal.transpose()?.flatten();
+        self.guidance.goal = goal.transpose()?.flatten();
         let first = self.with_player(|player, _| player.points.first().copied()).flatten();
         if let Some(tab) = first.and_then(Self::tab_of) {
             self.show_tab(tab);
@@ -190,14 +226,14 @@ impl App {
     }
 
     pub(super) fn leave_guide(&mut self) {
-        self.guide = None;
-        self.goal = None;
+        self.guidance.player = None;
+        self.guidance.goal = None;
         self.store.change(|s| s.point_at(Vec::new(), None));
     }
 
     pub(super) fn show_me(&mut self) -> Result<(), String> {
         let goal = self.move_by_player(|player, s| player.show(s, may_move()));
-        self.goal = goal.transpose()?.flatten();
+        self.guidance.goal = goal.transpose()?.flatten();
         // An audience cannot scroll to it.
         sight::bring_near(".guide .ask [role=status]");
         Ok(())
@@ -231,20 +267,6 @@ impl App {
         }
     }
 
-    /// After every frame: stops where a guide wants it, and notices what the person has done.
-    pub(super) fn watch_guide(&mut self) {
-        if let Some(goal) = self.goal {
-            let there = self.store.read().view_us() >= goal.at_us as f64;
-            if there {
-                self.store.change(|s| goal.reach(s));
-            }
-            if there || !self.store.read().is_playing() {
-                self.goal = None;
-            }
-        }
-        self.with_player(|player, s| player.watch(s));
-    }
-
     /// The parts of the page that a guide points at.
     pub(super) fn pointed(&self) -> Option<String> {
         let points = |player: &mut Player, s: &Session| (!player.is_elsewhere(s)).then(|| player.points.join(" "));
@@ -253,7 +275,7 @@ impl App {
 
     pub(super) fn guide_view(&self, model: &Model, on: &Callback<Command>) -> Html {
         let present = self.mode == Mode::Present;
-        match &self.guide {
+        match &self.guidance.player {
             Some(player) => {
                 html! { <GuidePanel model={model.clone()} player={player.clone()} {present} on={on.clone()} /> }
             }

@@ -91,7 +91,7 @@ impl App {
     }
 
     fn hint(&self) -> Option<&'static Hint> {
-        let wanted = self.mode == Mode::Usual && self.guide.is_none() && !self.hints.rests;
+        let wanted = self.mode == Mode::Usual && self.guidance.player.is_none() && !self.hints.rests;
         self.hints.next().filter(|_| wanted).map(|i| &HINTS[i])
     }
 
@@ -126,7 +126,7 @@ impl App {
         };
         element.set_hidden(at.is_none());
         let Some((x, y)) = at else { return };
-        let stage = self.canvas.cast::<HtmlElement>().and_then(|canvas| canvas.parent_element());
+        let stage = self.canvases.diagram.cast::<HtmlElement>().and_then(|canvas| canvas.parent_element());
         let top = stage.and_then(|stage| stage.dyn_into::<HtmlElement>().ok()).map_or(0, |stage| stage.offset_top());
         let room = (f64::from(scene.width) * zoom) as i32 - element.offset_width() - 12;
         let (x, y) = ((f64::from(x) * zoom) as i32 + 18, (f64::from(y) * zoom) as i32 + top);

@@ -2,7 +2,7 @@
 
 use super::{App, Msg};
 use crate::model::branches::BranchCommand;
-use crate::model::command::{Command, exercise, export};
+use crate::model::command::Command;
 use crate::model::layout::Stage;
 use crate::model::look;
 use crate::platform;
@@ -39,11 +39,8 @@ impl App {
         if self.log.read().open {
             return self.log_key(e);
         }
-        if self.leaving.is_some() {
-            return (key == "Escape").then_some(Command::Leave(export::ExportCommand::Close));
-        }
-        if self.exercise.choice.is_some() {
-            return (key == "Escape").then_some(Command::Exercise(exercise::ExerciseCommand::Close));
+        if let Some(close) = self.dialogs.close_form() {
+            return (key == "Escape").then_some(close);
         }
         if let Some(wish) = self.present_key(e) {
             return Some(Command::Guide(wish));
@@ -51,17 +48,18 @@ impl App {
         if self.is_key_shut(e) {
             return None;
         }
-        if key == "Escape" && self.scene.let_go() {
+        if key == "Escape" && self.canvases.scene.let_go() {
             return Some(Command::Hover(None));
         }
         if key == "Escape" {
             let compares = self.store.read().compare().is_some();
-            return Some(match (self.help, self.menu) {
-                (true, _) => Command::Help { open: false },
-                (_, Some(_)) => Command::Menu(None),
-                _ if self.alone => Command::Alone,
-                _ if compares && self.store.read().chosen()[0].is_none() => Command::Tree(BranchCommand::Compare(None)),
-                _ => Command::Choose(None),
+            return Some(match self.dialogs.close_popup() {
+                Some(close) => close,
+                None if self.alone => Command::Alone,
+                None if compares && self.store.read().chosen()[0].is_none() => {
+                    Command::Tree(BranchCommand::Compare(None))
+                }
+                None => Command::Choose(None),
             });
         }
         if let Some(wish) = self.tree_key(e) {
@@ -75,8 +73,8 @@ impl App {
                 && moves_a_slider(&key)
                 && (key == " " || !platform::is_check_box(e.target())))
             || (key != " " && moves_a_slider(&key) && platform::is_scrolled(e.target()))
-            || self.help
-            || self.menu.is_some()
+            || self.dialogs.help
+            || self.dialogs.menu.is_some()
         {
             return None;
         }

@@ -16,7 +16,7 @@ pub(super) const PICTURE_EVERY_MS: f64 = 120.0;
 
 impl App {
     /// Carries out a wish about loads.
-    pub(super) fn load(&mut self, ctx: &Context<Self>, wish: LoadCommand) {
+    pub(super) fn load(&mut self, wish: LoadCommand) {
         match wish {
             // It is drawn as soon as it can be.
             LoadCommand::Form => {}
@@ -24,8 +24,8 @@ impl App {
                 let before = self.store.read().tree().current().id;
                 let started = self.store.change(|s| s.start_load(&acts, to_end));
                 match started {
-                    Ok(()) => self.say_branch(ctx, before),
-                    Err(e) => self.say(ctx, e.to_string(), true),
+                    Ok(()) => self.say_branch(before),
+                    Err(e) => self.notices.error(e.to_string()),
                 }
             }
             LoadCommand::Stop => self.store.change(Session::pause_load),
@@ -40,10 +40,10 @@ impl App {
         self.store.change(|s| s.load_on(|| platform::now_ms() >= until));
         self.frames.ask();
         let over = !self.store.read().is_loading();
-        if !over && ms - self.panels_ms < PICTURE_EVERY_MS {
+        if !over && !self.pacing.is_due(ms, PICTURE_EVERY_MS) {
             return false;
         }
-        self.panels_ms = ms;
+        self.pacing.mark_rendered(ms);
         self.store.change(Session::show_load);
         if over {
             self.after_stop(ctx);

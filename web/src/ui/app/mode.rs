@@ -5,6 +5,7 @@ use crate::model::command::{Command, Tab};
 use crate::model::guide::GuideCommand;
 use crate::model::layout::{Layout, Slot, Stage};
 use crate::model::session::{Session, read_millis};
+use crate::model::work::Told;
 use crate::platform;
 use crate::ui::forms::has_situations;
 use lightcone_core::views::guide::CLUSTER;
@@ -46,6 +47,18 @@ impl Mode {
     }
 }
 
+/// The embedding page, if it has asked to be notified of changes.
+pub(super) struct Embedder {
+    origin: String,
+    last_sent: RefCell<Told>,
+}
+
+impl Embedder {
+    pub(super) fn notify(&self, session: &Session) {
+        self.last_sent.borrow_mut().news(session).iter().for_each(|json| platform::tell_parent(json, &self.origin));
+    }
+}
+
 /// The parts that a list names, or the first name that is none.
 fn parts(list: &str) -> Result<Vec<&'static str>, String> {
     let names = list.split(',').map(str::trim).filter(|n| !n.is_empty() && *n != "diagram");
@@ -74,7 +87,7 @@ impl App {
                 }
             }
             self.mode = Mode::Embed(found);
-            self.telling = platform::query("tell").map(|origin| (origin, RefCell::default()));
+            self.embedder = platform::query("tell").map(|origin| Embedder { origin, last_sent: RefCell::default() });
             self.begin_where_asked(ctx);
         }
     }
@@ -96,24 +109,18 @@ impl App {
         }
     }
 
-    /// Tells the page around this one what is new, if it has asked for that.
-    pub(super) fn tell(&self, session: &Session) {
-        if let Some((origin, told)) = &self.telling {
-            told.borrow_mut().news(session).iter().for_each(|json| platform::tell_parent(json, origin));
-        }
-    }
-
     /// The classes of the page.
     pub(super) fn page_class(&self) -> Classes {
         let mut class = classes!("page", (!self.layout.is_open(Slot::Below)).then_some("no-below"));
-        class.extend((self.fresh > 0).then_some("fresh"));
-        class.push(self.guide.is_some().then_some("guided"));
+        class.extend(self.pacing.is_laying_out().then_some("fresh"));
+        class.push(self.guidance.player.is_some().then_some("guided"));
         // On a small screen what was chosen is told over the lower third, whatever tab is open.
-        let chosen = self.mode == Mode::Usual && self.guide.is_none() && self.store.read().chosen()[0].is_some();
+        let chosen =
+            self.mode == Mode::Usual && self.guidance.player.is_none() && self.store.read().chosen()[0].is_some();
         class.push(chosen.then_some("chosen"));
         // An opened history is no part of the run: it has the room of the diagram.
         class.push(
-            (!self.alone && self.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"),
+            (!self.alone && self.tabs.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"),
         );
         class.push(self.layout.is_sized().then_some("sized"));
         class.push(self.layout.is_bare().then_some("bare"));
@@ -146,7 +153,7 @@ impl App {
 
     /// The height of the diagram before an audience, in pixels: each step of a guide may bring other views, which leave it other room.
     pub(super) fn presented_px(&self) -> i32 {
-        let canvas = self.canvas.cast::<web_sys::Element>().filter(|_| self.mode == Mode::Present);
+        let canvas = self.canvases.diagram.cast::<web_sys::Element>().filter(|_| self.mode == Mode::Present);
         canvas.map_or(0, |canvas| canvas.client_height())
     }
 

@@ -3,6 +3,7 @@
 pub(super) mod files;
 pub(super) mod kept;
 pub(super) mod log;
+mod memory;
 
 use super::App;
 use crate::model::branches;
@@ -22,7 +23,7 @@ use yew::prelude::*;
 const STORED_LINES: &str = "lightcone.console";
 
 /// What a notice offers when another run has taken the place of the one that was open.
-const BACK_TO_IT: Option<(&str, Command)> = Some(("Back to it", Command::Tree(branches::BranchCommand::Undo)));
+const BACK_TO_IT: (&str, Command) = ("Back to it", Command::Tree(branches::BranchCommand::Undo));
 
 /// What was typed into the console in earlier visits.
 pub(super) fn kept_lines() -> LogRef {
@@ -33,7 +34,7 @@ impl App {
     /// Does what a line says; what came of it stands in the console.
     fn run_line(&mut self, line: &str) {
         // What was offered before would take this back.
-        self.notice = None;
+        self.notices.dismiss();
         let mut log = self.lines.0.borrow_mut();
         self.store.change(|s| log.run(s, line));
         platform::store(STORED_LINES, &log.text());
@@ -44,7 +45,7 @@ impl App {
         match command {
             Command::Guide(wish) => self.guide(ctx, wish),
             Command::Line(line) => self.run_line(&line),
-            Command::Console { open } => self.console = open,
+            Command::Console { open } => self.dialogs.console = open,
             Command::Tab(tab) => {
                 self.show_tab(tab);
                 self.open_beside(tab);
@@ -58,40 +59,40 @@ impl App {
             }
             Command::Switch(name) => {
                 let next = self.store.read().with_switch(name);
-                self.begin_again(ctx, next, format!("switch {name}"));
+                self.begin_again(next, format!("switch {name}"));
             }
             Command::Setup(field, json) if self.store.read().lab().spec().shows == Some(field) => {
                 let shown = self.store.change(|s| s.look_at(field, &json));
                 if let Err(e) = shown {
-                    self.say(ctx, e.to_string(), true);
+                    self.notices.error(e.to_string());
                 }
             }
-            Command::Load(wish) => self.load(ctx, wish),
+            Command::Load(wish) => self.load(wish),
             Command::Setup(field, json) => {
                 let next = self.store.read().with_setup(field, &json);
                 match next {
-                    Ok(next) => self.begin_again(ctx, next, format!("set {field} to {json}")),
-                    Err(e) => self.say(ctx, e.to_string(), true),
+                    Ok(next) => self.begin_again(next, format!("set {field} to {json}")),
+                    Err(e) => self.notices.error(e.to_string()),
                 }
             }
             Command::Situation(place) => self.bring_about(ctx, place),
-            Command::Tree(wish) => self.carry_out_in_tree(ctx, wish),
+            Command::Tree(wish) => self.carry_out_in_tree(wish),
             Command::Builtin(spec, id) => {
                 if let Some(builtin) = spec.scenario(id) {
-                    self.open_text(ctx, &builtin.json());
+                    self.open_text(&builtin.json());
                 }
             }
             Command::Reset => {
                 let text = self.store.read().tree().origin.to_json();
-                self.open_text(ctx, &text);
+                self.open_text(&text);
             }
             Command::Files(files) => self.open_files(ctx, files),
             Command::Log(wish) => self.log(ctx, wish),
-            Command::Open(text) => self.open_scenario(ctx, &text),
+            Command::Open(text) => self.open_scenario(&text),
             Command::WithWarnings(command, warnings) => {
-                self.notice = None;
+                self.notices.dismiss();
                 self.carry_out(ctx, *command);
-                self.add_warnings(ctx, warnings);
+                self.notices.add_warnings(warnings);
             }
             Command::Memory(wish) => self.memory(ctx, wish),
             Command::History(wish) => self.judge(ctx, wish),
@@ -100,20 +101,16 @@ impl App {
             Command::Explore(wish) => self.explore(ctx, wish),
             Command::Leave(wish) => self.leave(ctx, wish),
             Command::Exercise(wish) => self.ask_exercise(ctx, wish),
-            Command::Alone => self.stand_alone(ctx),
+            Command::Alone => self.stand_alone(),
             _ => unreachable!("the others are carried out with the session at hand"),
         }
     }
 
     /// Opens the run that is shown with another setup, which holds from its first moment.
-    fn begin_again(&mut self, ctx: &Context<Self>, next: Session, what: String) {
+    fn begin_again(&mut self, next: Session, what: String) {
         self.open(next, what);
-        self.say(
-            ctx,
-            "That holds from the first moment, so the run began again. The one before is kept.".into(),
-            false,
-        );
-        self.offer = BACK_TO_IT;
+        self.notices.info("That holds from the first moment, so the run began again. The one before is kept.".into());
+        self.notices.offer(BACK_TO_IT);
     }
 
     /// Brings one of the lab's situations about.
@@ -124,31 +121,31 @@ impl App {
             How::Acts(acts) => {
                 let before = self.store.read().tree().current().id;
                 self.store.change(|s| s.act_all(acts, situation.name));
-                self.say_branch(ctx, before);
+                self.say_branch(before);
             }
             How::Opens(id) => {
                 let spec = self.store.read().lab().spec();
                 self.carry_out_opening(ctx, Command::Builtin(spec, id));
             }
-            How::Cannot(why) => self.say(ctx, format!("{}: {why}.", situation.name), true),
+            How::Cannot(why) => self.notices.error(format!("{}: {why}.", situation.name)),
         }
     }
 
-    pub(super) fn open_text(&mut self, ctx: &Context<Self>, text: &str) {
+    pub(super) fn open_text(&mut self, text: &str) {
         match labs::parse(text) {
             Ok(scenario) => {
-                self.notice = None;
+                self.notices.dismiss();
                 let mut next = Session::new(scenario);
                 next.rest_at_its_moment();
                 let what = format!("open {}", next.title());
                 let own = self.store.read().scenario().builtin().is_none();
                 self.open_in_new_entry(next, what);
                 if own {
-                    self.say(ctx, "The run that was open is kept: one step back opens it again.".into(), false);
-                    self.offer = BACK_TO_IT;
+                    self.notices.info("The run that was open is kept: one step back opens it again.".into());
+                    self.notices.offer(BACK_TO_IT);
                 }
             }
-            Err(e) => self.say(ctx, format!("This cannot be opened. {e}"), true),
+            Err(e) => self.notices.error(format!("This cannot be opened. {e}")),
         }
     }
 }

@@ -28,12 +28,7 @@ pub(super) fn kept(lab: &str) -> Layout {
 impl App {
     /// Brings a panel to the front, on small screens and on wide ones.
     pub(super) fn show_tab(&mut self, tab: Tab) {
-        self.tab = tab;
-        if tab.is_beside() {
-            self.beside = tab;
-        } else if tab != Tab::Inspect {
-            self.middle = tab;
-        }
+        self.tabs.show(tab);
         self.keep_panels();
     }
 
@@ -52,8 +47,9 @@ impl App {
     /// What is opened has its diagram: whatever stood in its place goes.
     pub(super) fn uncover_diagram(&mut self) {
         self.close_log();
-        let covers = self.middle == Tab::Memory || (self.middle == Tab::History && self.bench.read().file.is_some());
-        if covers || !self.offers(self.middle) {
+        let covers =
+            self.tabs.middle == Tab::Memory || (self.tabs.middle == Tab::History && self.bench.read().file.is_some());
+        if covers || !self.offers(self.tabs.middle) {
             self.show_tab(Tab::Lab);
         }
     }
@@ -83,7 +79,7 @@ impl App {
         let tab = |(tab, name): (Tab, &'static str)| {
             let onclick = on.reform(move |_| Command::Tab(tab));
             html! {
-                <button class="side-tab" data-side={tab.id()} role="tab" aria-selected={(tab == self.beside).to_string()} {onclick}>{ name }</button>
+                <button class="side-tab" data-side={tab.id()} role="tab" aria-selected={(tab == self.tabs.left).to_string()} {onclick}>{ name }</button>
             }
         };
         let tabs = [(Tab::Act, "Act"), (Tab::Network, "Network, faults"), (Tab::Rules, "Rules")];
@@ -110,31 +106,31 @@ impl App {
                 // Another lab's views begin at their top.
                 <section class="card below" key={model.get().lab().spec().id}>
                     <div class={lab_class(self.store.read().panels())} data-for="lab">
-                        <Cluster model={model.clone()} tokens={self.tokens.clone()} on={on.clone()} />
+                        <Cluster model={model.clone()} tokens={self.canvases.tokens.clone()} on={on.clone()} />
                         <LabPanels model={model.clone()} lesson={(self.mode == Mode::Present).then(|| self.guided_views())} on={on.clone()} />
                     </div>
                     <div class="tabbed" data-for="events">
-                        if self.middle == Tab::Events { <EventTable model={model.clone()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Events { <EventTable model={model.clone()} on={on.clone()} /> }
                     </div>
                     <div class="tabbed" data-for="metrics">
-                        if self.middle == Tab::Metrics { <Metrics model={model.clone()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Metrics { <Metrics model={model.clone()} on={on.clone()} /> }
                     </div>
                     <div class="tabbed" data-for="branches">
-                        if self.middle == Tab::Branches { <Branches model={model.clone()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Branches { <Branches model={model.clone()} on={on.clone()} /> }
                     </div>
                     <div class="tabbed" data-for="acts">
-                        if self.middle == Tab::Acts { <Acts model={model.clone()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Acts { <Acts model={model.clone()} on={on.clone()} /> }
                     </div>
                     <div class="tabbed" data-for="explore">
-                        if self.middle == Tab::Explore { <Explore model={model.clone()} explorer={self.explorer.model()} challenge={self.cards.model()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Explore { <Explore model={model.clone()} explorer={self.explorer.model()} challenge={self.cards.model()} on={on.clone()} /> }
                     </div>
                     <div class="tabbed" data-for="history">
-                        if self.middle == Tab::History {
-                            <HistoryPanel model={model.clone()} bench={self.bench()} canvas={self.chart.clone()} dark={self.theme == Theme::Dark} on={on.clone()} />
+                        if self.tabs.middle == Tab::History {
+                            <HistoryPanel model={model.clone()} bench={self.bench()} canvas={self.canvases.history.clone()} dark={self.theme == Theme::Dark} on={on.clone()} />
                         }
                     </div>
                     <div class="tabbed" data-for="memory">
-                        if self.middle == Tab::Memory { <MemoryPanel desk={self.desk()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Memory { <MemoryPanel desk={self.desk()} on={on.clone()} /> }
                     </div>
                 </section>
             </div>
@@ -155,7 +151,7 @@ impl App {
     }
 
     fn tabs(&self, model: &Model, on: &Callback<Command>) -> Html {
-        let shown = if platform::is_small() { self.tab } else { self.middle };
+        let shown = if platform::is_small() { self.tabs.small } else { self.tabs.middle };
         let tab = |&(tab, id, name): &(Tab, &'static str, &'static str)| {
             let onclick = on.reform(move |_| Command::Tab(tab));
             let name = if tab == Tab::Lab { self.lab_tab() } else { name.to_string() };

@@ -12,24 +12,55 @@ use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::model::session::ahead::{Ahead, RECORDS_MAX};
 use crate::model::work::{Job, Word};
-use crate::platform::{self, Helper};
+use crate::platform::{self, Helper, Matcher};
 use lightcone_core::base::words::grouped;
 use yew::prelude::*;
 
+const NO_WORKERS: &str = "This browser has no workers, in which this work could be done.";
+
 /// Which helper has said something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum From {
-    /// The one with a piece of work.
-    Work,
-    /// The one that searches.
+pub(crate) enum WorkerRole {
+    Export,
     Search,
-    /// The one that makes the machine's run of a card small.
-    Rival,
-    /// The one that judges a history.
+    Challenge,
     Judge,
 }
 
-/// Work that goes on.
+impl WorkerRole {
+    /// Starts a worker whose messages arrive with this role. `None` if the browser has no workers.
+    fn spawn(self, ctx: &Context<App>, job: &Job) -> Option<Helper> {
+        let link = ctx.link().clone();
+        Helper::start(&job.json(), move |word| link.send_message(Msg::Word(self, word)))
+    }
+}
+
+/// The running workers, at most one per purpose. Dropping one terminates it.
+#[derive(Default)]
+pub(super) struct Workers {
+    pub export: Option<Working>,
+    searcher: Option<Helper>,
+    /// Shrinks the computer's solution of a challenge.
+    challenge_shrinker: Option<Helper>,
+    judge: Option<Helper>,
+    /// Runs a regular expression over the log.
+    pub matcher: Option<Matcher>,
+}
+
+impl Workers {
+    /// Terminates a worker that has sent its answer.
+    fn release(&mut self, role: WorkerRole) {
+        match role {
+            // Its file name is still needed to save the answer.
+            WorkerRole::Export => {}
+            WorkerRole::Search => self.searcher = None,
+            WorkerRole::Challenge => self.challenge_shrinker = None,
+            WorkerRole::Judge => self.judge = None,
+        }
+    }
+}
+
+/// An export in progress.
 pub(super) struct Working {
     _helper: Helper,
     says: &'static str,
@@ -43,39 +74,40 @@ pub(super) struct Working {
 impl App {
     /// Starts a piece of work in place of the one that goes on.
     pub(super) fn start_work(&mut self, ctx: &Context<Self>, job: &Job, file: String, kind: &'static str) {
-        let link = ctx.link().clone();
-        let helper = Helper::start(&job.json(), move |word| link.send_message(Msg::Word(From::Work, word)));
-        match helper {
+        match WorkerRole::Export.spawn(ctx, job) {
             Some(helper) => {
-                self.working = Some(Working { _helper: helper, says: job.says(), done: 0, of: 0, file, kind })
+                self.workers.export = Some(Working { _helper: helper, says: job.says(), done: 0, of: 0, file, kind })
             }
-            None => self.say(ctx, "This browser has no workers, in which this work could be done.".into(), true),
+            None => self.notices.error(NO_WORKERS.into()),
         }
     }
 
     /// A word of a helper. It changes nothing of the run that is seen, so only the panels are drawn again.
-    pub(super) fn hear_from(&mut self, ctx: &Context<Self>, from: From, word: Word) -> bool {
+    pub(super) fn hear_from(&mut self, from: WorkerRole, word: Word) -> bool {
+        if word.is_answer() {
+            self.workers.release(from);
+        }
         match from {
-            From::Work => self.hear(ctx, word),
-            From::Search => self.hear_search(ctx, word),
-            From::Rival => self.hear_rival(word),
-            From::Judge => self.hear_judge(word),
+            WorkerRole::Export => self.hear(word),
+            WorkerRole::Search => self.hear_search(word),
+            WorkerRole::Challenge => self.hear_shrinker(word),
+            WorkerRole::Judge => self.hear_judge(word),
         }
         true
     }
 
     /// A word of the work that goes on.
-    fn hear(&mut self, ctx: &Context<Self>, word: Word) {
-        let Some(working) = &mut self.working else { return };
+    fn hear(&mut self, word: Word) {
+        let Some(working) = &mut self.workers.export else { return };
         match word {
             Word::Progress(done, of) => (working.done, working.of) = (done, of),
             Word::Text(text) => {
                 platform::save_text(&text, &working.file, working.kind);
-                self.working = None;
+                self.workers.export = None;
             }
             Word::Error(what) => {
-                self.working = None;
-                self.say(ctx, format!("This could not be done. {what}"), true);
+                self.workers.export = None;
+                self.notices.error(format!("This could not be done. {what}"));
             }
             // Only a search says anything else, and it has a helper of its own.
             _ => {}
@@ -88,7 +120,7 @@ impl App {
         let how = self.store.change(|s| s.go_ahead(|| platform::now_ms() >= until));
         self.frames.ask();
         match how {
-            Ahead::Going if ms - self.panels_ms < PICTURE_EVERY_MS => return false,
+            Ahead::Going if !self.pacing.is_due(ms, PICTURE_EVERY_MS) => return false,
             Ahead::Going => self.store.change(Session::show_ahead),
             Ahead::There => self.plan_address(ctx),
             Ahead::Full => {
@@ -96,11 +128,11 @@ impl App {
                 let what = format!(
                     "The run stands still: it has {records} records, which is as many as a page can hold. Save it as a file; the command line takes it further."
                 );
-                self.say(ctx, what, true);
-                self.offer = Some(SAVE_FILE);
+                self.notices.error(what);
+                self.notices.offer(SAVE_FILE);
             }
         }
-        self.panels_ms = ms;
+        self.pacing.mark_rendered(ms);
         self.paint();
         true
     }
@@ -111,7 +143,7 @@ impl App {
             let far = format!("{} ms", grouped(now as u64 / 1000));
             return progress("Running ahead", now as u64, goal as u64, far, on);
         }
-        let Some(w) = &self.working else { return html! {} };
+        let Some(w) = &self.workers.export else { return html! {} };
         let far = if w.of > 0 { format!("{} of {}", w.done, w.of) } else { String::new() };
         progress(w.says, w.done, w.of, far, on)
     }

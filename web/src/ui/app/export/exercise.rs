@@ -27,26 +27,26 @@ pub(in crate::ui::app) struct Asked {
 impl App {
     /// The dialog, while an exercise is asked.
     pub(in crate::ui::app) fn exercise_view(&self, on: &Callback<Command>) -> Html {
-        let Some(choice) = self.exercise.choice else { return html! {} };
-        let (model, theme, linked) = (self.store.model(), self.theme, self.exercise.linked);
+        let Some(choice) = self.dialogs.exercise.choice else { return html! {} };
+        let (model, theme, linked) = (self.store.model(), self.theme, self.dialogs.exercise.linked);
         html! { <Exercises {model} {choice} {linked} {theme} on={on.clone()} /> }
     }
 
     /// Opens the exercise that the address asks for.
     pub(in crate::ui::app) fn open_linked_exercise(&mut self) {
-        self.exercise.choice = Link::read(&platform::hash()).value("x").and_then(|text| Choice::read(&text));
-        self.exercise.linked = self.exercise.choice.is_some();
+        self.dialogs.exercise.choice = Link::read(&platform::hash()).value("x").and_then(|text| Choice::read(&text));
+        self.dialogs.exercise.linked = self.dialogs.exercise.choice.is_some();
     }
 
     /// Carries out a wish about exercises.
     pub(in crate::ui::app) fn ask_exercise(&mut self, ctx: &Context<Self>, wish: ExerciseCommand) {
         match wish {
             ExerciseCommand::Open => {
-                self.exercise.choice = Some(first(&self.store.read()));
-                self.exercise.linked = false;
+                self.dialogs.exercise.choice = Some(first(&self.store.read()));
+                self.dialogs.exercise.linked = false;
             }
-            ExerciseCommand::Take(choice) => self.exercise.choice = Some(choice),
-            ExerciseCommand::Close => self.exercise.choice = None,
+            ExerciseCommand::Take(choice) => self.dialogs.exercise.choice = Some(choice),
+            ExerciseCommand::Close => self.dialogs.exercise.choice = None,
             ExerciseCommand::Save { choice, with_answers } => {
                 let Ok(exercise) = make(choice, &self.store.read()) else { return };
                 let answers = if with_answers { "-answers" } else { "" };
@@ -58,7 +58,7 @@ impl App {
             ExerciseCommand::Print(choice) => {
                 let Ok(exercise) = make(choice, &self.store.read()) else { return };
                 let sheet = svg::write_plain(&exercise.sheet(false), Theme::Print, exercise.title());
-                *self.exercise.paper.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
+                *self.dialogs.exercise.paper.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
                 platform::print();
             }
             ExerciseCommand::CopyLink(choice) => {

@@ -9,7 +9,6 @@ use crate::model::work::picture::{Picture, caption_link, picture, records};
 use crate::platform::{self, paint};
 use crate::ui::app::address::Kept;
 use crate::ui::app::{Msg, SAVE_FILE};
-use gloo_timers::callback::Timeout;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::export::Form;
@@ -26,11 +25,11 @@ const ALONE_SAYS_MS: u32 = 2_000;
 impl App {
     /// Carries out a wish about what leaves the page.
     pub(in crate::ui::app) fn leave(&mut self, ctx: &Context<Self>, wish: ExportCommand) {
-        self.leaving = match wish {
+        self.dialogs.export_dialog = match wish {
             ExportCommand::Open => {
                 self.store.change(Session::pause);
                 let s = self.store.read();
-                let mut choice = self.left.unwrap_or_else(|| Choice::first(self.theme));
+                let mut choice = self.dialogs.last_export.unwrap_or_else(|| Choice::first(self.theme));
                 let axis_us = |units| s.index().us_at(s.axis(), s.run().trace(), units).clamp(0.0, s.end_us()) as u64;
                 choice.stretch_us = (axis_us(s.window().0), axis_us(s.window().1));
                 Some(choice)
@@ -48,25 +47,24 @@ impl App {
         else {
             return;
         };
-        self.left = Some(choice);
+        self.dialogs.last_export = Some(choice);
     }
 
     /// Nothing but the diagram, or everything again. How to come back is said, and gone before a picture of the screen is taken.
-    pub(in crate::ui::app) fn stand_alone(&mut self, ctx: &Context<Self>) {
+    pub(in crate::ui::app) fn stand_alone(&mut self) {
         self.alone = !self.alone;
-        self.notice = None;
+        self.notices.dismiss();
         if self.alone {
             platform::focus("#diagram");
-            self.say(ctx, "Only the diagram. Press d or Escape for everything else.".into(), false);
-            let link = ctx.link().clone();
-            self.notice_timer = Some(Timeout::new(ALONE_SAYS_MS, move || link.send_message(Msg::NoticeOver)));
+            self.notices.info("Only the diagram. Press d or Escape for everything else.".into());
+            self.notices.expire_in(ALONE_SAYS_MS);
         }
     }
 
     /// The picture, with the link to this very page in its caption.
     fn picture(&self, choice: &Choice) -> Picture {
         let s = self.store.read();
-        picture(&s, choice, self.seen(), caption_link(&s, &platform::base()).as_deref())
+        picture(&s, choice, self.canvases.size(), caption_link(&s, &platform::base()).as_deref())
     }
 
     /// What a file is called.
@@ -162,12 +160,9 @@ impl App {
 
     fn copy_line(&mut self, ctx: &Context<Self>, line: Line) {
         if self.write_address() != Kept::InLink {
-            self.say(
-                ctx,
-                "This run is too long for a link, and so for a line in a page: save it as a file.".into(),
-                false,
-            );
-            self.offer = Some(SAVE_FILE);
+            self.notices
+                .info("This run is too long for a link, and so for a line in a page: save it as a file.".into());
+            self.notices.offer(SAVE_FILE);
             return;
         }
         let text = html(&self.store.read(), &platform::base(), line);

@@ -75,30 +75,19 @@ impl App {
     }
 
     /// Opens a scenario that a user wrote, or the one inside an exported figure.
-    pub(super) fn open_scenario(&mut self, ctx: &Context<Self>, text: &str) {
+    pub(super) fn open_scenario(&mut self, text: &str) {
         let embedded = svg::scenario_in(text);
         if embedded.is_none() && text.trim_start().starts_with("<svg") {
             let says = "This cannot be opened. It is a picture without a run: one of a log has none, nor one of another program.";
-            return self.say(ctx, says.into(), true);
+            return self.notices.error(says.into());
         }
         match repair(embedded.as_deref().unwrap_or(text)) {
             Ok(repaired) => {
-                self.open_text(ctx, &repaired.text);
-                self.add_warnings(ctx, repaired.notes.iter().map(|note| log::sentence(note)).collect());
+                self.open_text(&repaired.text);
+                self.notices.add_warnings(repaired.notes.iter().map(|note| log::sentence(note)).collect());
             }
-            Err(what) => self.say(ctx, format!("This cannot be opened. {}", log::sentence(&what)), true),
+            Err(what) => self.notices.error(format!("This cannot be opened. {}", log::sentence(&what))),
         }
-    }
-
-    /// Adds warnings to the notice about what was just opened. It then stays until it is dismissed or replaced.
-    pub(super) fn add_warnings(&mut self, ctx: &Context<Self>, mut warnings: Vec<String>) {
-        if warnings.is_empty() || matches!(self.notice, Some((_, true))) {
-            return;
-        }
-        let offer = self.offer.take().filter(|_| self.notice.is_some());
-        warnings.extend(self.notice.take().map(|(text, _)| text));
-        self.say(ctx, warnings.join(" "), false);
-        (self.offer, self.notice_timer) = (offer, None);
     }
 
     /// Files that are dropped anywhere on the page.

@@ -30,7 +30,7 @@ impl App {
     /// Keeps which panels are in front: at the left, in the middle, and the one of a small screen.
     pub(in crate::ui::app) fn keep_panels(&self) {
         if !self.mode.is_embedded() {
-            platform::keep_here(PANELS, Some(&[self.beside, self.middle, self.tab].map(Tab::id).join(" ")));
+            platform::keep_here(PANELS, Some(&self.tabs.text()));
         }
     }
 
@@ -40,12 +40,12 @@ impl App {
         if !platform::is_back() || self.mode.is_embedded() {
             return;
         }
-        if let Some((name, how, text)) = self.kept_text(ctx, history) {
+        if let Some((name, how, text)) = self.kept_text(history) {
             self.bench.change(|bench| bench.open_again(name, &how, text));
             self.keep_opened(HISTORY, self.bench.read().to_keep());
             self.judge_here(ctx);
         }
-        if let Some((name, how, text)) = self.kept_text(ctx, trace) {
+        if let Some((name, how, text)) = self.kept_text(trace) {
             self.desk.change(|desk| desk.open_again(name, &how, &text));
             self.work_on_memory(ctx);
         }
@@ -58,17 +58,17 @@ impl App {
     }
 
     /// The name, the manner and the text of what was kept; or a sentence where the text was too long for that.
-    fn kept_text(&mut self, ctx: &Context<Self>, kept: Option<String>) -> Option<(String, String, String)> {
+    fn kept_text(&mut self, kept: Option<String>) -> Option<(String, String, String)> {
         let Opened { name, how, text } = Opened::parse(&kept?).ok()?;
         if text.is_none() {
-            self.say_too_long(ctx, &name);
+            self.say_too_long(&name);
         }
         Some((name, how, text?))
     }
 
     /// Says that something cannot be opened again by itself.
-    pub(super) fn say_too_long(&mut self, ctx: &Context<Self>, name: &str) {
+    pub(super) fn say_too_long(&mut self, name: &str) {
         let what = format!("“{name}” was open here. It is too long to be kept for a reload: open it again.");
-        self.say(ctx, what, true);
+        self.notices.error(what);
     }
 }

@@ -27,16 +27,17 @@ impl App {
     pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, wish: LogCommand) {
         match &wish {
             LogCommand::Save(form) => return self.save_log(ctx, *form),
-            LogCommand::Replay => return self.replay_log(ctx),
+            LogCommand::Replay => return self.replay_log(),
             LogCommand::Open(_) | LogCommand::Again(_) => {
                 self.store.change(Session::pause);
-                (self.notice, self.matcher) = (None, None);
+                self.notices.dismiss();
+                self.workers.matcher = None;
             }
             LogCommand::Close
             | LogCommand::Stop
             | LogCommand::Found(..)
             | LogCommand::Parser(_)
-            | LogCommand::Delimiter(_) => self.matcher = None,
+            | LogCommand::Delimiter(_) => self.workers.matcher = None,
             _ => {}
         }
         let is_for_long = wish.is_for_long();
@@ -46,18 +47,18 @@ impl App {
         }
         let Some(asked) = asked else { return };
         let (link, about) = (ctx.link().clone(), asked.clone());
-        self.matcher = Matcher::start(&asked, move |said| {
+        self.workers.matcher = Matcher::start(&asked, move |said| {
             link.send_message(Msg::Do(Command::Log(LogCommand::Found(Box::new(about.clone()), said))));
         });
-        if self.matcher.is_none() {
-            self.say(ctx, "This browser has no workers, in which an expression could be tried.".into(), true);
+        if self.workers.matcher.is_none() {
+            self.notices.error("This browser has no workers, in which an expression could be tried.".into());
         }
     }
 
     /// Goes back to the simulator, for something that is shown there.
     pub(in crate::ui::app) fn close_log(&mut self) {
         if self.log.read().open {
-            self.matcher = None;
+            self.workers.matcher = None;
             self.log.change(|desk| desk.carry_out(LogCommand::Close));
             self.keep_log();
         }
@@ -73,7 +74,7 @@ impl App {
         let kept = platform::taken_here(STORED).filter(|_| platform::is_back() && !self.mode.is_embedded());
         match kept.and_then(|text| Kept::parse(&text).ok()) {
             Some(Kept::Log(log)) => self.log(ctx, LogCommand::Again(log)),
-            Some(Kept::TooLong(name)) => self.say_too_long(ctx, &name),
+            Some(Kept::TooLong(name)) => self.say_too_long(&name),
             None => {}
         }
     }
@@ -84,8 +85,8 @@ impl App {
         self.log.read().open.then(|| {
             html! {
                 <div class="page logs" ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
-                    <LogPage desk={self.log.model()} canvases={[self.canvas.clone(), self.other.clone()]} scenes={[self.scene.clone(), self.other_scene.clone()]} on={on.clone()} />
-                    { self.notice_view(&on) }
+                    <LogPage desk={self.log.model()} canvases={[self.canvases.diagram.clone(), self.canvases.other.clone()]} scenes={self.canvases.scenes()} on={on.clone()} />
+                    { self.notices.view(&on) }
                 </div>
             }
         })
@@ -96,8 +97,8 @@ impl App {
         if !self.log.read().open {
             return None;
         }
-        let above = self.paint_sheet(false, &self.canvas, &self.scene);
-        Some(self.paint_sheet(true, &self.other, &self.other_scene) | above)
+        let above = self.paint_sheet(false, &self.canvases.diagram, &self.canvases.scene);
+        Some(self.paint_sheet(true, &self.canvases.other, &self.canvases.other_scene) | above)
     }
 
     /// Paints one of two executions; whether it has another size now.
@@ -119,12 +120,12 @@ impl App {
     }
 
     /// Opens what the log tells in a lab that can replay it.
-    fn replay_log(&mut self, ctx: &Context<Self>) {
+    fn replay_log(&mut self) {
         let Some(make) = LABS.iter().find_map(|lab| lab.capabilities().log) else { return };
         let made = self.log.read().execution().map(make);
         match made {
-            Some(Ok(scenario)) => self.open_text(ctx, &scenario),
-            Some(Err(what)) => self.say(ctx, format!("This log cannot be replayed: {what}."), true),
+            Some(Ok(scenario)) => self.open_text(&scenario),
+            Some(Err(what)) => self.notices.error(format!("This log cannot be replayed: {what}.")),
             None => {}
         }
     }

@@ -1,12 +1,12 @@
 //! The cards “Make it go wrong yourself”: what they open, and what is kept of them.
 
-use super::From;
+use super::WorkerRole;
 use crate::model::command::{Command, Tab};
 use crate::model::work::challenge::{Challenge, ChallengeCommand, ChallengeRef, Deed, Machine};
 use crate::model::work::{Job, Word};
 use crate::model::{Store, session::Session};
-use crate::platform::{self, Helper};
-use crate::ui::app::{App, Msg};
+use crate::platform;
+use crate::ui::app::App;
 use yew::prelude::*;
 
 /// Where the page keeps which cards were solved.
@@ -28,38 +28,34 @@ impl App {
         platform::store(STORED_SOLVED, &self.cards.read().text());
         let waits = self.cards.read().taken.as_ref().is_some_and(|t| t.machine == Machine::Asked);
         if !waits {
-            self.rival = None;
+            self.workers.challenge_shrinker = None;
         }
         match deed {
             Deed::Nothing => {}
             Deed::Open(scenario) => {
-                self.open_text(ctx, &scenario.to_json());
+                self.open_text(&scenario.to_json());
                 self.carry_out_opening(ctx, Command::Tab(Tab::Explore));
             }
-            Deed::Begin(job) => self.begin_rival(ctx, &job),
+            Deed::Begin(job) => self.begin_shrinker(ctx, &job),
             Deed::Bad(bad) => self.open_bad(ctx, &bad),
-            Deed::Say(what) => self.say(ctx, what.into(), true),
+            Deed::Say(what) => self.notices.error(what.into()),
         }
     }
 
-    fn begin_rival(&mut self, ctx: &Context<Self>, job: &Job) {
-        let link = ctx.link().clone();
-        self.rival = Helper::start(&job.json(), move |word| link.send_message(Msg::Word(From::Rival, word)));
-        if self.rival.is_none() {
-            self.hear_rival(Word::Error("This browser has no workers, in which this work could be done.".into()));
+    fn begin_shrinker(&mut self, ctx: &Context<Self>, job: &Job) {
+        self.workers.challenge_shrinker = WorkerRole::Challenge.spawn(ctx, job);
+        if self.workers.challenge_shrinker.is_none() {
+            self.hear_shrinker(Word::Error(super::NO_WORKERS.into()));
         }
     }
 
     /// A word of the helper that makes the machine's run small.
-    pub(in crate::ui::app) fn hear_rival(&mut self, word: Word) {
-        if word.is_answer() {
-            self.rival = None;
-        }
+    pub(in crate::ui::app) fn hear_shrinker(&mut self, word: Word) {
         self.cards.change(|c| c.hear(word));
     }
 
     /// Whether the card that was taken is solved by now.
-    pub(in crate::ui::app) fn watch_card(&mut self, ctx: &Context<Self>) -> bool {
+    pub(in crate::ui::app) fn watch_card(&mut self) -> bool {
         if !self.cards.read().is_due(&self.store.read()) {
             return false;
         }
@@ -70,7 +66,7 @@ impl App {
         platform::store(STORED_SOLVED, &self.cards.read().text());
         self.store.change(Session::pause);
         if let Some(said) = said {
-            self.say(ctx, said, false);
+            self.notices.info(said);
         }
         true
     }

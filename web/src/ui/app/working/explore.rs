@@ -1,12 +1,12 @@
 //! The search for a run that breaks a rule: its helper, and what is opened of it.
 
-use super::From;
+use super::WorkerRole;
 use crate::model::command::{Command, Tab};
 use crate::model::session::Session;
 use crate::model::work::explore::{Deed, ExploreCommand};
 use crate::model::work::{Bad, Job, Word};
-use crate::platform::{self, Helper};
-use crate::ui::app::{App, Msg};
+use crate::platform;
+use crate::ui::app::App;
 use lightcone_core::engine::explore::CONDITION;
 use lightcone_core::labs;
 use yew::prelude::*;
@@ -22,36 +22,30 @@ impl App {
             Deed::Nothing => {}
             Deed::Begin(job) => self.begin_search(ctx, &job),
             Deed::Pause { paused: still } => {
-                if let Some(helper) = &self.searcher {
+                if let Some(helper) = &self.workers.searcher {
                     helper.pause(still);
                 }
             }
-            Deed::End => self.searcher = None,
+            Deed::End => self.workers.searcher = None,
             Deed::Open(bad) => self.open_bad(ctx, &bad),
-            Deed::Refuse(why) => self.say(ctx, why, true),
+            Deed::Refuse(why) => self.notices.error(why),
         }
     }
 
     fn begin_search(&mut self, ctx: &Context<Self>, job: &Job) {
         self.store.change(Session::pause);
-        self.notice = None;
-        let link = ctx.link().clone();
-        self.searcher = Helper::start(&job.json(), move |word| link.send_message(Msg::Word(From::Search, word)));
-        if self.searcher.is_none() {
-            let none = "This browser has no workers, in which this work could be done.";
-            self.hear_search(ctx, Word::Error(none.into()));
+        self.notices.dismiss();
+        self.workers.searcher = WorkerRole::Search.spawn(ctx, job);
+        if self.workers.searcher.is_none() {
+            self.hear_search(Word::Error(super::NO_WORKERS.into()));
         }
     }
 
     /// A word of the helper that searches.
-    pub(in crate::ui::app) fn hear_search(&mut self, ctx: &Context<Self>, word: Word) {
-        let over = word.is_answer();
+    pub(in crate::ui::app) fn hear_search(&mut self, word: Word) {
         let said = self.explorer.change(|e| e.hear(word, platform::now_ms()));
-        if over {
-            self.searcher = None;
-        }
         if let Some(said) = said {
-            self.say(ctx, said, false);
+            self.notices.info(said);
         }
     }
 
@@ -65,9 +59,9 @@ impl App {
                 self.carry_out_opening(ctx, Command::Tab(Tab::Explore));
                 let says =
                     if bad.rule == CONDITION { bad.says() } else { format!("{} is broken. {}", bad.rule, bad.explain) };
-                self.say(ctx, format!("A run that the search has found. {says}"), true);
+                self.notices.error(format!("A run that the search has found. {says}"));
             }
-            Err(e) => self.say(ctx, e.to_string(), true),
+            Err(e) => self.notices.error(e.to_string()),
         }
     }
 }

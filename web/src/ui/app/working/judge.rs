@@ -1,13 +1,13 @@
 //! Histories: taken from the run or opened, judged here or by a helper, and what becomes of a click.
 
-use super::From;
+use super::WorkerRole;
 use crate::model::command::{Command, Tab};
 use crate::model::work::Word;
 use crate::model::work::judge::{BenchModel, HistoryCommand};
-use crate::platform::{self, Helper};
+use crate::platform;
+use crate::ui::app::App;
 use crate::ui::app::export::PNG_SCALE;
 use crate::ui::app::opening::kept::HISTORY;
-use crate::ui::app::{App, Msg};
 use lightcone_core::views::diagram::{lay_out_history, svg};
 use lightcone_core::views::export::history::Operations;
 use yew::prelude::*;
@@ -50,7 +50,7 @@ impl App {
                 return;
             }
             HistoryCommand::Stop => {
-                self.judge = None;
+                self.workers.judge = None;
                 self.bench.change(|b| b.fail("The search was stopped.".into()));
                 return;
             }
@@ -67,9 +67,8 @@ impl App {
         let until = platform::now_ms() + AT_ONCE_MS;
         let job = self.bench.change(|b| b.judge(|| platform::now_ms() >= until));
         if let Some(job) = job {
-            let link = ctx.link().clone();
-            self.judge = Helper::start(&job.json(), move |word| link.send_message(Msg::Word(From::Judge, word)));
-            if self.judge.is_none() {
+            self.workers.judge = WorkerRole::Judge.spawn(ctx, &job);
+            if self.workers.judge.is_none() {
                 self.bench
                     .change(|b| b.fail("This browser has no workers, in which this search could be done.".into()));
             }
@@ -89,9 +88,6 @@ impl App {
 
     /// A word of the helper that judges.
     pub(in crate::ui::app) fn hear_judge(&mut self, word: Word) {
-        if word.is_answer() {
-            self.judge = None;
-        }
         self.bench.change(|b| match word {
             Word::Progress(done, of) => b.going = Some((done, of)),
             Word::Text(text) => b.hear(&text),

@@ -1,11 +1,11 @@
 //! Memory traces: files in pieces, work in slices, and what leaves the desk.
 
-use super::opening::kept::TRACE;
-use super::{App, Msg};
+use super::kept::TRACE;
 use crate::model::command::{Command, Tab};
 use crate::model::memory::FileId;
 use crate::model::memory::{DeskModel, MemoryCommand, PIECE_BYTES, Piece, Wants};
 use crate::platform;
+use crate::ui::app::{App, Msg};
 use gloo_timers::callback::Timeout;
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::Lab;
@@ -16,12 +16,12 @@ const SLICE_MS: f64 = 8.0;
 
 impl App {
     /// The desk as it is now.
-    pub(super) fn desk(&self) -> DeskModel {
+    pub(in crate::ui::app) fn desk(&self) -> DeskModel {
         self.desk.model()
     }
 
     /// Carries out a wish about a memory trace.
-    pub(super) fn memory(&mut self, ctx: &Context<Self>, wish: MemoryCommand) {
+    pub(in crate::ui::app) fn memory(&mut self, ctx: &Context<Self>, wish: MemoryCommand) {
         match wish {
             MemoryCommand::Open(files) => {
                 let Some(&first) = files.first() else { return };
@@ -53,7 +53,7 @@ impl App {
                 }
             }
             MemoryCommand::Work => {}
-            MemoryCommand::Simulate => return self.simulate(ctx),
+            MemoryCommand::Simulate => return self.simulate(),
             MemoryCommand::CopyCounters => return self.copy_counters(ctx),
             MemoryCommand::Save => {
                 return platform::save_text(&self.desk.read().accesses.text(), "memory-trace.txt", "text/plain");
@@ -67,7 +67,7 @@ impl App {
     }
 
     /// Goes on with what takes long, for a while; and keeps for a reload what has been read.
-    pub(super) fn work_on_memory(&self, ctx: &Context<Self>) {
+    pub(in crate::ui::app) fn work_on_memory(&self, ctx: &Context<Self>) {
         let kept = self.desk.read().to_keep();
         if kept.is_some() {
             self.keep_opened(TRACE, kept);
@@ -93,7 +93,7 @@ impl App {
     }
 
     /// Opens the beginning of the trace as a scenario.
-    fn simulate(&mut self, ctx: &Context<Self>) {
+    fn simulate(&mut self) {
         let Some(make) = self.store.read().lab().capabilities().memory_trace else { return };
         let scenario = {
             let desk = self.desk.read();
@@ -101,10 +101,10 @@ impl App {
         };
         match scenario {
             Ok(text) => {
-                self.open_text(ctx, &text);
+                self.open_text(&text);
                 self.show_tab(Tab::Lab);
             }
-            Err(what) => self.say(ctx, format!("This cannot be simulated: {what}."), true),
+            Err(what) => self.notices.error(format!("This cannot be simulated: {what}.")),
         }
     }
 

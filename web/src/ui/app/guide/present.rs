@@ -1,18 +1,18 @@
 //! Stepping through a presentation with keys and clicks.
 
-use super::guide::may_move;
-use super::mode::Mode;
+use super::may_move;
 use super::{App, Msg};
 use crate::model::command::Command;
 use crate::model::guide::{Goal, GuideCommand, Progress, Slide};
 use crate::platform;
+use crate::ui::app::mode::Mode;
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 impl App {
     /// Before an audience a click anywhere goes on.
-    pub(super) fn on_present(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
+    pub(in crate::ui::app) fn on_present(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
         let link = ctx.link().clone();
         (self.mode == Mode::Present).then(|| {
             Callback::from(move |e: MouseEvent| {
@@ -26,7 +26,7 @@ impl App {
     }
 
     /// What a key means before an audience.
-    pub(super) fn present_key(&self, e: &KeyboardEvent) -> Option<GuideCommand> {
+    pub(in crate::ui::app) fn present_key(&self, e: &KeyboardEvent) -> Option<GuideCommand> {
         let key = e.key();
         if self.mode != Mode::Present || e.ctrl_key() || e.meta_key() || e.alt_key() {
             return None;
@@ -49,19 +49,16 @@ impl App {
     }
 
     /// Whether a key is left alone: what it means elsewhere has nothing to show before an audience but surprises.
-    pub(super) fn is_key_shut(&self, e: &KeyboardEvent) -> bool {
+    pub(in crate::ui::app) fn is_key_shut(&self, e: &KeyboardEvent) -> bool {
         self.mode == Mode::Present && e.key() != "t"
     }
 
     /// Moves through the guide if one is open, else through the events of the run.
-    pub(super) fn go_to_slide(&mut self, slide: Slide) -> Result<(), String> {
-        let moving = self.goal.take();
-        if let Some(goal) = moving {
-            self.store.change(|s| goal.reach(s));
-        }
-        if self.guide.is_none() {
+    pub(in crate::ui::app) fn go_to_slide(&mut self, slide: Slide) -> Result<(), String> {
+        let was_moving = self.guidance.skip_animation(&self.store);
+        if self.guidance.player.is_none() {
             self.move_in_run(slide);
-        } else if moving.is_none() || slide != Slide::Next {
+        } else if !was_moving || slide != Slide::Next {
             // A key that cuts an animation short must not reveal the answer as well.
             return self.move_in_guide(slide);
         }
@@ -92,9 +89,7 @@ impl App {
     /// Shows a step as it was left, without playing it again.
     fn return_to_step(&mut self, step: usize) -> Result<(), String> {
         self.enter(step)?;
-        if let Some(goal) = self.goal.take() {
-            self.store.change(|s| goal.reach(s));
-        }
+        self.guidance.skip_animation(&self.store);
         self.move_by_player(|p, s| if p.is_solved() { p.show(s, false) } else { Ok(None) }).transpose()?;
         Ok(())
     }
@@ -106,15 +101,16 @@ impl App {
             match slide {
                 Slide::Next => {
                     let Some((id, at_us)) = s.next_highlight() else { return };
-                    self.presented.push(Goal::cursor(s));
-                    self.goal = Goal { at_us, position: Some(id + 1), choose: [None, None] }.start(s, may_move());
+                    self.guidance.presented.push(Goal::cursor(s));
+                    self.guidance.goal =
+                        Goal { at_us, position: Some(id + 1), choose: [None, None] }.start(s, may_move());
                 }
-                Slide::Previous => match self.presented.pop() {
+                Slide::Previous => match self.guidance.presented.pop() {
                     Some(before) => before.reach(s),
                     None => s.seek_previous_highlight(),
                 },
                 Slide::First | Slide::Last => {
-                    self.presented.clear();
+                    self.guidance.presented.clear();
                     s.carry_out(Command::Edge { end: slide == Slide::Last });
                 }
             }

@@ -1,0 +1,113 @@
+//! The canvases, their sizes and the scenes last painted on them.
+
+use crate::model::Store;
+use crate::model::session::Session;
+use crate::model::work::judge::Bench;
+use crate::platform::{self, Sizes};
+use crate::ui::cluster::Tokens;
+use crate::ui::diagram::{SceneRef, paint_overview};
+use crate::ui::history::paint_history;
+use lightcone_core::trace::RecordId;
+use lightcone_core::views::diagram::scene::Scene;
+use lightcone_core::views::diagram::theme::Theme;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+use yew::prelude::*;
+
+/// What determines the diagram's size: comparing, diagram only, log open, and its height in a presentation.
+type Arrangement = (bool, bool, bool, i32);
+
+pub(crate) struct Canvases {
+    pub diagram: NodeRef,
+    pub scene: SceneRef,
+    /// The second diagram of a comparison.
+    pub other: NodeRef,
+    pub other_scene: SceneRef,
+    pub overview: NodeRef,
+    pub history: NodeRef,
+    pub tokens: Tokens,
+    sizes: Sizes,
+    arrangement: Arrangement,
+    /// Overlays must be rendered again after the next paint.
+    resized: bool,
+}
+
+/// The context, width, height and pixel ratio of a canvas, if it is visible.
+pub(crate) fn drawable(canvas: &NodeRef) -> Option<(CanvasRenderingContext2d, f64, f64, f64)> {
+    platform::fit_canvas(&canvas.cast()?).filter(|&(_, w, h, _)| w >= 2.0 && h >= 2.0)
+}
+
+impl Canvases {
+    pub(crate) fn new(on_resize: Callback<()>) -> Canvases {
+        Canvases {
+            diagram: NodeRef::default(),
+            scene: SceneRef::default(),
+            other: NodeRef::default(),
+            other_scene: SceneRef::default(),
+            overview: NodeRef::default(),
+            history: NodeRef::default(),
+            tokens: Tokens::default(),
+            sizes: Sizes::new(move || on_resize.emit(())),
+            arrangement: Arrangement::default(),
+            resized: false,
+        }
+    }
+
+    pub(crate) fn scenes(&self) -> [SceneRef; 2] {
+        [self.scene.clone(), self.other_scene.clone()]
+    }
+
+    /// Called after each render. Returns whether the arrangement changed.
+    pub(crate) fn rendered(&mut self, arrangement: Arrangement) -> bool {
+        self.sizes.watch(self.diagram.cast());
+        let changed = std::mem::replace(&mut self.arrangement, arrangement) != arrangement;
+        self.resized |= changed;
+        changed
+    }
+
+    pub(crate) fn take_resized(&mut self) -> bool {
+        std::mem::take(&mut self.resized)
+    }
+
+    /// The diagram's width in pixels, or the window's while the diagram has none.
+    pub(crate) fn width(&self) -> f64 {
+        let width = self.diagram.cast::<HtmlCanvasElement>().map(|canvas| f64::from(canvas.client_width()));
+        width.filter(|&width| width > 2.0).unwrap_or_else(platform::window_width)
+    }
+
+    /// The size of the diagram on the screen, in pixels; a usual one where it is not to be seen.
+    pub(crate) fn size(&self) -> (f32, f32) {
+        let canvas = self.diagram.cast::<HtmlCanvasElement>();
+        canvas.map_or((1200.0, 400.0), |c| (c.client_width().max(320) as f32, c.client_height().max(160) as f32))
+    }
+
+    /// A function that finds a visible event's position in the browser window.
+    pub(crate) fn locator(&self) -> impl Fn(RecordId) -> Option<(f64, f64)> + use<> {
+        let (scene, canvas) = (self.scene.clone(), self.diagram.clone());
+        move |id| {
+            let scene = scene.0.borrow();
+            let at = scene.events.iter().find(|e| e.id == id)?.at;
+            let rect = canvas.cast::<HtmlCanvasElement>()?.get_bounding_client_rect();
+            let inside = scene.clip.is_some_and(|clip| clip.holds(at));
+            inside.then(|| (rect.left() + f64::from(at.0), rect.top() + f64::from(at.1)))
+        }
+    }
+
+    /// Keeps the scene for hit testing. Returns whether the lanes moved.
+    pub(crate) fn set_scene(&self, scene: Scene) -> bool {
+        let mut kept = self.scene.0.borrow_mut();
+        let moved = (&kept.lanes, kept.plot) != (&scene.lanes, scene.plot);
+        *kept = scene;
+        moved
+    }
+
+    /// Paints the overview and the history chart, and moves the cluster's messages.
+    pub(crate) fn paint_companions(&self, session: &Session, bench: &Store<Bench>, theme: Theme) {
+        if let Some(canvas) = self.overview.cast() {
+            paint_overview(&canvas, session, theme);
+        }
+        if let Some(canvas) = self.history.cast() {
+            paint_history(&canvas, &bench.read(), theme);
+        }
+        self.tokens.frame(session);
+    }
+}

@@ -1,0 +1,30 @@
+//! The dialogs and menus that are open.
+
+use crate::model::command::exercise::ExerciseCommand;
+use crate::model::command::export::{Choice, ExportCommand};
+use crate::model::command::{Command, Menu};
+use crate::ui::app::export::Asked;
+
+#[derive(Default)]
+pub(in crate::ui::app) struct Dialogs {
+    pub menu: Option<Menu>,
+    pub help: bool,
+    pub console: bool,
+    /// The initial options of the export dialog, while it is open.
+    pub export_dialog: Option<Choice>,
+    pub last_export: Option<Choice>,
+    pub exercise: Asked,
+}
+
+impl Dialogs {
+    /// The command that closes the export or exercise dialog, if one is open.
+    pub(crate) fn close_form(&self) -> Option<Command> {
+        let export = self.export_dialog.map(|_| Command::Leave(ExportCommand::Close));
+        export.or(self.exercise.choice.map(|_| Command::Exercise(ExerciseCommand::Close)))
+    }
+
+    /// The command that closes the help or the context menu, if one is open.
+    pub(crate) fn close_popup(&self) -> Option<Command> {
+        if self.help { Some(Command::Help { open: false }) } else { self.menu.map(|_| Command::Menu(None)) }
+    }
+}
