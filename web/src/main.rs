@@ -1,5 +1,5 @@
-//! The page of Lightcone, in three storeys: [`model`] knows no browser, [`platform`] speaks to it, [`ui`] shows and calls
-//! back. None imports one above it.
+//! The Lightcone page, in three layers: [`model`] is independent of the browser, [`platform`] wraps browser APIs, and
+//! [`ui`] has the components. A layer imports only those listed before it.
 
 #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code, reason = "tests use it without a browser"))]
 mod model;

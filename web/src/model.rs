@@ -1,10 +1,9 @@
-//! The first storey: what the page knows and can do, without a browser.
+//! The page's state and logic, testable without a browser.
 //!
-//! A [`Session`](session::Session) is a run as it is looked at; it is kept in a [`Store`], the one way to change it. Wishes
-//! ([`command::Command`]) say what a person can ask for. Branches, the guide's player, the desk for memory traces, loads, the
-//! console's log and long work for the helper are here too, and all of it is tested without a page.
+//! A [`Session`](session::Session) is a run plus its view settings. It lives in a [`Store`], and the user changes it
+//! with a [`command::Command`]. Branches, guides, memory traces, loads, the console and worker jobs are here too.
 //!
-//! Deliberately knows neither Yew nor the browser: no `yew`, no `web-sys`, no `js-sys`, no timers. A file is a number here.
+//! This layer uses no `yew`, `web-sys`, `js-sys` or timers. It refers to files by id.
 
 pub(crate) mod ask;
 pub(crate) mod branches;

@@ -1,9 +1,6 @@
-//! The second storey: what speaks to the browser.
+//! Wrappers for browser APIs: frames, storage, the URL, files, the clipboard, canvases and workers.
 //!
-//! Frames, storage, the address, files, the clipboard, canvases, the helper in the background, and `window.lightcone`. What
-//! is asked of a browser is asked here, by names that say what it is for; [`paint`] draws a scene of core's on a canvas.
-//!
-//! Knows the model (the interface for scripts works on a session) and deliberately no component.
+//! This layer may use the model (`window.lightcone` works on a session), but no components.
 
 mod api;
 mod entries;

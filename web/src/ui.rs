@@ -1,9 +1,7 @@
-//! The third storey: components, with properties in and wishes out.
+//! The components. Only `main.rs` uses this layer.
 //!
-//! [`app::App`] is the one stateful component: it holds the store, hears wishes and carries them out. Everything else shows
-//! properties and calls back with a [`Command`](crate::model::command::Command).
-//!
-//! Nothing but `main.rs` knows this storey.
+//! [`app::App`] owns the shared state and executes commands. The other components render properties and call back with
+//! a [`Command`](crate::model::command::Command).
 
 mod app;
 mod cluster;

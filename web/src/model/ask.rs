@@ -1,5 +1,4 @@
-//! What a process can be asked for, and with which arguments where nobody says any: the same for the form, for many
-//! requests, and for a line that is drawn from lane to lane.
+//! The requests that a process accepts, and their default arguments. Used by forms, loads and drawn arrows.
 
 use crate::model::command::DrawnArrow;
 use crate::model::session::Session;
@@ -9,21 +8,20 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Operation, Param, Takes};
 use lightcone_core::trace::{Act, NodeId, Surgery, Which};
 
-/// Records that a request is followed for: what it sends at once is among the first.
+/// Records simulated to find out what a request sends immediately.
 const TRIAL_MAX: u32 = 1000;
 
-/// Something that one process can be asked for that leads to another one.
+/// A request that a menu can offer.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Offer {
-    /// What it is called, with its arguments.
+    /// The label, including arguments.
     pub words: String,
-    /// The request.
     pub act: Act,
-    /// Whether an argument names the other one.
+    /// Whether an argument names the target process.
     is_addressed: bool,
 }
 
-/// The default of an argument as one would type it.
+/// An argument's default, as the user would type it.
 pub(crate) fn default_text(p: &Param) -> String {
     let default = p.default.filter(|d| *d != "null").unwrap_or("");
     match p.takes {
@@ -34,13 +32,13 @@ pub(crate) fn default_text(p: &Param) -> String {
     }
 }
 
-/// What was typed, as JSON: as it is where it is JSON already, else as a string.
+/// Converts input to JSON, quoting it unless it is JSON already.
 fn typed(text: &str) -> String {
     let looks_like_json = text.starts_with(['{', '[', '"', '-']) || text.starts_with(|c: char| c.is_ascii_digit());
     if looks_like_json && Payload::from_json(text).is_ok() { text.to_string() } else { quote(text) }
 }
 
-/// The arguments as JSON. What is empty is left out where it may be; `open`: where it may be left to chance.
+/// The arguments as JSON, omitting empty optional ones. With `open`, any empty argument is left to chance.
 pub(crate) fn args_json(operation: &Operation, open: bool, value: impl Fn(&'static Param) -> String) -> String {
     let mut args = JsonObject::new();
     for p in operation.args {
@@ -58,8 +56,7 @@ pub(crate) fn args_json(operation: &Operation, open: bool, value: impl Fn(&'stat
     args.end()
 }
 
-/// What an argument says: what was typed or chosen, else the default, else the first value that makes sense. `at`: the
-/// process that is asked.
+/// An argument's value: the user's input, else the default, else the first valid value. Process `at` gets the request.
 pub(crate) fn shown(p: &Param, given: Option<&String>, at: usize, names: &[String], offers: &[String]) -> String {
     match (p.takes, given) {
         (Takes::Node(_), given) => given
@@ -73,24 +70,24 @@ pub(crate) fn shown(p: &Param, given: Option<&String>, at: usize, names: &[Strin
     }
 }
 
-/// The process that an argument names at first: the next one that is not the process itself.
+/// The name of the process after `at`, wrapping around.
 fn other_than(at: usize, names: &[String]) -> String {
     names.get((at + 1) % names.len().max(1)).cloned().unwrap_or_default()
 }
 
-/// The names that an argument may have, where it has no default.
+/// Suggestions for an argument without a default.
 pub(crate) fn names_for(scenario: &Scenario, operation: &'static Operation, p: &Param) -> Vec<String> {
     if p.default.is_none() { scenario.suggestions(operation, p) } else { Vec::new() }
 }
 
-/// The request as the scenario's form has it.
+/// The request in scenario format.
 pub(crate) fn request_json(node: &str, operation: &Operation, args: &str) -> String {
     let mut request = JsonObject::new();
     request.text("node", node).text("op", operation.name).raw("args", args);
     format!("{{\"request\":{}}}", request.end())
 }
 
-/// Whether an argument can name a process of this role.
+/// Whether an argument can name a process with this role.
 fn names_a(p: &Param, role: &str) -> bool {
     match p.takes {
         Takes::Node(roles) | Takes::NodeOr { roles, .. } => roles.is_empty() || roles.contains(&role),
@@ -98,7 +95,7 @@ fn names_a(p: &Param, role: &str) -> bool {
     }
 }
 
-/// What a process can be asked for, with the usual arguments.
+/// The requests that `node` accepts, with default arguments.
 pub(crate) fn of(s: &Session, node: NodeId) -> Vec<Offer> {
     let scenario = s.run().scenario();
     let role = scenario.processes()[usize::from(node)].role;
@@ -107,7 +104,7 @@ pub(crate) fn of(s: &Session, node: NodeId) -> Vec<Offer> {
     scenario.lab.spec().operations.iter().filter(fits).filter_map(offer).collect()
 }
 
-/// An operation with the usual arguments. `named`: the one that leads to another process, and to which.
+/// A request with default arguments. `named` sets one argument to a target process.
 fn offer(
     scenario: &Scenario,
     at: usize,
@@ -120,7 +117,7 @@ fn offer(
         shown(p, given, at, &names, &names_for(scenario, operation, p))
     };
     let act = scenario.read_act(&request_json(&names[at], operation, &args_json(operation, false, value))).ok()?;
-    // Where it leads is said already.
+    // The menu's title already names the target.
     let said = operation.args.iter().filter(|p| named.is_none_or(|(n, _)| n.name != p.name)).map(value);
     let words: Vec<String> = said.filter(|word| !["", "[]", "{}", "null", "false"].contains(&word.as_str())).collect();
     Some(Offer {
@@ -130,8 +127,8 @@ fn offer(
     })
 }
 
-/// What `from` can be asked for that leads to `to`: what names it, and between processes of two roles, such as a client
-/// and a server, all that the one asks of the other.
+/// Requests to `from` that may reach `to`: those that name it and, if their roles differ, those that one role sends to
+/// the other.
 pub(crate) fn between(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
     let scenario = s.run().scenario();
     let processes = scenario.processes();
@@ -148,16 +145,15 @@ pub(crate) fn between(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
     scenario.lab.spec().operations.iter().filter_map(leads).collect()
 }
 
-/// What `from` can be asked for now that leads to `to`. Where no argument names the other one, the process decides: a client
-/// follows its leader, its session or the owner of a key. Each request is tried out.
+/// Requests to `from` that would reach `to` now. Unless an argument names the target, the process picks it (a leader,
+/// the owner of a key), so each request is simulated.
 pub(crate) fn leading(s: &Session, from: NodeId, to: NodeId) -> Vec<Offer> {
     let mut offers = between(s, from, to);
     offers.retain(|offer| offer.is_addressed || heard_by(s, from, &offer.act).is_none_or(|first| first == to));
     offers
 }
 
-/// Which process hears of a request first; where it has to wait, the one that was told something last. None where nobody ever
-/// was.
+/// The first process that a request is sent to. If the request must wait, the last one that `from` sent to, if any.
 pub(crate) fn heard_by(s: &Session, from: NodeId, act: &Act) -> Option<NodeId> {
     let (position, trial) = (s.run().position(), tried(s, act));
     let trace = trial.trace();

@@ -1,7 +1,6 @@
-//! The tree of branches: what was tried from the same beginning, each with a name and a future of its own.
+//! The tree of branches: alternative runs with a common start.
 //!
-//! A branch is its scenario; the run that follows from it is kept alive or made again when it is entered.
-//! Knows no Yew and no browser.
+//! A branch stores only its scenario. Its run is cached, or rebuilt when the user enters the branch.
 
 mod compare;
 pub(crate) mod opened;
@@ -15,86 +14,71 @@ use lightcone_core::tables::Value;
 use lightcone_core::trace::PlannedAct;
 use std::rc::Rc;
 
-/// Number of a branch; never given twice in one tree.
+/// Never reused within a tree.
 pub(crate) type BranchId = u32;
 
-/// Longest name, in characters: what fits into the bar at the foot and into one line of the tree.
+/// A name must fit in the bottom bar and on one line of the tree.
 pub(crate) const NAME_CHARS_MAX: usize = 60;
-/// What the branch is called that everything begins with.
 const FIRST_NAME: &str = "main";
 
-/// What a person can ask of branches, of the list of acts and of the steps back.
+/// Commands for branches, the action list and undo.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum BranchCommand {
-    /// Show another branch.
     Enter(BranchId),
-    /// Show the next or the previous one.
-    Next { below: bool },
-    /// Make a branch here, with nothing changed yet.
+    Next {
+        below: bool,
+    },
+    /// Creates an unchanged branch at the cursor.
     Copy,
-    /// Give a branch another name.
     Rename(BranchId, String),
-    /// Let go of a branch.
     Delete(BranchId),
-    /// Compare a branch with the one that is shown, or with none.
+    /// `None` ends the comparison.
     Compare(Option<BranchId>),
-    /// Put the future that was left by acting in the past below the one that is shown, or take it away again.
+    /// Toggles the comparison with the run as it was before an action in the past.
     OldFuture,
-    /// Put another run beside the one that is shown: a branch of its own from the beginning.
+    /// Compares with a new branch that starts at time 0.
     Beside(Beside),
-    /// To the first event at which the two differ.
     ToDifference,
-    /// Sets the clock of the other run.
     OtherClock(OtherClock),
-    /// One change back.
     Undo,
-    /// One change forward.
     Redo,
-    /// Another seed.
     Seed(String),
-    /// The act at a place of the list gets another time, in milliseconds.
+    /// Index of the action, and its new time in milliseconds.
     Move(usize, String),
-    /// The act at a place is another one, as JSON.
+    /// Index of the action, and its replacement as JSON.
     Change(usize, String),
-    /// The act at a place is done a second time.
     Duplicate(usize),
-    /// The act at a place is not done.
     Remove(usize),
-    /// A new act: its time in milliseconds, and itself as JSON.
+    /// Time in milliseconds, and the action as JSON.
     Add(String, String),
 }
 
-/// Which run stands beside the one that is shown.
+/// The run to compare with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Beside {
-    /// The same with all rules as they should be.
+    /// The same scenario with no rule broken.
     Sound,
-    /// The same with a rule broken, or whole again.
+    /// The same scenario with this switch toggled.
     Switch(&'static str),
-    /// Another scenario of the lab.
     Builtin(&'static str),
 }
 
-/// A branch.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Branch {
-    /// Its number.
     pub id: BranchId,
-    /// Its name.
     pub name: String,
-    /// What it left.
     pub parent: Option<BranchId>,
-    /// When it left, in microseconds.
+    /// When it forked from its parent.
     pub at_us: u64,
-    /// Number of records that it has in common with what it left.
+    /// Number of records shared with the parent.
     pub record: u32,
-    /// Number of records that were made of it: what is known of its future.
+    /// Number of records simulated so far.
     pub known: u32,
-    /// What it follows from. Of the branch that is shown, the run has the newest.
+    /// May be stale for the current branch, whose run has the latest version.
     pub scenario: Rc<Scenario>,
 }
 
-/// All branches of what was opened.
+/// All branches of the open scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Tree {
     branches: Vec<Branch>,
@@ -102,12 +86,11 @@ pub(crate) struct Tree {
     next: BranchId,
     /// Id of the built-in scenario that this began with.
     pub builtin: Option<&'static str>,
-    /// What was opened, before anything was done by hand.
+    /// The scenario as opened, without the user's actions.
     pub origin: Rc<Scenario>,
 }
 
 impl Tree {
-    /// One branch: the scenario that was opened.
     pub(crate) fn new(scenario: &Scenario, builtin: Option<&'static str>) -> Tree {
         let origin = Rc::new(scenario.clone());
         let main = Branch {
@@ -122,25 +105,20 @@ impl Tree {
         Tree { branches: vec![main], current: 0, next: 1, builtin, origin }
     }
 
-    /// All branches, in the order in which they were made.
+    /// In order of creation.
     pub(crate) fn branches(&self) -> &[Branch] {
         &self.branches
     }
 
-    /// The branch with a number.
     pub(crate) fn find(&self, id: BranchId) -> Option<&Branch> {
         self.branches.iter().find(|b| b.id == id)
     }
 
-    /// The branch that is shown.
-    ///
-    /// # Panics
-    /// Never: there always is one.
     pub(crate) fn current(&self) -> &Branch {
         self.find(self.current).expect("the branch that is shown is in the tree")
     }
 
-    /// Branches as they stand in the tree, each below what it left, with its depth.
+    /// The branches in depth-first order, with their depths.
     pub(crate) fn rows(&self) -> Vec<(usize, &Branch)> {
         let mut rows = Vec::new();
         self.rows_below(None, 0, &mut rows);
@@ -162,7 +140,7 @@ impl Tree {
         rows.get(there).map(|(_, b)| b.id)
     }
 
-    /// Takes in how the branch that is shown stands now. The scenario is shared while it stays the same.
+    /// Updates the current branch. An unchanged scenario stays shared.
     pub(crate) fn keep(&mut self, scenario: &Scenario, known: u32) {
         let current = self.current;
         if let Some(branch) = self.branches.iter_mut().find(|b| b.id == current) {
@@ -173,7 +151,7 @@ impl Tree {
         }
     }
 
-    /// In all branches something else is looked at, which changes nothing that happens.
+    /// Sets a display-only setup field in all branches.
     pub(crate) fn show(&mut self, field: &'static str, value: &Value) {
         for branch in &mut self.branches {
             let mut next = (*branch.scenario).clone();
@@ -184,7 +162,7 @@ impl Tree {
         }
     }
 
-    /// A new branch of the one that is shown, from some moment on; it is shown from now on.
+    /// Forks the current branch and enters the fork.
     pub(crate) fn fork(&mut self, name: &str, at_us: u64, record: u32) {
         let from = self.current().clone();
         let id = self.next;
@@ -194,7 +172,7 @@ impl Tree {
         self.current = id;
     }
 
-    /// A branch with a scenario of its own from the beginning on, which is not shown yet; or the one that is the same already.
+    /// Adds a branch with its own scenario, or finds an identical one. Does not enter it.
     pub(crate) fn beside(&mut self, name: &str, scenario: Scenario) -> BranchId {
         if let Some(same) = self.branches.iter().find(|b| b.id != self.current && *b.scenario == scenario) {
             return same.id;
@@ -207,12 +185,12 @@ impl Tree {
         id
     }
 
-    /// A name for a branch that nobody has named.
+    /// The default name of a new branch.
     pub(crate) fn plain_name(&self) -> String {
         format!("branch {}", self.next + 1)
     }
 
-    /// A name of at most so many characters that no other branch has.
+    /// Truncates a name and makes it unique.
     fn free_name(&self, wanted: &str, id: BranchId) -> String {
         let wanted: String = wanted.trim().chars().take(NAME_CHARS_MAX).collect();
         let taken = |name: &str| self.branches.iter().any(|b| b.id != id && b.name == name);
@@ -223,7 +201,7 @@ impl Tree {
         second.expect("there are more numbers than branches")
     }
 
-    /// Gives a branch another name. False when that changes nothing.
+    /// Returns whether the name changed.
     pub(crate) fn rename(&mut self, id: BranchId, name: &str) -> bool {
         if name.trim().is_empty() {
             return false;
@@ -238,14 +216,13 @@ impl Tree {
         }
     }
 
-    /// Shows another branch.
     pub(crate) fn enter(&mut self, id: BranchId) {
         if self.find(id).is_some() {
             self.current = id;
         }
     }
 
-    /// Lets go of a branch that is not shown; what left it belongs to what it had left itself.
+    /// Removes a branch other than the current one. Its children move to its parent.
     pub(crate) fn remove(&mut self, id: BranchId) {
         let Some(gone) = self.find(id).filter(|b| b.id != self.current).cloned() else { return };
         self.branches.retain(|b| b.id != id);
@@ -257,18 +234,18 @@ impl Tree {
         }
     }
 
-    /// What is shown when a branch goes that is shown itself.
+    /// The branch to show when `id` is deleted.
     pub(crate) fn instead_of(&self, id: BranchId) -> Option<BranchId> {
         let parent = self.find(id).and_then(|b| b.parent);
         parent.or_else(|| self.branches.iter().map(|b| b.id).find(|&b| b != id))
     }
 
-    /// When what was opened ends, in microseconds.
+    /// End of the original scenario.
     pub(crate) fn end_us(&self) -> u64 {
         self.origin.until_us
     }
 
-    /// Which of some acts were done by hand: those that are not in what was opened.
+    /// For each action, whether the user added it.
     pub(crate) fn by_hand(&self, acts: &[PlannedAct]) -> Vec<bool> {
         let mut left: Vec<&PlannedAct> = self.origin.acts.iter().collect();
         let own = |act: &PlannedAct| match left.iter().position(|a| *a == act) {
@@ -314,7 +291,7 @@ mod tests {
         tree.remove(0);
         assert_eq!(tree.rows().len(), 1);
         assert_eq!(tree.current().parent, None);
-        // The one that is shown stays.
+        // The current branch cannot be removed.
         tree.remove(2);
         assert_eq!(tree.branches().len(), 1);
         assert_eq!(tree.instead_of(2), None);

@@ -1,4 +1,4 @@
-//! What a person can ask the page for.
+//! The commands that components send to the page.
 
 pub(crate) mod challenge;
 pub(crate) mod exercise;
@@ -16,58 +16,50 @@ use lightcone_core::tables::{ClockLabels, LabSpec};
 use lightcone_core::trace::{Act, MessageId, NodeId, RecordId, Surgery};
 use lightcone_core::views::diagram::Axis;
 
-/// Forms in which the diagram leaves the page.
+/// Formats of the one-click exports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Form {
     /// The diagram as seen.
     Svg,
-    /// The same as pixels, at twice the size.
+    /// The diagram as seen, at twice the size.
     Png,
-    /// What the run is about, in the size of a page's width, with caption and legend.
+    /// The key part of the run at page width, with caption and legend.
     Figure,
     /// The diagram in black on white.
     PrintSvg,
-    /// The scenario file.
     Scenario,
-    /// Every record, one a line.
+    /// All records as JSON Lines.
     Trace,
-    /// The numbers of the charts, as CSV.
+    /// The charts' data as CSV.
     Metrics,
-    /// The lab's table over all that has happened, as CSV.
+    /// The lab's table as CSV.
     Table,
 }
 
-/// Panels that share one place.
+/// A panel shown as a tab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tab {
     /// The lab's own views.
     Lab,
-    /// All events as a table.
     Events,
-    /// Numbers over time.
     Metrics,
-    /// The tree of branches.
     Branches,
-    /// The list of acts.
+    /// The action list.
     Acts,
-    /// A search for a run that breaks a rule.
     Explore,
-    /// Memory traces, in labs about caches.
     Memory,
-    /// What clients asked for and heard, and whether that is consistent.
+    /// The consistency check of client operations.
     History,
-    /// Operations: on a wide screen beside the others.
+    /// The request form.
     Act,
-    /// Network and faults: in turn with the operations.
     Network,
-    /// The rules that can be broken: in turn with both.
     Rules,
-    /// What is selected (small screens).
+    /// A tab only on small screens.
     Inspect,
 }
 
 impl Tab {
-    /// All tabs with their names, in the order in which they stand.
+    /// All tabs in display order, with id and title.
     pub(crate) const ALL: [(Tab, &'static str, &'static str); 12] = [
         (Tab::Act, "act", "Act"),
         (Tab::Network, "network", "Network"),
@@ -83,159 +75,146 @@ impl Tab {
         (Tab::Memory, "memory", "Memory trace"),
     ];
 
-    /// The name under which style sheets know it.
+    /// The id used in style sheets.
     pub(crate) fn id(self) -> &'static str {
         Tab::ALL.iter().find(|(tab, ..)| *tab == self).map_or("", |(_, id, _)| id)
     }
 
-    /// Whether it is one of the column at the left.
+    /// Whether the tab is in the left column.
     pub(crate) fn is_beside(self) -> bool {
         matches!(self, Tab::Act | Tab::Network | Tab::Rules)
     }
 }
 
-/// A wish.
+/// A request from the user.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Command {
     /// Play or pause.
     Play,
-    /// One event forward or back.
-    Step { forward: bool },
-    /// To the beginning or the end.
-    Edge { end: bool },
-    /// To an instant, in microseconds.
+    Step {
+        forward: bool,
+    },
+    /// Goes to the start or the end.
+    Edge {
+        end: bool,
+    },
+    /// Goes to a time in microseconds.
     Seek(f64),
-    /// By a share of the run.
+    /// Skips a fraction of the run.
     Skip(f64),
-    /// To just behind a record.
+    /// Goes to just after a record.
     SeekEvent(RecordId),
-    /// The pointer is over an event, or over none.
     Hover(Option<RecordId>),
-    /// An event is chosen, or none.
     Choose(Option<RecordId>),
-    /// The next or previous event is chosen: in the place of the chosen one, or besides it.
-    SelectNext { forward: bool, extend: bool },
-    /// Zoom by a factor around the cursor, where it is in sight.
+    /// Selects the next or previous event; with `extend`, as the second of a pair.
+    SelectNext {
+        forward: bool,
+        extend: bool,
+    },
+    /// Zooms by a factor around the cursor, if it is in view.
     ZoomHere(f64),
-    /// Zoom by a factor around a place of the window.
+    /// Factor, and centre as a fraction of the window.
     Zoom(f64, f64),
-    /// Move the window by a share of its width.
+    /// By a fraction of the window's width.
     Pan(f64),
-    /// Show everything.
     Fit,
-    /// Follow the view clock again.
+    /// Makes the window follow the cursor again.
     Follow,
-    /// What stands beside events.
     Labels(ClockLabels),
-    /// What the axis shows.
     Axis(Axis),
-    /// How the run is looked at.
     Look(look::ViewCommand),
-    /// The line over the lanes comes where the pointer is, or goes.
+    /// Places a cut at the pointer, or removes the cut.
     Cut,
-    /// The field for the search takes the focus.
+    /// Focuses the search field.
     Find,
-    /// A sort of messages is shown or not.
+    /// Toggles a message kind.
     Hide(&'static str),
-    /// All faults end.
+    /// Clears all faults and runs until idle.
     Settle,
-    /// Faster or slower.
-    Speed { faster: bool },
-    /// An act.
+    Speed {
+        faster: bool,
+    },
     Act(Act),
-    /// Back to where a message was sent, and something is done to it there.
+    /// Goes back to a message's send event and changes its delivery.
     Back(MessageId, Surgery),
-    /// One process is asked for what leads to another one, perhaps at an earlier instant, in microseconds; the place is
-    /// where a menu stands if there is a choice.
+    /// Makes the request that an arrow stands for, optionally at an earlier time in µs. If several fit, opens a menu at
+    /// the given position.
     Ask(DrawnArrow, Option<f64>, (i32, i32)),
     /// A request whose message arrives where the arrow ends.
     Send(Act, DrawnArrow),
-    /// An act as a form with fields to type in has it: in the scenario's form, still to be read.
+    /// An action as unparsed scenario JSON.
     Written(String),
-    /// One of the lab's situations is brought about, by its place.
+    /// Triggers the lab's situation with this index.
     Situation(usize),
-    /// To an instant, in microseconds, and to stay there.
+    /// Goes to a time in microseconds and pauses.
     Visit(f64),
     /// Stops just after a record and shows it in the inspector.
     VisitRecord(RecordId),
     /// Goes to the record that decided an election, and lists the votes.
     Election(RecordId),
-    /// To the next or previous moment of a scenario that is told step by step.
-    Moment { forward: bool },
-    /// The moments that are still to come are wanted.
+    /// Goes to the next or previous key moment.
+    Moment {
+        forward: bool,
+    },
+    /// Simulates ahead to find later key moments.
     KnowMoments,
-    /// A line of the console.
+    /// Runs a console line.
     Line(String),
-    /// The console is opened or closed.
-    Console { open: bool },
-    /// Something about a guide.
+    Console {
+        open: bool,
+    },
     Guide(guide::GuideCommand),
-    /// A switch of `setup.broken`.
+    /// Toggles a switch of `setup.broken`.
     Switch(&'static str),
-    /// Something about a load.
     Load(load::LoadCommand),
-    /// Something about branches, the list of acts, or the steps back.
     Tree(branches::BranchCommand),
     /// A set-up field and its value as JSON.
     Setup(&'static str, String),
-    /// A built-in scenario.
     Builtin(&'static LabSpec, &'static str),
-    /// The scenario from its beginning, without what was done by hand.
+    /// Restarts the scenario without the user's actions.
     Reset,
-    /// A file, whatever is in it; or several, which are one log.
+    /// Opens one file of any kind, or several as one log or memory trace.
     Files(Vec<FileId>),
     /// The text of a file or a paste.
     Open(String),
     /// Opens something, then shows warnings about how its file was read.
     WithWarnings(Box<Command>, Vec<String>),
-    /// Something about a memory trace.
     Memory(memory::MemoryCommand),
-    /// Something about a history of operations.
     History(history::HistoryCommand),
-    /// Something about a log of one's own program.
     Log(log::LogCommand),
-    /// Something about the search for a run that breaks a rule.
     Explore(explore::ExploreCommand),
-    /// Something about the cards “Make it go wrong yourself”.
     Challenge(challenge::ChallengeCommand),
-    /// The work in the background is stopped.
+    /// Cancels a long seek or export.
     StopWork,
-    /// Something leaves the page.
     Export(Form),
-    /// Something about what leaves the page for other programs.
+    /// A command of the export dialog.
     Leave(export::ExportCommand),
-    /// Something about exercises.
     Exercise(exercise::ExerciseCommand),
-    /// A link to what is seen.
     CopyLink,
-    /// Nothing but the diagram, or everything again.
+    /// Toggles showing only the diagram.
     Alone,
-    /// Light or dark.
     Theme,
-    /// Another panel.
     Tab(Tab),
-    /// The part beside a line gets a size, in pixels.
+    /// Resizes the area next to a splitter, in pixels.
     Split(Edge, f64),
-    /// The part beside a line gets its usual size.
+    /// Resets a splitter.
     Unsplit(Edge),
-    /// Something else gets the most room, or the diagram gets it back.
+    /// Toggles which area is the largest.
     Stage(Stage),
-    /// A panel is opened or closed.
+    /// Opens or closes a panel.
     Slot(Slot),
-    /// The screen is divided as at first.
     UsualLayout,
-    /// No more hints.
     NoHints,
-    /// The list of keys.
-    Help { open: bool },
-    /// A menu was opened.
+    Help {
+        open: bool,
+    },
     Menu(Option<Menu>),
-    /// The message at the foot is read.
+    /// Dismisses the notice.
     Dismiss,
 }
 
 impl Command {
-    /// Whether it only moves what is looked at, and comes many times a second.
+    /// Whether it only changes the view and may arrive many times per second.
     pub(crate) fn only_looks(&self) -> bool {
         matches!(self, Command::Log(wish) if wish.only_looks())
             || matches!(
@@ -254,24 +233,21 @@ pub(crate) struct DrawnArrow {
     pub arrives_us: Option<u64>,
 }
 
-/// What a context menu is about.
+/// The subject of a context menu.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Target {
-    /// A process.
     Node(u16),
     /// A message, and which of its copies.
     Message(u32, u16),
-    /// What one process can be asked for that leads to another one.
+    /// The requests that fit a drawn arrow.
     Offers(DrawnArrow),
     /// A link, from one process to another.
     Link(u16, u16),
 }
 
-/// An open context menu.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Menu {
-    /// What it is about.
     pub target: Target,
-    /// Where it stands, in pixels of the page.
+    /// Position in pixels.
     pub at: (i32, i32),
 }

@@ -1,4 +1,4 @@
-//! What was typed, and what came of it. Knows no browser.
+//! The console's input history and results.
 
 use crate::model::session::Session;
 use lightcone_core::base::json::Doc;
@@ -6,66 +6,60 @@ use lightcone_core::trace::{Kind, RecordId};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// Most lines kept for the next visit.
+/// Lines stored for the next visit.
 const HISTORY_MAX: usize = 50;
-/// Longest line kept, in bytes: a longer one was pasted, and can be again.
+/// Longer lines were probably pasted and are not stored.
 const HISTORY_LINE_BYTES_MAX: usize = 400;
-/// Most lines shown with what came of them.
+/// Lines shown with their results.
 const ENTRIES_MAX: usize = 12;
 
-/// What came of a line.
+/// The result of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Came {
-    /// It cannot be read: the column, counted from 1, and a sentence.
+    /// A syntax error: 1-based column and message.
     Wrong(usize, String),
-    /// It was done: the first record, and how that can be known again.
+    /// The first record it caused, with its time and kind for [`is_there`].
     Done(RecordId, (u64, Kind)),
-    /// It was done and left no record of its own.
+    /// It succeeded without a record.
     Quiet,
-    /// It was refused: a sentence.
     Refused(String),
-    /// The person asked what there is to type.
     Help,
 }
 
-/// A line with what came of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Entry {
-    /// The line.
     pub line: String,
-    /// What came of it.
     pub came: Came,
 }
 
-/// Lines of this visit and of earlier ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Log {
-    /// What was typed, the newest last.
+    /// Input from this and earlier visits, newest last.
     pub history: Vec<String>,
-    /// The last lines of this visit.
+    /// The latest lines of this visit.
     pub entries: Vec<Entry>,
 }
 
-/// A shared log; a component draws again when the session has changed.
+/// A shared log. It triggers no render itself; the session's change does.
 #[derive(Clone, Default)]
 pub(crate) struct LogRef(pub Rc<RefCell<Log>>);
 
 impl PartialEq for LogRef {
-    // By hand, because what matters is that it is the same cell.
+    // Compares by identity.
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
 impl Log {
-    /// From what an earlier visit kept.
+    /// Restores the input history.
     pub(crate) fn from_text(text: &str) -> Log {
         let mut log = Log::default();
         text.lines().for_each(|line| log.remember(line));
         log
     }
 
-    /// For the next visit.
+    /// The input history, for storage.
     pub(crate) fn text(&self) -> String {
         self.history.join("\n")
     }
@@ -74,14 +68,14 @@ impl Log {
         if line.is_empty() || line.len() > HISTORY_LINE_BYTES_MAX {
             return;
         }
-        // A line that comes again moves to the end.
+        // A repeated line moves to the end.
         self.history.retain(|l| l != line);
         self.history.push(line.to_string());
         let surplus = self.history.len().saturating_sub(HISTORY_MAX);
         self.history.drain(..surplus);
     }
 
-    /// Does what a line says, now.
+    /// Executes a line at the cursor.
     pub(crate) fn run(&mut self, session: &mut Session, line: &str) {
         let line = line.trim();
         if line.is_empty() {
@@ -124,13 +118,13 @@ fn done(session: &mut Session, line: &str) -> Came {
     }
 }
 
-/// Whether a record is still the one that a line made: an act in the past may have replaced it.
+/// Whether a record is still the one that a line caused. An action in the past may have replaced it.
 pub(crate) fn is_there(session: &Session, id: RecordId, known: (u64, Kind)) -> bool {
     let trace = session.run().trace();
     id < trace.len() && (trace.record(id).at_us, trace.record(id).kind) == known
 }
 
-/// The reply to a request, if the cursor has come to it.
+/// The reply to a request, if it is before the cursor.
 pub(crate) fn reply_to(session: &Session, request: RecordId) -> Option<RecordId> {
     let trace = session.run().trace();
     if trace.record(request).kind != Kind::Request {

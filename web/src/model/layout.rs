@@ -1,27 +1,20 @@
-//! How the screen is divided: widths, heights, which panels are closed, and what has the most room. Kept for the next visit, for
-//! each lab: caches want another balance than clocks.
+//! The screen layout: sizes, closed panels and the largest area. Stored per lab, since labs need different layouts.
 
 /// A panel that can be closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Slot {
-    /// Operations.
     Act,
-    /// Delay, loss, cuts.
     Network,
-    /// Crash and pause.
     Faults,
-    /// Settings and switches.
     Setup,
-    /// What is selected.
     Inspect,
-    /// The lab's rules.
     Rules,
     /// Everything below the diagram.
     Below,
 }
 
 impl Slot {
-    /// All of them with the name under which they are kept and the one for people.
+    /// All slots with storage id and title.
     pub(crate) const ALL: [(Slot, &'static str, &'static str); 7] = [
         (Slot::Act, "act", "Act"),
         (Slot::Network, "network", "Network"),
@@ -32,18 +25,16 @@ impl Slot {
         (Slot::Below, "below", "Views below the diagram"),
     ];
 
-    /// The name under which it is kept.
     pub(crate) fn id(self) -> &'static str {
         Slot::ALL.iter().find(|(slot, _, _)| *slot == self).map_or("", |(_, id, _)| id)
     }
 
-    /// Its name for people.
     pub(crate) fn title(self) -> &'static str {
         Slot::ALL.iter().find(|(slot, _, _)| *slot == self).map_or("", |(_, _, title)| title)
     }
 }
 
-/// A line between two parts that can be moved.
+/// A splitter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Edge {
     /// Between the left column and the diagram.
@@ -54,19 +45,15 @@ pub(crate) enum Edge {
     Below,
 }
 
-/// The least, the usual and the most of a part, in pixels.
+/// Size limits and default of an area, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Range {
-    /// Least.
     pub min: u32,
-    /// Usual.
     pub usual: u32,
-    /// Most.
     pub max: u32,
 }
 
 impl Edge {
-    /// How large the part beside the line may be.
     pub(crate) const fn range(self) -> Range {
         match self {
             Edge::Left => Range { min: 200, usual: 272, max: 520 },
@@ -76,11 +63,10 @@ impl Edge {
     }
 }
 
-/// What has the most room.
+/// The area that gets the most space.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::Display, strum::EnumString)]
 #[strum(serialize_all = "lowercase")]
 pub(crate) enum Stage {
-    /// The diagram.
     #[default]
     Diagram,
     /// The lab's views, in the diagram's place.
@@ -89,15 +75,13 @@ pub(crate) enum Stage {
     Whole,
 }
 
-/// How the screen is divided.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Layout {
     left: u32,
     right: u32,
-    /// What the person wants; else the diagram has its share, and the rest is what remains.
+    /// Height set by the user. With `None`, the views get what the diagram leaves.
     below: Option<u32>,
     closed: Vec<Slot>,
-    /// What has the most room.
     pub stage: Stage,
 }
 
@@ -110,7 +94,7 @@ impl Default for Layout {
 }
 
 impl Layout {
-    /// The size of the part beside a line, in pixels.
+    /// Size of the area next to a splitter, in pixels.
     pub(crate) fn size(&self, edge: Edge) -> u32 {
         match edge {
             Edge::Left => self.left,
@@ -119,7 +103,7 @@ impl Layout {
         }
     }
 
-    /// Moves a line; what is too small or too large becomes the least or the most.
+    /// Moves a splitter, clamped to its range.
     pub(crate) fn set(&mut self, edge: Edge, size: f64) {
         let Range { min, max, .. } = edge.range();
         let size = (size.max(0.0) as u32).clamp(min, max);
@@ -130,7 +114,6 @@ impl Layout {
         }
     }
 
-    /// Puts a line where it is as a rule.
     pub(crate) fn reset(&mut self, edge: Edge) {
         self.set(edge, f64::from(edge.range().usual));
         if edge == Edge::Below {
@@ -138,22 +121,20 @@ impl Layout {
         }
     }
 
-    /// Whether the person has said how high the views are.
+    /// Whether the user has set the height of the views.
     pub(crate) fn is_sized(&self) -> bool {
         self.below.is_some()
     }
 
-    /// Whether nothing under the diagram is open.
+    /// Whether all panels are closed.
     pub(crate) fn is_bare(&self) -> bool {
         Slot::ALL.iter().all(|(slot, ..)| !self.is_open(*slot))
     }
 
-    /// Whether a panel is open.
     pub(crate) fn is_open(&self, slot: Slot) -> bool {
         !self.closed.contains(&slot)
     }
 
-    /// Opens or closes a panel.
     pub(crate) fn toggle(&mut self, slot: Slot) {
         match self.closed.iter().position(|s| *s == slot) {
             Some(i) => drop(self.closed.remove(i)),
@@ -161,14 +142,14 @@ impl Layout {
         }
     }
 
-    /// As text, for the next visit.
+    /// The stored form.
     pub(crate) fn text(&self) -> String {
         let closed: Vec<&str> = self.closed.iter().map(|slot| slot.id()).collect();
         let below = self.below.map_or("-".into(), |px| px.to_string());
         format!("{} {} {below} {} {}", self.left, self.right, closed.join(","), self.stage)
     }
 
-    /// From text; what cannot be read stays as usual.
+    /// Invalid parts keep their defaults.
     pub(crate) fn from_text(text: &str) -> Layout {
         let mut layout = Layout::default();
         let mut words = text.split(' ');
@@ -185,7 +166,7 @@ impl Layout {
         layout
     }
 
-    /// As the style of the page, for so many lanes.
+    /// The page's `style` attribute.
     pub(crate) fn style(&self, lanes: usize) -> String {
         let column = |slots: &[Slot], size: u32| if slots.iter().any(|s| self.is_open(*s)) { size } else { 0 };
         let left = column(&[Slot::Act, Slot::Network, Slot::Faults, Slot::Setup], self.left);

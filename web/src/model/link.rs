@@ -1,8 +1,8 @@
-//! The part of an address after `#`: a link that holds a whole run, or names what the page has.
+//! The URL fragment, which holds a whole run or names built-in content.
 //!
-//! Version 2 is `v=2&lab=…&z=…&t=…&…&k=…`: `z` is the scenario's JSON, compressed (RFC 1950) and in the letters of addresses
-//! (RFC 4648, section 5); then fields that a person may read; last the check over everything before it, eight hex digits of
-//! xxHash32. Version 1 had the JSON itself in `s` and no check; such links, and those written by hand, go on being read.
+//! Version 2 is `v=2&lab=…&z=…&t=…&…&k=…`. `z` is the scenario's JSON, zlib-compressed (RFC 1950) and base64url-encoded
+//! (RFC 4648, section 5). Readable fields follow. `k` is the xxHash32 of everything before it, as eight hex digits.
+//! Version 1 had plain JSON in `s` and no checksum. Such links and hand-written ones are still accepted.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -12,15 +12,14 @@ use xxhash_rust::xxh32::xxh32;
 
 /// The version that is written.
 const VERSION: u32 = 2;
-/// Longest link that is written, in characters: what chat programs and learning platforms pass on whole.
+/// Chat programs and learning platforms may truncate longer links.
 pub(crate) const WRITTEN_CHARS_MAX: usize = 8_000;
-/// Longest link that is read, in characters. Those of version 1 had up to 30,000.
+/// Version 1 links had up to 30,000 characters.
 const READ_CHARS_MAX: usize = 64_000;
-/// Longest scenario that a link may unfold to, in bytes.
+/// Limit on the decompressed scenario.
 const UNFOLDED_BYTES_MAX: usize = 4_000_000;
-/// Most characters that are quoted of a link.
 const QUOTED_CHARS: usize = 40;
-/// What `encodeURIComponent` leaves as it is.
+/// Escapes the same characters as `encodeURIComponent`.
 const PLAIN: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'-')
     .remove(b'_')
@@ -32,7 +31,6 @@ const PLAIN: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'(')
     .remove(b')');
 
-/// A value as it can stand in a link.
 pub(crate) fn encode(text: &str) -> String {
     utf8_percent_encode(text, PLAIN).to_string()
 }
@@ -45,7 +43,7 @@ fn check(text: &str) -> String {
     format!("{:08x}", xxh32(text.as_bytes(), VERSION))
 }
 
-/// Writes a link that holds a run; `rest` are the fields behind it, such as the cursor and how it is looked at.
+/// Writes a link to a run. `rest` has further fields, such as the cursor and view settings.
 pub(crate) fn write(lab: &str, scenario: &str, rest: &[(&str, String)]) -> String {
     let small = URL_SAFE_NO_PAD.encode(deflate::compress_to_vec_zlib(scenario.as_bytes(), 9));
     let mut link = format!("v={VERSION}&lab={}&z={small}", encode(lab));
@@ -61,35 +59,33 @@ pub(crate) fn holds_run(text: &str) -> bool {
     text.starts_with("v=") || text.starts_with("s=")
 }
 
-/// What a link asks for.
+/// The target of a link.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Asked {
     /// A scenario, as JSON.
     Run(String),
     /// A built-in scenario of a lab, or the lab's first.
     Builtin(String, Option<String>),
-    /// A guide, and nothing else.
     Guide(String),
-    /// What cannot be read; with the lab that it was about, where that came through, and a sentence that says what is wrong.
+    /// An invalid link: its lab, if readable, and the error message.
     Nothing(Option<String>, String),
 }
 
-/// A link, read as far as it goes.
+/// A link, parsed as far as possible.
 #[derive(Debug)]
 pub(crate) struct Link {
     pub(crate) asked: Asked,
     fields: Vec<(String, String)>,
-    /// A sentence on what is wrong with it, though it could be read.
+    /// A warning if the link is damaged but usable.
     pub(crate) remark: Option<String>,
 }
 
 impl Link {
-    /// A field's value.
     pub(crate) fn value(&self, key: &str) -> Option<String> {
         self.fields.iter().find(|(k, _)| k == key).map(|(_, value)| value.clone())
     }
 
-    /// Reads what stands behind `#`.
+    /// Parses the text after `#`.
     pub(crate) fn read(text: &str) -> Link {
         let count = text.chars().count();
         if count > READ_CHARS_MAX {
@@ -101,7 +97,7 @@ impl Link {
         let mut link = Link { asked: Asked::Nothing(None, String::new()), fields, remark: None };
         link.asked = link.asks_for(whole, remark.as_deref());
         if matches!(link.asked, Asked::Nothing(..)) {
-            // Its sentence says it already.
+            // The error message covers it.
             remark = None;
         }
         link.remark = remark;
@@ -137,13 +133,13 @@ impl Link {
     }
 }
 
-/// Sentences, one behind the other.
+/// Joins the sentences that are present.
 pub(crate) fn sentences(parts: [Option<String>; 2]) -> Option<String> {
     let all: Vec<String> = parts.into_iter().flatten().collect();
     (!all.is_empty()).then(|| all.join(" "))
 }
 
-/// What stands in a link, as a message can quote it.
+/// Truncates text for an error message.
 pub(crate) fn quoted(text: &str) -> String {
     let short: String = text.chars().take(QUOTED_CHARS).collect();
     if short.len() < text.len() { short + "…" } else { short }
@@ -154,7 +150,7 @@ fn field(part: &str) -> Option<(String, String)> {
     Some((key.to_string(), decode(value)?))
 }
 
-/// The link without its check, and a sentence where that does not fit.
+/// The link without its checksum, and a warning if the checksum or version is wrong.
 fn body(text: &str) -> (&str, Option<String>) {
     let version = text.strip_prefix("v=").map(|rest| rest.split('&').next().unwrap_or(rest));
     let Some(version) = version else { return (text, None) };
@@ -179,14 +175,14 @@ fn body(text: &str) -> (&str, Option<String>) {
     }
 }
 
-/// The text that was compressed; `None` where it is damaged.
+/// Decodes and decompresses; `None` if damaged.
 fn unfold(small: &str) -> Option<String> {
     let bytes = URL_SAFE_NO_PAD.decode(small).ok()?;
     let text = inflate::decompress_to_vec_zlib_with_limit(&bytes, UNFOLDED_BYTES_MAX).ok()?;
     String::from_utf8(text).ok()
 }
 
-/// The lab that a scenario's JSON is about, even where the rest of it is missing.
+/// Extracts the lab id from possibly truncated scenario JSON.
 pub(crate) fn lab_in(json: &str) -> Option<&str> {
     let rest = json.split_once("\"lab\"")?.1.trim_start().strip_prefix(':')?.trim_start().strip_prefix('"')?;
     rest.split_once('"').map(|(lab, _)| lab)

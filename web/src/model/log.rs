@@ -1,4 +1,4 @@
-//! A log of one's own program: read, and looked at event by event. Knows no Yew and no browser.
+//! Reads and browses a log of the user's own program.
 
 pub(crate) mod ask;
 mod kept;
@@ -23,79 +23,80 @@ use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::export::Form as Picture;
 use std::rc::Rc;
 
-/// What a person can ask of a log.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum LogCommand {
-    /// Files with their names and texts are opened, as one log.
+    /// Opens files (name and text) as one log.
     Open(Vec<(String, String)>),
-    /// One that was open before a reload.
+    /// Restores a log after a reload.
     Again(Box<Again>),
-    /// Back to the simulator.
     Close,
-    /// Another execution.
     Execution(usize),
-    /// An event is chosen, or none; the second one is compared with the first.
+    /// Selects an event. A second one is compared with the first.
     Choose(Option<u32>),
-    /// To an event, and it alone is chosen.
+    /// Scrolls to an event and makes it the only selection.
     Visit(u32),
-    /// The next event is chosen, or the one before.
-    Step { forward: bool },
-    /// The pointer is over an event, or over none.
+    Step {
+        forward: bool,
+    },
     Hover(Option<u32>),
-    /// By a factor, around a place from the left, in pixels; without one around the middle.
+    /// Factor, and centre in pixels from the left; `None` is the middle.
     Zoom(f32, Option<f32>),
-    /// So far to the right and down, in pixels.
+    /// Pixels to the right and down.
     Pan(f32, f32),
-    /// To a step.
+    /// Scrolls to a step.
     Go(f32),
-    /// As much as can be seen at once.
     Fit,
-    /// A lane is collapsed, or opened.
+    /// Collapses or expands a lane.
     Collapse(u32),
-    /// Whether stretches without messages are folded.
-    Story { folded: bool },
-    /// The stretch that begins with a step is opened, or folded again.
+    /// Folds stretches without messages.
+    Story {
+        folded: bool,
+    },
+    /// Toggles the fold that starts at this step.
     Break(u32),
-    /// A line over the lanes, or none any more.
+    /// Toggles the cut.
     Cut,
-    /// The line crosses a lane somewhere else, in pixels from the left.
+    /// Moves the cut on a lane, in pixels from the left.
     Cross(u32, f32),
-    /// It crosses the lane of the chosen event right behind it.
+    /// Moves the cut to just after the selected event.
     CrossHere,
-    /// Something is looked for.
     Search(String),
-    /// A pattern of messages is looked for, from lane to lane.
+    /// Searches for a pattern of messages, each from one lane to another.
     Pattern(Vec<(usize, usize)>),
-    /// To the next event that was found, or the one before.
-    Hit { forward: bool },
-    /// The execution that is compared with the one that is shown, if any is.
+    Hit {
+        forward: bool,
+    },
+    /// Sets the execution to compare with.
     Against(Option<usize>),
-    /// To where the two part.
+    /// Goes to the first difference.
     Part,
-    /// The same of the one that is compared.
+    /// Applies a command to the compared execution.
     Below(Box<LogCommand>),
-    /// The log's events and messages in the simulator.
+    /// Replays the log in the simulator.
     Replay,
-    /// The form for expressions is opened or closed.
-    Ask { open: bool },
-    /// The expression that is being typed.
+    /// Opens or closes the regular expression form.
+    Ask {
+        open: bool,
+    },
+    /// Edits the expression that matches events.
     Parser(String),
-    /// What parts executions.
+    /// Edits the expression that separates executions.
     Delimiter(String),
-    /// The log is read with what was typed.
+    /// Parses the log with the form's expressions.
     Read,
-    /// An expression has found something, or what is wrong with it.
+    /// The matcher's result.
     Found(Box<Asked>, Result<Matches, String>),
-    /// An expression that goes on is stopped.
+    /// Cancels the matcher.
     Stop,
-    /// Whether pictures have all of it, and not only what is seen.
-    Whole { enabled: bool },
-    /// A picture goes into a file.
+    /// Exports the whole log instead of the visible part.
+    Whole {
+        enabled: bool,
+    },
     Save(Picture),
 }
 
 impl LogCommand {
-    /// Whether it only moves what is looked at, and comes many times a second.
+    /// Whether it only changes the view and may arrive many times per second.
     pub(crate) fn only_looks(&self) -> bool {
         match self {
             LogCommand::Below(wish) => wish.only_looks(),
@@ -110,7 +111,7 @@ impl LogCommand {
         }
     }
 
-    /// Whether it changes what a reload comes back to.
+    /// Whether it changes what is stored for a reload.
     pub(crate) fn is_for_long(&self) -> bool {
         match self {
             LogCommand::Found(asked, _) => asked.whole,
@@ -125,45 +126,38 @@ impl LogCommand {
     }
 }
 
-/// A log on the desk.
+/// The open log and its view.
 #[derive(Default)]
 pub(crate) struct Desk {
-    /// Whether it is shown in place of the simulator.
+    /// Whether the log replaces the simulator on screen.
     pub open: bool,
-    /// Names of the files, and the line of the text in which each begins.
+    /// Each file's name and first line in `text`.
     pub files: Vec<(String, usize)>,
-    /// The texts, one after the other.
+    /// All files, concatenated.
     text: String,
     /// Whether terminal colour codes were removed from them.
     had_colours: bool,
-    /// What was read.
     pub log: Log,
-    /// The execution that is shown, and how.
+    /// Index of the current execution.
     pub shown: usize,
-    /// How it is looked at.
     pub sheet: Sheet,
-    /// The execution that is compared with it.
     pub other: Option<Other>,
-    /// The form for expressions.
     pub ask: Ask,
-    /// Whether pictures have all of it.
+    /// Whether exports show the whole log.
     pub whole: bool,
 }
 
-/// An execution below another one.
+/// The compared execution, shown below the current one.
 pub(crate) struct Other {
-    /// Its place in the log.
+    /// Its index in the log.
     pub shown: usize,
-    /// How it is looked at.
     pub sheet: Sheet,
-    /// The first events in which the two differ, above and below.
+    /// The first differing event in the upper and the lower execution.
     pub part: Option<[Option<u32>; 2]>,
 }
 
-/// The desk, from wherever it is used.
 pub(crate) type DeskRef = Rc<Store<Desk>>;
 
-/// The desk as a property.
 pub(crate) type DeskModel = Model<Desk>;
 
 /// Bytes at the start of a text that show what kind of text it is.
@@ -191,7 +185,7 @@ pub(crate) fn is_log(text: &str) -> bool {
     }
 }
 
-/// Whether a text may be a log in a form of its own: several lines of plain words.
+/// Whether a text could be a log in a custom format: several lines of plain text.
 pub(crate) fn may_be_log(text: &str) -> bool {
     let plain = |c: char| !c.is_control() || c.is_whitespace() || c == '\x1b';
     let lines = text.lines().filter(|line| !line.trim().is_empty()).take(2).count();
@@ -202,7 +196,7 @@ pub(crate) fn may_be_log(text: &str) -> bool {
 }
 
 impl Desk {
-    /// Carries out what needs nobody else. What an expression must find, if anything.
+    /// Applies a command. Returns a job for the matcher if one is needed.
     pub(crate) fn carry_out(&mut self, wish: LogCommand) -> Option<Asked> {
         match wish {
             LogCommand::Open(files) => return self.take(files),
@@ -234,12 +228,11 @@ impl Desk {
         None
     }
 
-    /// The execution that is shown.
     pub(crate) fn execution(&self) -> Option<&Execution> {
         self.log.executions.get(self.shown)
     }
 
-    /// The sheet that is meant with its execution.
+    /// The upper or lower execution with its view.
     pub(crate) fn sheet(&self, below: bool) -> Option<(&Execution, &Sheet)> {
         let (shown, sheet) = match &self.other {
             Some(other) if below => (other.shown, &other.sheet),
@@ -249,7 +242,7 @@ impl Desk {
         Some((self.log.executions.get(shown)?, sheet))
     }
 
-    /// Carries out a wish about one of the two. What is moved is moved in both, and what is chosen is chosen in one of them.
+    /// Applies a view command. Both executions scroll together, but only one has a selection.
     fn look(&mut self, wish: LogCommand, below: bool) {
         let both = matches!(
             wish,
@@ -287,7 +280,7 @@ impl Desk {
         self.show_part();
     }
 
-    /// Chooses the events in which the two executions differ first.
+    /// Selects the first differing events.
     fn show_part(&mut self) {
         let Some(Other { shown, sheet, part: Some([above, below]) }) = &mut self.other else { return };
         for (shown, sheet, event) in [(self.shown, &mut self.sheet, above), (*shown, sheet, below)] {
@@ -297,7 +290,6 @@ impl Desk {
         }
     }
 
-    /// Another size on the screen, in pixels.
     pub(crate) fn resize(&mut self, below: bool, size: (f32, f32)) {
         let (shown, sheet) = match &mut self.other {
             Some(other) if below => (other.shown, &mut other.sheet),
@@ -309,7 +301,6 @@ impl Desk {
         }
     }
 
-    /// The part of the diagram that is seen, or all of it.
     pub(crate) fn scene(&self, whole: bool) -> Scene {
         self.sheet(false).map(|(execution, sheet)| sheet.scene(execution, whole)).unwrap_or_default()
     }
@@ -321,7 +312,7 @@ impl Desk {
         }
     }
 
-    /// Puts files onto the desk, one after the other.
+    /// Concatenates files and opens them.
     fn take(&mut self, files: Vec<(String, String)>) -> Option<Asked> {
         let size = self.sheet.size;
         *self = Desk { open: true, ..Desk::default() };
@@ -361,7 +352,7 @@ impl Desk {
         self.ask.open.then(|| self.ask.trial(&self.text)).flatten()
     }
 
-    /// Shows what was read; where that is nothing, asks how to read it.
+    /// Shows a parsed log, or opens the form if it has no events.
     fn put(&mut self, log: Log) {
         self.log = log;
         self.ask.open = !self.log.has_events();
@@ -375,7 +366,7 @@ impl Desk {
         self.show(0);
     }
 
-    /// Reads the log as the form says: by hand where that finds the same.
+    /// Parses with the form's expressions, using a built-in parser if one is equivalent.
     fn read_as_typed(&mut self) -> Option<Asked> {
         let (from, line) = (self.ask.start(&self.text), self.ask.line);
         self.ask.trouble = None;
@@ -404,7 +395,7 @@ impl Desk {
         }
     }
 
-    /// Takes in what an expression has found: in the whole log, or in its first lines.
+    /// Handles the matches for the whole log or for the preview.
     fn found(&mut self, asked: &Asked, matches: Result<Matches, String>) {
         let read = |found: Found| match Form::guess(&asked.text) {
             Some(form) if asked.parser.is_empty() => read_parts(&asked.text, self.ask.line, form, found.parts),
@@ -430,7 +421,7 @@ impl Desk {
         self.log.skipped().as_deref().map(sentence).into_iter().chain(colours).collect()
     }
 
-    /// Where a line stands: the file, where there are several, and its line in it.
+    /// Describes a line's location, with the file name if there are several files.
     pub(crate) fn place(&self, line: usize) -> String {
         let file = self.files.partition_point(|(_, first)| *first <= line).saturating_sub(1);
         match self.files.get(file) {
@@ -439,7 +430,7 @@ impl Desk {
         }
     }
 
-    /// The beginning of the log, with the numbers of the lines.
+    /// The first lines with their numbers.
     pub(crate) fn first_lines(&self, count: usize) -> impl Iterator<Item = (usize, &str)> {
         self.text.lines().enumerate().take(count).map(|(n, text)| (n + 1, text))
     }
@@ -451,7 +442,7 @@ impl Desk {
     }
 }
 
-/// Whether a line over the lanes is torn, and what that means.
+/// Whether a cut is inconsistent, and an explanation.
 pub(crate) fn cut_words(execution: &Execution, report: &LogCutReport) -> (bool, String) {
     if execution.clocks == Clocks::Lamport {
         return (false, "Lamport clocks alone do not say which messages cross the line.".into());

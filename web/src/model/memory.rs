@@ -1,5 +1,4 @@
-//! Memory traces: read from a file or made up, run through caches, and looked at access by access. Knows no Yew and no
-//! browser.
+//! Memory traces: read or generated, run through caches, and browsed access by access.
 
 use crate::model::branches::opened::{Opened, TEXT_MAX};
 use crate::model::{Model, Store};
@@ -14,160 +13,145 @@ use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// A file that a person has chosen, by the number under which the platform holds it.
+/// Handle of a file that the platform layer holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FileId(pub u32);
 
-/// Bytes that are read at a time: some milliseconds of work.
+/// One chunk takes a few milliseconds to parse.
 pub(crate) const PIECE_BYTES: f64 = 262_144.0;
-/// Accesses between two looks at the clock.
+/// Accesses between deadline checks.
 const ACCESSES_A_LOOK: usize = 4_096;
-/// Stretches of a trace that are drawn.
+/// Number of buckets in the overview.
 const STRETCHES: usize = 150;
-/// So many lines that cost most are shown.
+/// Number of costliest cache lines listed.
 const COSTLY: usize = 12;
-/// Letters of the shortest line of a trace.
+/// Length of the shortest valid trace line.
 const LINE_MIN: usize = 6;
-/// Beginning of a file that is looked at to tell what it is, in bytes.
+/// Bytes read to detect a file's kind.
 pub(crate) const HEAD_BYTES: f64 = 2_048.0;
 
-/// The caches at first: a small first-level cache, as in the description of `memory-trace`.
+/// The default: a small L1 cache, as documented for `memory-trace`.
 const USUAL: Shape = Shape { size: 8_192, ways: 8, line: 64, family: Family::Mesi, supplier: Supplier::Cache };
 
-/// What a person can ask of a memory trace.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum MemoryCommand {
-    /// A file is opened; or several, one for each processor.
+    /// Opens one file, or one per processor.
     Open(Vec<FileId>),
-    /// Whether addresses in the next file are decimal.
-    Decimal { enabled: bool },
-    /// A piece of a file has come.
+    /// Reads the next file's addresses as decimal.
+    Decimal {
+        enabled: bool,
+    },
     Piece(Piece),
-    /// A trace is made up.
+    /// Generates a trace.
     Make(Mix),
-    /// Other caches.
     Shape(Shape),
-    /// Goes on with what takes long.
+    /// Runs the next time slice.
     Work,
-    /// Stops it.
     Stop,
-    /// To just behind so many accesses.
+    /// Moves the cursor past this many accesses.
     Go(usize),
-    /// What the buttons go to.
+    /// Sets the kind of access that `Find` looks for.
     Seek(Sort),
-    /// To the next or last one of that sort.
-    Find { forward: bool },
-    /// Whether counters are those of the whole trace, and not until here.
-    Whole { enabled: bool },
-    /// Who uses which words of a line; again: not any more.
+    Find {
+        forward: bool,
+    },
+    /// Shows counters for the whole trace instead of up to the cursor.
+    Whole {
+        enabled: bool,
+    },
+    /// Toggles the word usage of a cache line.
     Words(u64),
-    /// Whether the buttons go through that line alone.
-    Only { enabled: bool },
-    /// The beginning of the trace goes onto the simulated bus.
+    /// Restricts `Find` to that cache line.
+    Only {
+        enabled: bool,
+    },
+    /// Opens the start of the trace in the simulator.
     Simulate,
-    /// The counters go to the clipboard.
     CopyCounters,
-    /// The trace goes into a file.
     Save,
-    /// The table of its accesses goes into a file.
     SaveTable,
 }
 
-/// A piece of a file.
+/// A chunk of a file.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Piece {
-    /// The file.
     pub file: FileId,
-    /// The number under which it is read.
+    /// Identifies the read that requested it.
     pub ticket: u32,
-    /// Where the piece begins.
+    /// Byte offset.
     pub from: f64,
-    /// What is in it; none: it cannot be read.
+    /// `None` if reading failed.
     pub bytes: Option<Vec<u8>>,
 }
 
-/// What is wanted of the files when a piece has been taken.
+/// What to read next.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Wants {
-    /// The next piece of the same file.
+    /// The next chunk of the same file.
     More,
-    /// The next file, from its beginning.
     Next(FileId),
-    /// Nothing.
     Nothing,
 }
 
-/// How far the work is.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Stage {
-    /// There is nothing to do.
     Still,
-    /// A file is read: so many bytes of so many.
+    /// Progress in bytes.
     Reading {
-        /// Bytes read.
         done: f64,
-        /// Bytes in all.
         of: f64,
     },
-    /// The accesses are run through the caches.
+    /// Simulating the caches.
     Running,
 }
 
-/// A trace on the desk.
+/// The open trace and its view.
 pub(crate) struct Desk {
-    /// Name of the file, or of the pattern.
+    /// Name of the file or pattern.
     pub name: String,
-    /// What there is of it.
     pub accesses: Rc<Accesses>,
-    /// How the caches are.
     pub shape: Shape,
-    /// What came of it.
     pub study: Option<Study>,
-    /// All of it at a glance.
     pub overview: Overview,
-    /// The access that one looks at.
+    /// The access at the cursor.
     pub step: Option<Step>,
-    /// How far the work is.
     pub stage: Stage,
-    /// What the buttons go to.
+    /// The kind of access that next and previous look for.
     pub sort: Sort,
-    /// Whether counters are those of the whole trace.
+    /// Whether counters cover the whole trace.
     pub whole: bool,
-    /// The line whose words are shown, by its first address, and who uses them.
+    /// Address and word usage of the selected cache line.
     pub line: Option<(u64, Vec<WordUse>)>,
-    /// Whether the buttons go through that line alone.
+    /// Whether next and previous stay on that cache line.
     pub only: bool,
-    /// What was wrong, or left out.
+    /// An error or warning.
     pub trouble: Option<String>,
-    /// Whether addresses in the next file are decimal.
+    /// Whether the next file's addresses are decimal.
     pub decimal: bool,
-    /// What was read of files that are one for each processor; a single file has none.
+    /// Accesses of each per-processor file; empty for a single file.
     parts: Vec<Accesses>,
-    /// Name of the file that is read, and how many bytes there are up to its end.
+    /// Name of the file being read. `ends` is the total size of the files up to and including it.
     reading: String,
     ends: f64,
-    /// Files that come after it, with their names and bytes.
+    /// Remaining files, with name and size.
     next: VecDeque<(FileId, String, f64)>,
-    /// Number of the file that is read: what comes of an earlier one is late.
+    /// Identifies the current read, so that chunks of earlier ones are ignored.
     ticket: u32,
     reader: TraceFile,
-    /// With which caches the tab has kept it for a reload.
+    /// The cache shape last stored for a reload.
     kept: Cell<Option<Shape>>,
 }
 
-/// What is drawn of a whole trace, worked out once when it was run.
+/// Summary of a whole trace, computed once.
 #[derive(Default)]
 pub(crate) struct Overview {
-    /// Misses by their cause, in stretches of the trace of the same length.
+    /// Misses by cause, in buckets of equal length.
     pub stretches: Vec<[u32; 4]>,
-    /// The lines that cost most.
     pub costly: Vec<(u64, LineTally)>,
 }
 
-/// The desk, from wherever it is used.
 pub(crate) type DeskRef = Rc<Store<Desk>>;
 
-/// The desk as a property.
 pub(crate) type DeskModel = Model<Desk>;
 
 impl Default for Desk {
@@ -205,7 +189,7 @@ pub(crate) fn looks_like_trace(head: &[u8]) -> bool {
 }
 
 impl Desk {
-    /// Carries out what needs nobody else.
+    /// Applies the commands that need no browser.
     pub(crate) fn carry_out(&mut self, wish: &MemoryCommand) {
         match wish {
             MemoryCommand::Make(mix) => {
@@ -239,14 +223,14 @@ impl Desk {
         }
     }
 
-    /// Puts another trace onto the desk.
+    /// Resets for a new trace, keeping the settings.
     fn begin(&mut self, name: String) {
         let (shape, ticket, decimal) = (self.shape, self.ticket + 1, self.decimal);
         let reader = TraceFile::new(TraceReader::new(PROCESSORS_MAX).decimal(decimal));
         *self = Desk { name, shape, ticket, decimal, reader, sort: self.sort, ..Desk::default() };
     }
 
-    /// Begins to read a file of so many bytes; under which number its pieces come.
+    /// Starts reading a file. Returns the ticket for its chunks.
     pub(crate) fn open(&mut self, name: String, bytes: f64) -> u32 {
         self.begin(name.clone());
         (self.reading, self.ends) = (name, bytes);
@@ -254,7 +238,7 @@ impl Desk {
         self.ticket
     }
 
-    /// What its tab keeps for a reload, where that is something else than the last time: the trace and its caches.
+    /// The trace and cache shape to store for a reload; `None` if unchanged.
     pub(crate) fn to_keep(&self) -> Option<Opened> {
         let same = self.kept.get() == Some(self.shape);
         if same || self.accesses.is_empty() || matches!(self.stage, Stage::Reading { .. }) {
@@ -267,14 +251,13 @@ impl Desk {
         Some(Opened { name: self.name.clone(), how, text })
     }
 
-    /// Takes it again.
     pub(crate) fn open_again(&mut self, name: String, how: &str, text: &str) {
         self.shape = shape_of(how).unwrap_or(self.shape);
         let ticket = self.open(name, text.len() as f64);
         self.take(ticket, Some(text.as_bytes()));
     }
 
-    /// Begins to read several files, one for each processor, each with its name and bytes: the first is wanted.
+    /// Starts reading one file per processor, given with name and size. Returns the ticket.
     pub(crate) fn open_all(&mut self, files: Vec<(FileId, String, f64)>) -> u32 {
         let count = files.len().min(PROCESSORS_MAX);
         let left_out = files.len() - count;
@@ -299,7 +282,7 @@ impl Desk {
         TraceFile::new(TraceReader::new(PROCESSORS_MAX).decimal(self.decimal).of(processor))
     }
 
-    /// Takes a piece of the file; what is wanted then.
+    /// Consumes a chunk and returns what to read next.
     pub(crate) fn take(&mut self, ticket: u32, piece: Option<&[u8]>) -> Wants {
         let Stage::Reading { done, of } = self.stage else { return Wants::Nothing };
         if ticket != self.ticket {
@@ -311,7 +294,7 @@ impl Desk {
             return Wants::Nothing;
         };
         let done = done + piece.len() as f64;
-        // What ends before its end was shortened meanwhile.
+        // An empty chunk means that the file was truncated meanwhile.
         let last = done >= self.ends || piece.is_empty();
         self.stage = Stage::Reading { done: if last { self.ends } else { done }, of };
         match self.read(piece, last) {
@@ -344,7 +327,7 @@ impl Desk {
         Wants::Nothing
     }
 
-    /// The files of one processor each take turns, an access each; who has no more is left out.
+    /// Interleaves the per-processor files round-robin.
     fn take_turns(&mut self) {
         let parts = std::mem::take(&mut self.parts);
         let longest = parts.iter().map(Accesses::len).max().unwrap_or(0);
@@ -358,14 +341,13 @@ impl Desk {
         }
     }
 
-    /// Nothing more is read.
     fn end_reading(&mut self) {
         self.take_turns();
         self.next.clear();
         self.run_again();
     }
 
-    /// What there is of a trace that was not read to its end.
+    /// Describes what remains of a partly read trace.
     fn kept(&self) -> String {
         match self.accesses.len() {
             0 => "Nothing came before it.".into(),
@@ -374,7 +356,7 @@ impl Desk {
         }
     }
 
-    /// Reads a piece. False when there is no room for all of it.
+    /// Parses a chunk. Returns false if the trace is full.
     fn read(&mut self, piece: &[u8], last: bool) -> Result<bool, TraceError> {
         let accesses = match self.parts.last_mut() {
             Some(part) => part,
@@ -391,7 +373,7 @@ impl Desk {
         Ok(room)
     }
 
-    /// Runs what there is through the caches, from the beginning.
+    /// Restarts the cache simulation.
     fn run_again(&mut self) {
         (self.study, self.step, self.line, self.stage) = (None, None, None, Stage::Still);
         self.overview = Overview::default();
@@ -409,12 +391,12 @@ impl Desk {
         }
     }
 
-    /// Other caches; those before stay where they do not fit together.
+    /// Changes the caches, unless the new shape is invalid.
     fn reshape(&mut self, shape: Shape) {
         let processors = self.accesses.processors();
         let fits = shape.geometry().and_then(|geometry| Study::new(processors, geometry, shape.rules()));
         match fits {
-            // The caches are made when all of it has been read.
+            // The caches are built when reading ends.
             Ok(_) if matches!(self.stage, Stage::Reading { .. }) => self.shape = shape,
             Ok(_) if self.accesses.is_empty() => (self.shape, self.trouble) = (shape, None),
             Ok(_) => {
@@ -425,12 +407,11 @@ impl Desk {
         }
     }
 
-    /// Whether there is work to be done.
     pub(crate) fn is_busy(&self) -> bool {
         self.stage != Stage::Still
     }
 
-    /// Works until it is late, at least a little. True when there is more to do at once.
+    /// Works at least one batch, until `late` returns true. Returns whether work remains.
     pub(crate) fn work(&mut self, late: impl Fn() -> bool) -> bool {
         let (Stage::Running, Some(study)) = (&self.stage, &mut self.study) else { return false };
         loop {
@@ -444,7 +425,7 @@ impl Desk {
         }
     }
 
-    /// What was run can be looked at.
+    /// Ends the simulation and computes the overview.
     fn end(&mut self) {
         self.stage = Stage::Still;
         if let Some(study) = &self.study {
@@ -454,7 +435,7 @@ impl Desk {
         self.go(1);
     }
 
-    /// Stops the work; what is there is kept.
+    /// Stops and keeps the partial result.
     fn stop(&mut self) {
         match self.stage {
             Stage::Still => {}
@@ -473,13 +454,13 @@ impl Desk {
         }
     }
 
-    /// Where a button would go to.
+    /// The position of the next or previous matching access.
     pub(crate) fn found(&self, forward: bool) -> Option<usize> {
         let study = self.study.as_ref()?;
         study.find(&self.accesses, study.position(), forward, Wanted { sort: self.sort, line: self.only() })
     }
 
-    /// The line alone that the buttons go through.
+    /// The cache line that the search is restricted to.
     pub(crate) fn only(&self) -> Option<u64> {
         self.line.as_ref().filter(|_| self.only).map(|(line, _)| *line)
     }
@@ -509,7 +490,7 @@ impl Desk {
     }
 }
 
-/// The caches of which [`Desk::to_keep`] tells.
+/// Parses the shape that [`Desk::to_keep`] wrote.
 fn shape_of(how: &str) -> Option<Shape> {
     let mut words = how.splitn(5, ' ');
     let mut number = || words.next()?.parse().ok();
@@ -520,7 +501,6 @@ fn shape_of(how: &str) -> Option<Shape> {
     Some(Shape { size, ways, line, family, supplier })
 }
 
-/// What a made-up trace is called.
 fn pattern_name(mix: &Mix) -> String {
     let name =
         lightcone_core::coherence::Pattern::ALL.iter().find(|(p, ..)| *p == mix.pattern).map_or("", |(_, n, _)| n);

@@ -1,4 +1,4 @@
-//! The model behind the page: a run, the view clock, what is chosen. Knows no Yew and no browser.
+//! The model behind the page: a run with its playback, view, branches and undo history.
 
 mod acts;
 pub(crate) mod ahead;
@@ -41,24 +41,22 @@ use show::Remake;
 use state::{Detail, Playback, Selection, Viewport};
 use std::cell::OnceCell;
 
-/// Simulated seconds a second; the last one is "as fast as possible".
+/// Simulated seconds per real second. The last means "as fast as possible".
 pub(crate) const SPEEDS: [f64; 11] = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, f64::INFINITY];
-/// Most new records in one frame: keeps a frame short however fast the clock runs.
+/// Keeps frames short at any speed.
 const RECORDS_A_FRAME: u32 = 6_000;
-/// How far a run goes on after its end while messages are under way, as a share of the view.
+/// How far playback continues past the end while messages are in flight, as a fraction of the window.
 const AFTER_END: f64 = 1.0;
-/// Shortest stretch that can be seen, in microseconds (or thousandths of a step).
+/// Smallest window, in microseconds (or thousandths of a step).
 pub(crate) const SPAN_MIN: f64 = 50.0;
 
-/// A run as it is shown.
+/// A run and its view.
 pub(crate) struct Session {
-    /// The run.
     run: Run,
-    /// What the diagram finds things with.
     index: Index,
-    /// The moment at the cursor.
+    /// The state at the cursor.
     frame: Frame,
-    /// The lab's own views at the cursor, once somebody has asked for them.
+    /// The lab's views at the cursor, computed on demand.
     panels: OnceCell<Vec<Panel>>,
     /// Id of the built-in scenario this began with.
     builtin: Option<&'static str>,
@@ -66,25 +64,20 @@ pub(crate) struct Session {
     viewport: Viewport,
     detail: Detail,
     selection: Selection,
-    /// How else it is looked at.
     look: Look,
 
-    /// The branches.
     tree: Tree,
-    /// What can be taken back.
     history: History,
-    /// The branch beside the one that is shown.
     compare: Option<Compare>,
     /// The branch whose run is shown.
     shown: BranchId,
     alive: Alive,
-    /// Whether a guide is doing something.
+    /// Whether a guide is making the current changes.
     guided: bool,
     /// The load that was started last.
     load: Option<Load>,
-    /// How often another run was put in the place of this one.
+    /// How often `run` was replaced.
     runs: u32,
-    /// The same run, being made again to look at something else in it.
     remake: Option<Remake>,
 }
 
@@ -93,7 +86,7 @@ impl Session {
     pub(crate) fn new(scenario: Scenario) -> Session {
         let usual = diagram::usual(&scenario);
         let mut run = Run::new(scenario);
-        // Before time 0 is over no process runs, and nothing could be asked of any.
+        // Processes accept requests only after they have booted at time 0.
         run.seek_time(0, u32::MAX);
         let until_us = run.scenario().until_us as f64;
         let builtin = run.scenario().builtin().map(|builtin| builtin.id);
@@ -127,19 +120,18 @@ impl Session {
         session
     }
 
-    /// The lab.
     pub(crate) fn lab(&self) -> &'static dyn Lab {
         self.run.scenario().lab
     }
 
-    /// The scenario as it stands, its end not before what was seen.
+    /// The current scenario, extended at least to the cursor.
     pub(crate) fn scenario(&self) -> Scenario {
         let mut scenario = self.run.scenario().clone();
         scenario.until_us = scenario.until_us.max(self.run.now_us());
         scenario
     }
 
-    /// Takes in that the cursor has moved.
+    /// Updates derived state after the cursor has moved.
     fn moved(&mut self) {
         self.index.update(&self.run);
         self.frame = self.run.frame();
@@ -148,19 +140,19 @@ impl Session {
         look::refresh(self);
     }
 
-    /// Whether the run has come to its end: nothing is under way any more.
+    /// Whether the scenario has ended and its messages have arrived.
     pub(crate) fn at_end(&self) -> bool {
         let until = self.run.scenario().until_us as f64;
         if self.playback.view_us < until {
             return false;
         }
         let span = self.viewport.span();
-        // Frames of the link layer and heartbeats may be under way for ever.
+        // Link-layer frames and heartbeats may never stop.
         let tells = |f: &FlightFrame| !f.link && f.message.is_some_and(|id| !self.index.is_routine_message(id));
         !self.frame.in_flight.iter().any(tells) || self.playback.view_us >= until + span * AFTER_END
     }
 
-    /// Moves the view clock by so many seconds of a person's time. True when something is to be painted.
+    /// Advances playback by `seconds` of real time. Returns whether to repaint.
     pub(crate) fn tick(&mut self, seconds: f64) -> bool {
         if !self.playback.playing {
             return false;
@@ -184,7 +176,6 @@ impl Session {
         true
     }
 
-    /// A violation stops the run at its first bad event.
     fn stop_at_violation(&mut self) {
         let Some(first) = self.run.violations().into_iter().find(|v| self.playback.stops_for(v.id)) else {
             return;
@@ -197,7 +188,7 @@ impl Session {
         self.moved();
     }
 
-    /// To the first bad event of the whole run, what settling shows included.
+    /// Goes to the first violation. With `settle`, includes those that appear only after settling.
     pub(crate) fn go_to_violation(&mut self, settle: bool) {
         self.run.seek_time(self.run.scenario().until_us, u32::MAX);
         if settle {
@@ -208,7 +199,7 @@ impl Session {
         self.fit();
     }
 
-    /// Whether play goes on behind the end: the person has done something there, and something comes of it.
+    /// Extends the run if the user has acted at its end and events are pending. Returns whether it did.
     fn goes_on(&mut self) -> bool {
         let end_us = self.tree.end_us();
         let acts = &self.run.scenario().acts;
@@ -221,12 +212,12 @@ impl Session {
         true
     }
 
-    /// Lets the run end as much later as something usually takes in its lab.
+    /// Extends the run by the lab's typical time span.
     fn give_time(&mut self) {
         self.run.extend(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
     }
 
-    /// Play or pause; at the end, play begins again.
+    /// Plays or pauses. At the end, restarts from the beginning.
     pub(crate) fn toggle_play(&mut self) {
         if self.playback.ahead.is_some() {
             self.stop_ahead();
@@ -241,12 +232,12 @@ impl Session {
         self.playback.awaited = None;
     }
 
-    /// Whether a record belongs to a sort of messages that is not shown.
+    /// Whether a record belongs to a hidden message kind.
     pub(crate) fn is_hidden(&self, id: RecordId) -> bool {
         self.detail.hides(&self.run, id)
     }
 
-    /// Ends all faults now and plays what follows, until nothing moves any more.
+    /// Clears all faults and plays until the system is idle.
     pub(crate) fn settle(&mut self) {
         let from_us = self.playback.view_us;
         self.run.seek_time(from_us as u64, u32::MAX);
@@ -260,7 +251,7 @@ impl Session {
         self.playback.playing = true;
     }
 
-    /// One record forward or back; what is not shown is passed over.
+    /// Moves by one record, skipping hidden ones.
     pub(crate) fn step(&mut self, forward: bool) {
         (self.playback.playing, self.playback.awaited) = (false, None);
         self.stop_ahead();
@@ -282,12 +273,12 @@ impl Session {
         self.keep_in_view();
     }
 
-    /// The earliest place of the cursor: all processes have started, nothing else has happened.
+    /// The earliest cursor position: just after all processes have booted.
     pub(crate) fn first_position(&self) -> u32 {
         self.run.names().len() as u32
     }
 
-    /// To just behind a record.
+    /// Pauses just after a record.
     pub(crate) fn seek_event(&mut self, id: RecordId) {
         (self.playback.playing, self.playback.awaited, self.playback.ahead) = (false, None, None);
         self.run.seek(id.saturating_add(1).max(self.first_position()));
@@ -296,7 +287,6 @@ impl Session {
         self.show_now();
     }
 
-    /// To an instant.
     pub(crate) fn seek_time(&mut self, at_us: f64) {
         let at_us = at_us.max(0.0);
         (self.playback.awaited, self.playback.ahead) = (None, None);
@@ -306,25 +296,25 @@ impl Session {
         self.show_now();
     }
 
-    /// The end of what the scrubber shows, in microseconds.
+    /// End of the time slider.
     pub(crate) fn end_us(&self) -> f64 {
         self.own_end_us().max(self.playback.view_us)
     }
 
-    /// Does something now. A finished run goes on, so that what was done can be seen to happen.
+    /// Acts at the cursor. A finished run resumes to show the effect.
     pub(crate) fn act(&mut self, act: Act) {
         let words = self.act_words(&act);
         self.act_all(vec![act], &words);
     }
 
-    /// Does several things in the same instant: one step back takes back all of them.
+    /// Performs several actions at the same instant, as one undo step.
     pub(crate) fn act_all(&mut self, acts: Vec<Act>, what: &str) {
         self.stop_ahead();
         let finished = self.at_end();
         let (compares, first) = (self.in_the_past() && !self.guided, self.run.position());
         self.before_act(what);
         self.part_from_future(&acts);
-        // Without what a person did later: that was taken back, and nothing prevented it.
+        // Fork after dropping the user's later actions, or this action would seem to have prevented them.
         let without = compares.then(|| self.run.fork());
         for (i, act) in acts.iter().enumerate() {
             if i > 0 && matches!(act, Act::Message { .. }) {
@@ -333,9 +323,9 @@ impl Session {
             }
             self.run.act(act.clone(), self.playback.view_us as u64);
         }
-        // What was asked for is seen to happen, and not only to have been asked for.
+        // Finish the step, so that the action's effect is visible.
         if self.run.frame().mid_step {
-            // Not a record further: what comes later is nothing that anybody has seen.
+            // Go no further: the user has not seen later events yet.
             self.run.seek_time(self.playback.view_us as u64, u32::MAX);
         }
         self.after_act();
@@ -344,7 +334,7 @@ impl Session {
         self.playback.forget_stops_from(self.run.position());
         self.viewport.follow = true;
         self.playback.playing |= finished;
-        // What comes of it may need more than a message: a disk, a bus, an election.
+        // The effect may wait for a timer: a disk, a bus, an election.
         if finished && !self.guided && self.frame.processes.iter().any(|process| !process.timers.is_empty()) {
             self.give_time();
         }
@@ -352,16 +342,12 @@ impl Session {
         self.await_consequence(without, &acts, (first, self.run.position()));
     }
 
-    /// Goes back to where a message was sent, and does something to it there.
+    /// Goes back to a message's send event and changes its delivery.
     pub(crate) fn act_at_sending(&mut self, message: MessageId, surgery: Surgery) {
         self.seek_event(self.run.trace().message(message).send);
         self.act(Act::Message { which: Which::Id(message), surgery });
     }
 
-    /// Does something that was written as JSON.
-    ///
-    /// # Errors
-    /// What is wrong with it, and where.
     pub(crate) fn act_json(&mut self, text: &str) -> Result<(), InputError> {
         let act = self.run.scenario().read_act(text)?;
         self.act(act);
@@ -374,21 +360,18 @@ impl Session {
         (self.run.trace().record(id).kind == Kind::Refused).then(|| self.run.label(id))
     }
 
-    /// Turns a switch of `setup.broken` and starts the scenario again.
+    /// A restarted session with a switch of `setup.broken` toggled.
     pub(crate) fn with_switch(&self, name: &'static str) -> Session {
         let mut scenario = self.run.scenario().clone();
         scenario.setup.turn(name);
         self.again(scenario)
     }
 
-    /// The same with a set-up field changed; acts that no longer fit are left out.
-    ///
-    /// # Errors
-    /// When the value does not fit.
+    /// A restarted session with a setup field changed. Drops actions that are no longer valid.
     pub(crate) fn with_setup(&self, field: &str, json: &str) -> Result<Session, InputError> {
         let scenario = self.run.scenario();
         let next = scenario.with_setup_field(field, json);
-        // What is looked at may be nothing any more under the new settings.
+        // The displayed item may not exist under the new setup.
         let unseen =
             || scenario.with_setup_field(self.lab().spec().shows?, "\"\"").ok()?.with_setup_field(field, json).ok();
         let next = next.or_else(|e| unseen().ok_or(e))?;
@@ -407,7 +390,7 @@ impl Session {
         next
     }
 
-    /// How the two chosen events stand to each other.
+    /// The causal relation between the two selected events.
     pub(crate) fn relation(&self) -> Option<(RecordId, RecordId, Relation)> {
         let [Some(a), Some(b)] = self.selection.chosen else { return None };
         let len = self.run.trace().len();
@@ -417,7 +400,7 @@ impl Session {
         causality::relation(self.run.trace(), a, b).map(|r| (a, b, r))
     }
 
-    /// The last event before the cursor that is shown.
+    /// The last visible event before the cursor.
     fn last_event(&self) -> Option<RecordId> {
         let newest = self.frame.event?;
         (0..=newest).rev().find(|&id| !self.is_hidden(id))
@@ -429,12 +412,12 @@ impl Session {
         self.selection.inspected().or_else(|| self.last_event()).filter(|&id| id < len)
     }
 
-    /// Whether an event's clocks are covered, because a guide asks for them.
+    /// Whether a guide hides this event's clocks.
     pub(crate) fn is_veiled(&self, id: RecordId) -> bool {
         self.selection.veil.is_some_and(|from| id >= from)
     }
 
-    /// What the diagram shows in a picture of some size.
+    /// The diagram's settings for a canvas of this size.
     pub(crate) fn view(&self, width: f32, height: f32) -> View {
         let lit = self.run.blamed();
         let mut view = View {
@@ -468,21 +451,17 @@ impl Session {
         view
     }
 
-    /// Whether a process runs.
     pub(crate) fn status(&self, node: usize) -> Status {
         self.frame.processes[node].status
     }
 }
 
-/// What opens when nobody asks for anything else.
-///
-/// # Panics
-/// When the first built-in scenario is broken, which a test rules out.
+/// The default scenario. A test checks that it parses.
 pub(crate) fn first_scenario() -> Scenario {
     labs::parse(&LABS[0].spec().scenarios[0].json()).expect("the first scenario is fine")
 }
 
-/// What somebody sees who asks for nothing: it goes on from the picture that the page has before the program runs.
+/// The default session. It continues from the static picture shown while the page loads.
 pub(crate) fn first_sight() -> Session {
     let scenario = first_scenario();
     let at_us = diagram::first_moment(&scenario);

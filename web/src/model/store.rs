@@ -1,30 +1,27 @@
-//! The one way to change what is shared, and what is handed to components of it.
+//! Shared state with a version counter, so that components can compare properties cheaply.
 
 use super::session::Session;
 use std::cell::{Cell, Ref, RefCell};
 use std::rc::Rc;
 
-/// Something that is shared, and how often it was changed. It changes in one way, [`Store::change`], so nobody need count.
+/// Shared state. Every [`Store::change`] increments its version.
 pub(crate) struct Store<T = Session> {
     inner: RefCell<T>,
     version: Cell<u64>,
-    /// Told after every change.
     after: Box<dyn Fn(&T)>,
 }
 
 impl<T: 'static> Store<T> {
-    /// Takes something in; `after` is told of every change.
+    /// Calls `after` now and after every change.
     pub(crate) fn new(inner: T, after: impl Fn(&T) + 'static) -> Rc<Store<T>> {
         after(&inner);
         Rc::new(Store { inner: RefCell::new(inner), version: Cell::new(0), after: Box::new(after) })
     }
 
-    /// Looks into it.
     pub(crate) fn read(&self) -> Ref<'_, T> {
         self.inner.borrow()
     }
 
-    /// Changes it, and says what came of that.
     pub(crate) fn change<R>(&self, change: impl FnOnce(&mut T) -> R) -> R {
         let mut inner = self.inner.borrow_mut();
         let said = change(&mut inner);
@@ -34,34 +31,33 @@ impl<T: 'static> Store<T> {
         said
     }
 
-    /// As it is now, as a property.
+    /// A handle with the current version, for use as a property.
     pub(crate) fn model(self: &Rc<Self>) -> Model<T> {
         Model { store: Rc::clone(self), version: self.version.get() }
     }
 }
 
-/// Something shared at one of its versions, as a property: a component draws again only where the version is another one.
+/// A store as a property. A component renders again only if the version differs.
 pub(crate) struct Model<T = Session> {
     store: Rc<Store<T>>,
     version: u64,
 }
 
 impl<T: 'static> Model<T> {
-    /// Looks into it.
     pub(crate) fn get(&self) -> Ref<'_, T> {
         self.store.read()
     }
 }
 
 impl<T> Clone for Model<T> {
-    // By hand, because what is shared need not be copied.
+    // A derive would require `T: Clone`.
     fn clone(&self) -> Self {
         Model { store: Rc::clone(&self.store), version: self.version }
     }
 }
 
 impl<T> PartialEq for Model<T> {
-    // By hand, because it is compared by its version and not by its content.
+    // Compares versions, not contents.
     fn eq(&self, other: &Self) -> bool {
         self.version == other.version && Rc::ptr_eq(&self.store, &other.store)
     }

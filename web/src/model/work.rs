@@ -1,8 +1,7 @@
-//! Long pieces of work: what they are, told as JSON between the page and its helper in the background.
+//! Long jobs, and the messages that a worker sends back.
 //!
-//! The helper is the page's own program, started once more where there is no window. It is loaded when the first piece
-//! of work begins and ended with the last word of it, or when the person stops it. It does its [`Task`] in slices, so it
-//! hears when it shall pause.
+//! A worker is a second instance of this program. It starts with its job and ends when it answers or is cancelled. It
+//! runs its [`Task`] in slices, so that it can be paused.
 
 pub(crate) mod challenge;
 pub(crate) mod embed;
@@ -28,44 +27,35 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::views::export::Form;
 use serde::{Deserialize, Serialize};
 
-/// Most runs of one search.
 pub(crate) const RUNS_MAX: u64 = 10_000_000;
-/// Most faults that can be asked for in one run.
 pub(crate) const FAULTS_MAX: u32 = 24;
 
-/// A piece of work.
+/// Work for a worker.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Job {
-    /// Look for a run that breaks a rule, and make it small.
+    /// Finds a run that breaks a rule and shrinks it.
     Explore {
         /// What to vary.
         scenario: Scenario,
-        /// How many runs to try; 0 for every order of this one.
+        /// Number of runs to try; 0 tries every order of this run.
         runs: u64,
-        /// What the search keeps to.
         limits: Limits,
     },
-    /// Make a run that breaks a rule small.
     Shrink {
-        /// The run.
         scenario: Scenario,
     },
-    /// Write records of a run as a text for other programs.
+    /// Exports records as text.
     Records {
-        /// The run.
         scenario: Scenario,
-        /// So many records of it are known.
+        /// Number of records to simulate.
         known: u32,
-        /// The form.
         form: Form,
-        /// Those that are written.
         chosen: Chosen,
     },
-    /// Judge a history.
+    /// Checks the consistency of a history.
     Judge {
-        /// In any notation that is read.
+        /// In any supported notation.
         text: String,
-        /// What it is held against.
         model: Model,
     },
 }
@@ -73,48 +63,41 @@ pub(crate) enum Job {
 /// A run that breaks a rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Bad {
-    /// Its scenario, as text.
+    /// As JSON.
     pub scenario: String,
-    /// The rule.
     pub rule: String,
-    /// Why, in a sentence.
     pub explain: String,
-    /// Number of the record at which it breaks.
+    /// Id of the violating record.
     pub record: u32,
-    /// Whether only settling shows it.
+    /// Whether the violation appears only after settling.
     pub settle: bool,
-    /// Acts, a workload counting as one.
+    /// A workload counts as one action.
     pub acts: u32,
-    /// Processes.
     pub processes: u32,
     /// Records until the rule breaks.
     pub events: u32,
-    /// When it breaks, in microseconds.
     pub at_us: u64,
 }
 
-/// How small a bad run is by now.
+/// The progress of shrinking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Step {
-    /// What was done last, in a few words.
+    /// Describes the latest pass.
     pub says: String,
-    /// Runs made for it so far.
+    /// Runs tried so far.
     pub runs: u32,
-    /// Acts.
     pub acts: u32,
-    /// Processes.
     pub processes: u32,
     /// Records until the rule breaks.
     pub events: u32,
 }
 
 impl Bad {
-    /// What happens in it, in a few words.
     pub(crate) fn says(&self) -> String {
         if self.rule == CONDITION { self.explain.clone() } else { format!("{} breaks. {}", self.rule, self.explain) }
     }
 
-    /// Plays a scenario to its end; `None` where no rule breaks.
+    /// Runs a scenario to its end; `None` if no rule breaks.
     pub(crate) fn of(scenario: Scenario) -> Option<Bad> {
         let run = lightcone_core::engine::run(scenario);
         let violation = run.violations().into_iter().next()?;
@@ -138,31 +121,28 @@ impl Step {
     }
 }
 
-/// What is told of a piece of work.
+/// A message from a worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Word {
-    /// So much of so much is done.
+    /// Done and total.
     Progress(u64, u64),
-    /// So many runs were tried, and have seen so much.
+    /// Runs tried and coverage.
     Tried(u64, u64),
-    /// After so many runs, which have seen so much, one that breaks a rule; it will be made small.
+    /// Runs tried, coverage and the failing run, which is shrunk next.
     Found(u64, u64, Bad),
-    /// It gets smaller.
     Shrinking(Step),
-    /// As small as it gets, and what each pass came to.
+    /// The shrunk run and the result of each pass.
     Small(Bad, Vec<Step>),
-    /// None of so many runs, which have seen so much, breaks a rule.
+    /// No violation: runs tried and coverage.
     Nothing(u64, u64),
-    /// No order of a run breaks a rule: states, events that led to known ones, and what was and was not covered.
+    /// No order breaks a rule: states, revisits and a description of what was covered.
     Covered(u64, u64, String),
-    /// The text asked for.
     Text(String),
-    /// It could not be done.
     Error(String),
 }
 
 impl Job {
-    /// What it is, for people.
+    /// The label of the progress bar.
     pub(crate) fn says(&self) -> &'static str {
         match self {
             Job::Explore { .. } => "Looking for a run that breaks a rule",
@@ -175,12 +155,12 @@ impl Job {
 }
 
 impl Word {
-    /// Whether it is the last one.
+    /// Whether this is the worker's last message.
     pub(crate) fn is_answer(&self) -> bool {
         !matches!(self, Word::Progress(..) | Word::Tried(..) | Word::Found(..) | Word::Shrinking(_))
     }
 
-    /// Whether it may be left out where another one follows at once.
+    /// Whether this is a progress report that may be skipped.
     pub(crate) fn is_passing(&self) -> bool {
         matches!(self, Word::Progress(..) | Word::Tried(..) | Word::Shrinking(_))
     }

@@ -28,7 +28,7 @@ fn put(object: &Object, name: &str, function: impl Into<JsValue>) {
     let _ = Reflect::set(object, &name.into(), &function.into());
 }
 
-/// All that can be seen of a moment.
+/// The result of `frame()`.
 #[derive(Serialize)]
 struct Moment<'a> {
     #[serde(flatten)]
@@ -39,7 +39,7 @@ struct Moment<'a> {
 type Shared = Rc<Store>;
 type Answer = Result<JsValue, JsValue>;
 
-/// The object while it is being built.
+/// Builds the API object.
 struct Api {
     object: Object,
     session: Shared,
@@ -52,13 +52,13 @@ impl Api {
         put(&self.object, name, Closure::<dyn Fn(JsValue) -> Answer>::wrap(call).into_js_value());
     }
 
-    /// A call that looks at the session.
+    /// Adds a method that reads the session.
     fn reads(&self, name: &str, call: impl Fn(&Session) -> Answer + 'static) {
         let session = Rc::clone(&self.session);
         self.add(name, move |_| call(&session.read()));
     }
 
-    /// A call that changes the session.
+    /// Adds a method that changes the session.
     fn changes(&self, name: &str, call: impl Fn(&mut Session, JsValue) -> Result<(), JsValue> + 'static) {
         let (session, changed) = (Rc::clone(&self.session), Rc::clone(&self.changed));
         self.add(name, move |value| {
@@ -69,7 +69,7 @@ impl Api {
     }
 }
 
-/// The calls that move the cursor.
+/// Adds the methods that move the cursor.
 fn add_moves(api: &Api) {
     api.changes("seek", |session, event| {
         let id = event.as_f64().filter(|n| n.fract() == 0.0 && (-1.0..=f64::from(RECORDS_MAX)).contains(n));
@@ -102,7 +102,7 @@ fn add_moves(api: &Api) {
     });
 }
 
-/// Puts `window.lightcone` in place. `changed` is called after every change; `place` finds an event on the screen.
+/// Installs `window.lightcone`. `changed` is called after every change; `place` finds an event on the screen.
 pub(crate) fn install_api(
     session: &Shared,
     changed: impl Fn() + 'static,

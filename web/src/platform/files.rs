@@ -1,4 +1,4 @@
-//! Files that a person has chosen: held here, so that the model need only know a number.
+//! Holds the files that the user has picked, so that the model needs only ids.
 
 use crate::model::memory::FileId;
 use lightcone_core::base::text::{Decoded, check_size, decode};
@@ -10,7 +10,7 @@ thread_local! {
     static HELD: RefCell<Vec<Option<File>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Holds a file, until it is let go.
+/// Keeps a file until [`release`].
 pub(crate) fn hold(file: File) -> FileId {
     HELD.with_borrow_mut(|held| {
         held.push(Some(file));
@@ -18,7 +18,6 @@ pub(crate) fn hold(file: File) -> FileId {
     })
 }
 
-/// Lets a file go: nobody will ask for it again.
 pub(crate) fn release(id: FileId) {
     HELD.with_borrow_mut(|held| held[id.0 as usize] = None);
 }
@@ -32,7 +31,7 @@ pub(crate) fn name_and_size(id: FileId) -> (String, f64) {
     held(id).map_or((String::new(), 0.0), |file| (file.name(), file.size()))
 }
 
-/// Reads a piece of a file, from one byte to before another one; nothing, where it cannot be read.
+/// Reads the bytes `from..to`; `None` on failure.
 pub(crate) fn read_piece(id: FileId, from: f64, to: f64, then: impl FnOnce(Option<Vec<u8>>) + 'static) {
     spawn_local(async move { then(piece(id, from, to).await) });
 }
@@ -43,7 +42,7 @@ async fn piece(id: FileId, from: f64, to: f64) -> Option<Vec<u8>> {
     Some(js_sys::Uint8Array::new(&buffer).to_vec())
 }
 
-/// Reads, decodes and releases files. The result has each file's name, or one sentence about the first that cannot be read.
+/// Reads, decodes and releases files. Passes on their names and texts, or the first error.
 pub(crate) fn read_texts(ids: Vec<FileId>, then: impl FnOnce(Result<Vec<(String, Decoded)>, String>) + 'static) {
     spawn_local(async move {
         let texts = texts(&ids).await;

@@ -1,4 +1,4 @@
-//! The focus of the keyboard stays on the page: what a key has made go leaves it to its neighbour.
+//! Moves the keyboard focus to a neighbour when a key press removes the focused element.
 
 use super::window::{document, focus, focus_still, window};
 use gloo_timers::callback::Timeout;
@@ -6,50 +6,48 @@ use std::cell::{Cell, RefCell};
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, Event, EventTarget, FocusEvent, HtmlElement, KeyboardEvent};
 
-/// What can have the focus.
+/// Focusable elements.
 const TAKES_IT: &str =
     "button:not(:disabled), summary, a[href], [tabindex], select:not(:disabled), input:not(:disabled)";
-/// What may get it unasked: in a field the next key would be a letter.
+/// Elements that may inherit the focus. Text fields would swallow the next shortcut.
 const NEIGHBOUR: &str = "button:not(:disabled), summary, a[href]";
-/// These are the page itself: what comes first in them is nobody's neighbour.
+/// The search for a neighbour stops at these containers.
 const WHOLE: &str = ".page, #app, body";
-/// What has the focus when there is no neighbour: there all keys do what the help says.
+/// The fallback, where all shortcuts work.
 const DIAGRAM: &str = "#diagram";
-/// When it is looked whether the focus was lost, in milliseconds behind the key: at once, and when the panels were drawn again.
+/// Delays after a key press at which the focus is checked. The later ones wait for the panels to render.
 const LOOKS_MS: [u32; 3] = [20, 150, 400];
 
-/// What had the focus last.
+/// The last focused element.
 #[derive(Clone)]
 struct Had {
-    /// The element, and everything that it was in.
+    /// The element and its ancestors.
     chain: Vec<Element>,
-    /// Where it was when a key was pressed.
+    /// Its position at the key press.
     at: (f64, f64),
 }
 
 thread_local! {
     static HAD: RefCell<Option<Had>> = const { RefCell::new(None) };
-    /// Whether a pointer is down, and whether what has the focus has it from a pointer.
+    /// `DOWN`: a pointer is pressed. `CLICKED`: the focus came from a pointer.
     static DOWN: Cell<bool> = const { Cell::new(false) };
     static CLICKED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Whether a key was pressed on something that takes the space bar and Enter itself. What was clicked has the focus, too, but nobody looks
-/// for it there.
+/// Whether the target handles Space and Enter itself. A button focused by a click does not count.
 pub(crate) fn is_button(target: Option<EventTarget>) -> bool {
     let element = target.and_then(|target| target.dyn_into::<Element>().ok());
     !CLICKED.get() && element.is_some_and(|element| element.matches("button, summary, a").unwrap_or(false))
 }
 
-/// Takes the focus from what was clicked: some browsers press a button when the space bar comes up again, whatever was made of its going
-/// down.
+/// Unfocuses a clicked button. Some browsers activate it when Space is released, even if keydown was cancelled.
 pub(crate) fn leave_button() {
     if focused().is_some_and(|element| element.matches("button, summary").unwrap_or(false)) {
         focus(DIAGRAM);
     }
 }
 
-/// Follows from where things have the focus.
+/// Tracks whether the focus came from a pointer.
 fn watch_pointers() {
     let on_pointer = Closure::<dyn FnMut(Event)>::new(|e: Event| {
         let is_down = e.type_() == "pointerdown";
@@ -62,13 +60,12 @@ fn watch_pointers() {
     on_pointer.forget();
 }
 
-/// The middle of an element.
 fn middle(element: &Element) -> (f64, f64) {
     let rect = element.get_bounding_client_rect();
     (rect.x() + rect.width() / 2.0, rect.y() + rect.height() / 2.0)
 }
 
-/// Looks after the focus behind every key that may close something.
+/// Checks the focus after every key that may close something.
 pub(crate) fn keep_focus() {
     watch_pointers();
     let had = Closure::<dyn FnMut(FocusEvent)>::new(|e: FocusEvent| {
@@ -84,7 +81,7 @@ pub(crate) fn keep_focus() {
             LOOKS_MS.into_iter().for_each(|ms| drop(Timeout::new(ms, pass_on).forget()));
         }
     });
-    // Before anybody hears the key: then everything is still there. A space key presses when it comes up.
+    // Capture, so that the element still exists. Space activates on keyup.
     for name in ["keydown", "keyup"] {
         let _ = window().add_event_listener_with_callback_and_bool(name, on_key.as_ref().unchecked_ref(), true);
     }
@@ -96,19 +93,18 @@ fn of(element: &Element) -> Had {
     Had { at: middle(element), chain: std::iter::successors(Some(element.clone()), inside).collect() }
 }
 
-/// What has the focus, if anything has.
 fn focused() -> Option<Element> {
     document().active_element().filter(|element| element.tag_name() != "BODY")
 }
 
-/// Gives the focus to the nearest neighbour of what had it, if nobody has it now.
+/// If the focus was lost, gives it to the nearest neighbour.
 fn pass_on() {
     let had = HAD.with(|had| had.borrow().clone()).filter(|_| focused().is_none());
     let Some(Had { chain, at }) = had else { return };
     let is_seen = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
     let before = &chain[0];
     if is_seen(before) && before.matches(TAKES_IT).unwrap_or(false) {
-        // A field has let it go on purpose; a button was only moved to another place of its list.
+        // A field was blurred on purpose; a button was only moved within its list.
         if !before.matches("select, input").unwrap_or(true) {
             focus_still(before.unchecked_ref::<HtmlElement>());
         }

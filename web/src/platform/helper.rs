@@ -1,4 +1,4 @@
-//! The helper in the background: the page's own program in a worker.
+//! Runs this program in a web worker.
 
 use super::window::document;
 use crate::model::work::{Task, Word};
@@ -9,15 +9,15 @@ use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, Worker, WorkerOptions, WorkerType};
 
-/// Milliseconds between two words about how far the work is.
+/// Minimum interval between progress messages.
 const WORD_EVERY_MS: f64 = 100.0;
-/// Milliseconds that the helper works before it looks whether it shall pause.
+/// Working time between checks for a pause.
 const SLICE_MS: f64 = 40.0;
-/// What the page tells a helper.
+/// Messages from the page to the worker.
 const PAUSE: &str = "pause";
 const RESUME: &str = "resume";
 
-/// A helper at work. Dropping it stops the work at once.
+/// A running worker. Dropping it terminates the worker.
 pub(crate) struct Helper {
     worker: Worker,
     _heard: Closure<dyn FnMut(MessageEvent)>,
@@ -25,7 +25,7 @@ pub(crate) struct Helper {
 }
 
 impl Helper {
-    /// Starts a piece of work; every word of it is passed on.
+    /// Starts a job and calls `on` with each message.
     pub(crate) fn start(job: &str, on: impl Fn(Word) + Clone + 'static) -> Option<Helper> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
@@ -48,7 +48,7 @@ impl Helper {
         Some(Helper { worker, _heard: heard, _failed: failed })
     }
 
-    /// The work stands still, at the end of its slice, or goes on.
+    /// Pauses after the current slice, or resumes.
     pub(crate) fn pause(&self, still: bool) {
         let _ = self.worker.post_message(&(if still { PAUSE } else { RESUME }).into());
     }
@@ -60,34 +60,34 @@ impl Drop for Helper {
     }
 }
 
-/// The whole address of a file of the page.
+/// The absolute URL of one of the site's files.
 pub(super) fn whole(file: &str) -> Option<String> {
     web_sys::Url::new_with_base(file, &document().base_uri().ok()??).ok().map(|url| url.href())
 }
 
-/// The program's own files, as the page names them to be fetched early.
+/// The URL of the program's script or wasm file, from its preload link.
 fn link(rel: &str) -> Option<String> {
     let element = document().query_selector(&format!("link[rel={rel}][href*=lightcone-web]")).ok()??;
     whole(&element.get_attribute("href")?)
 }
 
-/// Where this runs if it is the helper and not the page.
+/// `None` on the page.
 fn scope() -> Option<DedicatedWorkerGlobalScope> {
     js_sys::global().dyn_into().ok()
 }
 
-/// The work as the helper does it.
+/// The worker's side of a job.
 struct Work {
     scope: DedicatedWorkerGlobalScope,
     task: RefCell<Task>,
     told_at: Cell<f64>,
     paused: Cell<bool>,
-    /// Whether another slice is due.
+    /// Whether a slice is scheduled.
     due: Cell<bool>,
 }
 
 impl Work {
-    /// Hears when it shall stand still and when it shall go on.
+    /// Listens for pause and resume.
     fn listen(self: &Rc<Self>) {
         let work = Rc::clone(self);
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |e: MessageEvent| {
@@ -95,11 +95,11 @@ impl Work {
             work.plan();
         });
         self.scope.set_onmessage(Some(heard.as_ref().unchecked_ref()));
-        // It is heard as long as there is a helper.
+        // The handler lives as long as the worker.
         heard.forget();
     }
 
-    /// Another slice, once messages were heard.
+    /// Schedules a slice after pending messages.
     fn plan(self: &Rc<Self>) {
         if self.paused.get() || self.due.replace(true) {
             return;
@@ -114,7 +114,7 @@ impl Work {
         .forget();
     }
 
-    /// Works for a while, and tells of it. False when the answer was told.
+    /// Works for one slice and reports progress. Returns false when finished.
     fn slice(&self) -> bool {
         let until = js_sys::Date::now() + SLICE_MS;
         loop {
@@ -131,12 +131,12 @@ impl Work {
     }
 }
 
-/// If this is the helper: carries the work out. False on the page.
+/// In a worker, starts the job. Returns false on the page.
 pub(crate) fn helped() -> bool {
     let Some(scope) = scope() else { return false };
     let left = |key: &str| Reflect::get(&scope, &key.into()).ok().and_then(|value| value.as_string());
     let task = RefCell::new(Task::read(&left("lightconeJob").unwrap_or_default()));
-    // The page may have said something while the program was on its way.
+    // The page may have paused the job while the worker was loading.
     let paused = Cell::new(left("lightconeTold").as_deref() == Some(PAUSE));
     let (told_at, due) = (Cell::new(0.0), Cell::new(false));
     let work = Rc::new(Work { scope, task, told_at, paused, due });
@@ -145,7 +145,7 @@ pub(crate) fn helped() -> bool {
     true
 }
 
-/// What a panic of the helper says.
+/// In a worker, reports a panic. Returns false on the page.
 pub(crate) fn helper_failed(what: &str) -> bool {
     let Some(scope) = scope() else { return false };
     let _ = scope.post_message(&Word::Error(what.to_string()).json().into());

@@ -1,4 +1,4 @@
-//! What leaves the page besides texts: bytes as a file, and pictures on the clipboard.
+//! Binary data: downloads, pictures on the clipboard and fetched files.
 
 use super::window::{clipboard, save_blob, window};
 use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
@@ -6,7 +6,6 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, BlobPropertyBag, ClipboardItem, HtmlCanvasElement, Response};
 
-/// Offers bytes as a file.
 pub(crate) fn save_bytes(bytes: &[u8], name: &str, kind: &str) {
     let options = BlobPropertyBag::new();
     options.set_type(kind);
@@ -16,7 +15,7 @@ pub(crate) fn save_bytes(bytes: &[u8], name: &str, kind: &str) {
     }
 }
 
-/// Offers a canvas as a PNG file; says whether that worked, since a browser may find it too large.
+/// Downloads a canvas as a PNG. `then` gets false on failure, for example if it is too large.
 pub(crate) fn save_picture(canvas: &HtmlCanvasElement, name: String, then: impl FnOnce(bool) + 'static) {
     let canvas = canvas.clone();
     spawn_local(async move {
@@ -28,9 +27,9 @@ pub(crate) fn save_picture(canvas: &HtmlCanvasElement, name: String, then: impl 
     });
 }
 
-/// Puts a canvas on the clipboard as a PNG; says whether that worked.
+/// Copies a canvas as a PNG. `then` gets whether that worked.
 pub(crate) fn copy_picture(canvas: &HtmlCanvasElement, then: impl FnOnce(bool) + 'static) {
-    // Asked for at once and filled later: a browser allows it only while the person's click is fresh.
+    // Write a promise now: browsers allow clipboard access only right after a click.
     let put = write_picture(png(canvas));
     spawn_local(async move {
         let worked = match put {
@@ -43,7 +42,7 @@ pub(crate) fn copy_picture(canvas: &HtmlCanvasElement, then: impl FnOnce(bool) +
 
 fn write_picture(png: Promise) -> Option<Promise> {
     let clipboard = clipboard()?;
-    // Some browsers take texts only.
+    // Some browsers support only text.
     if !Reflect::has(&window(), &"ClipboardItem".into()).unwrap_or(false) {
         return None;
     }
@@ -53,7 +52,7 @@ fn write_picture(png: Promise) -> Option<Promise> {
     Some(clipboard.write(&Array::of1(&item)))
 }
 
-/// A canvas as a PNG; an error where a browser cannot make one of it.
+/// Resolves to a PNG blob, or rejects.
 fn png(canvas: &HtmlCanvasElement) -> Promise {
     Promise::new(&mut |done, failed| {
         let no = failed.clone();
@@ -69,7 +68,7 @@ fn png(canvas: &HtmlCanvasElement) -> Promise {
     })
 }
 
-/// Fetches files of this site; `None` when one of them does not come.
+/// Fetches files of this site; `None` if any fails.
 pub(crate) fn fetch_files<const N: usize>(paths: [&str; N], then: impl FnOnce(Option<[Vec<u8>; N]>) + 'static) {
     let asked = paths.map(|path| window().fetch_with_str(path));
     spawn_local(async move {

@@ -1,4 +1,4 @@
-//! Expressions at work on a log: the browser's own, in the background, where one that never ends can be stopped.
+//! Runs the browser's regular expressions on a log, in a worker so that a runaway match can be stopped.
 
 use super::helper::whole;
 use crate::model::log::{Asked, Matches};
@@ -7,7 +7,7 @@ use js_sys::{Array, Object, Reflect, Uint32Array};
 use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, Worker};
 
-/// An expression at work. Dropping it stops it at once.
+/// A running match. Dropping it terminates the worker.
 pub(crate) struct Matcher {
     worker: Worker,
     _heard: Closure<dyn FnMut(MessageEvent)>,
@@ -16,7 +16,7 @@ pub(crate) struct Matcher {
 }
 
 impl Matcher {
-    /// Starts it. What it has found is told, or in a sentence why it has not.
+    /// Calls `on` with the matches or an error message.
     pub(crate) fn start(asked: &Asked, on: impl Fn(Result<Matches, String>) + Clone + 'static) -> Option<Matcher> {
         let worker = Worker::new(&whole("expression.js")?).ok()?;
         let message = Object::new();

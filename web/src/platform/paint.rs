@@ -5,9 +5,9 @@ use lightcone_core::views::diagram::svg::n;
 use lightcone_core::views::diagram::theme::{Ink, Theme};
 use web_sys::CanvasRenderingContext2d as Context;
 
-/// The typeface on the canvas: the one whose widths core knows.
+/// Must be the font whose glyph widths core uses.
 const FAMILY: &str = "\"Lightcone Sans\", \"IBM Plex Sans\", system-ui, sans-serif";
-/// Distance between the lines of a hatching, in pixels.
+/// Distance between hatch lines.
 const HATCH_PX: f64 = 6.0;
 
 struct Brush<'a> {
@@ -22,7 +22,7 @@ struct Brush<'a> {
     anchor: Option<Anchor>,
 }
 
-/// Paints everything; `scale` is the number of device pixels a pixel.
+/// `scale` is the device pixel ratio.
 pub(crate) fn paint(ctx: &Context, scene: &Scene, theme: Theme, scale: f64) {
     let mut brush = Brush {
         ctx,
@@ -39,12 +39,12 @@ pub(crate) fn paint(ctx: &Context, scene: &Scene, theme: Theme, scale: f64) {
     ctx.set_global_alpha(1.0);
     ctx.set_line_join("round");
     if scale > 2.0 {
-        // Letters that are much enlarged keep the distances of small ones otherwise.
+        // Otherwise enlarged text keeps the letter spacing of its small size.
         let _ = js_sys::Reflect::set(ctx, &"textRendering".into(), &"geometricPrecision".into());
     }
     let _ = ctx.set_line_dash(&js_sys::Array::new());
     brush.set_fill(Ink::Paper);
-    // One more than it has: a side that is no whole number of device pixels would end half transparent.
+    // One extra pixel, or a fractional size would leave a translucent edge.
     ctx.fill_rect(0.0, 0.0, f64::from(scene.width) + 1.0, f64::from(scene.height) + 1.0);
     let mut clipped = false;
     for item in &scene.items {
@@ -175,7 +175,7 @@ impl Brush<'_> {
         }
     }
 
-    /// Turns what is drawn from now on around a point. It is turned back in the same way, since what is set must stay known.
+    /// Rotates around a point. Undo it with the opposite angle: `restore` would invalidate the cached styles.
     fn rotate(&self, (x, y): (f32, f32), angle: f64) {
         if angle != 0.0 {
             let _ = self.ctx.translate(x.into(), y.into());
@@ -215,7 +215,7 @@ impl Brush<'_> {
         self.set_stroke(ink, 1.3);
         self.set_dash(None);
         ctx.begin_path();
-        // Fixed to the ground and not to the rectangle, so that it does not crawl while the view moves.
+        // Aligned to the canvas, so that the hatching does not crawl while scrolling.
         let mut start = ((x - h) / HATCH_PX).floor() * HATCH_PX;
         while start < x + w {
             let (from, to) = ((x - start).max(0.0), (x + w - start).min(h));

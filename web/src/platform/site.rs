@@ -1,10 +1,10 @@
-//! Other files of the site, and the part of the address before `#`.
+//! The site's files, the query string and the parent page.
 
 use super::window::window;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
-/// Fetches a text of this site; `None` when that does not work.
+/// Fetches a text file of this site; `None` on failure.
 pub(crate) fn fetch_text(path: &str, then: impl FnOnce(Option<String>) + 'static) {
     let response = window().fetch_with_str(path);
     wasm_bindgen_futures::spawn_local(async move { then(text(response).await) });
@@ -18,7 +18,7 @@ async fn text(response: js_sys::Promise) -> Option<String> {
     JsFuture::from(response.text().ok()?).await.ok()?.as_string()
 }
 
-/// What stands in the address behind a name such as `embed`: `None` where the name is not there.
+/// The value of a query parameter.
 pub(crate) fn query(name: &str) -> Option<String> {
     let search = window().location().search().ok()?;
     let parts = search.trim_start_matches('?').split('&');
@@ -29,20 +29,19 @@ pub(crate) fn query(name: &str) -> Option<String> {
     found.next()
 }
 
-/// Tells the page around this one something, as JSON: that page alone, and only where it comes from the origin that is named. Nothing,
-/// where this page is in no other.
+/// Posts JSON to the parent page, if there is one and it has this origin.
 pub(crate) fn tell_parent(json: &str, origin: &str) {
     let own = window();
     if let Ok(Some(parent)) = own.parent()
         && !js_sys::Object::is(&parent, &own)
         && let Ok(message) = js_sys::JSON::parse(json)
     {
-        // An origin that is none is refused by the browser.
+        // The browser rejects an invalid origin.
         let _ = parent.post_message(&message, origin);
     }
 }
 
-/// Sets a link's target to this very page without what stands between `?` and `#`; called when it is used.
+/// Click handler that points a link at this page without the query string.
 pub(crate) fn aim_link(event: &web_sys::MouseEvent) {
     let link = event.target().and_then(|t| t.dyn_into::<web_sys::HtmlAnchorElement>().ok());
     if let Some(link) = link {

@@ -1,4 +1,4 @@
-//! A picture that the browser has drawn itself, taken out of the page: with all of its looks inside, so that it needs no style sheet.
+//! Exports an SVG element of the page, with its computed styles inlined.
 
 use super::leave::save_picture;
 use super::window::{document, save_text, spare_canvas, window};
@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{CssStyleDeclaration, Element, HtmlImageElement, XmlSerializer};
 
-/// The looks that are taken along.
+/// The CSS properties to inline.
 const LOOKS: [&str; 18] = [
     "fill",
     "fill-opacity",
@@ -27,10 +27,10 @@ const LOOKS: [&str; 18] = [
     "visibility",
     "display",
 ];
-/// Pixels of a PNG for each pixel on the screen.
+/// PNG pixels per screen pixel.
 const SCALE: f64 = 2.0;
 
-/// The first picture of the panel in which a button stands.
+/// The first SVG in the button's panel.
 fn picture_near(button: &Element) -> Option<Element> {
     button.closest(".panel").ok()??.query_selector("svg[viewBox], svg#cluster").ok()?
 }
@@ -39,7 +39,7 @@ fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
     window().get_computed_style(element).ok()?
 }
 
-/// A picture of the page as a file of SVG, and how large it is on the screen, in pixels.
+/// A standalone SVG, with its width and height on screen.
 fn whole(picture: &Element) -> Option<(String, f64, f64)> {
     let copy: Element = picture.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
     let (shown, copied) = (picture.query_selector_all("*").ok()?, copy.query_selector_all("*").ok()?);
@@ -73,7 +73,7 @@ fn whole(picture: &Element) -> Option<(String, f64, f64)> {
     Some((text, w, h))
 }
 
-/// Offers the picture of the panel in which a button stands as a file, as SVG or as PNG; says whether that worked.
+/// Downloads the picture in the button's panel as SVG or PNG. `then` gets whether that worked.
 pub(crate) fn save_view(button: &Element, name: &str, as_pixels: bool, then: impl FnOnce(bool) + 'static) {
     let Some((text, w, h)) = picture_near(button).and_then(|picture| whole(&picture)) else { return then(false) };
     if !as_pixels {

@@ -1,4 +1,4 @@
-//! The window: frames, storage, the address, the clipboard, what is saved and what is said when the program fails.
+//! The browser window: frames, storage, the URL, the clipboard, downloads and panics.
 
 use super::helper;
 use gloo_timers::callback::Timeout;
@@ -13,11 +13,10 @@ use web_sys::{
 };
 
 thread_local! {
-    /// The scenario as it stands, for the panel that a panic shows.
+    /// The current scenario, for the failure panel.
     static SCENARIO: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// The window.
 pub(crate) fn window() -> web_sys::Window {
     web_sys::window().expect("the page runs in a window")
 }
@@ -26,7 +25,7 @@ pub(crate) fn document() -> web_sys::Document {
     window().document().expect("a window has a document")
 }
 
-/// Where the page is built: not in the body, whose other content is the panel that a failure shows.
+/// The app's mount point. The failure panel is outside it.
 pub(crate) fn root() -> web_sys::Element {
     document().get_element_by_id("app").expect("index.html has a place for the page")
 }
@@ -36,7 +35,7 @@ pub(crate) fn now_ms() -> f64 {
     window().performance().map_or(0.0, |p| p.now())
 }
 
-/// Whether the page is in a tab that nobody sees.
+/// Whether the tab is in the background.
 pub(crate) fn is_hidden() -> bool {
     document().hidden()
 }
@@ -68,7 +67,6 @@ pub(crate) struct Frames {
 }
 
 impl Frames {
-    /// A source of frames.
     pub(crate) fn new(mut on_frame: impl FnMut(f64) + 'static) -> Frames {
         let asked = Rc::new(Cell::new(false));
         let open = Rc::clone(&asked);
@@ -79,7 +77,7 @@ impl Frames {
         Frames { closure, asked }
     }
 
-    /// Asks for one, unless one was asked for already.
+    /// Requests a frame unless one is pending.
     pub(crate) fn ask(&self) {
         if !self.asked.replace(true) {
             let _ = window().request_animation_frame(self.closure.as_ref().unchecked_ref());
@@ -87,7 +85,7 @@ impl Frames {
     }
 }
 
-/// Calls back on an event of the window.
+/// Adds a permanent event listener to the window.
 pub(crate) fn on_window<E: JsCast + 'static>(name: &str, handler: impl FnMut(E) + 'static) {
     let mut handler = handler;
     let closure = Closure::<dyn FnMut(JsValue)>::new(move |e: JsValue| handler(e.unchecked_into()));
@@ -95,7 +93,6 @@ pub(crate) fn on_window<E: JsCast + 'static>(name: &str, handler: impl FnMut(E) 
     closure.forget();
 }
 
-/// Calls back once the typeface is there.
 pub(crate) fn when_fonts_are_ready(then: impl FnOnce() + 'static) {
     let fonts = document().fonts();
     for weight in ["400", "600"] {
@@ -109,7 +106,7 @@ pub(crate) fn when_fonts_are_ready(then: impl FnOnce() + 'static) {
     });
 }
 
-/// The canvas's drawing context, after fitting its pixels to its size: with width, height and device pixels a pixel.
+/// Matches a canvas's resolution to its size. Returns the context, width, height and device pixel ratio.
 pub(crate) fn fit_canvas(canvas: &HtmlCanvasElement) -> Option<(CanvasRenderingContext2d, f64, f64, f64)> {
     let (w, h) = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
     let scale = window().device_pixel_ratio().clamp(1.0, 4.0);
@@ -121,7 +118,7 @@ pub(crate) fn fit_canvas(canvas: &HtmlCanvasElement) -> Option<(CanvasRenderingC
     Some((context(canvas)?, w, h, scale))
 }
 
-/// Gives a canvas a size, in pixels of the page: its drawing context, and device pixels a pixel.
+/// Sizes a canvas in CSS pixels. Returns the context and the device pixel ratio.
 pub(crate) fn size_canvas(canvas: &HtmlCanvasElement, w: f64, h: f64) -> Option<(CanvasRenderingContext2d, f64)> {
     let scale = window().device_pixel_ratio().clamp(1.0, 4.0);
     canvas.set_width((w * scale).round() as u32);
@@ -133,7 +130,7 @@ fn context(canvas: &HtmlCanvasElement) -> Option<CanvasRenderingContext2d> {
     canvas.get_context("2d").ok()??.dyn_into().ok()
 }
 
-/// A canvas that nobody sees, of some size.
+/// An off-screen canvas.
 pub(crate) fn spare_canvas(width: u32, height: u32) -> Option<(HtmlCanvasElement, CanvasRenderingContext2d)> {
     let canvas: HtmlCanvasElement = document().create_element("canvas").ok()?.dyn_into().ok()?;
     canvas.set_width(width);
@@ -142,7 +139,7 @@ pub(crate) fn spare_canvas(width: u32, height: u32) -> Option<(HtmlCanvasElement
     Some((canvas, ctx))
 }
 
-/// Offers a text as a file.
+/// Downloads a text with the media type `kind`.
 pub(crate) fn save_text(text: &str, name: &str, kind: &str) {
     let options = BlobPropertyBag::new();
     options.set_type(kind);
@@ -161,37 +158,37 @@ pub(super) fn save_blob(blob: &Blob, name: &str) {
     gloo_timers::callback::Timeout::new(10_000, move || drop(web_sys::Url::revoke_object_url(&url))).forget();
 }
 
-/// The clipboard. On a page that came without encryption there is none.
+/// `None` in an insecure context.
 pub(super) fn clipboard() -> Option<web_sys::Clipboard> {
     let found = Reflect::get(&window().navigator(), &"clipboard".into()).ok()?;
     (!found.is_undefined()).then(|| found.unchecked_into())
 }
 
-/// Puts a text on the clipboard; says whether that worked.
+/// Copies text to the clipboard. `then` gets whether that worked.
 pub(crate) fn copy(text: &str, then: impl FnOnce(bool) + 'static) {
     let Some(clipboard) = clipboard() else { return then(false) };
     let promise = clipboard.write_text(text);
     wasm_bindgen_futures::spawn_local(async move { then(JsFuture::from(promise).await.is_ok()) });
 }
 
-/// Something the page keeps for the next visit. A browser may refuse; then it is simply not there.
+/// Reads local storage; `None` also if the browser denies access.
 pub(crate) fn stored(key: &str) -> Option<String> {
     window().local_storage().ok()??.get_item(key).ok()?
 }
 
-/// Keeps something for the next visit.
+/// Writes local storage, ignoring failure.
 pub(crate) fn store(key: &str, value: &str) {
     if let Ok(Some(storage)) = window().local_storage() {
         let _ = storage.set_item(key, value);
     }
 }
 
-/// What was kept for a reload: by this tab first, then by any other.
+/// The values in session storage and local storage, in that order.
 pub(crate) fn kept(key: &str) -> Vec<String> {
     kept_here(key).into_iter().chain(stored(key)).collect()
 }
 
-/// Keeps something for a reload of this tab and for the next visit; false when there is no room for it.
+/// Writes session storage and local storage. Returns false if both fail.
 pub(crate) fn keep(key: &str, value: &str) -> bool {
     let here = keep_in(window().session_storage(), key, value);
     let everywhere = keep_in(window().local_storage(), key, value);
@@ -202,25 +199,25 @@ fn keep_in(storage: Result<Option<web_sys::Storage>, JsValue>, key: &str, value:
     let Ok(Some(storage)) = storage else { return false };
     let kept = storage.set_item(key, value).is_ok();
     if !kept {
-        // Nothing is better than what was there before.
+        // Do not leave a stale value.
         let _ = storage.remove_item(key);
     }
     kept
 }
 
-/// What this tab alone kept for a reload.
+/// Reads session storage.
 pub(crate) fn kept_here(key: &str) -> Option<String> {
     window().session_storage().ok()??.get_item(key).ok()?
 }
 
-/// What this tab alone kept for a reload, which is forgotten: what makes the page fail is not to do so again.
+/// Reads and removes a value in session storage, so that it cannot crash the page twice.
 pub(crate) fn taken_here(key: &str) -> Option<String> {
     let kept = kept_here(key);
     keep_here(key, None);
     kept
 }
 
-/// Keeps something for a reload of this tab alone, or nothing any more; false when there is no room for it.
+/// Writes or removes a value in session storage. Returns false if it does not fit.
 pub(crate) fn keep_here(key: &str, value: Option<&str>) -> bool {
     if let Some(value) = value {
         return keep_in(window().session_storage(), key, value);
@@ -231,7 +228,7 @@ pub(crate) fn keep_here(key: &str, value: Option<&str>) -> bool {
     true
 }
 
-/// Whether the page is back where it was: loaded again, or come back to.
+/// Whether the page was loaded by a reload, Back or Forward.
 pub(crate) fn is_back() -> bool {
     let entry = window().performance().map(|p| p.get_entries_by_type("navigation").get(0));
     let how = entry.and_then(|entry| Reflect::get(&entry, &"type".into()).ok()).and_then(|how| how.as_string());
@@ -243,22 +240,20 @@ pub(crate) fn hash() -> String {
     window().location().hash().unwrap_or_default().trim_start_matches('#').to_string()
 }
 
-/// The whole address.
 pub(crate) fn address() -> String {
     window().location().href().unwrap_or_default()
 }
 
-/// The whole address without what is said of how the page is shown and of what: up to `?` or `#`.
+/// The URL without query and fragment.
 pub(crate) fn base() -> String {
     address().split(['?', '#']).next().unwrap_or_default().to_string()
 }
 
-/// The text that stands in an address.
+/// Percent-decodes a text.
 pub(crate) fn decode(text: &str) -> Option<String> {
     js_sys::decode_uri_component(text).ok().map(Into::into)
 }
 
-/// Sets the page's title.
 pub(crate) fn set_title(title: &str) {
     document().set_title(title);
 }
@@ -270,62 +265,57 @@ pub(crate) fn set_root(name: &str, value: &str) {
     }
 }
 
-/// How wide the window is, in pixels.
 pub(crate) fn window_width() -> f64 {
     window().inner_width().ok().and_then(|width| width.as_f64()).unwrap_or_default()
 }
 
-/// How high the window is, in pixels.
 pub(crate) fn window_height() -> f64 {
     window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default()
 }
 
-/// Whether the person's system asks for something, such as `(prefers-color-scheme: dark)`.
+/// Evaluates a media query such as `(prefers-color-scheme: dark)`.
 pub(crate) fn prefers(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|m| m.matches())
 }
 
-/// Whether the window is narrow: then panels lie under the diagram, one at a time. The style sheets have the same limit.
+/// Whether the narrow layout applies. The style sheets use the same breakpoint.
 pub(crate) fn is_small() -> bool {
     prefers("(max-width: 900px)")
 }
 
-/// Asks the browser to print.
 pub(crate) fn print() {
     let _ = window().print();
 }
 
-/// What is printed in place of the page, as HTML; nothing for the page itself.
+/// Sets the HTML to print instead of the page. An empty string prints the page.
 pub(crate) fn put_on_paper(html: &str) {
     if let Some(paper) = document().get_element_by_id("paper") {
         paper.set_inner_html(html);
     }
 }
 
-/// Gives the focus to what a selector finds.
 pub(crate) fn focus(selector: &str) {
     focus_on(document().query_selector(selector).ok().flatten().as_ref());
 }
 
-/// Whether a key was pressed in a field where it is text, or on something that has a use for it.
+/// Whether the target is a form field of any kind.
 pub(crate) fn is_typing(target: Option<web_sys::EventTarget>) -> bool {
     let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
     matches!(element.tag_name().as_str(), "INPUT" | "SELECT" | "TEXTAREA")
 }
 
-/// Whether a key was pressed where text is typed, which has steps back of its own.
+/// Whether the target takes typed text.
 pub(crate) fn is_text(target: Option<web_sys::EventTarget>) -> bool {
     let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
     element.matches("textarea, select, input:not([type=range]):not([type=checkbox])").unwrap_or(false)
 }
 
-/// Whether a key was pressed on a check box, which has a use for the space bar alone.
 pub(crate) fn is_check_box(target: Option<web_sys::EventTarget>) -> bool {
     let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
     element.matches("input[type=checkbox]").unwrap_or(false)
 }
 
-/// Whether a key was pressed in a list or table that is larger than its place, which the arrow keys move.
+/// Whether the target overflows, so that the arrow keys scroll it.
 pub(crate) fn is_scrolled(target: Option<web_sys::EventTarget>) -> bool {
     let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
     let larger =
@@ -333,7 +323,7 @@ pub(crate) fn is_scrolled(target: Option<web_sys::EventTarget>) -> bool {
     larger && element.matches(".scroll").unwrap_or(false)
 }
 
-/// Calls back when an element has got another size.
+/// Calls back when an element is resized.
 pub(crate) struct Sizes {
     observer: Option<ResizeObserver>,
     seen: RefCell<Option<Element>>,
@@ -341,11 +331,10 @@ pub(crate) struct Sizes {
 }
 
 impl Sizes {
-    /// Watches nothing yet.
     pub(crate) fn new(then: impl Fn() + 'static) -> Sizes {
         let then = Rc::new(then);
         let closure = Closure::<dyn FnMut()>::new(move || {
-            // Afterwards: what changes sizes while they are told of would have to be told, too.
+            // Deferred, because resizing inside the callback would trigger the observer again.
             let then = Rc::clone(&then);
             Timeout::new(0, move || then()).forget();
         });
@@ -353,7 +342,7 @@ impl Sizes {
         Sizes { observer, seen: RefCell::default(), _closure: closure }
     }
 
-    /// Watches this element from now on, and no other.
+    /// Replaces the observed element.
     pub(crate) fn watch(&self, element: Option<Element>) {
         let Some(observer) = self.observer.as_ref().filter(|_| *self.seen.borrow() != element) else { return };
         observer.disconnect();
@@ -362,12 +351,12 @@ impl Sizes {
     }
 }
 
-/// What opens takes the focus, and gives it back when it closes.
+/// Focuses `first` inside `place` on mount, and restores the focus on unmount.
 #[yew::hook]
 pub(crate) fn use_focus(place: yew::NodeRef, first: &'static str) {
     yew::use_effect_with((), move |()| {
         let before = document().active_element();
-        // What had the focus may be gone by then, such as a message that was dropped: then what it was in.
+        // Fall back to the container if the element is gone by then, such as a dropped message.
         let around = before.as_ref().and_then(|e| e.parent_element()?.closest("[tabindex]").ok()?);
         let inside = place.cast::<web_sys::Element>().and_then(|e| e.query_selector(first).ok().flatten());
         focus_on(inside.as_ref());
@@ -380,21 +369,20 @@ pub(crate) fn use_focus(place: yew::NodeRef, first: &'static str) {
     });
 }
 
-/// Gives the focus to an element, and the page stays where it is: what was just asked for is seen there.
+/// Focuses without scrolling.
 pub(super) fn focus_still(element: &HtmlElement) {
     let still = web_sys::FocusOptions::new();
     still.set_prevent_scroll(true);
     let _ = element.focus_with_options(&still);
 }
 
-/// Gives the focus to an element of any sort: those of a picture take it as well.
+/// Also works for SVG elements.
 pub(crate) fn focus_on(element: Option<&web_sys::Element>) {
     if let Some(element) = element {
         let _ = element.unchecked_ref::<HtmlElement>().focus();
     }
 }
 
-/// Whether nothing has the focus: what had it is gone.
 pub(crate) fn nothing_has_focus() -> bool {
     document().active_element().is_none_or(|e| e.tag_name() == "BODY")
 }

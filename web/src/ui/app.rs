@@ -1,6 +1,6 @@
-//! The one stateful component: session, view clock, what is open.
+//! The root component, which owns the page's state.
 //!
-//! A large component: it is the one place that knows all parts of the page; what it does stands in the files of `app/`.
+//! A large component: it connects all parts of the page. Its handlers are in `app/`.
 
 mod address;
 mod branches;
@@ -48,14 +48,13 @@ use web_sys::{DragEvent, KeyboardEvent};
 use working::Workers;
 use yew::prelude::*;
 
-/// Milliseconds between two drawings of the panels while the diagram moves: the eye reads no faster.
+/// Minimum interval between panel renders while the diagram moves. Nobody reads faster.
 const PANELS_EVERY_MS: f64 = 90.0;
-/// Milliseconds of a frame that a search may take.
+/// Time per frame for searching.
 const SEARCH_MS: f64 = 4.0;
-/// Offered where a run is too long for a link, or too long to go on.
+/// Offered when a run is too long for a link or for the page.
 const SAVE_FILE: (&str, Command) = ("Save the file", Command::Export(Form::Scenario));
 
-/// The page.
 pub(crate) struct App {
     store: Rc<Store>,
     frames: Frames,
@@ -87,31 +86,28 @@ pub(crate) struct App {
     glossary: Option<Rc<Glossary>>,
 }
 
-/// What happens to the page.
 pub(crate) enum Msg {
-    /// A frame, at a time in milliseconds.
+    /// An animation frame, with its time in milliseconds.
     Frame(f64),
-    /// The play clock of a hidden tab.
+    /// A tick that replaces frames in a hidden tab.
     Hidden,
-    /// The session was changed from outside, or the window was.
+    /// A script changed the session, or a size changed.
     Changed,
-    /// A wish.
     Do(Command),
-    /// A key.
     Key(KeyboardEvent),
-    /// Something to read.
-    Notice { text: String, is_error: bool },
-    /// It was read.
+    Notice {
+        text: String,
+        is_error: bool,
+    },
     NoticeOver,
-    /// A helper in the background has said something.
+    /// A message from a worker.
     Word(working::WorkerRole, Word),
-    /// Time to write the address.
+    /// The URL is due to be written.
     Address,
     /// The user has gone back or forward, or changed the address.
     Navigated,
-    /// The panels may be drawn again.
+    /// A throttled render of the panels is due.
     Panels,
-    /// What the words of the field mean.
     Glossary(Glossary),
 }
 
@@ -179,7 +175,7 @@ impl Component for App {
                 }
             }
             Msg::Do(command) if command.only_looks() => {
-                // The diagram follows at once; what stands around it only so many times a second.
+                // The diagram updates immediately; the panels are throttled.
                 self.carry_out(ctx, command);
                 self.guidance.watch(&self.store);
                 self.frames.ask();
@@ -210,7 +206,7 @@ impl Component for App {
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let drawn = (self.store.read().compare().is_some(), self.alone, self.log.read().open, self.presented_px());
         if self.canvases.rendered(drawn) {
-            // The diagrams have another size now.
+            // The diagrams were resized.
             let wide = self.wide();
             self.store.change(|s| s.fit_to(wide));
             self.frames.ask();
@@ -262,7 +258,7 @@ impl Component for App {
     }
 }
 
-/// Fetches what the words mean, now that the page is there; without it they just stand there.
+/// If this fails, terms are shown without explanations.
 fn fetch_glossary(ctx: &Context<App>) {
     let link = ctx.link().clone();
     platform::fetch_text("guides/glossary.json", move |text| {
@@ -272,8 +268,7 @@ fn fetch_glossary(ctx: &Context<App>) {
     });
 }
 
-/// After every change: keeps the scenario for the panel that a failure shows, whenever it is another one; and where the records are
-/// others, what was painted of those before says no longer where anything is.
+/// The store's change hook. Saves a changed scenario for the failure panel, and discards scenes with stale record ids.
 fn watching(scenes: [SceneRef; 2]) -> impl Fn(&Session) {
     let (scenario, records) = (Cell::new(None), Cell::new(None));
     move |session| {
@@ -288,7 +283,7 @@ fn watching(scenes: [SceneRef; 2]) -> impl Fn(&Session) {
     }
 }
 
-/// What comes from the window itself. What is to be told when something has another size.
+/// Installs the window's listeners. Returns the callback for size changes.
 fn listen(link: &html::Scope<App>) -> Callback<()> {
     let changed = link.callback(|()| Msg::Changed);
     let c = changed.clone();
@@ -304,7 +299,7 @@ fn listen(link: &html::Scope<App>) -> Callback<()> {
 }
 
 impl App {
-    /// What is done once, when everything is in its place: the page looks and answers as its address says.
+    /// Finishes start-up: installs hooks and applies the URL and the stored state.
     fn settle_in(&mut self, ctx: &Context<Self>) {
         self.show_theme();
         platform::keep_focus();
@@ -320,13 +315,12 @@ impl App {
         self.frames.ask();
     }
 
-    /// Puts `window.lightcone` in place.
     fn install_api(&self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
         platform::install_api(&self.store, move || link.send_message(Msg::Changed), self.canvases.locator());
     }
 
-    /// Moves the view clock and paints. True when the panels are to be drawn too.
+    /// Advances playback and paints. Returns whether to render the panels.
     fn frame(&mut self, ctx: &Context<Self>, ms: f64) -> bool {
         if let Some(drawn_again) = self.paint_log() {
             return drawn_again;
@@ -373,7 +367,7 @@ impl App {
         follows || (searching && !playing)
     }
 
-    /// Goes on with a search, for a few milliseconds. True when there is something new to be said about it.
+    /// Continues the search for a few milliseconds. Returns whether it did any work.
     fn search_on(&self) -> bool {
         let until = platform::now_ms() + SEARCH_MS;
         let works = self.store.read().look().finder.as_ref().is_some_and(|f| f.is_working());
@@ -383,7 +377,7 @@ impl App {
         works
     }
 
-    /// The run has stopped by itself: at its end, or because a rule was broken.
+    /// Explains why playback stopped by itself.
     fn after_stop(&mut self, ctx: &Context<Self>) {
         self.pacing.restart_clock();
         self.plan_address(ctx);
@@ -401,12 +395,12 @@ impl App {
         }
     }
 
-    /// How wide the diagram is, or will be, in pixels.
+    /// The diagram's width in pixels, before presentation zoom.
     fn wide(&self) -> f64 {
         self.canvases.width() / self.mode.zoom()
     }
 
-    /// Paints everything. True where the lanes stand elsewhere than before: what lies over them has to follow.
+    /// Paints all canvases. Returns whether the lanes moved, so that overlays must follow.
     fn paint(&self) -> bool {
         let Some((ctx, w, h, scale)) = drawable(&self.canvases.diagram) else { return false };
         if self.store.read().compare().is_some() {
@@ -427,11 +421,10 @@ impl App {
         moved
     }
 
-    /// Shows another session; `what` says in words what that took, for the way back.
+    /// Replaces the session. `what` labels the undo step.
     fn open(&mut self, mut session: Session, what: String) {
         session.turn(self.store.read().look().orientation);
         session.fit_to(self.wide());
-        // Whatever a guide was on the way to belongs to the run that is left.
         self.guidance.forget_run();
         if self.mode == Mode::Present {
             session.wait_at_start();

@@ -1,4 +1,4 @@
-//! The network as a picture: processes where one wants them, messages in flight between them, cuts and links.
+//! The cluster view: movable processes, messages in flight, partitions and links.
 
 mod draw;
 mod link;

@@ -1,4 +1,4 @@
-//! The console: a line that takes what the buttons take, with completion, history and what came of it.
+//! The console: a command line for actions, with completion and history.
 
 mod input;
 mod shown;

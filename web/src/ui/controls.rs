@@ -1,4 +1,4 @@
-//! Small components: properties in, wishes out.
+//! Small components and form helpers.
 
 mod branch_menu;
 mod drop;
@@ -35,12 +35,10 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 use yew::virtual_dom::VTag;
 
-/// Properties that nearly every control has.
+/// The properties of most controls.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
@@ -58,7 +56,7 @@ pub(crate) fn segmented<T: Copy + PartialEq + 'static>(
     html! { <div class="segmented" role="group" aria-label={name}>{ for choices.iter().map(button) }</div> }
 }
 
-/// An entry of a list to choose from. Chosen is a property here and no attribute, which browsers pass over once a person has chosen.
+/// An `<option>`. Sets `selected` as a property, because browsers ignore the attribute once the user has chosen.
 pub(crate) fn choice(value: impl ToString, chosen: bool, text: impl ToString) -> Html {
     let mut option = VTag::new("option");
     option.add_attribute("value", value.to_string());
@@ -76,19 +74,18 @@ pub(crate) fn value_of(e: &Event) -> String {
     target.and_then(|t| t.dyn_into::<web_sys::HtmlSelectElement>().ok()).map(|s| s.value()).unwrap_or_default()
 }
 
-/// Takes the focus from the field that an event came from: keys are the run's again.
+/// Blurs the event's field, so that shortcuts work again.
 pub(crate) fn give_keys_back(e: &Event) {
     if let Some(field) = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlElement>().ok()) {
         drop(field.blur());
     }
 }
 
-/// The same for an `input` event.
 pub(crate) fn input_value(e: &InputEvent) -> String {
     e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok()).map(|i| i.value()).unwrap_or_default()
 }
 
-/// All files that a person has just chosen, in the order of their names: the browser has them in an order of its own.
+/// The picked files, sorted by name because browsers differ in their order.
 pub(crate) fn files_of(e: &Event) -> Vec<FileId> {
     let Some(input) = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok()) else {
         return Vec::new();
@@ -97,18 +94,17 @@ pub(crate) fn files_of(e: &Event) -> Vec<FileId> {
     let mut files: Vec<web_sys::File> =
         chosen.iter().flat_map(|files| (0..files.length()).filter_map(|i| files.get(i))).collect();
     files.sort_by_key(web_sys::File::name);
-    // The same file, put right, must count as chosen again.
+    // Allows picking the same file again after editing it.
     input.set_value("");
     files.into_iter().map(platform::hold).collect()
 }
 
-/// Whether the box that an event came from is ticked.
 pub(crate) fn is_checked(e: &Event) -> bool {
     let input = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
     input.is_some_and(|i| i.checked())
 }
 
-/// The number that a slider says; 0 where it says none.
+/// A slider's value; 0 if it has none.
 pub(crate) fn input_number(e: &InputEvent) -> f64 {
     let input = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
     input.map(|i| i.value_as_number()).filter(|n| n.is_finite()).unwrap_or(0.0)

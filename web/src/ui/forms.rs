@@ -1,4 +1,4 @@
-//! What a person sets and asks for: operations, many requests at once, network, faults, settings.
+//! Forms for requests, loads, the network, faults and the setup.
 
 mod act;
 mod argument;

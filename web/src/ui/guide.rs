@@ -1,4 +1,4 @@
-//! Guides beside the live diagram: what is read, what it does, what it asks; and presenting.
+//! The panels for guides and presentations.
 
 mod ask;
 mod panel;

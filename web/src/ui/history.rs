@@ -1,4 +1,4 @@
-//! Histories of operations: where they come from, what was found about them, and the chart.
+//! The panel and chart for histories of operations.
 
 mod chart;
 mod panel;

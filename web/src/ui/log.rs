@@ -1,4 +1,4 @@
-//! A log of one's own program in place of the simulator: its diagram, what is chosen, and how it is read.
+//! The log viewer, which replaces the simulator while a log is open.
 
 mod ask;
 mod canvas;

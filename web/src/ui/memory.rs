@@ -1,4 +1,4 @@
-//! The desk for memory traces: its head, what each access did, the counters, the lines that cost most.
+//! The memory trace panel: settings, accesses, counters and the costliest lines.
 
 mod costly;
 mod head;

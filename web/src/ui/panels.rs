@@ -1,4 +1,4 @@
-//! What is to be read: the inspector, the rules, the lab's own views, the table of events.
+//! Panels such as the inspector, the rules, the lab's views and the event table.
 
 mod acts;
 mod branches;

@@ -1,4 +1,4 @@
-//! Which of the lab's panels are in sight, and the way to one of them.
+//! Tracks which of the lab's panels are visible, and scrolls to them.
 
 use crate::platform::{document, is_small, prefers, window};
 use gloo_timers::callback::Timeout;
@@ -9,13 +9,12 @@ use web_sys::{AddEventListenerOptions, Element, FocusOptions, HtmlElement, Scrol
 use web_sys::{ScrollLogicalPosition, Window};
 use yew::Callback;
 
-/// The panels, in their order.
 const PANELS: &str = ".below .tabbed[data-for=lab] > .panel:has(> h2[tabindex])";
-/// Which part of what could be seen of a panel must be, to call it in sight.
+/// A panel counts as visible if it shows this fraction of what would fit.
 const PART: f64 = 0.5;
-/// Milliseconds after which what was drawn has its place.
+/// Time allowed for rendering and layout.
 const DRAWN_MS: u32 = 50;
-/// Where the tabs of a small screen come to stand, as a share of its height.
+/// Where a small screen's tabs are scrolled to, as a fraction of its height.
 const TABS_AT: f64 = 0.5;
 
 fn panels() -> Vec<Element> {
@@ -23,7 +22,6 @@ fn panels() -> Vec<Element> {
     (0..found.length()).filter_map(|i| found.item(i)?.dyn_into().ok()).collect()
 }
 
-/// For each panel, whether it is in sight.
 pub(crate) fn panels_in_sight() -> Vec<bool> {
     let height = window().inner_height().ok().and_then(|h| h.as_f64()).unwrap_or(0.0);
     let place = |selector| Some(document().query_selector(selector).ok()??.get_bounding_client_rect());
@@ -31,7 +29,7 @@ pub(crate) fn panels_in_sight() -> Vec<bool> {
     if let Some(pane) = place(".card.below") {
         (top, bottom) = (top.max(pane.top()), bottom.min(pane.bottom()));
     }
-    // On a small screen they stick to the edges.
+    // On a small screen, sticky bars cover the edges.
     if let Some(chips) = place(".chips").filter(|chips| chips.bottom() > top && chips.bottom() < bottom) {
         top = chips.bottom();
     }
@@ -46,22 +44,22 @@ pub(crate) fn panels_in_sight() -> Vec<bool> {
     panels().into_iter().map(seen).collect()
 }
 
-/// Brings a panel into sight once it is drawn, while the person goes on reading elsewhere.
+/// Scrolls to a panel after rendering, without moving the focus.
 pub(crate) fn turn_to_panel(place: usize) {
     let turn = move || {
         if let Some(panel) = panels().get(place) {
             let options = ScrollIntoViewOptions::new();
-            // A ring is seen as a whole, or as much of it as there is room for.
+            // Centre a ring, to show as much of it as possible.
             let ring = panel.query_selector("svg.ring").ok().flatten();
             options.set_block(ring.as_ref().map_or(ScrollLogicalPosition::Start, |_| ScrollLogicalPosition::Center));
             ring.as_ref().unwrap_or(panel).scroll_into_view_with_scroll_into_view_options(&options);
         }
     };
-    // Once more when what stands beside it has found its size.
+    // Repeat once the neighbours have their final size.
     [2 * DRAWN_MS, 8 * DRAWN_MS].into_iter().for_each(|ms| drop(Timeout::new(ms, turn).forget()));
 }
 
-/// Brings a panel into sight and puts the focus on its heading.
+/// Scrolls to a panel and focuses its heading.
 pub(crate) fn show_panel(place: usize) {
     let panels = panels();
     let Some(panel) = panels.get(place) else { return };
@@ -78,12 +76,12 @@ pub(crate) fn show_panel(place: usize) {
     }
 }
 
-/// Brings a part of the page into sight, once what was asked for with it is drawn.
+/// Scrolls an element to the top after rendering.
 pub(crate) fn bring(selector: &'static str) {
     bring_to(selector, ScrollLogicalPosition::Start);
 }
 
-/// The same, moving the page no more than that needs.
+/// Like [`bring`], but scrolls as little as possible.
 pub(crate) fn bring_near(selector: &'static str) {
     bring_to(selector, ScrollLogicalPosition::Nearest);
 }
@@ -99,7 +97,7 @@ fn bring_to(selector: &'static str, block: ScrollLogicalPosition) {
     Timeout::new(2 * DRAWN_MS, bring).forget();
 }
 
-/// On a small screen panels lie under the diagram: brings their tabs up once they are drawn, so that what was asked for is seen.
+/// On a small screen, scrolls the tabs up so that the selected panel is visible.
 pub(crate) fn raise_tabs() {
     if !is_small() {
         return;
@@ -115,7 +113,7 @@ pub(crate) fn raise_tabs() {
     Timeout::new(DRAWN_MS, raise).forget();
 }
 
-/// A listener that goes with the part of the page that needs it.
+/// A listener that is removed on drop.
 struct Listens(Closure<dyn FnMut()>);
 
 const EVENTS: [&str; 2] = ["scroll", "resize"];
@@ -124,7 +122,7 @@ impl Listens {
     fn new(look: Callback<()>) -> Listens {
         let closure = Closure::<dyn FnMut()>::new(move || look.emit(()));
         let options = AddEventListenerOptions::new();
-        // What is scrolled does not tell the window of it afterwards, only before.
+        // Scroll events do not bubble.
         options.set_capture(true);
         options.set_passive(true);
         for name in EVENTS {
@@ -145,7 +143,7 @@ impl Drop for Listens {
     }
 }
 
-/// Looks again whenever something is scrolled, the window gets another size, or the page was drawn.
+/// Calls `look` after every scroll, resize and render.
 #[yew::hook]
 pub(crate) fn use_sight(look: Callback<()>) {
     let newest = yew::use_mut_ref(|| look.clone());
@@ -161,7 +159,7 @@ pub(crate) fn use_sight(look: Callback<()>) {
             move || drop(listens)
         });
     }
-    // When all parts of it are drawn.
+    // Wait for the other components to render.
     yew::use_effect(move || {
         let later = Timeout::new(DRAWN_MS, move || call(&newest));
         move || drop(later)

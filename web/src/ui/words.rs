@@ -1,4 +1,4 @@
-//! Terms of the field where they stand in a text: each is explained in a sentence by pointing at it, by the focus and by a tap.
+//! Glossary terms in text, explained on hover, focus or tap.
 
 use crate::platform;
 use lightcone_core::views::glossary::{Entry, Glossary};
@@ -7,23 +7,22 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget};
 use yew::prelude::*;
 
-/// How wide what explains a term may be, and how much room it needs below the term, in pixels.
+/// Maximum width of an explanation and the height it needs below the term, in pixels.
 const WIDE: f64 = 300.0;
 const HIGH: f64 = 130.0;
-/// Room to the edge of the window.
+/// Margin to the window's edge.
 const EDGE: f64 = 10.0;
 
-/// The glossary and the lab that is shown, for whatever shows texts.
+/// The context that provides the glossary and the current lab.
 #[derive(Clone)]
 pub(crate) struct Glossed {
-    /// All terms, once they are there.
+    /// `None` until it is fetched.
     pub glossary: Option<Rc<Glossary>>,
-    /// The lab.
     pub lab: &'static str,
 }
 
 impl PartialEq for Glossed {
-    // By hand, because it is the same glossary wherever it is kept.
+    // Compares glossaries by identity.
     fn eq(&self, other: &Self) -> bool {
         let same = match (&self.glossary, &other.glossary) {
             (Some(a), Some(b)) => Rc::ptr_eq(a, b),
@@ -35,12 +34,11 @@ impl PartialEq for Glossed {
 }
 
 impl Glossed {
-    /// The terms of the lab.
+    /// The current lab's terms.
     pub(crate) fn entries(&self) -> impl Iterator<Item = &Entry> {
         self.glossary.iter().flat_map(|glossary| &glossary.entries).filter(|entry| entry.is_of(self.lab))
     }
 
-    /// What a word means in the lab, if it is a term.
     pub(crate) fn meaning(&self, word: &str) -> Option<&Entry> {
         let glossary = self.glossary.as_ref()?;
         // A term of another lab is better than none.
@@ -57,10 +55,8 @@ pub(crate) fn explained(text: impl Into<AttrValue>) -> Html {
     html! { <Words key={text.as_str()} text={text.clone()} /> }
 }
 
-/// Properties of a text.
 #[derive(Properties, PartialEq)]
 struct TextProps {
-    /// What it says.
     text: AttrValue,
 }
 
@@ -86,18 +82,17 @@ fn Words(props: &TextProps) -> Html {
     parts.into_iter().collect()
 }
 
-/// Properties of a term.
 #[derive(Properties, PartialEq)]
 struct WordProps {
-    /// As it stands in the text.
+    /// The spelling in the text.
     word: String,
-    /// As the glossary has it.
+    /// The glossary's headword.
     term: String,
-    /// What it means.
+    /// The definition.
     says: String,
 }
 
-/// Where what explains a term has its place, in a window of some size: left edge, and top or bottom.
+/// The style that keeps an explanation inside the window.
 fn place(at: &Element) -> String {
     let rect = at.get_bounding_client_rect();
     let (wide, high) = (platform::window_width(), platform::window_height());

@@ -1,4 +1,4 @@
-//! Two branches side by side: the first event at which they differ, and what only one of them has.
+//! Compares two branches: their first difference, and the records that only one has.
 
 use super::BranchId;
 use lightcone_core::engine::Run;
@@ -7,56 +7,52 @@ use lightcone_core::trace::{NO_NODE, RecordId};
 use lightcone_core::views::diagram::Index;
 use std::collections::BTreeSet;
 
-/// So many records after the first difference are held against the other branch one by one: far more than a
-/// diagram shows as single events.
+/// Records compared after the first difference: far more than a diagram shows individually.
 const COMPARED_MAX: u32 = 20_000;
 
-/// Where two runs differ first.
+/// The first difference between two runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Difference {
-    /// Number of records that are the same: the next one differs.
+    /// Id of the first record that differs.
     pub record: RecordId,
-    /// When the earlier of the two comes, in microseconds.
+    /// Time of the earlier of the two records.
     pub at_us: u64,
-    /// Whether each of the two has a record there; where one has none, nothing more happens in it.
+    /// For each run, false if it ends before this record.
     pub there: [bool; 2],
 }
 
-/// The branch beside the one that is shown.
+/// The branch that the current one is compared with.
 pub(crate) struct Compare {
-    /// Which.
     pub other: BranchId,
-    /// Its run, its cursor at the time of the other's.
     pub run: Run,
-    /// What the diagram finds things with.
     pub index: Index,
-    /// The moment at its cursor.
     pub frame: Frame,
-    /// The first difference.
     pub first: Option<Difference>,
-    /// Records that only one of the two has: of the branch that is shown, and of this one.
+    /// Records unique to the current branch, and to this one.
     pub alone: [BTreeSet<RecordId>; 2],
-    /// How far the two were compared, in microseconds.
+    /// How far the runs were compared.
     pub until_us: u64,
-    /// The event under the pointer in its diagram.
     pub hover: Option<RecordId>,
-    /// Where its own clock stands, in microseconds, while it has one.
+    /// Its separate time; `None` while it follows the current branch.
     pub own_us: Option<u64>,
 }
 
-/// What the clock of the other run does.
+/// Commands for the time of the compared run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum OtherClock {
-    /// It begins to go by itself, or goes along again.
-    Own { enabled: bool },
-    /// To the next moment at which something happens, or back to the last one.
-    Step { forward: bool },
-    /// To a time, in microseconds.
+    /// Separates its time from the current run's, or links them again.
+    Own {
+        enabled: bool,
+    },
+    Step {
+        forward: bool,
+    },
+    /// In microseconds.
     To(u64),
 }
 
 impl Compare {
-    /// Compares a run with that of another branch, up to a time at least.
+    /// Compares two runs at least up to `until_us`.
     pub(crate) fn new(shown: &Run, other: BranchId, mut run: Run, until_us: u64) -> Compare {
         let end_us = |run: &Run| {
             let known = run.trace().last_us();
@@ -74,12 +70,11 @@ impl Compare {
         Compare { other, frame: run.frame(), index, run, first, alone, until_us, hover: None, own_us: None }
     }
 
-    /// Where its clock stands while the one of the run that is shown stands somewhere, in microseconds.
+    /// The compared run's time, given the current run's.
     pub(crate) fn now_us(&self, shown_us: f64) -> f64 {
         self.own_us.map_or(shown_us, |us| us as f64)
     }
 
-    /// Sets its clock.
     pub(crate) fn set_clock(&mut self, clock: OtherClock, shown_us: u64) {
         let now_us = self.own_us.unwrap_or(shown_us);
         let trace = self.run.trace();
@@ -97,7 +92,7 @@ impl Compare {
         };
     }
 
-    /// Moves the other run to the time that is shown, or to its own. True when its picture is another one now.
+    /// Seeks the compared run. Returns whether it needs repainting.
     pub(crate) fn follow(&mut self, at_us: u64) -> bool {
         let before = (self.run.position(), self.run.trace().len());
         self.run.seek_time(at_us, u32::MAX);
@@ -110,7 +105,7 @@ impl Compare {
     }
 }
 
-/// Whether two records say the same: time, kind, process and label.
+/// Whether two records have the same time, kind, process and label.
 fn same(a: &Run, i: RecordId, b: &Run, j: RecordId) -> bool {
     let (x, y) = (a.trace().record(i), b.trace().record(j));
     let name = |run: &Run, node: u16| {
@@ -119,7 +114,6 @@ fn same(a: &Run, i: RecordId, b: &Run, j: RecordId) -> bool {
     (x.at_us, x.kind) == (y.at_us, y.kind) && name(a, x.node) == name(b, y.node) && a.label(i) == b.label(j)
 }
 
-/// The first record at which two runs differ.
 pub(crate) fn first_difference(a: &Run, b: &Run) -> Option<Difference> {
     let (len_a, len_b) = (a.trace().len(), b.trace().len());
     let record = (0..len_a.max(len_b)).find(|&id| id >= len_a || id >= len_b || !same(a, id, b, id))?;
@@ -129,7 +123,7 @@ pub(crate) fn first_difference(a: &Run, b: &Run) -> Option<Difference> {
     Some(Difference { record, at_us, there: times.map(|t| t.is_some()) })
 }
 
-/// Records of one run from some record on that the other does not have at that time, as they are asked for.
+/// Lazily yields the records of `run`, starting at `from`, that `other` does not have at the same time.
 pub(crate) fn only_in(run: &Run, other: &Run, from: RecordId) -> impl Iterator<Item = RecordId> {
     let has_twin = move |&id: &RecordId| {
         let at_us = run.trace().record(id).at_us;

@@ -1,26 +1,24 @@
-//! What was opened beside the run, as its tab keeps it for a reload: a history, a memory trace. Only the page reads this.
+//! An opened history or memory trace, as stored for a reload. The format is private to the page.
 
 use super::kept_object;
 use lightcone_core::base::json::{InputError, JsonObject};
 
-/// The value of `format`.
 const FORMAT: &str = "lightcone-opened/1";
-/// Longer texts are not kept, in bytes: a tab has room for about five million letters, and the run needs some of it.
+/// Longest text stored, in bytes. Session storage holds about five million characters, shared with the run.
 pub(crate) const TEXT_MAX: usize = 3_000_000;
 
-/// A text that somebody has opened.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Opened {
-    /// Name of the file.
+    /// The file name.
     pub name: String,
-    /// How it is looked at, in words of whoever shows it.
+    /// View settings, in a format that the panel chooses.
     pub how: String,
-    /// What is in it; none: it was too long to be kept.
+    /// `None` if it was too long to store.
     pub text: Option<String>,
 }
 
 impl Opened {
-    /// As JSON text; without what is in it where there is no `room` for that.
+    /// Omits the text unless there is `room`.
     pub(crate) fn to_json(&self, room: bool) -> String {
         let mut o = JsonObject::new();
         o.text("format", FORMAT).text("name", &self.name).text("how", &self.how);
@@ -30,10 +28,6 @@ impl Opened {
         o.end()
     }
 
-    /// Reads what [`Opened::to_json`] wrote.
-    ///
-    /// # Errors
-    /// When it is something else, or of another version of the page.
     pub(crate) fn parse(text: &str) -> Result<Opened, InputError> {
         let mut o = kept_object(text, FORMAT)?;
         let (name, how) = (o.need("name")?.string()?, o.need("how")?.string()?);

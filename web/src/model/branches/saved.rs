@@ -1,20 +1,15 @@
-//! What the page keeps of a tree for a reload: all branches, the moment, the view. Only the page reads this;
-//! a scenario file stays a scenario file.
+//! The branches, cursor and view, as stored for a reload. The format is private to the page.
 
 use super::{Branch, Tree};
 use lightcone_core::base::json::{Doc, InputError, JsonObject, Object, list};
 use lightcone_core::labs;
 use std::rc::Rc;
 
-/// The value of `format`.
 const FORMAT: &str = "lightcone-tree/1";
-/// Largest number of a branch or a record that is read.
+/// Largest branch or record id accepted.
 const NUMBER_MAX: u64 = u32::MAX as u64 - 2;
 
-/// Opens what the page has kept in a format of its own.
-///
-/// # Errors
-/// When it is something else, or of another version of the page.
+/// Parses a stored object, and fails unless its `format` is `wanted`.
 pub(crate) fn kept_object<'a>(text: &'a str, wanted: &str) -> Result<Object<'a>, InputError> {
     let mut o = Doc::parse(text)?.object()?;
     let format = o.need("format")?;
@@ -24,23 +19,19 @@ pub(crate) fn kept_object<'a>(text: &'a str, wanted: &str) -> Result<Object<'a>,
     Ok(o)
 }
 
-/// A tree with the moment that was shown.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Saved {
-    /// The part of the address after `#` that belongs to it.
+    /// The URL fragment that this state belongs to.
     pub hash: String,
-    /// The branches.
     pub tree: Tree,
-    /// The time shown, in microseconds.
     pub at_us: u64,
     /// Number of records before the cursor.
     pub position: u32,
-    /// The view, in pairs of key and value.
+    /// View settings as key-value pairs.
     pub look: Vec<(String, String)>,
 }
 
 impl Saved {
-    /// As JSON text.
     pub(crate) fn to_json(&self) -> String {
         let branch = |b: &Branch| {
             let mut o = JsonObject::new();
@@ -65,10 +56,6 @@ impl Saved {
         o.raw("branches", &list(self.tree.branches.iter().map(branch))).end()
     }
 
-    /// Reads what [`Saved::to_json`] wrote.
-    ///
-    /// # Errors
-    /// When it is something else, or of another version of the page.
     pub(crate) fn parse(text: &str) -> Result<Saved, InputError> {
         let mut o = kept_object(text, FORMAT)?;
         let hash = o.need("hash")?.string()?;
@@ -97,7 +84,7 @@ impl Saved {
     }
 }
 
-/// Every branch after the one that it left, so that the tree has no circles.
+/// Requires parents to precede their children, which rules out cycles.
 fn read_branches(doc: &Doc<'_>) -> Result<Vec<Branch>, InputError> {
     let mut branches: Vec<Branch> = Vec::new();
     for item in doc.list()? {

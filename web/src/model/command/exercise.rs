@@ -1,23 +1,21 @@
-//! An exercise that the page asks and marks, and that leaves it as a sheet or as a link.
+//! Commands for exercises.
 
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::exercise::Level;
 
-/// Which exercise.
+/// Identifies an exercise.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Choice {
-    /// What is asked for.
     pub kind: ExerciseKind,
-    /// How hard it is.
     pub level: Level,
-    /// Chooses the questions, and the run where it is a random one.
+    /// Determines the questions, and the run if it is random.
     pub seed: u64,
-    /// Whether it is about the run that is open, and not about a random one of its lab.
+    /// Uses the open run instead of a random one.
     pub own: bool,
 }
 
 impl Choice {
-    /// As a link has it: `cut.2.7`, and `own` behind it where it is about the run of the link.
+    /// The form used in links: `cut.2.7`, followed by `.own` for the linked run.
     pub(crate) fn text(self) -> String {
         let own = if self.own { ".own" } else { "" };
         format!("{}.{}.{}{own}", self.kind.name(), u8::from(self.level), self.seed)
@@ -35,19 +33,17 @@ impl Choice {
     }
 }
 
-/// A wish about exercises.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum ExerciseCommand {
-    /// One is asked.
     Open,
-    /// Another one.
+    /// Switches to another exercise.
     Take(Choice),
-    /// No more.
     Close,
-    /// Its sheet as a PDF, or the one with the answers.
-    Save { choice: Choice, with_answers: bool },
-    /// The sheet on paper.
+    /// Saves the sheet as a PDF.
+    Save {
+        choice: Choice,
+        with_answers: bool,
+    },
     Print(Choice),
-    /// A link that asks it, on the clipboard.
     CopyLink(Choice),
 }

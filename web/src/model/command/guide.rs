@@ -1,30 +1,33 @@
-//! What a person can ask of a guide.
+//! Commands for guides and presentations.
 
-/// What a person wishes of a guide.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum GuideCommand {
-    /// The guide of the lab that is open.
+    /// Opens the current lab's guide.
     Open,
-    /// The one through all labs.
+    /// Opens the tour of all labs.
     Tour,
-    /// A guide was fetched: its name, its JSON, the step, and whether the run is that of an earlier visit.
-    Fetched { name: &'static str, text: String, step: usize, restored: bool },
-    /// To a step.
+    /// A guide's JSON has arrived. With `restored`, the open run comes from a link or reload and is kept.
+    Fetched {
+        name: &'static str,
+        text: String,
+        step: usize,
+        restored: bool,
+    },
+    /// Goes to a step.
     To(usize),
-    /// The step as the guide wants it, after the person has done something else.
+    /// Resets the current step after the user has deviated from it.
     Restore,
-    /// Away with it.
     Leave,
-    /// An answer.
     Answer(Vec<String>),
-    /// The answer is shown, or what is to be done is done.
+    /// Reveals the answer or performs the task.
     ShowMe,
-    /// An event that the text speaks of.
+    /// Selects an event that the text mentions.
     Event(String),
-    /// A part of the page that the text speaks of.
+    /// Highlights a panel that the text mentions.
     Panel(String),
-    /// Large type and one key, or not.
-    Present { enabled: bool },
+    Present {
+        enabled: bool,
+    },
     /// Moves through a presentation.
     Slide(Slide),
 }

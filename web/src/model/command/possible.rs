@@ -1,10 +1,10 @@
-//! Why something is not possible at this moment: in a sentence, for whoever offers it.
+//! Explains why a button is disabled.
 
 use super::look::ViewCommand;
 use lightcone_core::trace::NodeId;
 use lightcone_core::trace::frame::Status;
 
-/// Whether a process can do what a button says, and if not, why.
+/// Why a process with this status cannot take an action; `None` if it can.
 pub(crate) fn why_not(status: Status, wish: &str) -> Option<&'static str> {
     match (wish, status) {
         ("crash", Status::Crashed) => Some("It is down already."),
@@ -17,7 +17,7 @@ pub(crate) fn why_not(status: Status, wish: &str) -> Option<&'static str> {
     }
 }
 
-/// One place on or back among the lanes, and why that cannot be.
+/// The command that moves a lane by one position, and the reason if it cannot move.
 pub(crate) fn step_lane(lanes: &[NodeId], node: NodeId, forward: bool) -> (ViewCommand, Option<&'static str>) {
     let here = lanes.iter().position(|lane| *lane == node).unwrap_or(0);
     let why_not = match forward {

@@ -1,4 +1,4 @@
-//! Where a person stands in a guide. Knows no browser.
+//! Plays a guide and tracks the user's progress.
 
 use crate::model::session::Session;
 use lightcone_core::engine::Run;
@@ -10,14 +10,13 @@ use lightcone_core::views::guide::{Answer, Guide, Move, Place, Query, whole};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// A place where playing stops by itself.
+/// A point where playback stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Goal {
-    /// When, in microseconds.
     pub at_us: u64,
-    /// Behind how many records, where the time alone does not say it.
+    /// Number of records before the cursor, if the time alone is ambiguous.
     pub position: Option<u32>,
-    /// What is chosen then.
+    /// Events to select on arrival.
     pub choose: [Option<RecordId>; 2],
 }
 
@@ -27,18 +26,17 @@ impl Goal {
         Ok(Goal { at_us, position, choose: [None, None] })
     }
 
-    /// Just behind an event.
+    /// Just after an event.
     pub(crate) fn event(run: &Run, id: RecordId) -> Goal {
         Goal { at_us: run.trace().record(id).at_us, position: Some(id + 1), choose: [None, None] }
     }
 
-    /// Where the cursor is now.
     pub(crate) fn cursor(session: &Session) -> Goal {
         let (run, at_us) = (session.run(), session.view_us() as u64);
         Goal { at_us, position: Some(run.position()), choose: [None, None] }
     }
 
-    /// Goes there at once.
+    /// Jumps to the goal.
     pub(crate) fn reach(self, session: &mut Session) {
         session.pause();
         session.seek_time(self.at_us as f64);
@@ -50,7 +48,7 @@ impl Goal {
         }
     }
 
-    /// Goes there at once or by playing.
+    /// Starts playing to the goal and returns it, or jumps there and returns `None`.
     pub(crate) fn start(self, session: &mut Session, animate: bool) -> Option<Goal> {
         if !animate || session.view_us() >= self.at_us as f64 {
             self.reach(session);
@@ -61,97 +59,86 @@ impl Goal {
     }
 }
 
-/// How a question stands.
+/// The state of a question.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Verdict {
-    /// Not answered yet.
     #[default]
     Open,
-    /// The last answer was wrong.
     Wrong,
-    /// Answered.
     Right,
-    /// The answer was shown.
+    /// The user asked for the answer.
     Shown,
 }
 
 impl Verdict {
-    /// Whether the answer is known.
     pub(crate) fn is_over(self) -> bool {
         matches!(self, Verdict::Right | Verdict::Shown)
     }
 }
 
-/// What became of a step.
+/// The user's progress on one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
-    /// How its question stands.
     pub verdict: Verdict,
-    /// What was answered last.
+    /// The latest answer.
     pub given: Vec<String>,
-    /// Whether what was to be done is done.
+    /// Whether the step's task is done.
     pub done: bool,
 }
 
-/// A guide and where the person stands in it.
+/// A guide and the user's position in it.
 pub(crate) struct Player {
-    /// Its name: that of its lab, or of the tour.
     pub name: &'static str,
-    /// The guide.
     pub guide: Guide,
-    /// The step, counted from 0.
+    /// Index of the current step.
     pub at: usize,
-    /// What became of each step.
     pub progress: Vec<Progress>,
-    /// Parts of the page that are pointed at.
+    /// Highlighted parts of the page.
     pub points: Vec<&'static str>,
-    /// The lab's views that the step is about, where it names any.
+    /// The lab views that the step names.
     pub views: Rc<[String]>,
-    /// The answer to this step's question.
     pub answer: Option<Answer>,
-    /// Why that was so, in the protocol's words.
+    /// The protocol's explanation of the answer.
     pub why: Option<(String, &'static str)>,
     about: Vec<RecordId>,
     expected: Option<Scenario>,
 }
 
-/// A shared player.
 #[derive(Clone)]
 pub(crate) struct PlayerRef(pub Rc<RefCell<Player>>);
 
 impl PartialEq for PlayerRef {
-    // By hand, because what matters is that it is the same cell.
+    // Compares by identity.
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
 impl Player {
-    /// A guide at its beginning, before its first step.
     pub(crate) fn new(name: &'static str, guide: Guide) -> Player {
         let progress = vec![Progress::default(); guide.steps.len()];
         let (points, about, views) = (Vec::new(), Vec::new(), Rc::default());
         Player { name, guide, at: 0, progress, points, views, answer: None, why: None, about, expected: None }
     }
 
-    /// The lab in which a step takes place: the last one that was named up to there, or the guide's own.
+    /// The lab last named up to `step`, or else the guide's own.
     pub(crate) fn lab_of(&self, step: usize) -> Option<&'static dyn Lab> {
         let steps = &self.guide.steps[..=step.min(self.guide.steps.len() - 1)];
         let named = steps.iter().rev().find_map(|step| step.lab());
         labs::find(named.unwrap_or(self.name))
     }
 
-    /// Whether the person has gone another way than the step: then the guide waits.
+    /// Whether the user has deviated from the step, which pauses the guide.
     pub(crate) fn is_left_alone(&self, session: &Session) -> bool {
         let acts = self.guide.steps[self.at].check.is_some();
         let differs = |expected: &Scenario| !acts && expected != session.run().scenario();
         self.is_elsewhere(session) || self.expected.as_ref().is_some_and(differs)
     }
 
-    /// Whether another lab or scenario is open than the one that the step is about: then it has nothing to say.
+    /// Whether the open lab or scenario is not the step's.
     pub(crate) fn is_elsewhere(&self, session: &Session) -> bool {
         let there = session.run().scenario();
-        // Where the person is to do something, or has it shown, that may be done in another scenario of the lab.
+        // A task may be solved in another scenario of the same lab.
         let acts = self.guide.steps[self.at].check.is_some();
         let other = |expected: &Scenario| {
             expected.lab.spec().id != there.lab.spec().id || (!acts && expected.title != there.title)
@@ -159,11 +146,8 @@ impl Player {
         self.expected.as_ref().is_some_and(other)
     }
 
-    /// Goes to a step: does what it says from the last scenario that was opened, so that a step looks the same
-    /// from wherever one comes. A step that only plays on goes on from where the run stands.
-    ///
-    /// # Errors
-    /// One sentence, when a guide speaks of what is not there.
+    /// Goes to a step by replaying the moves since the last scenario was loaded, so a step always looks the same. A
+    /// step that only plays on continues from the cursor. Fails if the guide refers to something that does not exist.
     pub(crate) fn enter(&mut self, session: &mut Session, step: usize, animate: bool) -> Result<Option<Goal>, String> {
         let step = step.min(self.guide.steps.len() - 1);
         let moves = &self.guide.steps[step].moves;
@@ -177,7 +161,7 @@ impl Player {
         self.points.clear();
         self.views = Rc::default();
         let mut goal = None;
-        // What comes later must not be known before it is seen: of the steps on the way only the last place counts.
+        // Only the last position of the earlier steps is visited, so later events stay unknown.
         for i in first..=step {
             if i == step
                 && plays_on
@@ -198,10 +182,7 @@ impl Player {
         Ok(goal.and_then(|goal: Goal| goal.start(session, animate)))
     }
 
-    /// Stands at a step of a run that was restored, without doing anything to it.
-    ///
-    /// # Errors
-    /// One sentence, when a guide speaks of what is not there.
+    /// Resumes at a step without changing the restored run.
     pub(crate) fn attach(&mut self, session: &mut Session, step: usize) -> Result<(), String> {
         let mut scratch = Session::new(session.run().scenario().clone());
         self.enter(&mut scratch, step, false)?;
@@ -212,7 +193,7 @@ impl Player {
         Ok(())
     }
 
-    /// Does one thing; gives the place where the cursor is to go when all is done.
+    /// Performs one move. Returns where the cursor goes after all moves.
     fn play(&mut self, s: &mut Session, one: &Move, goal: Option<Goal>, last: bool) -> Result<Option<Goal>, String> {
         s.as_guide(|s| self.play_in(s, one, goal, last))
     }
@@ -272,7 +253,7 @@ impl Player {
         Ok(goal)
     }
 
-    /// What is ringed must be known, though it is still to come.
+    /// Simulates far enough to show highlighted future events.
     fn reveal_ringed(&self, s: &mut Session) -> Result<(), String> {
         let latest = s.ringed().iter().copied().max().filter(|&id| id >= s.run().trace().len());
         if let Some(id) = latest {
@@ -282,7 +263,7 @@ impl Player {
         Ok(())
     }
 
-    /// Works the answer out, and covers it.
+    /// Computes the answer and hides it.
     fn prepare(&mut self, s: &mut Session) -> Result<(), String> {
         (self.answer, self.why) = (None, None);
         self.about.clear();
@@ -302,7 +283,6 @@ impl Player {
         Ok(())
     }
 
-    /// Takes an answer.
     pub(crate) fn submit(&mut self, s: &mut Session, given: Vec<String>, animate: bool) -> Option<Goal> {
         let right = self.answer.as_ref().is_some_and(|a| a.is_right(&given));
         let progress = &mut self.progress[self.at];
@@ -311,10 +291,7 @@ impl Player {
         if right { self.uncover(s, animate) } else { None }
     }
 
-    /// Shows the answer, or does what is to be done.
-    ///
-    /// # Errors
-    /// One sentence, when a guide speaks of what is not there.
+    /// Reveals the answer or performs the task.
     pub(crate) fn show(&mut self, s: &mut Session, animate: bool) -> Result<Option<Goal>, String> {
         if let Some(answer) = &self.answer {
             let progress = &mut self.progress[self.at];
@@ -329,7 +306,7 @@ impl Player {
         Ok(goal.and_then(|goal| goal.start(s, animate)))
     }
 
-    /// The clocks are seen again, and the run goes on to what was asked about.
+    /// Shows the clocks again and plays to the events in question.
     fn uncover(&self, s: &mut Session, animate: bool) -> Option<Goal> {
         s.point_at(s.ringed().to_vec(), None);
         let all = whole(s.run());
@@ -342,7 +319,7 @@ impl Player {
         Goal { choose, ..Goal::event(&all, last) }.start(s, animate)
     }
 
-    /// Notices when what was to be done is done.
+    /// Checks whether the user has completed the task.
     pub(crate) fn watch(&mut self, s: &Session) {
         if self.is_elsewhere(s) {
             return;
@@ -358,14 +335,14 @@ impl Player {
         self.progress[self.at].verdict.is_over() || self.progress[self.at].done
     }
 
-    /// Whether the step asks for something that was neither done nor shown yet.
+    /// Whether the step has an open question or task.
     pub(crate) fn waits(&self) -> bool {
         let (step, progress) = (&self.guide.steps[self.at], &self.progress[self.at]);
         (step.ask.is_some() && !progress.verdict.is_over()) || (step.check.is_some() && !progress.done)
     }
 }
 
-/// A scenario of the guide's lab, standing still at its beginning.
+/// A session paused at the start of a scenario.
 fn opened(before: &Session, which: &str) -> Result<Session, String> {
     let (lab, id) = match which.split_once('/').filter(|_| !which.starts_with('{')) {
         Some((lab, id)) => (labs::find(lab).ok_or_else(|| format!("there is no lab {lab}"))?, id),
@@ -437,7 +414,7 @@ mod tests {
             assert_eq!((s.run().scenario(), s.view_us()), (&by_hand, at_us), "{}", player.name);
             assert!(s.travel(true).is_some_and(|what| what.starts_with("crash")));
             assert!(s.travel(true).is_none());
-            // What the person does in the guide's run is theirs.
+            // The user's actions in the guide's run are separate undo steps.
             player.enter(&mut s, 0, false).expect("a step");
             s.pause();
             let name = s.run().names()[1].clone();

@@ -1,5 +1,4 @@
-//! A long walk at random through labs, scenarios and guides, as somebody does who tries everything: nothing of what was left
-//! lives on, and the clock runs.
+//! A random walk through labs, scenarios and guides. Checks that no state leaks between runs and that playback works.
 
 use super::{Goal, GuideCommand, Player};
 use crate::model::command::Command;
@@ -13,7 +12,7 @@ use lightcone_core::views::guide::Guide;
 
 const STEPS: u64 = 1_000;
 
-/// The page as far as a guide and a session go.
+/// A minimal model of the page.
 struct Walker {
     session: Session,
     guides: Vec<(&'static str, String)>,
@@ -33,13 +32,13 @@ impl Walker {
         Walker { session, guides, player: None, goal: None, drawn: 0 }
     }
 
-    /// One of so many, at random.
+    /// A random index below `count`.
     fn one_of(&mut self, count: usize) -> usize {
         self.drawn += 1;
         in_range(draw(18, Purpose::Explore, 0, 0, self.drawn), 0, count as u64 - 1) as usize
     }
 
-    /// Opens a scenario of a lab, as the choosers do.
+    /// Opens a random scenario.
     fn open(&mut self) {
         let lab = self.one_of(LABS.len());
         let spec = LABS[lab].spec();
@@ -50,7 +49,7 @@ impl Walker {
         self.is_fresh(&format!("{} {}", spec.id, builtin.id));
     }
 
-    /// What was opened is as if nothing had been open before, and moves.
+    /// Asserts that the session has no leftover state and plays.
     fn is_fresh(&mut self, what: &str) {
         let s = &mut self.session;
         assert!(s.ringed().is_empty() && s.veil().is_none(), "{what}: a guide's signs live on");
@@ -69,7 +68,7 @@ impl Walker {
         }
     }
 
-    /// Opens a guide at some step.
+    /// Opens a random guide at a random step.
     fn guide(&mut self) {
         let which = self.one_of(self.guides.len());
         let (name, json) = self.guides[which].clone();
@@ -79,7 +78,7 @@ impl Walker {
         self.wish(GuideCommand::To(step));
     }
 
-    /// What the page does with a wish of the guide's panel.
+    /// Handles a command as the page does.
     fn wish(&mut self, wish: GuideCommand) {
         let Some(player) = &mut self.player else { return };
         let s = &mut self.session;
@@ -105,7 +104,7 @@ impl Walker {
         assert!(!player.is_elsewhere(s) && player.at == step);
     }
 
-    /// Something that a person does to the run that is open.
+    /// Applies a random command to the run.
     fn use_it(&mut self) {
         let node = self.one_of(self.session.run().names().len()) as u16;
         let event = self.one_of(self.session.run().trace().len().max(1) as usize) as u32;
@@ -131,7 +130,6 @@ impl Walker {
         }
     }
 
-    /// So many frames of the page.
     fn frames(&mut self, count: usize) {
         for _ in 0..count {
             self.session.tick(0.016);

@@ -34,7 +34,7 @@ fn what_is_wrong_with_a_link_is_said_and_the_rest_is_read() {
     assert_eq!(said(&changed), (true, "It is not as it was made: a part of it was changed or is missing.".into()));
     let newer = said(&whole.replace("v=2", "v=3"));
     assert_eq!(newer, (true, "It was made by a newer Lightcone (version 3 of links; this one reads 2).".into()));
-    // Cut in the midst of the scenario: the lab came through.
+    // Truncated inside the scenario: the lab is still readable.
     let cut = Link::read(&whole[..60]);
     assert_eq!(cut.asked, Asked::Nothing(Some("mesi".into()), "It is not whole: its end is missing.".into()));
 }
@@ -72,7 +72,7 @@ fn every_built_in_scenario_comes_back_by_a_link() {
     }
 }
 
-/// A link to a session, as the page writes it into its address.
+/// The link that the page would write.
 fn link_to(s: &Session) -> String {
     let mut rest = vec![("t", (s.view_us() as u64).to_string())];
     let pairs = s.link_pairs();
@@ -87,7 +87,7 @@ fn a_link_to_every_built_in_scenario_opens_the_same_run_and_the_same_picture() {
             let mut s = Session::new(labs::parse(&builtin.json()).expect("a scenario"));
             s.pause();
             s.seek_time(s.scenario().until_us as f64 * 0.7);
-            // On a phone, and all of it in sight.
+            // The whole run at phone width.
             s.fit_to(380.0);
             s.fit();
             let link = Link::read(&link_to(&s));
@@ -142,7 +142,7 @@ proptest! {
         }
         let text: String = letters.into_iter().collect();
         let read = Link::read(&text);
-        // A letter may have been put in the place of the same letter.
+        // The replacement may equal the original character.
         if text != whole && text.starts_with("v=2&") {
             let silent = matches!(read.asked, Asked::Run(_) | Asked::Builtin(..)) && read.remark.is_none();
             prop_assert!(!silent, "{text}");
@@ -154,7 +154,6 @@ proptest! {
         let _ = Link::read(&text);
     }
 
-    /// A run with anything at all behind it is opened, and drawn.
     #[test]
     fn whatever_a_link_says_of_the_view_does_no_harm(
         fields in prop::collection::vec(("[a-z]|moment", "\\PC{0,12}|-?[0-9]{1,20}(,-?[0-9]{1,20})?"), 0..6),

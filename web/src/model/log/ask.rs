@@ -1,15 +1,15 @@
-//! The form for expressions: what was typed, and what that finds in the first lines.
+//! State of the regular expression form and its preview.
 
 use super::Asked;
 use lightcone_core::imports::{EVENT_FIRST, GOVECTOR, Log, ONE_LINE, groups_of};
 
-/// So many bytes at the beginning of a log are tried at once.
+/// Bytes at the start of the log that the preview parses.
 const TRIAL_BYTES: usize = 20_000;
 
-/// A host and its clock somewhere in a line, behind a time, a level or whatever else.
+/// Matches a host and clock after any prefix, such as a time or log level.
 const IN_THE_MIDST: &str = r"^(?<before>.*?)(?<host>[\w.:-]+)\W{1,3}(?<clock>\{.*?\}) *(?<event>.*)$";
 
-/// Expressions that fit many logs, with what such a log looks like.
+/// Common formats: name, expression and example.
 pub(crate) const USUAL: [(&str, &str, &str); 5] = [
     ("Clock, then event", GOVECTOR, "P1 {\"P1\":1}\nstarted"),
     ("Event, then clock", EVENT_FIRST, "started\nP1 {\"P1\":1}"),
@@ -18,33 +18,30 @@ pub(crate) const USUAL: [(&str, &str, &str); 5] = [
     ("Messages with ids", r"^(?<host>\S+) (?<event>(?:sent (?<send>\S+)|got (?<receive>\S+)|).*)$", "P1 sent m1 to P2"),
 ];
 
-/// The form.
 #[derive(Default)]
 pub(crate) struct Ask {
-    /// Whether it is open.
     pub open: bool,
-    /// The expression.
+    /// The expression that matches events.
     pub parser: String,
-    /// What parts executions.
+    /// The expression that separates executions.
     pub delimiter: String,
-    /// What the first lines are with it.
+    /// The preview: the first lines, parsed.
     pub trial: Option<Result<Log, String>>,
-    /// Whether an expression goes through the whole log.
+    /// Whether the matcher is running on the whole log.
     pub working: bool,
-    /// What is wrong.
     pub trouble: Option<String>,
-    /// The line in which the log begins, where an expression stands before it.
+    /// First line of the log, after any header with expressions.
     pub line: usize,
 }
 
 impl Ask {
-    /// Where the log begins, in bytes.
+    /// Byte offset of the log's first line.
     pub(super) fn start(&mut self, text: &str) -> usize {
         self.line = self.line.max(1);
         text.split_inclusive('\n').take(self.line - 1).map(str::len).sum()
     }
 
-    /// What is to be found in the first lines, where what was typed is an expression for logs.
+    /// The matcher job for the preview, if the expression is usable.
     pub(super) fn trial(&mut self, text: &str) -> Option<Asked> {
         let text = &text[self.start(text)..];
         let end = (0..=TRIAL_BYTES.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
@@ -66,12 +63,11 @@ impl Ask {
         }
     }
 
-    /// Takes in what came of that.
     pub(super) fn tried(&mut self, log: Result<Log, String>) {
         self.trial = Some(log);
     }
 
-    /// Nothing goes on any more, and why.
+    /// Ends the work and shows the reason.
     pub(super) fn stop(&mut self, why: String) {
         (self.working, self.trouble, self.open) = (false, Some(why), true);
     }

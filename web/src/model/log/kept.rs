@@ -1,35 +1,32 @@
-//! An open log as its tab keeps it for a reload. Only the page reads this.
+//! An open log, as stored for a reload. The format is private to the page.
 
 use super::{Asked, Desk};
 use crate::model::branches::kept_object;
 use crate::model::branches::opened::TEXT_MAX;
 use lightcone_core::base::json::{InputError, JsonObject, list};
 
-/// The value of `format`.
 const FORMAT: &str = "lightcone-log/1";
 
-/// What a tab has kept.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Kept {
-    /// What opens the log again.
     Log(Box<Again>),
-    /// It was too long. The name of its first file.
+    /// Has the name of the first file.
     TooLong(String),
 }
 
-/// A log as it was open before.
+/// Everything needed to reopen a log.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Again {
     files: Vec<(String, String)>,
     parser: String,
     delimiter: String,
-    /// Whether the form for expressions was open.
+    /// Whether the expression form was open.
     asks: bool,
     shown: usize,
 }
 
 impl Desk {
-    /// The log with how it is read, as JSON text; nothing where no log is open. Without its text where there is no `room` for that.
+    /// The log and its expressions as JSON; `None` if no log is open. Omits the text unless there is `room`.
     pub(crate) fn to_keep(&self, room: bool) -> Option<String> {
         if !self.open {
             return None;
@@ -51,7 +48,7 @@ impl Desk {
         Some(o.bool("asks", self.ask.open).int("shown", self.shown as u32).end())
     }
 
-    /// Opens a log again. It is read once more only where somebody has said how.
+    /// Reopens a log. It is parsed a second time only if the user had changed the expressions.
     pub(super) fn open_again(&mut self, again: Again) -> Option<Asked> {
         let found = self.take(again.files);
         let by_itself = (&self.ask.parser, &self.ask.delimiter, self.ask.open);
@@ -68,10 +65,6 @@ impl Desk {
 }
 
 impl Kept {
-    /// Reads what [`Desk::to_keep`] wrote.
-    ///
-    /// # Errors
-    /// When it is something else, or of another version of the page.
     pub(crate) fn parse(text: &str) -> Result<Kept, InputError> {
         let mut o = kept_object(text, FORMAT)?;
         let mut files = Vec::new();

@@ -1,44 +1,42 @@
-//! What a browser's expressions have found in a log.
+//! Jobs and results of the browser's regular expression matcher.
 
 use lightcone_core::imports::{Found, NONE, Part};
 
-/// Milliseconds that an expression may take for a whole log, and for its first lines.
+/// Time limits for the whole log and for the preview.
 const WHOLE_MS: u32 = 20_000;
 const TRIAL_MS: u32 = 2_000;
 
-/// What is to be found in a text.
+/// A job for the matcher.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Asked {
-    /// The text.
     pub text: String,
-    /// What finds the events; nothing where they are in a known form.
+    /// The expression that matches events; empty for a known format.
     pub parser: String,
-    /// What parts executions, if anything does.
+    /// The expression that separates executions; may be empty.
     pub delimiter: String,
-    /// The groups of the first one.
+    /// The named groups of `parser`.
     pub groups: Vec<String>,
-    /// Whether the text is the whole log, and not only its first lines.
+    /// False for the preview.
     pub whole: bool,
 }
 
 impl Asked {
-    /// Milliseconds that it may take.
     pub(crate) fn limit_ms(&self) -> u32 {
         if self.whole { WHOLE_MS } else { TRIAL_MS }
     }
 }
 
-/// What was found, counted as browsers count: in units of UTF-16.
+/// Match offsets in UTF-16 code units.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Matches {
-    /// Of each part: from, to, where its name stands, and how many matches it has.
+    /// Per execution: start, end, range of its name and number of matches.
     pub parts: Vec<u32>,
-    /// Of each match: from, to, and the same for each group.
+    /// Per match: start and end, then start and end of each group.
     pub rows: Vec<u32>,
 }
 
 impl Matches {
-    /// The same, counted in bytes of the text.
+    /// Converts the offsets to bytes.
     pub(crate) fn found(self, asked: &Asked) -> Found {
         let bytes = Bytes::of(&asked.text);
         let mut rows: Vec<u32> = self.rows;
@@ -56,13 +54,13 @@ impl Matches {
     }
 }
 
-/// So many units of UTF-16 lie between two places that are known.
+/// UTF-16 code units between index entries.
 const STRIDE: u32 = 64;
 
-/// Where units of UTF-16 stand in a text, in bytes.
+/// Maps UTF-16 offsets to byte offsets.
 struct Bytes<'a> {
     text: &'a str,
-    /// The byte, and the unit, at which the first character at or behind every so manieth unit stands; nothing for plain ASCII.
+    /// Byte and UTF-16 offset of the first character at or after each multiple of [`STRIDE`]. Empty for ASCII.
     known: Vec<(u32, u32)>,
 }
 

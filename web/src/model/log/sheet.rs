@@ -1,57 +1,50 @@
-//! An execution as it is looked at: zoom, place, what is chosen and what was found.
+//! The view of one execution: zoom, scroll position, selection and search results.
 
 use super::LogCommand;
 use lightcone_core::imports::Execution;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::{LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap};
 
-/// Shortest and longest distance of two steps, in pixels: a mark that is still one, and a sentence beside it.
+/// Minimum and maximum distance between steps: room for a mark, and for a sentence.
 const STEP_PX: (f32, f32) = (3.0, 320.0);
-/// Least and most distance of two lanes, and what stands over and under them, in pixels.
+/// Minimum and maximum distance between lanes.
 const LANE_PX: (f32, f32) = (44.0, 130.0);
 const HEAD_PX: f32 = 60.0;
-/// A log whose steps are at least so far apart is shown as a whole at first, in pixels.
+/// A log is first shown in full if its steps are then at least this far apart.
 const WHOLE_FROM_PX: f32 = 22.0;
-/// The widest that it is drawn for that, in pixels.
+/// Maximum distance between steps in that case.
 const WHOLE_PX: f32 = 130.0;
-/// Where an event comes that was out of sight, as a share of the plot.
+/// Where an event is scrolled to, as a fraction of the plot's width.
 const IN_SIGHT: f32 = 0.35;
 
-/// An execution as it is looked at.
 #[derive(Default)]
 pub(crate) struct Sheet {
-    /// Where everything stands.
     map: Option<LogMap>,
-    /// How many hosts it has.
     lanes: usize,
-    /// Distance of two steps, in pixels.
+    /// Distance between steps.
     pub step_px: f32,
-    /// What was scrolled away, in pixels.
+    /// In pixels.
     pub scroll: (f32, f32),
-    /// The size on the screen, in pixels.
+    /// In pixels.
     pub size: (f32, f32),
-    /// Hosts whose lanes are collapsed.
     pub collapsed: Vec<u32>,
-    /// Whether stretches without messages are folded, and the first steps of those that were opened.
+    /// Folds stretches without messages, except those whose first step is in `opened`.
     pub story: bool,
     opened: Vec<u32>,
-    /// A line over the lanes.
     pub cut: Option<LogCut>,
-    /// The chosen event, and the one that it is compared with.
+    /// The selected event, and a second one to compare it with.
     pub chosen: [Option<u32>; 2],
-    /// The event under the pointer.
     pub hover: Option<u32>,
-    /// What is looked for.
     pub query: String,
-    /// The pattern of messages that is looked for.
+    /// The message pattern to search for.
     pub pattern: Vec<(usize, usize)>,
-    /// What was found: all events, and those to which one goes.
+    /// All matching events. `stops` has those that next and previous visit.
     pub found: Vec<u32>,
     pub stops: Vec<u32>,
 }
 
 impl Sheet {
-    /// An execution at first: all of it where there is room.
+    /// Shows the whole execution if it fits.
     pub(super) fn new(execution: &Execution, size: (f32, f32)) -> Sheet {
         let mut sheet =
             Sheet { map: Some(LogMap::new(execution)), lanes: execution.hosts.len(), size, ..Sheet::default() };
@@ -65,7 +58,7 @@ impl Sheet {
         self.step_px = if whole >= WHOLE_FROM_PX { whole.min(WHOLE_PX) } else { LOG_STEP_PX };
     }
 
-    /// The distance of steps with which all of them can be seen.
+    /// The distance between steps at which all fit.
     fn whole_px(&self, execution: &Execution) -> f32 {
         self.plot_width(execution) / self.length().max(1.0)
     }
@@ -75,23 +68,21 @@ impl Sheet {
         self.map.as_ref().map_or(0, LogMap::steps)
     }
 
-    /// How many steps have room in the picture.
+    /// Length of the diagram in steps, after folding.
     pub(crate) fn length(&self) -> f32 {
         self.map.as_ref().map_or(0.0, LogMap::length)
     }
 
-    /// The step that stands at a place of the picture.
     pub(crate) fn step_at(&self, place: f32) -> u32 {
         self.map.as_ref().map_or(0, |map| map.behind(place))
     }
 
-    /// What the line over the lanes says.
     pub(crate) fn cut_report(&self, execution: &Execution) -> Option<LogCutReport> {
         Some(self.cut.as_ref()?.report(self.map.as_ref()?, execution))
     }
 
     fn look(&self) -> LogLook<'_> {
-        // Few lanes stand apart, so that messages have room; many are scrolled.
+        // A few lanes are spread out to give messages room; many lanes scroll.
         let room = (self.size.1 - HEAD_PX) / self.lanes.max(1) as f32;
         LogLook {
             step_px: self.step_px,
@@ -105,7 +96,7 @@ impl Sheet {
         }
     }
 
-    /// Another size on the screen. The first one decides how much is shown at first.
+    /// The first call also sets the initial zoom.
     pub(crate) fn resize(&mut self, execution: &Execution, size: (f32, f32)) {
         if self.size != size {
             let first = self.size == (0.0, 0.0);
@@ -117,7 +108,6 @@ impl Sheet {
         }
     }
 
-    /// What is seen, or all of it.
     pub(crate) fn scene(&self, execution: &Execution, whole: bool) -> Scene {
         let Some(map) = &self.map else { return Scene::default() };
         let mut look = self.look();
@@ -128,7 +118,7 @@ impl Sheet {
         map.lay_out(execution, &look)
     }
 
-    /// Where the lanes begin and end, in pixels.
+    /// Left and right end of the lanes, in pixels.
     fn plot(&self, execution: &Execution) -> (f32, f32) {
         (self.map.as_ref().map_or(0.0, |map| map.left(execution, &self.look())), self.size.0)
     }
@@ -138,7 +128,7 @@ impl Sheet {
         (right - left - 24.0).max(1.0)
     }
 
-    /// Nothing but the diagram can be scrolled to.
+    /// Clamps the scroll position.
     fn stay_inside(&mut self, execution: &Execution) {
         let Some(map) = &self.map else { return };
         let (wide, high) = map.extent(execution, &self.look());
@@ -147,7 +137,7 @@ impl Sheet {
         self.scroll.1 = self.scroll.1.clamp(0.0, room(high, self.size.1));
     }
 
-    /// The first place that is seen, in steps of the picture, and how many are.
+    /// Start and length of the visible range, in steps after folding.
     pub(crate) fn seen(&self, execution: &Execution) -> (f32, f32) {
         (self.scroll.0 / self.step_px.max(1.0), self.plot_width(execution) / self.step_px.max(1.0))
     }
@@ -217,7 +207,7 @@ impl Sheet {
         self.stay_inside(execution);
     }
 
-    /// Folds stretches without messages, or none. What stood at the left stays there.
+    /// Changes the folding and keeps the leftmost step in place.
     fn tell(&mut self, execution: &Execution, story: bool, opened: Vec<u32>) {
         let first = self.step_at(self.seen(execution).0);
         let Some(map) = &mut self.map else { return };
@@ -258,17 +248,16 @@ impl Sheet {
         }
     }
 
-    /// Whether there is something to look for.
     pub(crate) fn looks_for_something(&self) -> bool {
         !self.pattern.is_empty() || !self.query.trim().is_empty()
     }
 
-    /// The place of the chosen event among those to which one goes, counted from 1.
+    /// The selected event's 1-based position among the hits.
     pub(crate) fn hit_place(&self) -> Option<usize> {
         self.chosen[0].and_then(|chosen| self.stops.binary_search(&chosen).ok()).map(|place| place + 1)
     }
 
-    /// To the next event that was found, from the chosen one; behind the last one comes the first.
+    /// Goes to the next or previous hit, wrapping around.
     fn hit(&mut self, execution: &Execution, forward: bool) {
         let Some(chosen) = self.chosen[0] else {
             let first = if forward { self.stops.first() } else { self.stops.last() };
@@ -284,7 +273,7 @@ impl Sheet {
         }
     }
 
-    /// The next event of the same host, or the one before.
+    /// Selects the next or previous event of the same host.
     fn step(&mut self, execution: &Execution, forward: bool) {
         let events = &execution.events;
         let next = match self.chosen[0] {
@@ -300,7 +289,7 @@ impl Sheet {
         }
     }
 
-    /// Scrolls to where an event can be seen.
+    /// Scrolls an event into view.
     fn show(&mut self, execution: &Execution, event: u32) {
         if let Some(step) = self.map.as_ref().and_then(|map| map.folded(event)) {
             self.carry_out(execution, LogCommand::Break(step));
@@ -319,7 +308,7 @@ impl Sheet {
         self.stay_inside(execution);
     }
 
-    /// The events of other hosts of which an event is the first at its host to know.
+    /// Remote events that the host first learns of at this event.
     pub(crate) fn heard(&self, event: u32) -> &[(u32, bool)] {
         self.map.as_ref().map_or(&[], |map| map.heard(event))
     }

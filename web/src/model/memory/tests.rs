@@ -1,4 +1,4 @@
-//! A trace on the desk: in pieces, with mistakes in it, stopped, and with other caches.
+//! Tests of memory traces: chunks, errors, cancellation and cache shapes.
 
 use super::*;
 use lightcone_core::coherence::{Pattern, System};
@@ -7,7 +7,7 @@ fn never() -> bool {
     false
 }
 
-/// Reads a text in pieces of so many bytes, and runs it.
+/// Reads a text in chunks of `piece` bytes and runs it.
 fn read(desk: &mut Desk, text: &[u8], piece: usize) {
     let ticket = desk.open("t.txt".into(), text.len() as f64);
     for piece in text.chunks(piece) {
@@ -108,7 +108,7 @@ fn files_of_one_processor_each_take_turns() {
     while desk.work(never) {}
     assert_eq!(desk.accesses.text(), "0 r 0\n1 r 8\n0 w 4\n1 w 8\n0 w 0\n1 r 40\n1 r 80\n");
     assert_eq!((desk.name.as_str(), desk.trouble.clone()), ("2 files, a processor each", None));
-    // A mistake has the name of its file; what came before is kept.
+    // An error names its file; earlier accesses are kept.
     let ticket = desk.open_all(vec![told(0), (FileId(7), "bad".into(), 8.0)]);
     assert_eq!(desk.take(ticket, Some(files[0].as_bytes())), Wants::Next(FileId(7)));
     assert_eq!(desk.take(ticket, Some(b"r 8\nq 8\n")), Wants::Nothing);
@@ -118,7 +118,7 @@ fn files_of_one_processor_each_take_turns() {
         "{:?}",
         desk.trouble
     );
-    // A single file of that sort is one of the first processor.
+    // A single file in this format belongs to the first processor.
     read(&mut desk, b"# dinero\n0 10\n1 20\n", 4_096);
     assert_eq!(desk.accesses.text(), "0 r 10\n0 w 20\n");
 }

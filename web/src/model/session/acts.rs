@@ -1,5 +1,4 @@
-//! The list of acts: read, moved in time, changed, deleted, added to. Each change replays the run up to the same
-//! time; none makes a branch, and each can be taken back.
+//! Edits the action list. Each edit replays the run up to the current time, creates no branch and can be undone.
 
 use super::Session;
 use lightcone_core::base::json::{Doc, InputError, millis_text};
@@ -8,29 +7,22 @@ use lightcone_core::scenario::ACTS_MAX;
 use lightcone_core::tables::TIME_US_MAX;
 use lightcone_core::trace::{Act, PlannedAct, When, Which};
 
-/// An act as a row of the list.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ActRow {
-    /// Its place in the scenario.
+    /// Index in the scenario's actions.
     pub index: usize,
-    /// When.
     pub when: When,
-    /// That time in microseconds, if it is known: the record that it waits for may not have come yet.
+    /// `None` if the action waits for a record that does not exist yet.
     pub at_us: Option<u64>,
-    /// What, in words.
     pub words: String,
-    /// What, as JSON.
     pub json: String,
-    /// Whether it was done by hand and is not the scenario's own.
+    /// Whether the user added it.
     pub by_hand: bool,
-    /// Whether it lies behind the cursor.
+    /// Whether it is after the cursor.
     pub ahead: bool,
 }
 
-/// A time in milliseconds, as a person types it, in microseconds.
-///
-/// # Errors
-/// One sentence.
+/// Parses milliseconds and returns microseconds.
 pub(crate) fn read_millis(text: &str) -> Result<u64, InputError> {
     let read = Doc::parse(text.trim()).and_then(|doc| doc.millis(0, TIME_US_MAX));
     read.map_err(|_| {
@@ -43,7 +35,7 @@ pub(crate) fn read_millis(text: &str) -> Result<u64, InputError> {
 }
 
 impl Session {
-    /// All acts of the branch, in the order of their times.
+    /// The branch's actions, sorted by time.
     pub(crate) fn act_rows(&self) -> Vec<ActRow> {
         let acts = &self.run.scenario().acts;
         let by_hand = self.tree.by_hand(acts);
@@ -71,8 +63,8 @@ impl Session {
         }
     }
 
-    /// All acts, ready for a change at some time: from then on records and messages will have other numbers, so what
-    /// is named by such a number is named by its time or by its place on its link instead.
+    /// Prepares the actions for an edit at `from_us`. Later records and messages will be renumbered, so their ids are
+    /// replaced by times and link positions.
     fn loosened(&self, from_us: u64) -> Vec<PlannedAct> {
         self.loosened_where(|_, at_us| at_us >= from_us)
     }
@@ -95,9 +87,8 @@ impl Session {
         self.run.scenario().acts.iter().map(loosen).collect()
     }
 
-    /// Before acts in the past: what becomes of that which the person did later. Where something is done to a message,
-    /// it is asked what would have come of it, and all the rest is done as before. Anything else is another way from
-    /// here: what was done later belongs to the old future. What the scenario itself plans takes place in either.
+    /// Before acting in the past, drops the user's later actions, which stay in the old branch. They are kept if `acts`
+    /// only change messages ("what if this one were lost?"). The scenario's own actions are always kept.
     pub(super) fn part_from_future(&mut self, acts: &[Act]) {
         let (position, trace) = (self.run.position(), self.run.trace());
         let Some(last) = trace.len().checked_sub(1).filter(|&last| last >= position) else { return };
@@ -119,7 +110,6 @@ impl Session {
         self.run.unplan(&later);
     }
 
-    /// Replays with other acts.
     fn set_acts(&mut self, acts: Vec<PlannedAct>, what: String) {
         self.remember(what);
         let mut scenario = self.run.scenario().clone();
@@ -138,10 +128,6 @@ impl Session {
         Ok((planned, at_us, words))
     }
 
-    /// An act takes place at another time, in milliseconds.
-    ///
-    /// # Errors
-    /// When this is no time.
     pub(crate) fn move_act(&mut self, index: usize, millis: &str) -> Result<(), InputError> {
         let (planned, was_us, words) = self.planned(index)?;
         let at_us = read_millis(millis)?;
@@ -154,10 +140,6 @@ impl Session {
         Ok(())
     }
 
-    /// Another act takes its place.
-    ///
-    /// # Errors
-    /// What is wrong with it, and where.
     pub(crate) fn change_act(&mut self, index: usize, json: &str) -> Result<(), InputError> {
         let act = self.run.scenario().read_act(json)?;
         let (planned, at_us, words) = self.planned(index)?;
@@ -170,10 +152,6 @@ impl Session {
         Ok(())
     }
 
-    /// An act takes place twice.
-    ///
-    /// # Errors
-    /// When there are too many already.
     pub(crate) fn duplicate_act(&mut self, index: usize) -> Result<(), InputError> {
         let (planned, at_us, words) = self.planned(index)?;
         self.room_for_one_more()?;
@@ -184,10 +162,6 @@ impl Session {
         Ok(())
     }
 
-    /// An act does not take place.
-    ///
-    /// # Errors
-    /// When there is none.
     pub(crate) fn remove_act(&mut self, index: usize) -> Result<(), InputError> {
         let (_, at_us, words) = self.planned(index)?;
         let mut acts = self.loosened(at_us);
@@ -196,10 +170,6 @@ impl Session {
         Ok(())
     }
 
-    /// One more act, at a time in milliseconds.
-    ///
-    /// # Errors
-    /// What is wrong with it, and where.
     pub(crate) fn add_act(&mut self, millis: &str, json: &str) -> Result<(), InputError> {
         let at_us = read_millis(millis)?;
         let act = self.run.scenario().read_act(json)?;
@@ -233,7 +203,7 @@ mod tests {
         session
     }
 
-    /// What is shown is what the scenario says.
+    /// Asserts that replaying the scenario gives the same run.
     fn check(session: &mut Session) {
         session.seek_time(1e6);
         let again = engine::run(labs::parse(&session.scenario().to_json()).expect("it can be read"));

@@ -1,27 +1,25 @@
-//! A place far behind what is known: the run goes there some milliseconds at a time, and can be stopped on the way.
+//! Long seeks, which run a few milliseconds per frame and can be cancelled.
 
 use super::Session;
 
-/// Records made at once: some tens of milliseconds in the most talkative lab.
+/// Records simulated synchronously: tens of milliseconds in the busiest lab.
 const AT_ONCE: u32 = 10_000;
-/// Records made before the time is looked at.
+/// Records between deadline checks.
 const RECORDS_A_LOOK: u32 = 64;
-/// Most records of a run that is made ahead: some hundred megabytes. Beyond them it stands still, and says so.
+/// A seek stops at this many records, which take a few hundred megabytes.
 pub(crate) const RECORDS_MAX: u32 = 1_000_000;
 
-/// How going ahead stands.
+/// The state of a long seek.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Ahead {
-    /// It goes on.
     Going,
-    /// It is there.
     There,
     /// The run has [`RECORDS_MAX`] records and goes no further.
     Full,
 }
 
 impl Session {
-    /// To an instant: at once where that is soon done, else step by step, with [`Session::go_ahead`] from frame to frame.
+    /// Seeks immediately if that is quick. Otherwise [`Session::go_ahead`] continues in each frame.
     pub(crate) fn seek_far(&mut self, at_us: f64) {
         if self.playback.awaited.take().is_some_and(|awaited| awaited.plays) {
             self.playback.playing = false;
@@ -36,7 +34,7 @@ impl Session {
         self.show_ahead();
     }
 
-    /// To an instant and nothing else, paused. False where the run has [`RECORDS_MAX`] records before that, and stands still.
+    /// Pauses and seeks synchronously. Returns false if it stopped at [`RECORDS_MAX`].
     pub(crate) fn run_until(&mut self, at_us: f64) -> bool {
         self.playback.playing = false;
         let left = RECORDS_MAX.saturating_sub(self.run.trace().len());
@@ -45,12 +43,12 @@ impl Session {
         there
     }
 
-    /// Where the run is going and where it is, in microseconds, while it goes ahead.
+    /// Target and current time of a long seek, in microseconds.
     pub(crate) fn ahead(&self) -> Option<(f64, f64)> {
         self.playback.ahead.map(|goal| (goal, self.run.now_us() as f64))
     }
 
-    /// Goes on until it is time for something else.
+    /// Continues the seek until `is_time` returns true.
     pub(crate) fn go_ahead(&mut self, mut is_time: impl FnMut() -> bool) -> Ahead {
         let Some(goal) = self.playback.ahead else { return Ahead::There };
         loop {
@@ -68,14 +66,13 @@ impl Session {
         }
     }
 
-    /// Shows how far it has come.
+    /// Updates the view to the seek's progress.
     pub(crate) fn show_ahead(&mut self) {
         self.playback.view_us = self.run.now_us() as f64;
         self.moved();
         self.keep_in_view();
     }
 
-    /// Stays where the run has come to.
     pub(crate) fn stop_ahead(&mut self) {
         if self.playback.ahead.take().is_some() {
             self.show_ahead();

@@ -1,4 +1,4 @@
-//! Branches, and the steps back: nothing that was done is thrown away.
+//! Branches, undo and redo, and restoring a session from a link or storage.
 
 use super::{Kept, Session, kept, look};
 use crate::model::branches::{Branch, BranchId, Saved, Tree};
@@ -12,30 +12,30 @@ use lightcone_core::trace::{Act, When};
 use lightcone_core::views::diagram::Index;
 use std::rc::Rc;
 
-/// Runs kept alive besides the one that is shown; others are made again when they are entered, which takes
-/// about a third of a microsecond a record. Each holds its trace and up to 256 copies of its world.
+/// Cached runs of other branches. Each holds its trace and up to 256 snapshots. Rebuilding a run takes about 0.3 µs per
+/// record.
 const ALIVE_MAX: usize = 3;
-/// Changes that can be taken back: more than a person remembers.
+/// Maximum number of undo steps.
 const STEPS_MAX: usize = 100;
-/// Acts that all steps back may hold together, about 100 bytes each: some tens of megabytes at the very most.
+/// Limit on the actions in all undo steps together, at about 100 bytes each.
 const STEPS_ACTS_MAX: usize = 200_000;
 
-/// So many records a linked run is played at once, in about a tenth of a second; to a moment behind them it goes step by step.
+/// Records of a linked run simulated synchronously, in about 0.1 s. The rest is a long seek.
 const LINKED_AT_ONCE: u32 = 200_000;
 
-/// All that a guide has done, as one step back.
+/// Label of the undo step for a guide's changes.
 const GUIDE: &str = "what the guide did";
 
-/// A moment to come back to.
+/// An undo step.
 #[derive(Clone)]
 struct Moment {
     tree: Tree,
     at_us: f64,
     position: u32,
     look: Kept,
-    /// The change between this moment and the next one, in words.
+    /// Describes the change that followed.
     what: String,
-    /// Whether a guide made it.
+    /// Whether a guide made that change.
     guided: bool,
 }
 
@@ -45,7 +45,7 @@ impl Moment {
     }
 }
 
-/// What was done and can be taken back, and what was taken back and can be done again.
+/// The undo and redo stacks.
 #[derive(Clone, Default)]
 pub(crate) struct History {
     past: Vec<Moment>,
@@ -53,12 +53,12 @@ pub(crate) struct History {
 }
 
 impl History {
-    /// What would be taken back.
+    /// Label of the next undo.
     pub(crate) fn last(&self) -> Option<&str> {
         self.past.last().map(|m| m.what.as_str())
     }
 
-    /// What would be done again.
+    /// Label of the next redo.
     pub(crate) fn next(&self) -> Option<&str> {
         self.future.last().map(|m| m.what.as_str())
     }
@@ -72,7 +72,7 @@ impl History {
     }
 }
 
-/// Runs of branches that are not shown.
+/// Cached runs of the other branches.
 #[derive(Default)]
 pub(crate) struct Alive(Vec<(BranchId, Run)>);
 
@@ -85,7 +85,7 @@ impl Alive {
         }
     }
 
-    /// The run of a branch with what is known of its future: the living one if it is that still.
+    /// A branch's run: from the cache if up to date, else rebuilt.
     pub(super) fn take(&mut self, branch: &Branch) -> Run {
         let fits = |run: &Run| run.trace().len() == branch.known && *run.scenario() == *branch.scenario;
         if let Some(i) = self.0.iter().position(|(id, run)| *id == branch.id && fits(run)) {
@@ -102,13 +102,12 @@ impl Session {
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         let position = self.run.position();
         let (tree, mut look) = (self.tree.clone(), self.kept());
-        // A step back leads to another moment, in which nobody has chosen anything yet.
+        // Undo does not restore the selection.
         look.retain(|(key, _)| key != kept::CHOSEN);
         Moment { tree, at_us: self.playback.view_us, position, look, what, guided: self.guided }
     }
 
-    /// Before a change: this moment can be come back to. What a guide does is not the person's doing: however much that
-    /// is, one step back leads to what was there before.
+    /// Pushes an undo step before a change. Consecutive changes by a guide share one step.
     pub(super) fn remember(&mut self, what: String) {
         if self.guided && self.history.past.last().is_some_and(|last| last.guided) {
             self.history.future.clear();
@@ -118,7 +117,7 @@ impl Session {
         self.history.push(moment);
     }
 
-    /// Lets a guide do something.
+    /// Attributes the changes in `then` to a guide.
     pub(crate) fn as_guide<T>(&mut self, then: impl FnOnce(&mut Session) -> T) -> T {
         self.guided = true;
         let done = then(self);
@@ -126,7 +125,7 @@ impl Session {
         done
     }
 
-    /// Shows the branch of the tree that is current, with its future as far as it was known, at a moment.
+    /// Switches to the run of the tree's current branch and seeks.
     fn show(&mut self, at_us: f64, position: Option<u32>) {
         let branch = self.tree.current().clone();
         let next = self.alive.take(&branch);
@@ -137,10 +136,10 @@ impl Session {
         self.arrive(at_us, position);
     }
 
-    /// The run is another one: to a moment of it.
+    /// Seeks and resets derived state after the run was replaced.
     fn arrive(&mut self, at_us: f64, position: Option<u32>) {
         self.run.seek_time(at_us as u64, u32::MAX);
-        // Between two records of one instant.
+        // The cursor may be between two records with the same time.
         let here = self.run.position();
         if let Some(position) = position.filter(|&p| p < here && p >= self.first_position())
             && self.run.trace().record(position).at_us == at_us as u64
@@ -160,9 +159,9 @@ impl Session {
         self.compare_again();
     }
 
-    /// The scenario of the branch that is shown is another one: the run is made again, up to the same time.
+    /// Rebuilds the current branch from a changed scenario, keeping the time.
     pub(super) fn replay(&mut self, scenario: Scenario) {
-        // As far as anything was known: what is planned may be hours away.
+        // Only as far as was simulated before: the planned end may be hours away.
         let known_us = (self.run.trace().last_us() as f64).max(self.playback.view_us);
         self.run = Run::new(scenario);
         self.runs += 1;
@@ -171,7 +170,7 @@ impl Session {
         self.arrive(self.playback.view_us, None);
     }
 
-    /// Something else is opened in this one's place; that can be taken back.
+    /// Replaces the session, as an undoable step.
     pub(crate) fn replace(&mut self, mut next: Session, what: String) {
         self.remember(what);
         next.history = std::mem::take(&mut self.history);
@@ -181,7 +180,6 @@ impl Session {
         self.compare_with(compared);
     }
 
-    /// Replaces what can be undone and redone.
     pub(crate) fn set_history(&mut self, history: History) {
         self.history = history;
     }
@@ -193,13 +191,13 @@ impl Session {
         position < self.run.trace().len() || self.run.scenario().acts.iter().any(|a| anchored(a.when))
     }
 
-    /// Before an act: it can be taken back, and in the past it makes a branch of its own.
+    /// Pushes an undo step, and forks if the cursor is in the past.
     pub(super) fn before_act(&mut self, words: &str) {
         let loses = self.in_the_past();
         self.about_to(words, loses);
     }
 
-    /// Before everything ends that was planned: where anything was, that makes a branch of its own.
+    /// Pushes an undo step, and forks if settling would discard known events or planned actions.
     pub(super) fn before_settling(&mut self, words: &str) {
         let now_us = self.playback.view_us as u64;
         let ahead = |when: When| matches!(when, When::At(us) if us > now_us);
@@ -211,7 +209,7 @@ impl Session {
         let what = format!("{words} at {} ms", millis_text(self.playback.view_us as u64));
         self.remember(what);
         if loses {
-            // The arguments of a request would make a long name of little meaning.
+            // A request's arguments would make the name too long.
             let short = words.split(" {").next().unwrap_or(words);
             self.fork(&format!("{short} at {} ms", millis_text(self.playback.view_us as u64)));
         }
@@ -224,13 +222,13 @@ impl Session {
         self.shown = self.tree.current().id;
     }
 
-    /// After an act: the branch is what it is now.
+    /// Updates the tree and the comparison.
     pub(super) fn after_act(&mut self) {
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         self.compare_again();
     }
 
-    /// A branch from here on, with nothing changed yet.
+    /// Creates an unchanged branch at the cursor.
     pub(crate) fn copy_branch(&mut self) {
         let name = self.tree.plain_name();
         self.remember(format!("make {name}"));
@@ -246,7 +244,7 @@ impl Session {
         let (before, compared) = (self.tree.current().id, self.compare.as_ref().map(|c| (c.other, c.own_us)));
         let here_us = self.playback.view_us as u64;
         let (at_us, own_us) = match compared {
-            // Where two change places, each keeps its clock.
+            // When the sides swap, each keeps its time.
             Some((other, Some(own_us))) if other == id => (own_us as f64, Some(here_us)),
             Some((_, own_us)) => (self.playback.view_us, own_us),
             None => (self.playback.view_us, None),
@@ -260,12 +258,11 @@ impl Session {
         self.compare_follow();
     }
 
-    /// The end of the run as far as it is planned or known, in microseconds.
+    /// The planned end or the last record's time, whichever is later.
     pub(super) fn own_end_us(&self) -> f64 {
         self.run.scenario().until_us.max(self.run.trace().last_us()) as f64
     }
 
-    /// Gives a branch another name.
     pub(crate) fn rename(&mut self, id: BranchId, name: &str) {
         let mut next = self.tree.clone();
         if next.rename(id, name) {
@@ -275,7 +272,6 @@ impl Session {
         }
     }
 
-    /// Lets go of a branch.
     pub(crate) fn delete(&mut self, id: BranchId) {
         let (Some(branch), Some(instead)) = (self.tree.find(id), self.tree.instead_of(id)) else { return };
         let what = format!("delete {}", branch.name);
@@ -289,7 +285,7 @@ impl Session {
         self.tree.remove(id);
     }
 
-    /// Takes the last change back, or does it again. Says which.
+    /// Undoes or redoes a step and returns its label.
     pub(crate) fn travel(&mut self, back: bool) -> Option<String> {
         let moment = if back { self.history.past.pop() } else { self.history.future.pop() }?;
         let what = moment.what.clone();
@@ -302,7 +298,7 @@ impl Session {
         let elsewhere = self.tree.origin != moment.tree.origin;
         let shown = self.shown_value().filter(|_| !elsewhere);
         self.tree = moment.tree;
-        // What is looked at is nobody's doing, and stays.
+        // Undo does not affect the display-only field.
         if let Some((field, value)) = shown {
             self.tree.show(field, &value);
         }
@@ -315,10 +311,7 @@ impl Session {
         Some(what)
     }
 
-    /// The same with another seed, from the beginning.
-    ///
-    /// # Errors
-    /// When this is no seed.
+    /// A restarted session with another seed.
     pub(crate) fn with_seed(&self, text: &str) -> Result<Session, InputError> {
         let seed = Doc::parse(text.trim()).and_then(|doc| doc.int(0, u64::MAX));
         let seed =
@@ -328,21 +321,21 @@ impl Session {
         Ok(self.again(scenario))
     }
 
-    /// The tree belongs to a session that was made for a changed scenario of this one.
+    /// Copies the branches to a restarted session.
     pub(super) fn hand_tree_to(&self, next: &mut Session) {
         next.tree = self.tree.clone();
         next.tree.keep(next.run.scenario(), next.run.trace().len());
         next.shown = next.tree.current().id;
     }
 
-    /// Everything that a reload needs.
+    /// The state to store for a reload.
     pub(crate) fn saved(&mut self, hash: String) -> Saved {
         let moment = self.moment(String::new());
         let (at_us, position) = (moment.at_us as u64, moment.position);
         Saved { hash, tree: moment.tree, at_us, position, look: moment.look }
     }
 
-    /// Comes back to what was kept, standing still.
+    /// Restores a stored session, paused.
     pub(crate) fn restored(saved: Saved) -> Session {
         let mut session = Session::new((*saved.tree.current().scenario).clone());
         session.tree = saved.tree;
@@ -354,12 +347,12 @@ impl Session {
         session
     }
 
-    /// A link's run, where the link says. A sentence says what of the link makes no sense.
+    /// Opens a link's run at the link's time. Also returns a warning about invalid fields.
     pub(crate) fn linked(scenario: Scenario, link: &Link) -> (Session, Option<String>) {
         let mut session = Session::new(scenario);
         if let Some(at_us) = link.value("t").and_then(|t| t.parse().ok()).filter(|t| (1..=TIME_US_MAX).contains(t)) {
             session.pause();
-            // What else the link says is about events that have happened.
+            // The link's other fields refer to past events.
             session.run.seek_time(at_us, LINKED_AT_ONCE);
             session.seek_far(at_us as f64);
         }
@@ -367,7 +360,7 @@ impl Session {
         (session, trouble)
     }
 
-    /// Looks at the run as a link does.
+    /// Applies a link's view settings and moment. Returns a warning about invalid ones.
     pub(crate) fn look_as(&mut self, link: &Link) -> Option<String> {
         let trouble = self.set_from_link(|key| link.value(key));
         let chosen = self.selection.chosen;
@@ -376,8 +369,8 @@ impl Session {
         sentences([trouble, moment])
     }
 
-    /// A link's built-in scenario, branch name, place and view, as far as they make sense. A sentence says what of the
-    /// view does not.
+    /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about invalid view
+    /// settings.
     pub(crate) fn set_from_link(&mut self, value: impl Fn(&str) -> Option<String>) -> Option<String> {
         let spec = self.lab().spec();
         if let Some(builtin) = value("b").and_then(|id| spec.scenario(&id))
@@ -397,7 +390,7 @@ impl Session {
         if look.is_empty() { None } else { self.set_kept(&look) }
     }
 
-    /// What a link holds besides the scenario and the time, in pairs of key and value.
+    /// A link's fields other than the scenario and the time.
     pub(crate) fn link_pairs(&self) -> Kept {
         let mut pairs = Kept::new();
         let mut put = |key: &str, value: String| pairs.push((key.to_string(), value));
@@ -415,7 +408,7 @@ impl Session {
         pairs
     }
 
-    /// The words of an act, for the list and the names of branches.
+    /// An action's label, for the list and for branch names.
     pub(crate) fn act_words(&self, act: &Act) -> String {
         let trace = self.run.trace();
         let label = |id| if id < trace.message_count() { self.run.quoted_message_label(id) } else { id.to_string() };
@@ -433,7 +426,7 @@ mod tests {
         format!("{{\"crash\":{{\"node\":\"{node}\"}}}}")
     }
 
-    /// The first scenario, played to its end, with P2 crashed at 60 ms afterwards.
+    /// The first scenario, played to its end and then branched by crashing P2 at 60 ms.
     fn branched() -> Session {
         let mut session = Session::new(first_scenario());
         session.playback.playing = false;
@@ -466,7 +459,7 @@ mod tests {
         let planned = session.run.scenario().acts.len();
         session.act_json(&crash("P2")).expect("an act");
         assert_eq!((session.tree.branches().len(), session.run.scenario().acts.len()), (1, planned + 1));
-        // Settling drops what is planned: that is a branch.
+        // Settling drops planned actions, so it creates a branch.
         session.settle();
         assert_eq!(session.tree.branches().len(), 2);
         session.enter(0);
@@ -557,7 +550,7 @@ mod tests {
         session.compare_follow();
         let position = |s: &Session| s.compare.as_ref().map(|c| c.run.position());
         assert_eq!(position(&session), Some(engine::run(first_scenario()).trace().count_until(100_000)));
-        // Entering the one below lets the two change places; leaving none to compare with ends it.
+        // Entering the compared branch swaps the sides; deleting it ends the comparison.
         session.enter(0);
         assert_eq!(session.compare.as_ref().map(|c| c.other), Some(1));
         session.delete(1);

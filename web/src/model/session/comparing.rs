@@ -1,4 +1,4 @@
-//! The run beside the one that is shown: a branch, the same run with another rule broken or whole, or another scenario.
+//! Compares the current run with a branch, a variant with other switches, or another scenario.
 
 use super::Session;
 use crate::model::branches::{Beside, BranchId, Compare, OtherClock};
@@ -6,7 +6,7 @@ use lightcone_core::base::json::InputError;
 use lightcone_core::labs;
 
 impl Session {
-    /// Compares the branch that is shown with another one, or with none any more.
+    /// `None` ends the comparison.
     pub(crate) fn compare_with(&mut self, other: Option<BranchId>) {
         let shown = self.tree.current().id;
         let branch = other.filter(|&id| id != shown).and_then(|id| self.tree.find(id)).cloned();
@@ -20,17 +20,14 @@ impl Session {
         });
     }
 
-    /// The future that is not shown: that of the branch from which this one was made, else of the last one made from it.
+    /// The current branch's parent, or else its newest child.
     pub(crate) fn other_future(&self) -> Option<BranchId> {
         let shown = self.tree.current();
         let children = || self.tree.branches().iter().rev().find(|b| b.parent == Some(shown.id));
         shown.parent.or_else(|| children().map(|b| b.id))
     }
 
-    /// Puts another run beside the one that is shown.
-    ///
-    /// # Errors
-    /// When there is no such run.
+    /// Adds a branch for another run and compares with it.
     pub(crate) fn compare_beside(&mut self, beside: Beside) -> Result<(), InputError> {
         let mut scenario = self.scenario();
         let name = match beside {
@@ -64,7 +61,6 @@ impl Session {
         }
     }
 
-    /// Lets the other run's clock go by itself, or along with the one of the run that is shown.
     pub(crate) fn set_other_clock(&mut self, clock: OtherClock) {
         let shown_us = self.playback.view_us as u64;
         if let Some(compare) = &mut self.compare {
@@ -73,7 +69,7 @@ impl Session {
         self.compare_follow();
     }
 
-    /// While two branches are compared: the other one's cursor goes along.
+    /// Keeps the compared run's cursor in step.
     pub(crate) fn compare_follow(&mut self) {
         let at_us = self.playback.view_us as u64;
         let Some(compare) = &mut self.compare else { return };
@@ -83,7 +79,7 @@ impl Session {
         }
     }
 
-    /// To the first event at which the two branches differ.
+    /// Goes to the first difference.
     pub(crate) fn show_difference(&mut self) {
         let Some(first) = self.compare.as_ref().and_then(|c| c.first) else { return };
         self.playback.playing = false;

@@ -1,5 +1,4 @@
-//! What comes of an act in the past: the first thing that happens because of it, or that no longer happens. It is looked
-//! for ahead of the cursor, so that the run can play on to it and stop there.
+//! Finds the first event that an action in the past causes or prevents, so that playback can stop there.
 
 use super::Session;
 use crate::model::branches::only_in;
@@ -9,19 +8,17 @@ use lightcone_core::trace::causality::is_event;
 use lightcone_core::trace::{Act, Kind, MessageId, NodeId, RecordId, Surgery, Which};
 use lightcone_core::views::diagram::words::event as words_in;
 
-/// So many records ahead it is looked for: more than anybody watches pass.
+/// Records searched after the action.
 const AHEAD_MAX: u32 = 20_000;
 
-/// What comes of an act.
+/// The first effect of an action.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Consequence {
-    /// When, in microseconds.
     pub at_us: u64,
-    /// The record of it; none where something no longer happens.
+    /// `None` for a prevented event.
     pub record: Option<RecordId>,
-    /// What, in a sentence.
     pub words: String,
-    /// Whether the run plays only to get there.
+    /// Whether playback was started only to reach it.
     pub plays: bool,
 }
 
@@ -29,12 +26,11 @@ pub(crate) struct Consequence {
 pub(super) struct Futures<'a> {
     pub(super) with: &'a Run,
     pub(super) without: &'a Run,
-    /// The first record that the act made, and the first one after those.
+    /// The action's records, as a half-open range.
     pub(super) act: (RecordId, RecordId),
 }
 
 impl Futures<'_> {
-    /// What comes first of what was done.
     pub(super) fn consequence(&self, acts: &[Act]) -> Option<Consequence> {
         match acts.last()? {
             Act::Message { which: Which::Id(id) | Which::Copy(id, _), surgery } => self.of_surgery(*id, *surgery),
@@ -43,7 +39,7 @@ impl Futures<'_> {
         }
     }
 
-    /// A message that was lost is missed when it would have come; one that was put off or doubled arrives at another time.
+    /// The arrival that a drop prevents, or the new arrival of a delayed or duplicated message.
     fn of_surgery(&self, id: MessageId, surgery: Surgery) -> Option<Consequence> {
         let arrival = |run: &Run, from: RecordId| {
             let trace = run.trace();
@@ -60,7 +56,7 @@ impl Futures<'_> {
         }
     }
 
-    /// A request's first message arrives somewhere, or it is answered.
+    /// The arrival or loss of the request's first message, or its reply.
     fn of_request(&self, node: NodeId) -> Option<Consequence> {
         let trace = self.with.trace();
         let asked_us = trace.record(self.act.0).at_us;
@@ -108,10 +104,10 @@ impl Futures<'_> {
 }
 
 impl Session {
-    /// After an act in the past: the run plays on to what comes of it, compared with what would happen without it.
+    /// Plays to the first difference from the run `without` the action.
     pub(super) fn await_consequence(&mut self, without: Option<Run>, acts: &[Act], act: (RecordId, RecordId)) {
         self.playback.awaited = without.and_then(|mut without| {
-            // Behind the end of a run, too, something comes of what is done.
+            // The effect may come after the scenario's end.
             let until_us =
                 self.run.scenario().until_us.max(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
             let mut with = self.run.fork();
@@ -124,12 +120,11 @@ impl Session {
         }
     }
 
-    /// What the run has just stopped at, once.
+    /// Describes the effect that playback has just stopped at. Returns it only once.
     pub(crate) fn take_consequence(&mut self) -> Option<String> {
         self.playback.take_consequence()
     }
 
-    /// Stops where the consequence is that the run plays on to.
     pub(super) fn stop_at_consequence(&mut self) {
         let Some(awaited) = self.playback.reached_consequence() else { return };
         let happened = |&id: &RecordId| id < self.run.position() && is_event(self.run.trace().record(id));
@@ -144,7 +139,7 @@ mod tests {
     use super::*;
     use lightcone_core::labs;
 
-    /// The first scenario, known to its end, at a time.
+    /// The first scenario, fully simulated, with the cursor at `at_us`.
     fn known(at_us: f64) -> Session {
         let mut s = Session::new(first_scenario());
         s.seek_time(1e6);
@@ -200,7 +195,7 @@ mod tests {
         assert!(s.playback.playing && s.playback.awaited.is_some());
         s.step(true);
         assert!(!s.playback.playing && s.playback.awaited.is_none());
-        // What is awaited in one branch stops no other one.
+        // An effect awaited in one branch must not stop another.
         let mut s = known(20_000.0);
         let main = s.tree().current().id;
         s.act_json(r#"{"crash":{"node":"P2"}}"#).expect("an act");

@@ -1,4 +1,4 @@
-//! The view as it is kept and shared: clocks, axis, stretch, hidden sorts of messages, speed, lanes, search.
+//! Reads and writes view settings, for links and storage.
 
 use super::{SPAN_MIN, SPEEDS, Session};
 use crate::model::look;
@@ -6,7 +6,7 @@ use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_core::views::diagram::{Axis, Index, LINK_LAYER, Orientation, lane_order};
 
-/// Farthest edge of a stretch that is read from a link, in microseconds: longer than any run.
+/// Largest window edge accepted, in microseconds: beyond any run.
 const EDGE_MAX: f64 = (1u64 << 50) as f64;
 
 const LABELS: [(ClockLabels, &str); 5] = [
@@ -17,19 +17,18 @@ const LABELS: [(ClockLabels, &str); 5] = [
     (ClockLabels::Own, "own"),
 ];
 
-/// What is said of a stretch that nobody has chosen: how much that is follows from how wide the diagram is.
+/// Stands for the default window, which depends on the diagram's width.
 const USUAL: &str = "usual";
 
-/// The key of the events that are chosen.
+/// The key of the selection.
 pub(super) const CHOSEN: &str = "i";
 
-/// Pairs of key and value: the same in a link and in what the page keeps.
+/// View settings as key-value pairs.
 pub(crate) type Kept = Vec<(String, String)>;
 
-/// Reads one key, and says whether its value makes sense.
+/// Applies one setting and returns whether its value is valid.
 type Read = fn(&mut Session, Option<&str>) -> bool;
 
-/// What a view consists of.
 const LOOKS: [(&str, Read); 12] = [
     ("l", Session::set_labels),
     ("a", Session::set_axis_named),
@@ -48,7 +47,6 @@ const LOOKS: [(&str, Read); 12] = [
 /// Axes by their names in a link.
 const AXES: [(Axis, &str); 3] = [(Axis::Time, "time"), (Axis::Logical, "order"), (Axis::Story, "story")];
 
-/// The keys of a view.
 pub(super) fn keys() -> impl Iterator<Item = &'static str> {
     LOOKS.iter().map(|(key, _)| *key)
 }
@@ -59,9 +57,9 @@ fn lanes_text(lanes: &[NodeId]) -> String {
 }
 
 impl Session {
-    /// How it looks. Keys: `l` clocks, `a` axis, `w` stretch, `f` whether it follows now, `p` speed, `h` hidden sorts;
-    /// and where they are not as usual, `d` direction, `o` order of the lanes, `c` collapsed lanes, `r` routine messages
-    /// brought out of the folds of the story, `q` search, `i` the events that are chosen.
+    /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `p` speed, `h` hidden kinds.
+    /// Unless default: `d` direction, `o` lane order, `c` collapsed lanes, `r` routine messages, `q` search, `i`
+    /// selection.
     pub(crate) fn kept(&self) -> Kept {
         let labels = LABELS.iter().find(|(l, _)| *l == self.detail.labels).map_or("none", |(_, name)| name);
         let axis = AXES.iter().find(|(axis, _)| *axis == self.viewport.axis).map_or("time", |(_, name)| name);
@@ -94,11 +92,11 @@ impl Session {
         pairs.into_iter().map(|(key, value)| (key.to_string(), value)).collect()
     }
 
-    /// Looks that way again. What makes no sense is passed over, since it is only the view; a sentence says what that was.
+    /// Applies view settings. Skips invalid ones and returns a warning that lists them.
     pub(crate) fn set_kept(&mut self, kept: &Kept) -> Option<String> {
         let value = |key: &str| kept.iter().find(|(k, _)| k == key).map(|(_, v)| v.as_str());
         let fits = LOOKS.map(|(key, read)| read(self, value(key)));
-        // Where more was in sight, the cursor may have been.
+        // The default window may be narrower here and miss the cursor.
         if value("w") == Some(USUAL) && !self.viewport.contains(self.now_units()) {
             self.keep_in_view();
         }
@@ -168,7 +166,7 @@ impl Session {
     }
 
     fn set_search(&mut self, value: Option<&str>) -> bool {
-        // What is wrong with a search stands below its field.
+        // The search field shows its own errors.
         look::carry_out(self, look::ViewCommand::Search(value.unwrap_or_default().into()));
         true
     }
@@ -178,7 +176,7 @@ impl Session {
         value.is_none_or(|r| r == "0" || r == "1")
     }
 
-    /// One or two events by their numbers. Those that are not known here are none.
+    /// Selects one or two events by id, ignoring unknown ids.
     fn set_chosen(&mut self, value: Option<&str>) -> bool {
         let Some(value) = value else { return true };
         let ids: Vec<Option<RecordId>> = value.split(',').map(|id| id.parse().ok()).collect();
@@ -190,7 +188,7 @@ impl Session {
         ids.len() <= 2 && ids.iter().all(Option::is_some)
     }
 
-    /// Lanes from a list of numbers, counted from 1 and each once; and whether all of them are there.
+    /// Parses 1-based lane numbers. Also returns whether all are valid and distinct.
     fn lanes_of(&self, value: Option<&str>) -> (Vec<NodeId>, bool) {
         let (mut lanes, mut fits) = (Vec::new(), true);
         for text in value.unwrap_or_default().split(',').filter(|text| !text.is_empty()) {
@@ -215,7 +213,7 @@ impl Session {
         let mut kinds = self.index.kinds().to_vec();
         kinds.push(LINK_LAYER);
         if wanted.iter().any(|w| !kinds.contains(w)) {
-            // Sorts are known by their messages: the whole run has them all.
+            // A kind is known only once it was sent, so simulate the whole run.
             let mut whole = self.run.fork();
             whole.seek_time(whole.scenario().until_us, u32::MAX);
             let index = Index::of(&whole);
@@ -252,7 +250,7 @@ mod tests {
         ] {
             look::carry_out(&mut session, wish);
         }
-        // What is chosen has happened.
+        // Only past events can be selected.
         session.seek_event(2);
         session.selection.chosen = [Some(1), Some(2)];
         let kept = session.kept();
@@ -291,7 +289,7 @@ mod tests {
         assert!(!said.contains("q="), "a search says itself what is wrong with it");
         assert!(session.look.finder.as_ref().is_some_and(|f| f.trouble.is_some()));
         assert_eq!((session.look.lanes(3), session.look.collapsed.clone()), (vec![2, 0, 1], vec![1]));
-        // The usual order is none, and goes into no link.
+        // Links omit the default order.
         assert_eq!(session.set_kept(&pairs(&[("o", "1,2,3")])), None);
         assert!(session.look.order.is_empty() && session.look.finder.is_none());
     }

@@ -1,4 +1,4 @@
-//! Loads: started as acts like any other, and run to their end some milliseconds at a time.
+//! Starts loads and runs them a few milliseconds per frame.
 
 use super::Session;
 use crate::model::load::{Load, Stage};
@@ -6,15 +6,11 @@ use lightcone_core::base::json::InputError;
 use lightcone_core::base::words::grouped;
 use lightcone_core::trace::Act;
 
-/// Records made before the time is looked at: some tens of microseconds.
+/// Records between deadline checks: tens of microseconds.
 const RECORDS_A_LOOK: u32 = 32;
 
 impl Session {
-    /// Starts workloads written as JSON, all in this instant, as one step that can be taken back. They run to their end,
-    /// or are played.
-    ///
-    /// # Errors
-    /// What is wrong with one of them, and where.
+    /// Starts workloads given as JSON, as one undo step. They run at full speed if `to_end`, else at playback speed.
     pub(crate) fn start_load(&mut self, texts: &[String], to_end: bool) -> Result<(), InputError> {
         if texts.is_empty() {
             return Ok(());
@@ -40,12 +36,10 @@ impl Session {
         Ok(())
     }
 
-    /// Whether a load goes on.
     pub(crate) fn is_loading(&self) -> bool {
         self.load.as_ref().is_some_and(|load| load.stage == Stage::Running)
     }
 
-    /// A load that goes on stands still.
     pub(crate) fn pause_load(&mut self) {
         if let Some(load) = self.load.as_mut().filter(|load| load.stage == Stage::Running) {
             load.stage = Stage::Stopped;
@@ -53,7 +47,7 @@ impl Session {
         }
     }
 
-    /// A load that stands still goes on, from the end of what is known; it is forgotten where this run has none.
+    /// Resumes from the end of the trace, or discards the load if it is not in this run.
     pub(crate) fn resume_load(&mut self) {
         self.run.seek(self.run.trace().len());
         match self.load.as_mut().filter(|load| load.is_in(&self.run)) {
@@ -66,7 +60,7 @@ impl Session {
         self.moved();
     }
 
-    /// Goes on with a load until it is time for something else.
+    /// Runs the load until `is_time` returns true.
     pub(crate) fn load_on(&mut self, mut is_time: impl FnMut() -> bool) {
         let Some(mut load) = self.load.take() else { return };
         self.playback.playing = false;
@@ -84,7 +78,7 @@ impl Session {
             if load.left() == 0 {
                 load.stage = Stage::Over;
             }
-            // A broken rule ends it: what follows would drown that.
+            // Stop at a violation, before later events bury it.
             if self.run.violations().iter().any(|v| self.playback.stops_for(v.id)) {
                 load.stage = Stage::Stopped;
             }
@@ -107,13 +101,13 @@ impl Session {
         }
     }
 
-    /// Takes in how far a load is, for a picture.
+    /// Updates the view to the load's progress.
     pub(crate) fn show_load(&mut self) {
         self.moved();
         self.keep_in_view();
     }
 
-    /// What has become of a load until the cursor, for what is drawn.
+    /// Updates the load's counts up to the cursor.
     pub(crate) fn count_load(&mut self) {
         let is_there = self.load.as_ref().is_some_and(|load| load.is_in(&self.run));
         if let Some(load) = self.load.as_mut().filter(|_| is_there) {

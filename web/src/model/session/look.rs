@@ -1,4 +1,4 @@
-//! How a person looks at a run: which way time runs, which lanes are open, what is searched for, the cut.
+//! The diagram's orientation, lanes, search and cut.
 
 pub(crate) use crate::model::command::look::ViewCommand;
 use crate::model::session::Session;
@@ -7,84 +7,71 @@ use lightcone_core::trace::{Kind, MessageId, NodeId, RecordId};
 use lightcone_core::views::diagram::search::{Query, Search};
 use lightcone_core::views::diagram::{Axis, CutLine, Fold, Orientation, lane_order};
 
-/// Records that a search looks at before it asks the clock.
+/// Records searched between deadline checks.
 const SLICE: u32 = 256;
 
-/// A search as the person sees it.
+/// The state of the search field.
 pub(crate) struct Finder {
-    /// What was typed.
     pub text: String,
-    /// What is wrong with it.
+    /// The query's syntax error.
     pub trouble: Option<String>,
-    /// What was found.
     pub search: Search,
-    /// The hit that is shown.
     pub current: Option<RecordId>,
-    /// Whether the person has stopped it.
     stopped: bool,
-    /// Whether it has looked at everything.
     pub done: bool,
-    /// Length and revision of the trace when that was said.
+    /// Length and revision of the trace that `done` refers to.
     known: (u32, u32),
 }
 
 impl Finder {
-    /// Place of the hit that is shown, counted from 1.
+    /// The current hit's 1-based position.
     pub(crate) fn place(&self) -> Option<usize> {
         self.search.hits().binary_search(&self.current?).ok().map(|i| i + 1)
     }
 
-    /// Whether there is more to look at.
     pub(crate) fn is_working(&self) -> bool {
         !self.done && !self.stopped && self.trouble.is_none()
     }
 }
 
-/// A line over the lanes.
+/// A cut across the lanes.
 pub(crate) struct CutTool {
     handles: Vec<(f64, RecordId)>,
     /// The lane whose handle the keyboard moves.
     pub chosen: NodeId,
-    /// What it parts.
     pub report: Cut,
-    /// Length and revision of the trace that this was said of.
+    /// Length and revision of the trace that `report` refers to.
     known: (u32, u32),
 }
 
-/// How a run is looked at.
 #[derive(Default)]
 pub(crate) struct Look {
-    /// Which way time runs.
     pub orientation: Orientation,
     /// Lanes that are drawn as a thin line only.
     pub collapsed: Vec<NodeId>,
-    /// The order of the lanes; empty where they stand as they are numbered.
+    /// Empty for the default order.
     pub order: Vec<NodeId>,
-    /// A search.
     pub finder: Option<Finder>,
-    /// A cut.
     pub cut: Option<CutTool>,
 }
 
 impl Look {
-    /// What stays when the same lab is opened again; its lanes only where they are the same.
+    /// The settings that survive a restart.
     pub(crate) fn again(&self, same_lanes: bool) -> Look {
         let lanes = |lanes: &Vec<NodeId>| if same_lanes { lanes.clone() } else { Vec::new() };
         let (collapsed, order) = (lanes(&self.collapsed), lanes(&self.order));
         Look { orientation: self.orientation, collapsed, order, ..Look::default() }
     }
 
-    /// Puts the lanes into an order. That in which they are numbered is none.
     pub(crate) fn set_order(&mut self, order: Vec<NodeId>) {
         self.order = if order.is_sorted() { Vec::new() } else { order };
     }
 
-    /// The lanes of so many, in the order in which they stand.
+    /// All lanes in display order.
     pub(crate) fn lanes(&self, count: usize) -> Vec<NodeId> {
         lane_order(count, &self.order)
     }
 
-    /// The cut as it is drawn.
     pub(crate) fn cut_line(&self) -> Option<CutLine> {
         self.cut.as_ref().map(|cut| CutLine {
             handles: cut.handles.clone(),
@@ -94,7 +81,6 @@ impl Look {
     }
 }
 
-/// Does what a wish asks for.
 pub(crate) fn carry_out(s: &mut Session, wish: ViewCommand) {
     match wish {
         ViewCommand::Turn(orientation) => s.look.orientation = orientation,
@@ -143,7 +129,7 @@ pub(crate) fn carry_out(s: &mut Session, wish: ViewCommand) {
     refresh(s);
 }
 
-/// Opens or closes a break of the bent axis.
+/// Expands or collapses a gap in the story axis.
 fn open_break(s: &mut Session, at: Option<u64>) {
     let now = s.now_units();
     let nearest = || {
@@ -192,7 +178,7 @@ fn search(s: &mut Session, text: String) {
     s.look.finder = Some(Finder { text, trouble, search, current: None, stopped: false, done: false, known: (0, 0) });
 }
 
-/// The run is another one: what was found is searched for anew, and a line through other lanes is none.
+/// After the run was replaced: restarts the search, and drops the cut if the number of lanes changed.
 pub(super) fn arrive(s: &mut Session) {
     if let Some(finder) = s.look.finder.take() {
         search(s, finder.text);
@@ -201,7 +187,7 @@ pub(super) fn arrive(s: &mut Session) {
     s.look.cut.take_if(|cut| cut.handles.len() != lanes);
 }
 
-/// Searches on until a clock says that it is enough. True while there is more to look at.
+/// Searches until `is_enough` returns true. Returns whether records remain.
 pub(crate) fn search_on(s: &mut Session, mut is_enough: impl FnMut() -> bool) -> bool {
     let Session { run, index, look, .. } = s;
     let Some(finder) = look.finder.as_mut().filter(|f| f.trouble.is_none() && !f.stopped) else { return false };
@@ -216,7 +202,7 @@ pub(crate) fn search_on(s: &mut Session, mut is_enough: impl FnMut() -> bool) ->
     !finder.done
 }
 
-/// Chooses a hit, and puts the cursor and the window there.
+/// Selects the next or previous hit and goes there.
 fn hit(s: &mut Session, forward: bool) {
     let from = s.frame.event;
     let Some(finder) = &mut s.look.finder else { return };
@@ -233,12 +219,12 @@ fn hit(s: &mut Session, forward: bool) {
     }
 }
 
-/// Place of a record in units of the axis.
+/// A record's position on the axis.
 fn units_of(s: &Session, id: RecordId) -> f64 {
     s.index.units(s.viewport.axis, s.run.trace(), id)
 }
 
-/// The first record after a place of the axis.
+/// The first record after a position on the axis.
 pub(crate) fn bound_at(s: &Session, units: f64) -> RecordId {
     s.index.bound_at(s.viewport.axis, s.run.trace(), units)
 }
@@ -258,7 +244,7 @@ fn cut_step(s: &mut Session, forward: bool) {
     }
 }
 
-/// Says anew what the cut parts, where the line or the run has changed; and there is more to search.
+/// Updates the cut's report and resumes the search after the cut or the trace has changed.
 pub(crate) fn refresh(s: &mut Session) {
     let trace = s.run.trace();
     let known = (trace.len(), trace.revision());
@@ -269,7 +255,7 @@ pub(crate) fn refresh(s: &mut Session) {
     if cut.known != known {
         let (len, revision) = cut.known;
         if revision != u32::MAX && (revision != known.1 || len > known.0) {
-            // Other things have happened: the line stays where it is.
+            // The events changed, but the cut keeps its position.
             for (place, bound) in &mut cut.handles {
                 *bound = s.index.bound_at(s.viewport.axis, trace, *place);
             }
@@ -280,7 +266,7 @@ pub(crate) fn refresh(s: &mut Session) {
     }
 }
 
-/// The axis is another one than before: the cut stays at its times.
+/// Keeps the cut at the same times after a change of axis.
 pub(super) fn keep_cut(s: &mut Session, before: Axis) {
     let Some(cut) = &mut s.look.cut else { return };
     let trace = s.run.trace();
@@ -289,12 +275,11 @@ pub(super) fn keep_cut(s: &mut Session, before: Axis) {
     }
 }
 
-/// A message in a few words.
 pub(crate) fn message_words(s: &Session, id: MessageId) -> String {
     lightcone_core::views::diagram::words::message(&s.run, id)
 }
 
-/// What the cut is like, in a sentence.
+/// Says whether the cut is consistent.
 pub(crate) fn verdict(s: &Session, cut: &CutTool) -> String {
     let Some(&(first, _)) = cut.report.backwards.first() else {
         return "Consistent: whatever is received inside was sent inside.".into();
@@ -307,7 +292,7 @@ pub(crate) fn verdict(s: &Session, cut: &CutTool) -> String {
     format!("Not consistent: {} is received inside, but sent outside.{more}", message_words(s, first))
 }
 
-/// Up to where the chosen lane is inside.
+/// Describes the selected lane's last event inside the cut.
 pub(crate) fn chosen_words(s: &Session, cut: &CutTool) -> Option<String> {
     let (_, bound) = *cut.handles.get(usize::from(cut.chosen))?;
     let name = s.run.names().get(usize::from(cut.chosen))?;
@@ -344,7 +329,7 @@ mod tests {
         assert_eq!((finder.search.hits().len(), slices), (sends, s.run.trace().len() / SLICE));
         let all = finder.search.hits().to_vec();
         for (i, id) in all.iter().enumerate() {
-            // From the end the search goes on at the beginning.
+            // The search wraps around.
             carry_out(&mut s, ViewCommand::Hit { forward: true });
             assert_eq!((s.selection.chosen[0], s.run.position()), (Some(*id), id + 1));
             assert_eq!(s.look.finder.as_ref().and_then(Finder::place), Some(i + 1));

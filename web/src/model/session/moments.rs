@@ -1,5 +1,4 @@
-//! Moments of a run: those of a scenario that is told step by step, and those that its facts make, such as a crash, a
-//! timer that runs out, a new leader, the first answer. They are the chapters that a key leads through.
+//! Key moments of a run: a scenario's scripted steps, or else events such as a crash, a timeout or a new leader.
 
 mod present;
 
@@ -9,19 +8,19 @@ use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{ProcessFrame, Sign};
 use lightcone_core::views::diagram::Moment;
 
-/// So much is repeated of what a link asks for, in characters.
+/// Characters of a link's value quoted in an error.
 const ASKED_MAX: usize = 40;
-/// So many records are made known at a time to find the next one: a long run is not waited for.
+/// Records simulated per look-ahead, so that a long run does not block the page.
 const KNOWN_MAX: u32 = 50_000;
 
 impl Session {
-    /// The moments of this scenario, if it is told step by step and is still the built-in one.
+    /// The built-in scenario's scripted steps, if any.
     pub(crate) fn moments(&self) -> Vec<&'static Step> {
         let Some(builtin) = self.builtin() else { return Vec::new() };
         self.lab().spec().steps.iter().filter(|step| step.scenario == builtin.id).collect()
     }
 
-    /// The chapters of the run as far as it is known, in the order of time.
+    /// The key moments known so far, in time order.
     pub(crate) fn chapters(&self) -> Vec<Moment> {
         let told = self.moments();
         if !told.is_empty() {
@@ -33,14 +32,14 @@ impl Session {
         self.index.moments(&self.run)
     }
 
-    /// Makes known what has not happened yet: a run that was just opened has moments too.
+    /// Simulates ahead to find key moments, unless they are scripted.
     pub(crate) fn know_moments(&mut self) {
         if self.moments().is_empty() {
             self.know_all();
         }
     }
 
-    /// Makes the run known to the end of its scenario, or as far as nobody has to wait for it.
+    /// Simulates to the end, or [`KNOWN_MAX`] records, without moving the cursor.
     pub(crate) fn know_all(&mut self) {
         let position = self.run.position();
         self.run.seek_time(self.run.scenario().until_us, KNOWN_MAX);
@@ -48,10 +47,7 @@ impl Session {
         self.index.update(&self.run);
     }
 
-    /// To the one that a link names: by its number, counted from 1, or by words that are in what it is called.
-    ///
-    /// # Errors
-    /// A sentence that says which there are.
+    /// Goes to a moment given by its 1-based number or by part of its label.
     pub(crate) fn seek_named_moment(&mut self, asked: &str) -> Result<(), String> {
         self.know_moments();
         let all = self.chapters();
@@ -67,7 +63,7 @@ impl Session {
         Ok(())
     }
 
-    /// To the next or previous of them. Says what it is.
+    /// Goes to the next or previous moment and returns its label.
     pub(crate) fn seek_moment(&mut self, forward: bool) -> Option<String> {
         if forward {
             self.know_moments();
@@ -83,7 +79,7 @@ impl Session {
         Some(next.words)
     }
 
-    /// Who leads at the cursor, and who is for whom, in a sentence each; nothing where nobody counts votes.
+    /// Describes the leader and the votes at the cursor; `None` without votes.
     pub(crate) fn election_words(&self) -> Option<String> {
         let spec = self.lab().spec().phases?;
         let at_us = self.playback.view_us as u64;
@@ -98,7 +94,7 @@ impl Session {
         (!votes.is_empty()).then(|| format!("{}{}.{votes}", text[..1].to_uppercase(), &text[1..]))
     }
 
-    /// Lets play stop, once, at the moment that a built-in scenario is about.
+    /// Makes playback stop once at the built-in scenario's key moment.
     pub(crate) fn rest_at_its_moment(&mut self) {
         self.playback.rests_at = self.builtin().map(|builtin| builtin.stop_us as f64);
     }
@@ -116,7 +112,7 @@ impl Session {
         self.seek_event(id);
     }
 
-    /// To an instant, in microseconds, and stays there.
+    /// Seeks and pauses.
     pub(crate) fn visit(&mut self, at_us: f64) {
         self.playback.playing = false;
         self.seek_time(at_us);

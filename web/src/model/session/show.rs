@@ -1,5 +1,5 @@
-//! Looking at something else in the same run: a set-up field that changes nothing that happens. The run is made again, a
-//! few milliseconds at a time, and then takes the place of the old one at the very same moment.
+//! Changes a display-only setup field. The run is rebuilt a few milliseconds per frame and then swapped in at the same
+//! cursor position.
 
 use super::Session;
 use lightcone_core::base::json::InputError;
@@ -8,10 +8,10 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Setup, Value};
 use lightcone_core::views::diagram::Index;
 
-/// Records made before the time is looked at.
+/// Records between deadline checks.
 const RECORDS_A_LOOK: u32 = 256;
 
-/// A run that is being made again.
+/// A run being rebuilt.
 pub(super) struct Remake {
     run: Run,
     field: &'static str,
@@ -27,10 +27,7 @@ impl Remake {
 }
 
 impl Session {
-    /// Looks at something else. Nothing that happens is changed by that, and nothing of what was done is lost.
-    ///
-    /// # Errors
-    /// When there is nothing of that name.
+    /// Starts the rebuild, keeping all events and actions. Fails if the value is invalid.
     pub(crate) fn look_at(&mut self, field: &'static str, json: &str) -> Result<(), InputError> {
         let scenario = self.run.scenario();
         let bare = Scenario { acts: Vec::new(), ..scenario.clone() };
@@ -40,19 +37,18 @@ impl Session {
         Ok(())
     }
 
-    /// The set-up field that says what is looked at, and what it says.
+    /// The lab's display-only field and its value.
     pub(super) fn shown_value(&self) -> Option<(&'static str, Value)> {
         let spec = self.lab().spec();
         let field = spec.shows?;
         Some((field, self.run.scenario().setup.fields.value(spec.setup, field)))
     }
 
-    /// Whether the run is being made again.
     pub(crate) fn is_remaking(&self) -> bool {
         self.remake.is_some()
     }
 
-    /// Goes on with making the run again. True while there is something to do.
+    /// Continues the rebuild. Returns whether it did any work.
     pub(crate) fn remake_on(&mut self, mut is_time: impl FnMut() -> bool) -> bool {
         let Some(mut remake) = self.remake.take() else { return false };
         let (now, then) = (self.run.scenario(), remake.run.scenario());
@@ -60,7 +56,7 @@ impl Session {
             return false;
         }
         if now.acts != then.acts || now.seed != then.seed || now.network != then.network {
-            // Something was done meanwhile.
+            // The scenario changed meanwhile.
             remake = Remake::new(now, remake.field, remake.value);
         }
         let goal = self.run.trace().len();
@@ -144,14 +140,14 @@ mod tests {
         assert_ne!(session.run.trace().bands.len(), bands);
         assert!(session.playback.playing);
         assert_eq!(session.history.last().map(String::from), undo);
-        // It stays while one goes back and from branch to branch.
+        // The value survives undo and branch changes.
         session.enter(0);
         let shown = |s: &Session| s.run.scenario().to_json().contains("\"show\":\"a\"");
         assert!(shown(&session));
         session.enter(1);
         session.travel(true);
         assert!(shown(&session));
-        // Looking at nothing in particular leaves no trace.
+        // The default value is omitted from the scenario.
         while session.travel(true).is_some() {}
         look(&mut session, field, "\"\"");
         assert_eq!(session.scenario().setup, scenario.setup);

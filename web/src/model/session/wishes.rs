@@ -1,4 +1,4 @@
-//! Wishes that concern a session alone, and what it can be told by those who know it.
+//! Commands that affect only the session, and its setters.
 
 use super::{Session, look};
 use crate::model::command::Command;
@@ -8,7 +8,7 @@ use lightcone_core::trace::causality::is_event;
 use lightcone_core::views::diagram::Orientation;
 
 impl Session {
-    /// Carries out what concerns the session alone; gives back what does not.
+    /// Applies a command, or returns it if it needs more than the session.
     pub(crate) fn carry_out(&mut self, command: Command) -> Option<Command> {
         match command {
             Command::Play => self.toggle_play(),
@@ -58,32 +58,28 @@ impl Session {
         }
     }
 
-    /// The view clock stops.
     pub(crate) fn pause(&mut self) {
         self.playback.playing = false;
     }
 
-    /// The view clock runs, and the window with it.
+    /// Plays and follows the cursor.
     pub(crate) fn play_on(&mut self) {
         (self.playback.playing, self.viewport.follow) = (true, true);
     }
 
-    /// The window goes with the view clock.
     pub(crate) fn follow_clock(&mut self) {
         self.viewport.follow = true;
     }
 
-    /// These events are chosen.
     pub(crate) fn choose_both(&mut self, events: [Option<RecordId>; 2]) {
         self.selection.chosen = events;
     }
 
-    /// A guide points at events, and covers the clocks from one on.
+    /// Highlights events for a guide, and hides clocks starting at `covered_from`.
     pub(crate) fn point_at(&mut self, events: Vec<RecordId>, covered_from: Option<RecordId>) {
         (self.selection.ringed, self.selection.veil) = (events, covered_from);
     }
 
-    /// This stands beside the events.
     pub(crate) fn show_labels(&mut self, labels: ClockLabels) {
         self.detail.labels = labels;
     }
@@ -92,12 +88,11 @@ impl Session {
         self.detail.toggle_hidden(kind);
     }
 
-    /// Time runs this way.
     pub(crate) fn turn(&mut self, orientation: Orientation) {
         self.look.orientation = orientation;
     }
 
-    /// Makes what happens until a time known, without going there.
+    /// Simulates up to a time without moving the cursor.
     pub(crate) fn make_known(&mut self, until_us: u64) {
         let position = self.run.position();
         self.run.seek_time(until_us, u32::MAX);
@@ -105,12 +100,11 @@ impl Session {
         self.index.update(&self.run);
     }
 
-    /// Whether a guide is doing something: all of it is one step back.
+    /// While set, all changes share one undo step.
     pub(crate) fn set_guided(&mut self, guided: bool) {
         self.guided = guided;
     }
 
-    /// The card of the load is closed.
     pub(crate) fn close_load(&mut self) {
         self.pause_load();
         self.load = None;

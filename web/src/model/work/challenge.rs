@@ -1,10 +1,9 @@
-//! “Make it go wrong yourself”: a rule is broken on purpose, the person brings the damage about, and the checks watch.
+//! Challenges (“Make it go wrong yourself”): a rule is switched off, and the user must cause a violation.
 //!
-//! A card for each switch whose damage is to safety. It opens the scenario in which the switch shows, without its acts.
-//! Hints are what the lab says of the rule and of that scenario, and then the acts of that scenario made small.
+//! Each safety switch has a card, which opens the switch's demo scenario without its actions. The hints describe the
+//! rule, then the scenario, then list its shrunk actions.
 //!
-//! Or the other way round: the rule holds, and the person shows that it is needed, with a run that goes well and would not
-//! without it.
+//! In the reverse challenge the rule holds, and the user builds a run that would fail without it.
 
 #[cfg(test)]
 mod tests;
@@ -21,69 +20,59 @@ use lightcone_core::tables::{RuleKind, Switch};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// Most hints on the way.
 pub(crate) const HINTS_MAX: u8 = 3;
-/// Stands before the card that was taken, among those that are remembered.
+/// Prefix of the active card in storage.
 const TAKEN: &str = "now:";
-/// Most cards that are remembered.
+/// Limit on stored cards.
 const SOLVED_MAX: usize = 1_000;
 
-/// What is to be done outside.
+/// An effect for the page to perform.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Deed {
-    /// Nothing.
     Nothing,
-    /// A scenario is opened.
     Open(Box<Scenario>),
-    /// The helper makes a run small.
+    /// Starts a worker that shrinks a run.
     Begin(Box<Job>),
-    /// A run is opened at the record that breaks a rule.
+    /// Opens a run at its violation.
     Bad(Box<Bad>),
-    /// This is said.
+    /// Shows an error.
     Say(&'static str),
 }
 
-/// The machine's own run.
+/// The computer's solution.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Machine {
-    /// Nobody has asked for it.
     #[default]
     Unasked,
-    /// It is being made small.
+    /// Being shrunk.
     Asked,
-    /// It, and its acts in words.
+    /// The shrunk run and the labels of its actions.
     Small(Bad, Vec<String>),
-    /// It could not be made.
     Failed(String),
 }
 
-/// A card that was taken.
+/// The active challenge.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Taken {
-    /// The lab.
     pub lab: &'static str,
-    /// The switch.
     pub switch: &'static Switch,
-    /// Hints given.
+    /// Number of hints given.
     pub hints: u8,
-    /// The machine's run.
     pub machine: Machine,
-    /// Whether the rule holds, and is to be shown to be needed.
+    /// True for the reverse challenge.
     pub holds: bool,
-    /// The rule that the person broke, and with how many acts.
+    /// The rule that the user broke, and the number of actions used.
     pub broke: Option<(String, usize)>,
     start: Scenario,
 }
 
-/// The cards.
+/// The active and the solved challenges.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Challenge {
-    /// The one that was taken.
     pub taken: Option<Taken>,
     solved: BTreeSet<String>,
 }
 
-/// The cards of the page.
 pub(crate) type ChallengeRef = Rc<Store<Challenge>>;
 
 /// The switches of a lab that have a card.
@@ -91,12 +80,12 @@ pub(crate) fn cards(lab: &'static dyn Lab) -> impl Iterator<Item = &'static Swit
     lab.spec().switches.iter().filter(|s| s.sort == RuleKind::Safety)
 }
 
-/// The scenario in which a switch shows.
+/// The switch's demo scenario.
 fn shown(lab: &'static dyn Lab, switch: &Switch) -> Option<Scenario> {
     labs::parse(&lab.spec().scenario(switch.scenario)?.json()).ok()
 }
 
-/// The same before anything is done, with the rule broken or not.
+/// The demo scenario without its actions.
 fn bare(lab: &'static dyn Lab, switch: &Switch, holds: bool) -> Option<Scenario> {
     let mut scenario = shown(lab, switch)?;
     scenario.acts.clear();
@@ -110,21 +99,20 @@ fn bare(lab: &'static dyn Lab, switch: &Switch, holds: bool) -> Option<Scenario>
 }
 
 impl Taken {
-    /// A card as it is before anything is done with it.
     fn new(lab: &'static dyn Lab, name: &str, holds: bool) -> Option<Taken> {
         let switch = cards(lab).find(|s| s.name == name)?;
         let start = bare(lab, switch, holds)?;
         Some(Taken { lab: lab.spec().id, switch, hints: 0, machine: Machine::Unasked, holds, broke: None, start })
     }
 
-    /// The card that was remembered by this name.
+    /// Parses a key made by [`card`].
     fn named(card: &str) -> Option<Taken> {
         let mut parts = card.split('/');
         let (lab, name) = (labs::find(parts.next()?)?, parts.next()?);
         Taken::new(lab, name, parts.next().is_some())
     }
 
-    /// What the lab says of the scenario in which the switch shows, and the sorts of acts in it.
+    /// The demo scenario's description and its kinds of action.
     pub(crate) fn way(&self) -> Option<(&'static str, Vec<&'static str>)> {
         let lab = labs::find(self.lab)?;
         let builtin = lab.spec().scenario(self.switch.scenario)?;
@@ -140,7 +128,6 @@ impl Taken {
 }
 
 impl Challenge {
-    /// What was kept of earlier visits.
     pub(crate) fn from_text(text: &str) -> Challenge {
         let (taken, solved): (Vec<&str>, Vec<&str>) =
             text.split_whitespace().take(SOLVED_MAX).partition(|word| word.starts_with(TAKEN));
@@ -148,7 +135,7 @@ impl Challenge {
         Challenge { taken, solved: solved.into_iter().map(str::to_string).collect() }
     }
 
-    /// What is to be kept.
+    /// The stored form.
     pub(crate) fn text(&self) -> String {
         let open = self.taken.as_ref().filter(|taken| taken.broke.is_none());
         let taken = open.map(|taken| format!("{TAKEN}{}", card(taken.lab, taken.switch.name, taken.holds)));
@@ -165,7 +152,6 @@ impl Challenge {
         self.solved.contains(&card(lab, switch, true))
     }
 
-    /// Takes a wish in, and says what is to be done.
     pub(crate) fn wish(&mut self, wish: ChallengeCommand, session: &Session) -> Deed {
         match wish {
             ChallengeCommand::Try(name) => self.begin(name, session.lab(), false),
@@ -193,7 +179,7 @@ impl Challenge {
         Deed::Open(Box::new(start))
     }
 
-    /// Plays what the person did once more, without the rule.
+    /// Replays the user's actions without the rule.
     fn without(&mut self, session: &Session) -> Deed {
         let Some(taken) = self.taken.as_mut().filter(|t| t.holds && *session.tree().origin == t.start) else {
             return Deed::Say("This is another run: begin the card anew.");
@@ -235,7 +221,7 @@ impl Challenge {
         Deed::Begin(Box::new(Job::Shrink { scenario }))
     }
 
-    /// Takes in what the helper says of the machine's run.
+    /// Handles a message from the worker.
     pub(crate) fn hear(&mut self, word: Word) {
         let Some(taken) = self.taken.as_mut().filter(|t| t.machine == Machine::Asked) else { return };
         match word {
@@ -250,7 +236,7 @@ impl Challenge {
         }
     }
 
-    /// Whether the open run is that of the card, is not solved yet, and breaks a rule by now.
+    /// Whether the open run has just solved the active challenge.
     pub(crate) fn is_due(&self, session: &Session) -> bool {
         let Some(taken) = &self.taken else { return false };
         taken.broke.is_none()
@@ -258,11 +244,11 @@ impl Challenge {
             && session.run().is_violated()
             && !session.run().scenario().acts.is_empty()
             && *session.tree().origin == taken.start
-            // Nothing else is broken, and the rule of the card is.
+            // The user must not have changed any switch.
             && session.run().scenario().setup.broken == taken.start.setup.broken
     }
 
-    /// Notes that the card is solved, where it is. What is to be told aloud.
+    /// Records a solution, if there is one, and returns the notice to show.
     pub(crate) fn solve(&mut self, session: &Session) -> Option<String> {
         if !self.is_due(session) {
             return None;
@@ -278,7 +264,7 @@ impl Challenge {
     }
 }
 
-/// How a card is remembered.
+/// A card's storage key.
 fn card(lab: &str, switch: &str, holds: bool) -> String {
     format!("{lab}/{switch}{}", if holds { "/needed" } else { "" })
 }

@@ -1,4 +1,4 @@
-//! Lines of HTML that show the run in another page.
+//! HTML that embeds the run in another page.
 
 use super::picture::short_link;
 use crate::model::command::export::Line;
@@ -6,12 +6,10 @@ use crate::model::session::Session;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::views::diagram::svg::escape;
 
-/// Parts of the page that such a frame has.
 const PARTS: &str = "diagram,transport";
-/// Height of such a frame, in pixels.
 const HEIGHT_PX: u32 = 480;
 
-/// The line; `base` is the page's address up to `?` or `#`.
+/// `base` is the page's URL without query and fragment.
 pub(crate) fn html(s: &Session, base: &str, line: Line) -> String {
     let (link, at_ms, title) = (short_link(s), millis_text(s.view_us() as u64), escape(&s.title()));
     match line {

@@ -1,4 +1,4 @@
-//! The exercise that was chosen, made from a session.
+//! Builds exercises from a session.
 
 use crate::model::command::exercise::Choice;
 use crate::model::session::Session;
@@ -6,16 +6,15 @@ use lightcone_core::engine::Run;
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::exercise::{Exercise, Level};
 
-/// Most records that are played of a person's own run: an exercise is about its beginning.
+/// An exercise uses only the start of the user's run.
 const RECORDS_MAX: u32 = 4_000;
 
-/// What is offered first.
+/// The default exercise.
 pub(crate) fn first(s: &Session) -> Choice {
     let kind = s.lab().spec().exercises.all().next().unwrap_or(ExerciseKind::Clocks);
     Choice { kind, level: Level::One, seed: 1, own: false }
 }
 
-/// Makes it, about the run that is open or a random one of its lab.
 pub(crate) fn make(choice: Choice, s: &Session) -> Result<Exercise, String> {
     let Choice { kind, level, seed, own } = choice;
     if !own {

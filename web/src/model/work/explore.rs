@@ -1,6 +1,6 @@
-//! A search for a run that breaks a rule: what is asked for, how far it is, and what it has found.
+//! Settings, progress and result of the search for a run that breaks a rule.
 //!
-//! It knows no clock and no helper. What the helper says comes in with its time; what is to be done comes out as a [`Deed`].
+//! There is no clock or worker here: messages come in with a timestamp, and effects go out as a [`Deed`].
 
 #[cfg(test)]
 mod tests;
@@ -14,51 +14,45 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::LabSpec;
 use std::rc::Rc;
 
-/// What is to be done outside.
+/// An effect for the page to perform.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Deed {
-    /// Nothing.
     Nothing,
-    /// The helper begins.
     Begin(Box<Job>),
-    /// The helper stands still or goes on.
-    Pause { paused: bool },
-    /// The helper ends.
+    Pause {
+        paused: bool,
+    },
     End,
-    /// A run is opened at the record that breaks a rule.
+    /// Opens a run at its violation.
     Open(Box<Bad>),
-    /// This is said.
+    /// Shows an error.
     Refuse(String),
 }
 
-/// A search that goes on.
+/// A search in progress.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Going {
-    /// Runs tried.
     pub tried: u64,
-    /// Runs to try at most; none where a run is only made small, or where all orders of one are tried.
+    /// Maximum number of runs; 0 when only shrinking or trying all orders.
     pub runs: u64,
-    /// Whether all orders of a run are tried: then its states are counted.
+    /// Whether all orders are tried. Then `tried` counts states.
     pub orders: bool,
-    /// What a run does that is looked for.
+    /// Describes the run to find.
     pub sought: &'static str,
-    /// What they have seen.
     pub coverage: u64,
-    /// Whether it stands still.
     pub paused: bool,
-    /// What was found, and is being made small.
+    /// The run being shrunk.
     pub bad: Option<Bad>,
-    /// How small it is by now.
     pub step: Option<Step>,
-    /// Milliseconds that the search worked, between its first word and its last; and when the last one came.
+    /// Working time between the worker's first and latest message. `heard_ms` is when the latest arrived.
     spent_ms: f64,
     heard_ms: Option<f64>,
-    /// Runs tried when the first word came.
+    /// Runs tried at the first message.
     first: Option<u64>,
 }
 
 impl Going {
-    /// Runs a second, once that can be said.
+    /// Runs per second, once measurable.
     pub(crate) fn rate(&self) -> Option<f64> {
         let runs = self.tried - self.first?;
         (self.spent_ms > 0.0 && runs > 0).then(|| runs as f64 * 1000.0 / self.spent_ms)
@@ -73,68 +67,57 @@ impl Going {
     }
 }
 
-/// What a search came to.
+/// The result of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Outcome {
-    /// Runs tried, what they have seen, and runs a second.
     pub tried: u64,
-    /// Coverage.
     pub coverage: u64,
-    /// Runs a second.
+    /// Runs per second.
     pub rate: Option<f64>,
-    /// The bad run as it was found.
+    /// The failing run before shrinking.
     pub whole: Option<Bad>,
-    /// The same made small, and what each pass came to.
+    /// The shrunk run and the result of each pass.
     pub small: Option<(Bad, Vec<Step>)>,
-    /// Whether all orders of a run were tried, and what of them was and was not.
+    /// Whether the search tried all orders of one run.
     pub orders: bool,
-    /// The same in words.
+    /// Describes which orders were covered.
     pub covered: Option<String>,
-    /// What a run does that was looked for.
+    /// Describes the run to find.
     pub sought: &'static str,
-    /// Whether the person ended it.
+    /// Whether the user cancelled.
     pub stopped: bool,
-    /// What went wrong.
     pub error: Option<String>,
 }
 
-/// Where a search stands.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum State {
-    /// None was begun yet.
     #[default]
     Idle,
-    /// It goes on.
     Going(Box<Going>),
-    /// It is over.
     Over(Box<Outcome>),
 }
 
-/// The open run for which switches and rules were chosen: its lab, and what is broken in it.
+/// Lab and switches of the run that was open when the settings were chosen.
 type Origin = (&'static str, Vec<&'static str>);
 
-/// What is asked for and where it stands.
+/// The search's settings and state.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Explorer {
-    /// Where it stands.
     pub state: State,
-    /// The lab in which it was begun.
+    /// The lab in which the search started.
     pub lab: Option<&'static LabSpec>,
-    /// What is tried.
     pub source: Source,
-    /// A condition of one's own, as text.
+    /// A custom condition; may be empty.
     pub condition: String,
-    /// Runs at most.
+    /// Maximum number of runs.
     pub runs: u64,
-    /// Sorts of faults that are allowed.
     pub faults: Vec<Fault>,
-    /// Most faults in one run.
+    /// Maximum faults per run.
     pub most: Option<u32>,
     broken: Option<(Origin, Vec<&'static str>)>,
     unwatched: Option<(&'static str, Vec<&'static str>)>,
 }
 
-/// The search of the page.
 pub(crate) type ExplorerRef = Rc<Store<Explorer>>;
 
 impl Default for Explorer {
@@ -146,7 +129,7 @@ impl Default for Explorer {
     }
 }
 
-/// Takes a thing out of a list, or puts it in.
+/// Toggles membership in a list.
 fn turn<T: PartialEq>(list: &mut Vec<T>, thing: T) {
     match list.iter().position(|t| *t == thing) {
         Some(place) => drop(list.remove(place)),
@@ -159,7 +142,7 @@ fn origin(session: &Session) -> Origin {
 }
 
 impl Explorer {
-    /// What is broken on purpose in the runs of the search: as in the open run, until something else is chosen for it.
+    /// The switches for the search. They default to the open run's.
     pub(crate) fn broken(&self, session: &Session) -> Vec<&'static str> {
         let here = origin(session);
         match &self.broken {
@@ -175,22 +158,20 @@ impl Explorer {
         }
     }
 
-    /// Whether a rule is watched.
     pub(crate) fn watches(&self, session: &Session, rule: &str) -> bool {
         !self.unwatched(session).contains(&rule)
     }
 
-    /// The name of the lab that it is about, where another one is open by now.
+    /// The title of the search's lab, if another lab is open now.
     pub(crate) fn elsewhere(&self, session: &Session) -> Option<&'static str> {
         self.lab.filter(|lab| lab.id != session.lab().spec().id).map(|lab| lab.title)
     }
 
-    /// Whether it goes on, perhaps standing still.
+    /// Also true while paused.
     pub(crate) fn is_going(&self) -> bool {
         matches!(self.state, State::Going(_))
     }
 
-    /// Takes a wish in, and says what is to be done.
     pub(crate) fn wish(&mut self, wish: ExploreCommand, session: &Session) -> Deed {
         match wish {
             ExploreCommand::Watch(rule) => {
@@ -252,7 +233,7 @@ impl Explorer {
         Deed::Begin(Box::new(Job::Explore { scenario, runs, limits }))
     }
 
-    /// What the search keeps to, or why it cannot be begun.
+    /// The search's limits, or why it cannot start.
     fn limits(&self, session: &Session) -> Result<Limits, String> {
         let spec = session.lab().spec();
         let (faults, most) = (self.faults.clone(), self.most);
@@ -292,7 +273,7 @@ impl Explorer {
         bad.map_or(Deed::Nothing, |bad| Deed::Open(Box::new(bad.clone())))
     }
 
-    /// Takes in what the helper says. What is to be told aloud, if anything.
+    /// Handles a message from the worker. Returns the notice to show, if any.
     pub(crate) fn hear(&mut self, word: Word, now_ms: f64) -> Option<String> {
         let State::Going(going) = &mut self.state else { return None };
         match word {

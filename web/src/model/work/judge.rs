@@ -1,6 +1,6 @@
-//! Histories of operations: those of the open run, and those that somebody opens. What was found about them, and the chart.
+//! The consistency check and chart of a history, taken from the open run or from a file.
 //!
-//! A short history is judged at once; what takes longer goes to the helper in the background, which does the same.
+//! Short checks run on the page; longer ones restart in a worker.
 
 mod trial;
 mod wire;
@@ -17,44 +17,37 @@ use lightcone_core::views::diagram::HistoryMap;
 use lightcone_core::views::export::history::Operations;
 use std::rc::Rc;
 
-/// Keys are shown together up to so many operations; else one at a time.
+/// With more operations than this, keys are shown one at a time.
 const TOGETHER: usize = 60;
 
-/// A history on the desk.
+/// The open history and its results.
 pub(crate) struct Bench {
-    /// Name of the file; none where it is the open run's.
+    /// `None` for the open run's history.
     pub file: Option<String>,
-    /// What was read.
     pub history: Rc<History>,
-    /// What it is held against.
     pub model: Model,
-    /// What was found, for each kind of consistency that was looked at so far.
+    /// One result per consistency level of the model.
     pub found: Vec<Finding>,
-    /// Which of them is shown.
     pub shown: Consistency,
-    /// Which key of it, where they are not shown together.
+    /// The key shown, if keys are shown one at a time.
     pub part: Option<usize>,
-    /// The chosen operation.
+    /// The selected operation.
     pub chosen: Option<usize>,
-    /// How far the helper is, and out of how much.
+    /// The worker's progress: done and total.
     pub going: Option<(u64, u64)>,
-    /// What was wrong with the text.
     pub trouble: Option<String>,
-    /// The chart.
     pub map: HistoryMap,
-    /// Counts up when something else is to be brought into sight.
+    /// Incremented to make the chart scroll.
     pub brought: u32,
     text: String,
-    /// The records of the text's lines, where it is the open run's.
+    /// The record for each line of `text`, if the history is the open run's.
     records: Vec<RecordId>,
-    /// What is still to be judged here.
+    /// The check pending on the page.
     trial: Option<Trial>,
 }
 
-/// The desk, from wherever it is used.
 pub(crate) type BenchRef = Rc<Store<Bench>>;
 
-/// The desk as a property.
 pub(crate) type BenchModel = Shared<Bench>;
 
 impl Default for Bench {
@@ -79,7 +72,6 @@ impl Default for Bench {
 }
 
 impl Bench {
-    /// Takes the operations of a run.
     pub(crate) fn take_run(&mut self, operations: Operations) {
         let same = self.file.is_none() && self.text == operations.text && self.trouble.is_none();
         if same && !self.found.is_empty() {
@@ -93,19 +85,17 @@ impl Bench {
         self.draw();
     }
 
-    /// Takes a text that somebody has opened.
     pub(crate) fn open(&mut self, name: String, text: String) {
         let read = guess(&text);
         self.begin(Some(name), text, read);
     }
 
-    /// What its tab keeps for a reload: a text that somebody has opened, and what it is held against.
+    /// The opened file and its model, to store for a reload.
     pub(crate) fn to_keep(&self) -> Option<Opened> {
         let name = self.file.clone()?;
         Some(Opened { name, how: self.model.name().into(), text: Some(self.text.clone()) })
     }
 
-    /// Takes it again.
     pub(crate) fn open_again(&mut self, name: String, how: &str, text: String) {
         self.open(name, text);
         if let Some(model) = Model::ALL.into_iter().find(|model| model.name() == how && *model != self.model) {
@@ -120,7 +110,7 @@ impl Bench {
                 (self.model, self.history) = (model, Rc::new(history));
                 self.try_again();
             }
-            // A run has no lines that one could look up.
+            // Line numbers mean nothing for a run.
             Err(e) if self.file.is_none() => {
                 self.trouble = Some(format!("This run has no history that can be judged: {}.", e.what))
             }
@@ -128,7 +118,6 @@ impl Bench {
         }
     }
 
-    /// Holds the same text against another model.
     pub(crate) fn set_model(&mut self, model: Model) {
         match read(&self.text, model) {
             Ok(mut history) => {
@@ -137,7 +126,7 @@ impl Bench {
                 self.brought += 1;
                 self.try_again();
             }
-            // What was there before stays.
+            // Keep the previous history.
             Err(e) => self.trouble = Some(format!("{e}.")),
         }
     }
@@ -151,7 +140,7 @@ impl Bench {
         self.draw();
     }
 
-    /// Judges until it is time for something else; what is left then is a job for the helper.
+    /// Checks until `is_time` returns true. Returns a job for a worker if it has not finished.
     pub(crate) fn judge(&mut self, mut is_time: impl FnMut() -> bool) -> Option<Job> {
         let trial = self.trial.as_mut()?;
         while trial.step() {
@@ -166,7 +155,7 @@ impl Bench {
         None
     }
 
-    /// What the helper has found.
+    /// Takes the worker's result.
     pub(crate) fn hear(&mut self, text: &str) {
         match serde_json::from_str(text) {
             Ok(found) => self.take(found),
@@ -180,12 +169,10 @@ impl Bench {
         self.draw();
     }
 
-    /// The helper came to no end.
     pub(crate) fn fail(&mut self, what: String) {
         (self.going, self.trouble) = (None, Some(what));
     }
 
-    /// What was found about a kind of consistency.
     pub(crate) fn found(&self, consistency: Consistency) -> Option<&Finding> {
         let place = self.model.consistencies().iter().position(|other| *other == consistency)?;
         self.found.get(place)
@@ -204,7 +191,7 @@ impl Bench {
         }
     }
 
-    /// What there is to say about what is shown.
+    /// Explains the current verdict.
     pub(crate) fn sentence(&self) -> String {
         match (self.found(self.shown), self.judgements().first()) {
             (Some(Finding::Misfit(why)), _) => format!("{why}."),
@@ -213,26 +200,24 @@ impl Bench {
         }
     }
 
-    /// The operation that breaks what is shown.
+    /// The first violating operation.
     pub(crate) fn broken(&self) -> Option<usize> {
         self.judgements().first()?.breaks.first().copied()
     }
 
-    /// Looks at another question.
     pub(crate) fn show(&mut self, consistency: Consistency) {
         (self.shown, self.part) = (consistency, None);
         self.brought += 1;
         self.draw();
     }
 
-    /// Looks at one key alone.
     pub(crate) fn show_part(&mut self, part: usize) {
         self.part = Some(part);
         self.brought += 1;
         self.draw();
     }
 
-    /// Chooses an operation; the records of its call and its return, where it is the open run's.
+    /// Selects an operation. Returns its call and return records if the history is the open run's.
     pub(crate) fn choose(&mut self, operation: Option<usize>) -> Option<(RecordId, Option<RecordId>)> {
         self.chosen = operation;
         let operation = self.history.operations.get(operation?)?;
@@ -240,7 +225,7 @@ impl Bench {
         Some((record(operation.invoked.line)?, operation.returned.and_then(|mark| record(mark.line))))
     }
 
-    /// The operation behind the chosen one, or before it.
+    /// The operation after or before the selected one.
     pub(crate) fn next(&self, forward: bool) -> Option<usize> {
         let mut shown: Vec<usize> =
             self.judgements().iter().flat_map(|judgement| judgement.operations.clone()).collect();
@@ -264,7 +249,7 @@ impl Bench {
             instead: Vec::new(),
             against: Vec::new(),
         }];
-        // As long as nothing is known there are at least the operations.
+        // Show the operations even before there is a verdict.
         let judgements = if self.judgements().is_empty() { &all } else { self.judgements() };
         self.map = HistoryMap::new(&self.history, judgements);
     }

@@ -1,4 +1,4 @@
-//! What leaves the page, made from a session: the picture, or the records of a text.
+//! Prepares a session for export: lays out the picture or selects the records.
 
 use super::records::Chosen;
 use crate::model::command::export::{Choice, What};
@@ -12,25 +12,22 @@ use lightcone_core::views::diagram::{Axis, Index, Only, Orientation, Preset, Vie
 use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::{add_caption, add_legend, caption_height, caption_words, tex, typst};
 
-/// Longest link that stands in a caption, in characters: four lines of a column.
+/// Four lines at column width.
 pub(crate) const CAPTION_LINK_CHARS: usize = 240;
-/// How long a picture plays before it begins again, in seconds.
+/// Length of an animation's loop.
 const PLAY_SECONDS: f32 = 10.0;
-/// Room at both ends of what is shown in the size of the screen, as a share of it.
+/// Margin at each end of a screen-sized picture, as a fraction of the range.
 const MARGIN: f64 = 0.02;
 
-/// A picture that is laid out, and what it was laid out with.
 pub(crate) struct Picture {
-    /// The picture.
     pub scene: Scene,
-    /// An index of its own, where only a part of the run is in it.
+    /// A separate index, if the picture has only part of the run.
     own: Option<Index>,
 }
 
-/// Lays a picture out. `seen` is the size of the diagram on the screen, in pixels; `link` is what a caption may say of where the
-/// run is.
+/// Lays out a picture. `seen` is the diagram's size on screen in pixels; `link` is for the caption.
 pub(crate) fn picture(s: &Session, choice: &Choice, seen: (f32, f32), link: Option<&str>) -> Picture {
-    // Only what is seen is a picture of the moment: all else tells of the run as far as it is known.
+    // Only `What::Seen` depends on the cursor. The others show everything simulated so far.
     let whole = (choice.what != What::Seen && s.in_the_past()).then(|| {
         let mut run = s.run().fork();
         run.seek(run.trace().len());
@@ -46,12 +43,12 @@ pub(crate) fn picture(s: &Session, choice: &Choice, seen: (f32, f32), link: Opti
     };
     let caption = choice.caption.then(|| caption_words(s.run(), link.filter(|_| choice.link)));
     if let (Some(text), Some(Preset::Slide)) = (&caption, choice.size) {
-        // A slide stays as high as it is.
+        // A slide has a fixed height.
         view.height -= caption_height(view.width, text);
     }
     let mut scene = lay_out(run, index, &view, frame);
     if let Some(text) = caption {
-        // A slide is told about, and has no room.
+        // A slide has no room for a legend.
         if choice.size != Some(Preset::Slide) {
             add_legend(&mut scene, s.run());
         }
@@ -61,7 +58,7 @@ pub(crate) fn picture(s: &Session, choice: &Choice, seen: (f32, f32), link: Opti
 }
 
 impl Picture {
-    /// The picture as a text, in the forms that are one.
+    /// `None` for binary formats.
     pub(crate) fn text(&self, s: &Session, choice: &Choice) -> Option<String> {
         let (scene, theme, title) = (&self.scene, choice.theme, s.title());
         match choice.form {
@@ -79,15 +76,14 @@ impl Picture {
     }
 }
 
-/// How much of what the screen shows a picture of it has at least, however little has happened yet.
+/// Minimum fraction of the window that is exported, even early in a run.
 const SHOWN_LEAST: f64 = 0.3;
 
-/// The events that are chosen.
 fn chosen(s: &Session) -> Vec<RecordId> {
     s.chosen().into_iter().flatten().collect()
 }
 
-/// What of the run is shown, in units of the axis; nothing where it follows from what is kept of it.
+/// The range to show, in axis units; `None` if the included records determine it.
 fn units(s: &Session, index: &Index, choice: &Choice, axis: Axis) -> Option<(f64, f64)> {
     let (from_us, to_us) = choice.stretch_us;
     match choice.what {
@@ -105,14 +101,14 @@ fn for_paper(s: &Session, run: &Run, index: &Index, choice: &Choice, preset: Pre
     view
 }
 
-/// What the screen shows, without the cursor; and where nothing is known behind that, only up to there.
+/// The view on screen without the cursor, cropped at the cursor if nothing later is known.
 pub(crate) fn as_seen(s: &Session, (width, height): (f32, f32)) -> View {
     let mut view = s.view(width, height);
     view.now_us = None;
     view.focus = s.chosen()[0].filter(|_| s.chosen()[1].is_none());
     let now = s.now_units();
     if !s.in_the_past() && (view.from..view.to).contains(&now) {
-        // What happens right now has its mark there.
+        // Leave room for the mark at the cursor.
         view.to =
             view.to.min(now + (view.to - view.from) * MARGIN).max(view.from + (view.to - view.from) * SHOWN_LEAST);
     }
@@ -138,14 +134,14 @@ fn for_screen(s: &Session, run: &Run, index: &Index, choice: &Choice, size: (f32
     let margin = ((to - from) * MARGIN).max(1.0);
     (view.from, view.to) = (from - margin, to + margin);
     view.left_out = only.map(Only::lanes_left_out).unwrap_or_default();
-    // What points at a place of the whole run has none in a part of it.
+    // The cut and search hits refer to the whole run.
     if only.is_some() {
         (view.cut, view.hits, view.orientation) = (None, Vec::new(), Orientation::Right);
     }
     view
 }
 
-/// Which records a text is made of.
+/// The records for a text export.
 pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
     let (trace, everything) = (s.run().trace(), Vec::new());
     let (from_us, to_us) = choice.stretch_us;
@@ -153,7 +149,7 @@ pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
         What::Seen => {
             let bound = |units: f64| s.index().bound_at(s.axis(), trace, units);
             let (from, to) = s.window();
-            // The records at the very edge are in sight.
+            // Include records exactly on the edge.
             let first = bound(from - 1.0);
             let hidden = s.hidden().iter().map(|sort| (*sort).to_string()).collect();
             Chosen { first, end: bound(to).max(first), hidden, past_of: Vec::new() }
@@ -173,13 +169,13 @@ pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
     }
 }
 
-/// The shortest link to what is open, behind `#`: a name where nothing was done to a built-in scenario, else the run itself.
+/// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.
 pub(crate) fn short_link(s: &Session) -> String {
     let (lab, mut now) = (s.lab().spec().id, s.scenario());
     if let Some(builtin) = s.builtin()
         && let Ok(then) = labs::parse(&builtin.json())
     {
-        // How far it was played is no part of what it is.
+        // Playing past the end does not count as a change.
         now.until_us = then.until_us;
         if now == then {
             return format!("lab={lab}&scenario={}", builtin.id);
@@ -188,7 +184,7 @@ pub(crate) fn short_link(s: &Session) -> String {
     link::write(lab, &s.scenario().to_json_line(), &[])
 }
 
-/// The link for a caption, where it is short enough for one; `base` is the page's address before `#`.
+/// The link for a caption, if it is short enough. `base` is the page's URL without the fragment.
 pub(crate) fn caption_link(s: &Session, base: &str) -> Option<String> {
     let link = format!("{base}#{}", short_link(s));
     (link.chars().count() <= CAPTION_LINK_CHARS).then_some(link)

@@ -1,4 +1,4 @@
-//! A piece of work while it is done: a little at each step.
+//! Executes a job in small steps.
 
 use super::judge::Trial;
 use super::{Bad, Chosen, Job, Step, Word};
@@ -9,15 +9,13 @@ use lightcone_core::engine::shrink::{BUDGET, Pass, Shrinker, Size, Small};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::views::export::Form;
 
-/// Records that one step makes before they are written.
 const RECORDS_A_STEP: u32 = 2_000;
 
-/// States that one step visits.
 const STATES_A_STEP: usize = 512;
-/// Most states of one run: they take up to 32 bytes each.
+/// Each state takes up to 32 bytes.
 const STATES_MAX: u64 = 8_000_000;
 
-/// A piece of work that is being done.
+/// A job in progress.
 pub(crate) struct Task(State);
 
 enum State {
@@ -27,11 +25,11 @@ enum State {
         tried: u64,
         runs: u64,
     },
-    /// Every order of a run is tried.
+    /// Trying every order of a run.
     Ordering(Box<Orders>),
-    /// A bad run, after so many, and what they have seen; and within what it was looked for.
+    /// The failing run, runs tried, coverage and the search's limits.
     Found(Box<Found>, u64, u64, Limits),
-    /// A bad run whose size is still to be told, and what is told first of it.
+    /// A failing run that is about to be shrunk.
     Begun(Scenario, Limits),
     Shrinking(Box<Shrinker>),
     Writing {
@@ -46,13 +44,13 @@ enum State {
 }
 
 impl Task {
-    /// Reads a piece of work. What cannot be read is told by the first step.
+    /// Parses a job. The first step reports any parse error.
     pub(crate) fn read(text: &str) -> Task {
         let state = Job::read(text).map_or_else(|e| State::Wrong(e.to_string()), begin);
         Task(state)
     }
 
-    /// Does a little of it. `None` behind the answer.
+    /// Does a little work. Returns `None` after the final answer.
     pub(crate) fn step(&mut self) -> Option<Word> {
         let (next, word) = match std::mem::replace(&mut self.0, State::Done) {
             State::Searching { search, batch, tried, runs } => attempt(search, batch, tried, runs),
@@ -111,7 +109,7 @@ fn searching(scenario: Scenario, runs: u64, limits: Limits) -> State {
     State::Searching { search, batch: Vec::new(), tried: 0, runs }
 }
 
-/// Visits some states more of all orders of a run.
+/// Visits the next states of an exhaustive search.
 fn order(mut orders: Box<Orders>) -> (State, Word) {
     for _ in 0..STATES_A_STEP {
         let next = orders.step();
@@ -131,7 +129,7 @@ fn order(mut orders: Box<Orders>) -> (State, Word) {
     (State::Ordering(orders), Word::Tried(seen.states, seen.again))
 }
 
-/// One run of a search. Behind a bad one the rest of its batch need not be made, since the first counts.
+/// Tries one run. The first failing run ends its batch.
 fn attempt(mut search: Box<Search>, mut batch: Vec<Tried>, tried: u64, runs: u64) -> (State, Word) {
     let made = search.attempt(search.next() + batch.len() as u64);
     let bad = made.found.is_some();
@@ -152,7 +150,7 @@ fn attempt(mut search: Box<Search>, mut batch: Vec<Tried>, tried: u64, runs: u64
     (State::Searching { search, batch, tried, runs }, word)
 }
 
-/// Tells of a bad run as it was found.
+/// Reports a failing run before it is shrunk.
 fn tell(found: Found, tried: u64, coverage: u64, limits: Limits) -> (State, Word) {
     let run = run_and_settle(found.scenario.clone());
     let id = found.violation.id;
@@ -204,13 +202,13 @@ pub(super) fn described(
     }
 }
 
-/// Makes the run again, and then writes what is wanted of it.
+/// Rebuilds the run, then writes the selected records.
 fn write(mut run: Box<Run>, known: u32, form: Form, chosen: Chosen) -> (State, Word) {
     let before = run.trace().len();
     if before < known {
         run.seek(before.saturating_add(RECORDS_A_STEP).min(known));
         let now = run.trace().len();
-        // A run that ends earlier has no more.
+        // The run may end early.
         let known = if now == before { now } else { known };
         return (State::Writing { run, known, form, chosen }, Word::Progress(u64::from(now), u64::from(known)));
     }

@@ -1,30 +1,29 @@
-//! What an embedded page tells the page around it: where the run is, each time that something of it has changed.
+//! The messages that an embedded page sends to its parent.
 
 use crate::model::session::Session;
 use lightcone_core::base::json::{JsonObject, list, millis_text};
 use lightcone_core::trace::{NO_NODE, RecordId};
 
-/// What was told last.
+/// The last state sent.
 #[derive(Debug, Default)]
 pub(crate) struct Told {
-    /// Which run, once anything was told of it.
+    /// The session's scenario mark; `None` before the first message.
     run: Option<(u32, u32)>,
     at_us: u64,
     playing: bool,
     /// Records before the cursor.
     position: u32,
-    /// Up to which record violations were told.
+    /// Violations up to this record were sent.
     judged: u32,
 }
 
 impl Told {
-    /// What is new since it was asked last, as JSON: the run itself, where the cursor is, the last event before it, and rules that it
-    /// saw broken on its way.
+    /// JSON messages for the changes since the last call: the run, the cursor, the latest event and new violations.
     pub(crate) fn news(&mut self, s: &Session) -> Vec<String> {
         let mut news = Vec::new();
         let run = Some(s.scenario_mark());
         if self.run != run {
-            // After an act, too: the scenario is another one.
+            // An action also changes the scenario.
             let opened = self.run.map(|(run, _)| run) != run.map(|(run, _)| run);
             if opened {
                 *self = Told::default();
@@ -92,7 +91,7 @@ mod tests {
     use lightcone_core::labs::LABS;
     use lightcone_core::scenario::Scenario;
 
-    /// The kinds of what was told, each of which must be JSON.
+    /// Parses messages and returns their kinds.
     fn kinds(news: &[String]) -> Vec<String> {
         let kind = |text: &String| {
             let doc = Doc::parse(text).expect("what is told is JSON");

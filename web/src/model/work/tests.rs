@@ -1,11 +1,11 @@
-//! Tests of long work.
+//! Tests of worker jobs.
 
 use super::*;
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{Condition, Fault};
 use lightcone_core::labs::{self, LABS};
 
-/// All words of a piece of work, through their written forms, as between the page and its helper.
+/// Runs a job and returns its messages after a round trip through JSON.
 fn words(job: &str) -> Vec<Word> {
     let mut task = Task::read(job);
     let words: Vec<Word> = std::iter::from_fn(|| task.step()).map(|word| Word::read(&word.json())).collect();
@@ -20,7 +20,7 @@ fn broken(lab: &str, switch: &'static str) -> Scenario {
     scenario
 }
 
-/// Whether the scenario, read anew, first breaks the rule that it was said to break, at the record that was said.
+/// Asserts that a replay first breaks the reported rule at the reported record.
 fn breaks_again(bad: &Bad) {
     let mut run = lightcone_core::engine::run(labs::parse(&bad.scenario).expect("a scenario"));
     if bad.settle {
@@ -29,7 +29,7 @@ fn breaks_again(bad: &Bad) {
     let first: &_ = &run.violations()[0];
     assert_eq!((first.rule, first.id), (bad.rule.as_str(), bad.record));
     assert_eq!(run.trace().record(first.id).at_us, bad.at_us);
-    // And once more as it is kept with all that was done, settling included.
+    // Replay again from the saved scenario, which includes settling.
     let again: Run = lightcone_core::engine::run(labs::parse(&run.scenario().to_json()).expect("a scenario"));
     assert_eq!((again.violations()[0].rule, again.violations()[0].id), (first.rule, first.id));
 }

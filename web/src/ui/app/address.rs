@@ -1,4 +1,4 @@
-//! The address: a link holds the whole run, and a reload comes back to it.
+//! Keeps the URL, the browser's history and the stored run in step with the session.
 
 use super::{App, Msg, SAVE_FILE};
 use crate::model::branches::Saved;
@@ -11,13 +11,12 @@ use lightcone_core::tables::Builtin;
 use std::cell::RefCell;
 use yew::prelude::*;
 
-/// Milliseconds after the last change until the address is written.
+/// Debounce time for writing the URL.
 const ADDRESS_AFTER_MS: u32 = 350;
-/// The address of a run that is too long for one.
+/// The fragment for a run that is too long for a link.
 const IN_STORAGE: &str = "s=stored";
-/// Where the page keeps its run for the next visit.
 const STORED: &str = "lightcone.run";
-/// Where a tab keeps the run that was left last: the browser's way back leads to it with all its branches.
+/// Storage key of the previous run, so that Back restores all its branches.
 const LEFT: &str = "lightcone.left";
 /// Number of history entries whose runs stay in memory. Browsers keep about as many entries.
 const ENTRIES_MAX: usize = 50;
@@ -25,25 +24,23 @@ const ENTRIES_MAX: usize = 50;
 /// Where a run is kept for a reload.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kept {
-    /// In its link.
     InLink,
-    /// It is too long for a link, and this browser alone has it.
+    /// Too long for a link; only in this browser's storage.
     Here,
-    /// It is too long for a link, and this browser has no room for it or may keep nothing.
+    /// Too long for a link, and storage is full or blocked.
     Nowhere,
 }
 
-/// What the page knows of its address.
+/// The URL and history entries as the page last saw them.
 pub(super) struct Known {
-    /// As the page wrote or read it last.
     hash: RefCell<String>,
     /// The entry of the browser's history that the open run belongs to.
     entry: EntryId,
     /// The runs of the entries left most recently, oldest first, each with its own undo history.
     left: Vec<(EntryId, Saved, History)>,
-    /// Until it is written.
+    /// The pending write.
     timer: Option<Timeout>,
-    /// Whether the person was told that this run is kept nowhere.
+    /// Whether the user was warned that the run is not stored.
     told_lost: bool,
 }
 
@@ -53,7 +50,7 @@ impl Known {
         Known { hash, entry, left: Vec::new(), timer: None, told_lost: false }
     }
 
-    /// Takes it as the browser has it, which may write some characters in another way.
+    /// Rereads the fragment, because the browser may escape it differently.
     fn take_over(&self) {
         *self.hash.borrow_mut() = platform::hash();
     }
@@ -65,7 +62,8 @@ impl Known {
 }
 
 impl App {
-    /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be the very next thing.
+    /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be the very next
+    /// thing.
     pub(super) fn open_in_new_entry(&mut self, session: Session, what: String) {
         self.write_address();
         platform::push_entry();
@@ -125,9 +123,9 @@ impl App {
         self.address.timer = Some(Timeout::new(ADDRESS_AFTER_MS, move || link.send_message(Msg::Address)));
     }
 
-    /// Writes the address and keeps everything for a reload. Where that is not possible it says so, once; whether it did.
+    /// Saves the run and warns once if that fails. Returns whether it warned.
     pub(super) fn keep_run(&mut self) -> bool {
-        // A page within another one has nothing to keep.
+        // An embedded page stores nothing.
         let lost = self.write_address() == Kept::Nowhere && !self.mode.is_embedded();
         let told = std::mem::replace(&mut self.address.told_lost, lost);
         if lost && !told {
@@ -138,10 +136,10 @@ impl App {
         lost && !told
     }
 
-    /// Writes the address and keeps everything for a reload.
+    /// Writes the URL and stores the session for a reload.
     pub(super) fn write_address(&self) -> Kept {
         if self.address.is_outdated() {
-            // Somebody has just typed another one: it is read in a moment, and is not to be written over.
+            // Do not overwrite a URL that the user has just entered.
             return Kept::InLink;
         }
         let session = self.store.read();
@@ -153,11 +151,10 @@ impl App {
         let scenario = session.scenario();
         let link = link::write(scenario.lab.spec().id, &scenario.to_json_line(), &rest);
         drop(session);
-        // Too long for a link: the page itself still finds it in its own storage.
+        // A run too long for a link is restored from storage.
         let fits = link.len() <= link::WRITTEN_CHARS_MAX;
         let hash = if fits { link.as_str() } else { IN_STORAGE };
-        // A page within another one leaves what this browser keeps alone.
-        // No room for all branches: then for the one that is shown.
+        // An embedded page leaves storage alone. If the whole tree does not fit, store only the current branch.
         let here = !self.mode.is_embedded()
             && (platform::keep(STORED, &self.store.change(|s| s.saved(hash.into())).to_json())
                 || platform::keep(STORED, &link));
@@ -171,7 +168,7 @@ impl App {
     }
 }
 
-/// What the address, the last visit or nobody asks for.
+/// The initial session, and any problem with the link.
 pub(super) fn opened() -> (Session, Option<String>) {
     match linked() {
         Some(Ok(opened)) => opened,
@@ -180,17 +177,17 @@ pub(super) fn opened() -> (Session, Option<String>) {
     }
 }
 
-/// A session, and what is wrong with its link; or only that.
+/// A session with an optional warning, or an error.
 type Linked = Result<(Session, Option<String>), String>;
 
-/// What the address asks for, if it asks for anything.
+/// The session that the URL describes; `None` without a fragment.
 fn linked() -> Option<Linked> {
     let mut hash = platform::hash();
     if hash.is_empty() {
         return None;
     }
     let kept: Vec<String> = platform::kept(STORED).into_iter().chain(platform::kept_here(LEFT)).collect();
-    // What was kept with this very address has more than the address: the other branches.
+    // Prefer the state stored for this URL, which includes the other branches.
     let saved = kept.iter().filter_map(|text| Saved::parse(text).ok()).find(|saved| saved.hash == hash);
     if let Some(saved) = saved {
         return Some(Ok((Session::restored(saved), None)));
@@ -223,12 +220,11 @@ fn linked() -> Option<Linked> {
     })
 }
 
-/// A built-in scenario as it comes.
 fn plain(builtin: &Builtin) -> Result<Session, String> {
     labs::parse(&builtin.json()).map(Session::new).map_err(|e| e.to_string())
 }
 
-/// The first scenario of the lab that a broken link was about, where that much is known.
+/// Falls back to the first scenario of a broken link's lab.
 fn in_its_place(lab: Option<&str>, what: &str) -> Linked {
     match lab.and_then(labs::find) {
         Some(lab) => {
@@ -239,7 +235,7 @@ fn in_its_place(lab: Option<&str>, what: &str) -> Linked {
     }
 }
 
-/// A built-in scenario by its names. How it is looked at may stand beside them.
+/// Opens a built-in scenario with the link's view settings.
 fn builtin(lab: &str, id: Option<&str>, link: &Link) -> Linked {
     let Some(spec) = labs::find(lab).map(|lab| lab.spec()) else {
         let known = labs::LABS.iter().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");

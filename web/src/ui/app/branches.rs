@@ -1,4 +1,4 @@
-//! Branches, the list of acts, the steps back: how those wishes are carried out, and the diagram below.
+//! Handles branches, the action list and undo, and paints the compared run.
 
 use super::App;
 use super::state::drawable;
@@ -12,15 +12,14 @@ use lightcone_core::views::diagram::{Axis, View, lay_out};
 use web_sys::KeyboardEvent;
 
 impl App {
-    /// Carries such a wish out.
     pub(super) fn carry_out_in_tree(&mut self, wish: BranchCommand) {
-        // What was said of another branch does not hold for the one that comes.
+        // The notice refers to the previous branch.
         self.notices.dismiss();
         if matches!(
             wish,
             BranchCommand::Undo | BranchCommand::Redo | BranchCommand::Enter(_) | BranchCommand::Next { .. }
         ) {
-            // Whatever a guide was on the way to belongs to the run that is left.
+            // The guide's goal refers to the previous run.
             self.guidance.goal = None;
         }
         let done = match wish {
@@ -54,7 +53,7 @@ impl App {
         }
     }
 
-    /// After an act: says so when it has begun a branch.
+    /// Tells the user if an action has created a branch.
     pub(super) fn say_branch(&mut self, before: u32) {
         let text = {
             let s = self.store.read();
@@ -71,14 +70,14 @@ impl App {
         }
     }
 
-    /// The notice offers to see the future that was left.
+    /// Adds a button to the notice that compares with the original run.
     pub(super) fn offer_old_future(&mut self) {
         if self.store.read().other_future().is_some() {
             self.notices.offer(("Show both", Command::Tree(BranchCommand::OldFuture)));
         }
     }
 
-    /// What a key asks for that has nothing to do with where the focus is, unless text is being typed there.
+    /// Shortcuts for undo and branches. They work everywhere except in text fields.
     pub(super) fn tree_key(&self, e: &KeyboardEvent) -> Option<BranchCommand> {
         if platform::is_text(e.target()) || self.dialogs.help || e.alt_key() {
             return None;
@@ -94,7 +93,7 @@ impl App {
         }
     }
 
-    /// Marks in the upper diagram what differs, and paints the lower one.
+    /// Marks the differences in the upper diagram and paints the lower one.
     pub(super) fn paint_other(&self, session: &Session, scene: &mut Scene, view: &View) {
         let Some(compare) = session.compare() else { return };
         mark(compare, 0, session.run(), session.index(), scene, view);
@@ -104,9 +103,9 @@ impl App {
         let mut below = View { width, height, focus: compare.hover, chosen: [None, None], lit, ..view.clone() };
         let now_us = compare.now_us(session.view_us());
         if view.axis == Axis::Story || compare.own_us.is_some() {
-            // Each run has a story of its own: both are looked at around the same time, or each around the one of its clock.
+            // The runs' axes or times differ, so align their cursors.
             let now = compare.index.units_now(view.axis, compare.run.trace(), compare.frame.event, now_us);
-            // At its end there is nothing to the right: rather more of what led there.
+            // Do not scroll past the end of the run.
             let end = compare.index.end(view.axis, compare.until_us as f64);
             let off = (now - session.now_units()).min((end - view.to).max(0.0));
             (below.from, below.to) = (view.from + off, view.to + off);

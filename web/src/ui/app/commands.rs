@@ -1,4 +1,4 @@
-//! How wishes are carried out.
+//! Dispatches commands.
 
 use super::address::Kept;
 use super::{App, Msg, SAVE_FILE};
@@ -12,12 +12,11 @@ use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::theme::Theme;
 use yew::prelude::*;
 
-/// Where the page keeps the theme for the next visit.
 const STORED_THEME: &str = "lightcone.theme";
 
-/// The theme of the last visit, else the one that the person's system has.
+/// The stored theme, or else the system's.
 pub(super) fn first_theme() -> Theme {
-    // In a frame the page around it may say which one.
+    // An embedding page may set the theme.
     match platform::query("theme").or_else(|| platform::stored(STORED_THEME)).as_deref() {
         Some("dark") => Theme::Dark,
         Some("light") => Theme::Light,
@@ -27,12 +26,12 @@ pub(super) fn first_theme() -> Theme {
 }
 
 impl App {
-    /// Carries a wish out: most concern the session alone.
+    /// Executes a command. The session handles most of them.
     pub(super) fn carry_out(&mut self, ctx: &Context<Self>, command: Command) {
         if matches!(command, Command::Play) {
             self.pacing.restart_clock();
         }
-        // The menu's own veil makes the pointer leave the diagram.
+        // Hovering must not close the menu: its own backdrop ends the hover.
         let hovers = matches!(command, Command::Hover(_) | Command::Look(look::ViewCommand::HoverBelow(_)));
         if moves_time(&command) {
             self.guidance.goal = None;
@@ -41,7 +40,7 @@ impl App {
             self.store.change(Session::pause_load);
         }
         if matches!(command, Command::Settle) {
-            // What was offered before would take this back.
+            // The notice's undo button would now undo the wrong step.
             self.notices.dismiss();
         }
         self.alone &= !needs_panels(&command);
@@ -66,7 +65,7 @@ impl App {
         }
     }
 
-    /// A line was drawn from one process to another: what can be asked there is asked, or offered where it is several things.
+    /// Makes the request for a drawn arrow, or opens a menu if several fit.
     fn ask(&mut self, ctx: &Context<Self>, arrow: DrawnArrow, at_us: Option<f64>, at: (i32, i32)) {
         let DrawnArrow { from, to, .. } = arrow;
         let before_us = at_us.map(|at_us| {
@@ -105,7 +104,7 @@ impl App {
         }
     }
 
-    /// Wishes that concern more than the session.
+    /// Executes the commands that the session does not handle.
     fn carry_out_outside(&mut self, ctx: &Context<Self>, command: Command) {
         match command {
             Command::Act(act) => self.act(|s| s.act(act)),
@@ -134,7 +133,7 @@ impl App {
                 }
             }
             Command::KnowMoments => self.store.change(Session::know_moments),
-            // Of two things only the first is shown, and can be meant.
+            // During a long seek, the progress bar shows the seek and not the export.
             Command::StopWork if self.store.read().ahead().is_some() => self.store.change(Session::stop_ahead),
             Command::StopWork => self.workers.export = None,
             Command::CopyLink => self.copy_link(ctx),
@@ -163,7 +162,7 @@ impl App {
             }
             Command::Find => platform::focus("#search"),
             Command::Dismiss => self.notices.dismiss(),
-            // It was noted already.
+            // Handled by `note_hint`.
             Command::NoHints => {}
             other => self.carry_out_opening(ctx, other),
         }
@@ -183,7 +182,7 @@ impl App {
     }
 }
 
-/// Whether the person moves the cursor: then nothing that was going on stops the run.
+/// Whether a command moves the cursor, which cancels a guide's animation and pauses a load.
 fn moves_time(command: &Command) -> bool {
     use Command::{Edge, Election, Moment, Seek, SeekEvent, Skip, Step, Visit, VisitRecord};
     matches!(

@@ -1,4 +1,4 @@
-//! What leaves the page: pictures, the scenario, the trace.
+//! One-click exports of pictures, the scenario and the trace.
 
 mod exercise;
 mod leave;
@@ -20,9 +20,9 @@ use lightcone_core::views::series;
 use std::rc::Rc;
 use yew::prelude::Context;
 
-/// Longest trace that is written at once, in records: a longer one takes more than 200 ms.
+/// More records than this take over 200 ms to export, so a worker does it.
 pub(super) const TRACE_AT_ONCE: u32 = 20_000;
-/// Device pixels a pixel in an exported PNG.
+/// Pixel ratio of an exported PNG.
 pub(super) const PNG_SCALE: f64 = 2.0;
 
 impl App {

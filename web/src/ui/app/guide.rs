@@ -1,4 +1,4 @@
-//! How a guide is opened, gone through and left.
+//! Opens, steps through and closes guides.
 
 mod present;
 
@@ -19,12 +19,12 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Whether moving is welcome.
+/// Whether the user allows animations.
 pub(super) fn may_move() -> bool {
     !platform::prefers("(prefers-reduced-motion: reduce)")
 }
 
-/// The guide and the step that an address asks for: `guide=LAB` or `guide=LAB.3`, or the tour.
+/// The guide and 0-based step in a fragment such as `guide=LAB` or `guide=LAB.3`.
 pub(super) fn linked(hash: &str) -> Option<(&'static str, usize)> {
     let value = hash.split('&').find_map(|part| part.strip_prefix("guide="))?;
     let (name, step) = value.split_once('.').unwrap_or((value, "1"));
@@ -32,7 +32,7 @@ pub(super) fn linked(hash: &str) -> Option<(&'static str, usize)> {
     Some((name, step.parse::<usize>().unwrap_or(1).saturating_sub(1)))
 }
 
-/// The lab that is opened for a guide before its words are there.
+/// The lab to open while a guide is loading.
 pub(super) fn lab_of(name: &str) -> &'static LabSpec {
     labs::find(name).unwrap_or(labs::LABS[0]).spec()
 }
@@ -48,7 +48,7 @@ pub(super) struct Guidance {
 }
 
 impl Guidance {
-    /// What the address says of the guide.
+    /// The value of `guide` in the URL.
     pub(super) fn link_value(&self) -> Option<String> {
         let player = self.player.as_ref()?.0.borrow();
         Some(format!("{}.{}", player.name, player.at + 1))
@@ -80,7 +80,7 @@ impl Guidance {
 impl App {
     pub(super) fn open_linked_guide(&mut self, ctx: &Context<Self>) {
         if let Some((name, step)) = linked(&platform::hash()) {
-            // With a run in the address the guide finds its own place again; without one it begins there.
+            // Keep the URL's run if it has one; otherwise the guide opens its own.
             let restored = !platform::hash().starts_with("guide=");
             self.fetch_guide(ctx, name, step, restored);
         }
@@ -99,12 +99,11 @@ impl App {
         });
     }
 
-    /// The lab's views that the guide's step is about, where it names any.
+    /// The lab views that the current step names.
     pub(super) fn guided_views(&self) -> Rc<[String]> {
         self.with_player(|player, _| Rc::clone(&player.views)).unwrap_or_default()
     }
 
-    /// Carries out what concerns a guide.
     pub(super) fn guide(&mut self, ctx: &Context<Self>, wish: GuideCommand) {
         let done = match wish {
             GuideCommand::Open => {
@@ -128,7 +127,7 @@ impl App {
             GuideCommand::Answer(given) => {
                 let goal = self.move_by_player(|player, s| player.submit(s, given, may_move()));
                 self.guidance.goal = goal.flatten();
-                // However long the answer is, the way on from it is in sight.
+                // Keep the navigation visible after a long answer.
                 sight::bring_near(".guide-foot");
                 Ok(())
             }
@@ -157,27 +156,25 @@ impl App {
         }
     }
 
-    /// Lets the guide's player look at the session.
     pub(super) fn with_player<T>(&self, then: impl FnOnce(&mut Player, &Session) -> T) -> Option<T> {
         let player = self.guidance.player.as_ref()?;
         Some(then(&mut player.0.borrow_mut(), &self.store.read()))
     }
 
-    /// Lets the guide's player move the session.
     pub(super) fn move_by_player<T>(&self, then: impl FnOnce(&mut Player, &mut Session) -> T) -> Option<T> {
         let player = self.guidance.player.as_ref()?;
         Some(self.store.change(|s| then(&mut player.0.borrow_mut(), s)))
     }
 
-    /// The guide is about another lab than the one that is open.
+    /// Opens a scenario as part of the guide's undo step.
     fn open_for_guide(&mut self, scenario: lightcone_core::scenario::Scenario) {
-        // Kept over the change, since the session itself is another one then.
+        // The flag carries over to the new session.
         self.store.change(|s| s.set_guided(true));
         self.open(Session::new(scenario), String::new());
         self.store.change(|s| s.set_guided(false));
     }
 
-    /// The step takes place in another lab than the one that is open: that one is opened.
+    /// Opens the step's lab unless it is open already.
     fn go_to_lab(&mut self, lab: Option<&'static dyn Lab>) -> Result<(), String> {
         let other = lab.map(|lab| lab.spec()).filter(|spec| self.store.read().lab().spec().id != spec.id);
         if let Some(first) = other.and_then(|spec| spec.scenarios.first()) {
@@ -203,7 +200,7 @@ impl App {
     pub(super) fn enter(&mut self, step: usize) -> Result<(), String> {
         self.notices.dismiss();
         self.uncover_diagram();
-        // In a lab that the person has opened meanwhile the guide's scenarios are not known.
+        // The user may have switched labs meanwhile.
         let lab = self.with_player(|player, _| player.lab_of(step)).flatten();
         self.go_to_lab(lab)?;
         let goal = self.move_by_player(|player, s| player.enter(s, step, may_move()));
@@ -212,14 +209,14 @@ impl App {
         if let Some(tab) = first.and_then(Self::tab_of) {
             self.show_tab(tab);
         }
-        // Where the text stands over the views, they are a scroll away from it; and an audience sees these alone.
+        // On a small screen, scrolling would hide the text. A presentation shows only these views anyway.
         if let Some(place) = self.guided_panel().filter(|_| self.mode == Mode::Usual && !platform::is_small()) {
             sight::turn_to_panel(place);
         }
         Ok(())
     }
 
-    /// The place of the lab's view that the step is about, where it names one.
+    /// Index of the first lab view that the step names.
     fn guided_panel(&self) -> Option<usize> {
         let views = self.guided_views();
         self.store.read().panels().iter().position(|panel| views.first().is_some_and(|first| panel.title() == first))
@@ -239,7 +236,7 @@ impl App {
         Ok(())
     }
 
-    /// Chooses an event that the text speaks of, as far as it has happened.
+    /// Selects an event that the text mentions, if it has happened.
     fn show_event(&mut self, words: &str) -> Result<(), String> {
         let id = EventRef::parse(words)?.need(&whole(self.store.read().run()))?;
         if id < self.store.read().run().trace().len() {
@@ -256,7 +253,7 @@ impl App {
         }
     }
 
-    /// Whoever follows a link to a part of the page has it before them, and not below an edge.
+    /// Scrolls a part of the page into view.
     fn bring_part(&self, part: &str) {
         match (part, self.guided_panel()) {
             ("lab", Some(place)) => sight::show_panel(place),
@@ -267,7 +264,7 @@ impl App {
         }
     }
 
-    /// The parts of the page that a guide points at.
+    /// The parts of the page that the guide highlights.
     pub(super) fn pointed(&self) -> Option<String> {
         let points = |player: &mut Player, s: &Session| (!player.is_elsewhere(s)).then(|| player.points.join(" "));
         self.with_player(points).flatten().filter(|points| !points.is_empty())

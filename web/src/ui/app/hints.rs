@@ -1,5 +1,4 @@
-//! At a first visit one thing asks to be touched: a message under way, then a process that could crash, then the time itself. What
-//! was done once is never asked for again.
+//! Hints for a first visit: change a message, crash a process, go back in time. A followed hint never returns.
 
 use super::App;
 use super::mode::Mode;
@@ -10,7 +9,6 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// What asks to be touched, one after the other.
 const HINTS: [Hint; 3] = [
     Hint {
         class: "at-message",
@@ -31,10 +29,10 @@ const HINTS: [Hint; 3] = [
         touch: "Drag the time line to the left, and do something else there: both futures stay.",
     },
 ];
-/// All of them.
+/// Bit mask of all hints.
 const ALL: u8 = (1 << HINTS.len()) - 1;
 
-/// How far off a message a hint stands, in pixels.
+/// Distance between a hint and its message, in pixels.
 const APART: f32 = 30.0;
 
 struct Hint {
@@ -44,10 +42,9 @@ struct Hint {
     touch: &'static str,
 }
 
-/// How far a person has come with them.
 pub(super) struct Hints {
     followed: u8,
-    /// Whether somebody has opened something else: who finds that needs none on this visit.
+    /// The user has opened another scenario, and needs no hints on this visit.
     rests: bool,
     place: NodeRef,
 }
@@ -70,7 +67,7 @@ impl Hints {
 }
 
 impl App {
-    /// Notes what a wish does of what the hints speak of.
+    /// Marks the hints that a command follows.
     pub(super) fn note_hint(&mut self, command: &Command) {
         let back = |us: f64| us < self.store.read().view_us();
         let follows = match command {
@@ -107,12 +104,12 @@ impl App {
         }
     }
 
-    /// Puts the hint where it belongs in a scene that was just painted.
+    /// Positions the hint over a freshly painted scene.
     pub(super) fn place_hint(&self, scene: &Scene, zoom: f64) {
         let Some(element) = self.hints.place.cast::<HtmlElement>() else { return };
         let high = element.offset_height() as f32 / zoom as f32;
         let at = match self.hint().map(|hint| hint.class) {
-            // Behind the message, on the side that it comes from, unless there is no room.
+            // On the sender's side of the message, if there is room.
             Some("at-message") => scene.arrows.iter().find(|a| a.in_flight && !a.link).map(|a| {
                 let above = a.from.1.min(a.to.1) - high - APART;
                 let below = a.from.1.max(a.to.1) + APART;

@@ -1,4 +1,4 @@
-//! Keys, as in a video player.
+//! Keyboard shortcuts, modelled on video players.
 
 use super::{App, Msg};
 use crate::model::branches::BranchCommand;
@@ -9,20 +9,20 @@ use crate::platform;
 use web_sys::KeyboardEvent;
 use yew::html::Scope;
 
-/// Hears the keys that nothing on the page has used already.
+/// Listens for keys that no element has handled.
 pub(super) fn listen(link: Scope<App>) {
     platform::on_window("keydown", move |e: KeyboardEvent| {
         if e.default_prevented() {
             return;
         }
-        // What the browser would do with it must be held back at once: the message may come when it is done. With Escape it does nothing, and
-        // to ask what that is for would let go of what is pulled.
+        // Prevent the default now, because Yew may handle the message too late. Skip Escape: it has no default, and
+        // looking it up would cancel a drag.
         let command = link.get_component().filter(|_| e.key() != "Escape").and_then(|app| app.key(&e));
         if command.is_some() {
             e.prevent_default();
         }
         match command {
-            // What was clicked lets go of the focus, and after that the key would mean something else.
+            // Send the command itself: the key would mean something else once the focus has moved.
             Some(command) if e.key() == " " => {
                 platform::leave_button();
                 link.send_message(Msg::Do(command));
@@ -33,7 +33,6 @@ pub(super) fn listen(link: Scope<App>) {
 }
 
 impl App {
-    /// What a key asks for.
     pub(super) fn key(&self, e: &KeyboardEvent) -> Option<Command> {
         let key = e.key();
         if self.log.read().open {
@@ -81,7 +80,7 @@ impl App {
         self.free_key(e)
     }
 
-    /// What a key asks for where nothing else has a use for it.
+    /// The shortcuts that apply when no dialog or field takes the key.
     fn free_key(&self, e: &KeyboardEvent) -> Option<Command> {
         let key = e.key();
         Some(match key.as_str() {
@@ -124,7 +123,7 @@ impl App {
     }
 }
 
-/// Whether a slider or a check box has a use for a key; the others mean there what they mean everywhere.
+/// Whether a slider or check box handles this key itself.
 fn moves_a_slider(key: &str) -> bool {
     key == " " || key.starts_with("Arrow") || matches!(key, "Home" | "End" | "PageUp" | "PageDown")
 }

@@ -1,4 +1,4 @@
-//! Loads: a slice of each frame goes into them, and the picture follows now and then.
+//! Runs loads in a slice of each frame and repaints at intervals.
 
 use super::App;
 use crate::model::Model;
@@ -9,16 +9,15 @@ use crate::platform;
 use crate::ui::forms::LoadCard;
 use yew::prelude::*;
 
-/// Milliseconds of a frame that a load may take.
+/// Simulation time per frame.
 pub(super) const SLICE_MS: f64 = 8.0;
-/// Milliseconds between two pictures meanwhile.
+/// Interval between repaints.
 pub(super) const PICTURE_EVERY_MS: f64 = 120.0;
 
 impl App {
-    /// Carries out a wish about loads.
     pub(super) fn load(&mut self, wish: LoadCommand) {
         match wish {
-            // It is drawn as soon as it can be.
+            // Only a render is needed.
             LoadCommand::Form => {}
             LoadCommand::Start { acts, to_end } => {
                 let before = self.store.read().tree().current().id;
@@ -34,7 +33,7 @@ impl App {
         }
     }
 
-    /// A frame while a load goes on. True when the panels are to be drawn too.
+    /// A frame during a load. Returns whether to render the panels.
     pub(super) fn load_frame(&mut self, ctx: &Context<Self>, ms: f64) -> bool {
         let until = platform::now_ms() + SLICE_MS;
         self.store.change(|s| s.load_on(|| platform::now_ms() >= until));
@@ -52,13 +51,12 @@ impl App {
         true
     }
 
-    /// Goes on with making the run again for another view of it.
+    /// Continues rebuilding the run after a display-only field has changed.
     pub(super) fn remake_on(&mut self) -> bool {
         let until = platform::now_ms() + SLICE_MS;
         self.store.read().is_remaking() && self.store.change(|s| s.remake_on(|| platform::now_ms() >= until))
     }
 
-    /// How far a load is, and what came of it.
     pub(super) fn load_view(&self, model: &Model, on: &Callback<Command>) -> Html {
         if self.store.read().load().is_none() {
             return html! {};

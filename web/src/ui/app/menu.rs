@@ -1,5 +1,4 @@
-//! The menu of a process, of a message or of a line from lane to lane, and the settings of a link: a click, a right click,
-//! a long press or the keyboard.
+//! The context menu of a process, message, drawn arrow or link.
 
 use crate::model::Model;
 use crate::model::command::possible::{step_lane, why_not};
@@ -15,27 +14,21 @@ use lightcone_core::trace::{Act, Surgery, Which};
 use lightcone_core::views::diagram::Orientation;
 use yew::prelude::*;
 
-/// Milliseconds by which a message can be delayed from its menu.
 const DELAYS_MS: [u64; 3] = [10, 50, 200];
-/// Most requests in the menu of a process: the first of a lab are what one does most.
+/// Requests in a process's menu. Labs list the most common first.
 const ASKED_MAX: usize = 3;
-/// Room that an entry takes at most, in pixels; static/cluster.css says the same.
+/// Maximum height of an entry; must match static/cluster.css.
 const ENTRY_PX: usize = 44;
-/// Room that the settings of a link take, in pixels.
+/// Height of the link form.
 const LINK_PX: usize = 470;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// What it is about, and where.
     pub menu: Menu,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// An entry: what it says, what it asks for, and why it cannot be chosen.
 struct Entry {
     text: String,
     wish: Command,
@@ -48,12 +41,11 @@ impl Entry {
     }
 }
 
-/// The menu.
 #[component]
 pub(crate) fn ContextMenu(props: &Props) -> Html {
     let place = use_node_ref();
     platform::use_focus(place.clone(), "button:enabled, select");
-    // A long press opens the menu under the finger, whose lifting is a click: what it lies on was not chosen.
+    // A long press opens the menu under the finger. Lifting it must not activate an entry.
     let pressed = use_mut_ref(|| false);
     let s = props.model.get();
     if !is_there(&s, props.menu.target) {
@@ -66,7 +58,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
         Target::Offers(arrow) => offer_entries(&s, arrow),
         Target::Link(..) => ("Settings of a link".to_string(), Vec::new()),
     };
-    // Whoever has opened it on a lane, somewhere in the past, may mean that instant.
+    // Show the time, since a user who clicks a lane's past might expect to act there.
     let is_node = matches!(props.menu.target, Target::Node(_));
     let now = is_node.then(|| format!("now, at {} ms", millis_text(s.view_us() as u64)));
     let px = if entries.is_empty() { LINK_PX } else { ENTRY_PX * (entries.len() + 1) };
@@ -75,7 +67,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
         let (why, wish) = (entry.why_not, entry.wish);
         let (on, pressed) = (props.on.clone(), pressed.clone());
         let onclick = Callback::from(move |e: MouseEvent| {
-            // Nor was it by the second half of a double click, whose first half has opened the menu.
+            // Also ignore the second half of a double click that opened the menu.
             let once = e.detail() == 1 && *pressed.borrow();
             let by_key = e.detail() == 0;
             if by_key || once {
@@ -110,13 +102,13 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
         },
     };
     html! {
-        // Closed by a press and not by a click: lifting the finger of a long press is a click as well.
+        // Close on press, because the end of a long press also counts as a click.
         <div class="veil" onpointerdown={props.on.reform(|_| Command::Menu(None))}
             oncontextmenu={|e: MouseEvent| e.prevent_default()}>{ inside }</div>
     }
 }
 
-/// Whether the run that is open has what a menu is about: another one may have been opened under it.
+/// Whether the target still exists. The run may have been replaced under the menu.
 fn is_there(s: &Session, target: Target) -> bool {
     let has = |node: u16| usize::from(node) < s.frame().processes.len();
     match target {
@@ -126,7 +118,6 @@ fn is_there(s: &Session, target: Target) -> bool {
     }
 }
 
-/// What can be done to a process.
 fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
     let process = &s.frame().processes[usize::from(node)];
     let name = &process.name;
@@ -143,7 +134,7 @@ fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
     };
     let before = entries.len();
     for timer in s.lab().spec().timers.iter().map(|timer| timer.name) {
-        // A lab may run several timers of one name: the first is the one that fires.
+        // If several timers share a name, the first one fires.
         let Some(armed) = process.timers.iter().find(|t| t.name == timer) else { continue };
         let left = millis_text((armed.due_us as f64 - s.view_us()).max(0.0) as u64);
         entries.push(Entry::act(format!("fire {timer} (in {left} ms)"), Act::Timeout { node, timer }, stands));
@@ -168,7 +159,6 @@ fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
     (name.clone(), entries)
 }
 
-/// What can be done to a message.
 fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<Entry>) {
     let flights = || s.frame().in_flight.iter().filter(move |f| f.carries(id));
     let flight = flights().find(|f| f.copy == copy);
@@ -176,7 +166,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<Entry>) {
         return arrived_entries(s, id);
     }
     let gone = flight.is_none().then_some("It is not under way any more.");
-    // Only where it must be said which of several is meant.
+    // Name the copy only if there are several.
     let which = if flights().count() > 1 { Which::Copy(id, copy) } else { Which::Id(id) };
     let entry = |text: String, surgery| Entry::act(text, Act::Message { which, surgery }, gone);
     let mut entries = vec![entry("deliver now".into(), Surgery::DeliverIn(DELAY_US_MIN))];
@@ -190,7 +180,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<Entry>) {
     (format!("message {}{said}", s.run().quoted_message_label(id)), entries)
 }
 
-/// What can be done to a message that is not under way any more: all of it begins where it was sent.
+/// Entries for a message that is no longer in flight. Each goes back to its send event.
 fn arrived_entries(s: &Session, id: u32) -> (String, Vec<Entry>) {
     let message = s.run().trace().message(id);
     let under_way_us = message.due_us.saturating_sub(message.sent_us);
@@ -206,7 +196,7 @@ fn arrived_entries(s: &Session, id: u32) -> (String, Vec<Entry>) {
     (format!("message {}", s.run().quoted_message_label(id)), entries)
 }
 
-/// What one process can be asked for that leads to another one.
+/// The requests that fit a drawn arrow.
 fn offer_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<Entry>) {
     let DrawnArrow { from, to, .. } = arrow;
     let name = |node: u16| &s.run().names()[usize::from(node)];

@@ -1,4 +1,4 @@
-//! The page for an audience (`?present`) and inside another page (`?embed=diagram,transport`).
+//! Presentation mode (`?present`) and embedding (`?embed=diagram,transport`).
 
 use super::{App, Msg};
 use crate::model::command::{Command, Tab};
@@ -12,8 +12,7 @@ use lightcone_core::views::guide::CLUSTER;
 use std::cell::RefCell;
 use yew::prelude::*;
 
-/// How much larger the diagram is drawn for an audience: so that its smallest type has 18 pixels at least, and 24 where the window
-/// is 1,920 pixels wide.
+/// Makes the smallest text in a presentation at least 18 pixels high, and 24 in a window 1,920 pixels wide.
 const PRESENT_ZOOM: f64 = 1.66;
 const PRESENT_WIDE: f64 = 870.0;
 
@@ -21,27 +20,23 @@ const PRESENT_WIDE: f64 = 870.0;
 const PARTS: [&str; 10] =
     ["toolbar", "transport", "lab", "inspect", "rules", "act", "network", "faults", "setup", "guide"];
 
-/// Views that have to be seen as a whole: an audience gets them larger.
+/// Views that a presentation enlarges.
 const PICTURES: [&str; 2] = [CLUSTER, "Ring"];
 
-/// What the page is used for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Mode {
-    /// Everything.
     Usual,
-    /// Large type and one key.
     Present,
-    /// Chosen parts in another page.
+    /// Lists the parts to show.
     Embed(Vec<&'static str>),
 }
 
 impl Mode {
-    /// How much larger the diagram is drawn.
+    /// The diagram's magnification.
     pub(super) fn zoom(&self) -> f64 {
         if *self == Mode::Present { PRESENT_ZOOM.max(platform::window_width() / PRESENT_WIDE) } else { 1.0 }
     }
 
-    /// Whether this is a part of another page.
     pub(super) fn is_embedded(&self) -> bool {
         matches!(self, Mode::Embed(_))
     }
@@ -59,7 +54,7 @@ impl Embedder {
     }
 }
 
-/// The parts that a list names, or the first name that is none.
+/// Parses a list of parts. The error is the first unknown name.
 fn parts(list: &str) -> Result<Vec<&'static str>, String> {
     let names = list.split(',').map(str::trim).filter(|n| !n.is_empty() && *n != "diagram");
     let part = |name: &str| PARTS.into_iter().find(|p| *p == name).ok_or_else(|| name.to_string());
@@ -68,7 +63,7 @@ fn parts(list: &str) -> Result<Vec<&'static str>, String> {
 }
 
 impl App {
-    /// What the address asks for.
+    /// Applies the query string.
     pub(super) fn enter_mode(&mut self, ctx: &Context<Self>) {
         if platform::query("present").is_some() {
             self.mode = Mode::Present;
@@ -92,7 +87,7 @@ impl App {
         }
     }
 
-    /// To the moment that stands in the address, if one does.
+    /// Seeks to the query's `at-ms`.
     fn begin_where_asked(&mut self, ctx: &Context<Self>) {
         let Some(text) = platform::query("at-ms") else { return };
         match read_millis(&text) {
@@ -109,16 +104,15 @@ impl App {
         }
     }
 
-    /// The classes of the page.
     pub(super) fn page_class(&self) -> Classes {
         let mut class = classes!("page", (!self.layout.is_open(Slot::Below)).then_some("no-below"));
         class.extend(self.pacing.is_laying_out().then_some("fresh"));
         class.push(self.guidance.player.is_some().then_some("guided"));
-        // On a small screen what was chosen is told over the lower third, whatever tab is open.
+        // On a small screen the inspector then covers the lower third.
         let chosen =
             self.mode == Mode::Usual && self.guidance.player.is_none() && self.store.read().chosen()[0].is_some();
         class.push(chosen.then_some("chosen"));
-        // An opened history is no part of the run: it has the room of the diagram.
+        // A history from a file is unrelated to the run, so it replaces the diagram.
         class.push(
             (!self.alone && self.tabs.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"),
         );
@@ -151,7 +145,7 @@ impl App {
         class
     }
 
-    /// The height of the diagram before an audience, in pixels: each step of a guide may bring other views, which leave it other room.
+    /// The diagram's height in a presentation, which varies with each step's views; otherwise 0.
     pub(super) fn presented_px(&self) -> i32 {
         let canvas = self.canvases.diagram.cast::<web_sys::Element>().filter(|_| self.mode == Mode::Present);
         canvas.map_or(0, |canvas| canvas.client_height())
@@ -176,7 +170,7 @@ impl App {
         }
     }
 
-    /// The panel of a part that is pointed at, where panels are tabs.
+    /// The tab that contains a part named by a guide.
     pub(super) fn tab_of(part: &str) -> Option<Tab> {
         Some(match part {
             "act" => Tab::Act,

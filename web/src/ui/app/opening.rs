@@ -1,4 +1,4 @@
-//! Wishes that open something: panels, guides, files, other scenarios, long work.
+//! Commands that open panels, guides, files and scenarios.
 
 pub(super) mod files;
 pub(super) mod kept;
@@ -19,28 +19,25 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Where the page keeps what was typed into the console.
 const STORED_LINES: &str = "lightcone.console";
 
-/// What a notice offers when another run has taken the place of the one that was open.
+/// The notice's button after a run was replaced.
 const BACK_TO_IT: (&str, Command) = ("Back to it", Command::Tree(branches::BranchCommand::Undo));
 
-/// What was typed into the console in earlier visits.
+/// The console history of earlier visits.
 pub(super) fn kept_lines() -> LogRef {
     LogRef(Rc::new(RefCell::new(platform::stored(STORED_LINES).map(|text| Log::from_text(&text)).unwrap_or_default())))
 }
 
 impl App {
-    /// Does what a line says; what came of it stands in the console.
     fn run_line(&mut self, line: &str) {
-        // What was offered before would take this back.
+        // The notice's undo button would now undo the wrong step.
         self.notices.dismiss();
         let mut log = self.lines.0.borrow_mut();
         self.store.change(|s| log.run(s, line));
         platform::store(STORED_LINES, &log.text());
     }
 
-    /// Carries out a wish that opens something.
     pub(super) fn carry_out_opening(&mut self, ctx: &Context<Self>, command: Command) {
         match command {
             Command::Guide(wish) => self.guide(ctx, wish),
@@ -50,7 +47,7 @@ impl App {
                 self.show_tab(tab);
                 self.open_beside(tab);
                 sight::raise_tabs();
-                // The menu of branches asks for a panel that may be closed.
+                // The area with this tab may be closed.
                 if matches!(tab, Tab::Branches | Tab::Acts | Tab::Explore | Tab::History | Tab::Memory)
                     && !self.layout.is_open(Slot::Below)
                 {
@@ -106,14 +103,14 @@ impl App {
         }
     }
 
-    /// Opens the run that is shown with another setup, which holds from its first moment.
+    /// Restarts the run with a changed setup.
     fn begin_again(&mut self, next: Session, what: String) {
         self.open(next, what);
         self.notices.info("That holds from the first moment, so the run began again. The one before is kept.".into());
         self.notices.offer(BACK_TO_IT);
     }
 
-    /// Brings one of the lab's situations about.
+    /// Triggers the lab's situation with index `place`.
     fn bring_about(&mut self, ctx: &Context<Self>, place: usize) {
         let situations = self.store.read().run().situations();
         let Some(situation) = situations.into_iter().nth(place) else { return };

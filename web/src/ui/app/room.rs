@@ -1,5 +1,4 @@
-//! The parts of the screen around the diagram: the column at the left, the views in the middle, the column at the right, and
-//! the lines between them.
+//! The areas around the diagram: both columns, the views and the splitters.
 
 use super::App;
 use super::mode::Mode;
@@ -17,10 +16,10 @@ use lightcone_core::trace::frame::Panel;
 use lightcone_core::views::diagram::theme::Theme;
 use yew::prelude::*;
 
-/// Where the page keeps how the screen is divided, followed by the lab.
+/// Storage key prefix; the lab id follows.
 const STORED_LAYOUT: &str = "lightcone.layout.";
 
-/// How a lab's screen was divided at the last visit.
+/// A lab's stored layout.
 pub(super) fn kept(lab: &str) -> Layout {
     platform::stored(&format!("{STORED_LAYOUT}{lab}")).map(|text| Layout::from_text(&text)).unwrap_or_default()
 }
@@ -32,7 +31,7 @@ impl App {
         self.keep_panels();
     }
 
-    /// A tab at the left whose parts are all closed would lead to nothing: they open.
+    /// Reopens a left tab's panels if all are closed.
     pub(super) fn open_beside(&mut self, tab: Tab) {
         let slots: &[Slot] = match tab {
             Tab::Act => &[Slot::Act],
@@ -44,7 +43,7 @@ impl App {
         }
     }
 
-    /// What is opened has its diagram: whatever stood in its place goes.
+    /// Closes whatever is shown instead of the diagram.
     pub(super) fn uncover_diagram(&mut self) {
         self.close_log();
         let covers =
@@ -54,7 +53,7 @@ impl App {
         }
     }
 
-    /// Divides the screen, and keeps that for the lab's next visit.
+    /// Applies a layout command and stores the result.
     pub(super) fn divide(&mut self, command: &Command) {
         match *command {
             Command::Split(edge, size) => self.layout.set(edge, size),
@@ -103,7 +102,7 @@ impl App {
         html! {
             <div class="views">
                 { self.tabs(model, on) }
-                // Another lab's views begin at their top.
+                // The key resets the scroll position when the lab changes.
                 <section class="card below" key={model.get().lab().spec().id}>
                     <div class={lab_class(self.store.read().panels())} data-for="lab">
                         <Cluster model={model.clone()} tokens={self.canvases.tokens.clone()} on={on.clone()} />
@@ -181,7 +180,6 @@ impl App {
         }
     }
 
-    /// What gives the views more room.
     fn stage_buttons(&self, on: &Callback<Command>) -> Html {
         let button = |stage: Stage, name: &'static str, title: &'static str, d: &'static str| {
             let pressed = (self.layout.stage == stage).to_string();
@@ -221,8 +219,7 @@ impl App {
     }
 }
 
-/// How the lab's views stand beside the cluster: some pictures need most of the width. Said here, because a style sheet that looks for
-/// them itself (`:has`) takes half of the time of a step.
+/// The class that gives wide lab views more room. Using `:has` in CSS instead would take half the time of a step.
 fn lab_class(panels: &[Panel]) -> &'static str {
     let any = |is: fn(&Panel) -> bool| panels.iter().any(is);
     if any(|panel| matches!(panel, Panel::Caches { .. })) {
@@ -234,7 +231,7 @@ fn lab_class(panels: &[Panel]) -> &'static str {
     }
 }
 
-/// Whether views that are to have the room are closed.
+/// Whether the views are enlarged but closed.
 fn stage_needs_views(layout: &Layout) -> bool {
     layout.stage != Stage::Diagram && !layout.is_open(Slot::Below)
 }

@@ -1,4 +1,4 @@
-//! Long work in the background: started, watched, stopped, and what becomes of its answer.
+//! Starts workers, routes their messages and shows the progress of long tasks.
 
 mod challenge;
 mod explore;
@@ -18,7 +18,6 @@ use yew::prelude::*;
 
 const NO_WORKERS: &str = "This browser has no workers, in which this work could be done.";
 
-/// Which helper has said something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WorkerRole {
     Export,
@@ -66,13 +65,13 @@ pub(super) struct Working {
     says: &'static str,
     done: u64,
     of: u64,
-    /// Name of the file in which a text ends, and its media type.
+    /// The download's name; `kind` is its media type.
     file: String,
     kind: &'static str,
 }
 
 impl App {
-    /// Starts a piece of work in place of the one that goes on.
+    /// Starts an export, cancelling any previous one.
     pub(super) fn start_work(&mut self, ctx: &Context<Self>, job: &Job, file: String, kind: &'static str) {
         match WorkerRole::Export.spawn(ctx, job) {
             Some(helper) => {
@@ -82,7 +81,7 @@ impl App {
         }
     }
 
-    /// A word of a helper. It changes nothing of the run that is seen, so only the panels are drawn again.
+    /// Routes a worker's message. The run is unaffected, so only the panels render.
     pub(super) fn hear_from(&mut self, from: WorkerRole, word: Word) -> bool {
         if word.is_answer() {
             self.workers.release(from);
@@ -96,7 +95,7 @@ impl App {
         true
     }
 
-    /// A word of the work that goes on.
+    /// Handles a message from the export worker.
     fn hear(&mut self, word: Word) {
         let Some(working) = &mut self.workers.export else { return };
         match word {
@@ -109,12 +108,12 @@ impl App {
                 self.workers.export = None;
                 self.notices.error(format!("This could not be done. {what}"));
             }
-            // Only a search says anything else, and it has a helper of its own.
+            // Only searches send other messages.
             _ => {}
         }
     }
 
-    /// A frame while the run works its way to a place far behind what was known. True when the panels are to be drawn too.
+    /// A frame during a long seek. Returns whether to render the panels.
     pub(super) fn ahead_frame(&mut self, ctx: &Context<Self>, ms: f64) -> bool {
         let until = platform::now_ms() + SLICE_MS;
         let how = self.store.change(|s| s.go_ahead(|| platform::now_ms() >= until));
@@ -137,7 +136,7 @@ impl App {
         true
     }
 
-    /// How far the work is, and the button that stops it.
+    /// The progress bar of a long seek or export.
     pub(super) fn working_view(&self, on: &Callback<Command>) -> Html {
         if let Some((goal, now)) = self.store.read().ahead() {
             let far = format!("{} ms", grouped(now as u64 / 1000));

@@ -1,4 +1,4 @@
-//! The shapes of the cluster: grounds and cuts, links, processes, messages, and the same in words.
+//! Renders the cluster's partitions, links, processes and messages, with text for screen readers.
 
 use super::place::{Measure, Point, Room, Spot, beside, between, grounds, lane, length};
 use super::signs;
@@ -13,9 +13,9 @@ use lightcone_core::views::diagram::theme::TONES;
 use lightcone_core::views::diagram::{LINK_LAYER, look_of_sort};
 use yew::prelude::*;
 
-/// With no more processes than this, every link is a line; with more, only those that differ.
+/// With more processes, only links with their own settings are drawn.
 const WIRES_MAX: usize = 10;
-/// One shape for each sort of messages, as paths around 0; then they begin again in other colours.
+/// One path per message kind, centred on the origin. Further kinds reuse them in other colours.
 const SHAPES: [&str; 7] = [
     "M-5 0a5 5 0 1 0 10 0a5 5 0 1 0-10 0",
     "M-4.6-4.6h9.2v9.2h-9.2z",
@@ -25,9 +25,8 @@ const SHAPES: [&str; 7] = [
     "M-5.2-5.6H5.2L-5.2 5.6H5.2z",
     "M0 6.2 6.2-4.8H-6.2z",
 ];
-/// What the link layer adds.
+/// The shape of a link-layer frame.
 const DOT: &str = "M-2.2 0a2.2 2.2 0 1 0 4.4 0a2.2 2.2 0 1 0-4.4 0";
-/// Longest label at a message, in characters.
 const LABEL_CHARS: usize = 34;
 
 /// Everything that the parts of the picture share.
@@ -43,17 +42,17 @@ fn line(class: &'static str, a: Point, b: Point) -> Html {
 }
 
 fn text(class: &'static str, at: Point, px: f32, words: &str) -> Html {
-    // Not through `html!`, for which a variable tag called text is no element.
+    // A dynamic tag, because `html!` does not accept `text` as an element name.
     html! { <@{"text"} {class} x={n(at.0)} y={n(at.1)} font-size={n(px)} text-anchor="middle">{ words }</@> }
 }
 
 impl Picture<'_> {
-    /// Height of the middle of all processes.
+    /// The mean y coordinate of the processes.
     fn centre(&self) -> f32 {
         self.spots.iter().map(|s| s.at.1).sum::<f32>() / self.spots.len().max(1) as f32
     }
 
-    /// Which ground is whose, while there is a partition.
+    /// The regions and borders of a partition.
     pub(super) fn cuts(&self) -> Html {
         let Some(groups) = &self.s.frame().network.groups else { return html! {} };
         let (all, borders) = grounds(self.spots, groups, self.size);
@@ -69,7 +68,7 @@ impl Picture<'_> {
         }
     }
 
-    /// The pairs of processes whose link is a line.
+    /// The pairs of processes joined by a line.
     pub(super) fn wires(&self) -> Vec<(usize, usize)> {
         let processes = &self.s.frame().processes;
         if processes.len() > WIRES_MAX {
@@ -80,7 +79,7 @@ impl Picture<'_> {
         pairs.filter(|&(i, j)| first(i) || first(j)).collect()
     }
 
-    /// Lines between processes; those of links that differ are thicker and say how, as far as there is room.
+    /// Links with their own settings are thicker, and labelled if there is room.
     pub(super) fn links(&self, room: &mut Room) -> Html {
         let network = &self.s.frame().network;
         let wire = |(i, j): (usize, usize)| line("wire", self.spots[i].at, self.spots[j].at);
@@ -113,7 +112,7 @@ impl Picture<'_> {
         }
     }
 
-    /// A process. Up, paused and crashed differ by their outlines, their ground and a word.
+    /// Outline, fill and label all show the process's status.
     pub(super) fn process(&self, i: usize, room: &mut Room, keys: Callback<KeyboardEvent>) -> Html {
         let (p, spot) = (&self.s.frame().processes[i], &self.spots[i]);
         let (hw, hh) = spot.half;
@@ -148,7 +147,7 @@ impl Picture<'_> {
         }
     }
 
-    /// A message; its place is set from frame to frame, and here for the first one.
+    /// A message at its initial position. Later frames move it directly.
     pub(super) fn token(&self, t: &Token, tab: bool, (a, b): (Point, Point), keys: Callback<KeyboardEvent>) -> Html {
         let name = |i: u16| self.s.run().names()[usize::from(i)].as_str();
         let key = format!("{:?} {} {}", t.key.0, t.key.1, t.key.2);
@@ -182,7 +181,7 @@ impl Picture<'_> {
         }
     }
 
-    /// Which shape is which sort, where there is more than one.
+    /// Explains the shapes, if there are several message kinds.
     pub(super) fn legend(&self) -> Html {
         let look =
             |kind: &str| if kind == LINK_LAYER { usize::MAX } else { look_of_sort(self.s.run(), self.s.index(), kind) };
@@ -206,12 +205,12 @@ impl Picture<'_> {
     }
 }
 
-/// The colour of a sort of messages. Where there are more sorts than shapes, those that share one differ in it.
+/// Kinds that share a shape get different colours.
 fn sort_class(look: usize) -> String {
     format!("token tone{}", (look + look / SHAPES.len()) % usize::from(TONES))
 }
 
-/// An arrow's head at a point of a line.
+/// An arrowhead at `tip`, pointing from `a` to `b`.
 fn head(class: &'static str, a: Point, b: Point, tip: Point) -> Html {
     let whole = length(a, b).max(0.001);
     let (ux, uy) = ((b.0 - a.0) / whole, (b.1 - a.1) / whole);
@@ -221,7 +220,6 @@ fn head(class: &'static str, a: Point, b: Point, tip: Point) -> Html {
     html! { <polygon {class} points={points.join(" ")} /> }
 }
 
-/// A text, cut where it gets too long to stand at a message.
 fn shortened(words: &str) -> String {
     if words.chars().count() <= LABEL_CHARS {
         return words.to_string();
@@ -229,7 +227,7 @@ fn shortened(words: &str) -> String {
     words.chars().take(LABEL_CHARS - 1).chain(['…']).collect()
 }
 
-/// What stands beside a process.
+/// The label next to a process.
 fn state_words(p: &ProcessFrame) -> Option<String> {
     match p.status {
         Status::Up => p.band.as_ref().map(|b| b.text()).filter(|t| !t.is_empty()),
@@ -237,7 +235,7 @@ fn state_words(p: &ProcessFrame) -> Option<String> {
     }
 }
 
-/// The same for a screen reader.
+/// Describes a process for screen readers.
 fn process_words(p: &ProcessFrame) -> String {
     let mut words = format!("{}, {}", p.name, p.status.name());
     if let Some(band) = p.band.as_ref().filter(|b| !b.text().is_empty()) {
@@ -249,7 +247,6 @@ fn process_words(p: &ProcessFrame) -> String {
     words + &signs::words(p)
 }
 
-/// A delay in a word.
 pub(super) fn delay_words(json: &str) -> String {
     match Doc::parse(json).and_then(|d| Delay::read(&d)) {
         Ok(Delay::Constant(us)) => format!("{} ms", millis_text(us)),
@@ -261,7 +258,7 @@ pub(super) fn delay_words(json: &str) -> String {
     }
 }
 
-/// How a link differs.
+/// Describes a link's own settings.
 fn link_words(link: &LinkFrame) -> String {
     let percent = |ppm: u32| format!("{} %", n(ppm as f32 / 10_000.0));
     let mut words: Vec<String> = link.delay.iter().map(|d| delay_words(d)).collect();
@@ -271,7 +268,7 @@ fn link_words(link: &LinkFrame) -> String {
     words.join(", ")
 }
 
-/// Groups and links in words: what a screen reader hears of the lines.
+/// Describes partitions and links for screen readers.
 pub(super) fn network_words(s: &Session) -> String {
     let (network, names) = (&s.frame().network, s.run().names());
     let name = |i: u16| names[usize::from(i)].as_str();

@@ -1,4 +1,4 @@
-//! One link, in one direction: what holds on it and nowhere else.
+//! The settings form for one direction of a link.
 
 use super::draw::delay_words;
 use crate::model::Model;
@@ -10,22 +10,19 @@ use lightcone_core::trace::frame::{LinkFrame, NetworkFrame};
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
 
-/// The delays that hold where nothing is typed, in milliseconds.
+/// The delays used when the fields are empty.
 const LOW_MS: &str = "1";
 const HIGH_MS: &str = "80";
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The link that was pointed at.
+    /// Sender and receiver.
     pub link: (u16, u16),
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// What stands in the form; an empty text is "as in the network".
+/// The form's values. An empty field inherits the network's setting.
 #[derive(Clone, Default, PartialEq)]
 struct Typed {
     link: (u16, u16),
@@ -42,7 +39,7 @@ fn percent(ppm: Option<u32>) -> String {
     ppm.map(|ppm| n(ppm as f32 / 10_000.0)).unwrap_or_default()
 }
 
-/// Percent as parts of one, in the scenario's form; what is no number goes on as it is, for the reader to refuse.
+/// Converts a percentage to a JSON fraction. Invalid input is passed on for the scenario parser to reject.
 fn share(text: &str) -> String {
     let text = &*text.trim().replace(',', ".");
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
@@ -53,7 +50,7 @@ fn share(text: &str) -> String {
     ppm.map_or_else(|| quote(text), probability_text)
 }
 
-/// A number as it was typed, with a comma as many keyboards have it; where nothing was, the one that stands there in grey.
+/// Converts input to JSON, accepting a decimal comma. Empty input gives `hint`.
 fn number(text: &str, hint: &str) -> String {
     let text = text.trim().replace(',', ".");
     let is_number = text.bytes().all(|b| b.is_ascii_digit() || b == b'.');
@@ -67,7 +64,7 @@ fn number(text: &str, hint: &str) -> String {
 }
 
 impl Typed {
-    /// How a link stands.
+    /// A link's current settings.
     fn of(network: &NetworkFrame, link: (u16, u16)) -> Typed {
         let own = own(network, link);
         let delay = own.and_then(|l| l.delay.as_ref()).and_then(|d| Delay::read(&Doc::parse(d).ok()?).ok());
@@ -89,7 +86,7 @@ impl Typed {
         }
     }
 
-    /// The act: the link has exactly these settings of its own.
+    /// The action that replaces the link's settings.
     fn json(&self, names: &[String]) -> String {
         let name = |i: u16| quote(&names[usize::from(i)]);
         let mut link = JsonObject::new();
@@ -124,7 +121,6 @@ fn own(network: &NetworkFrame, link: (u16, u16)) -> Option<&LinkFrame> {
     network.links.iter().find(|l| (l.from, l.to) == link)
 }
 
-/// The form while it is filled in.
 struct Form<'a> {
     typed: &'a UseStateHandle<Typed>,
     names: &'a [String],
@@ -141,7 +137,7 @@ impl Form<'_> {
         })
     }
 
-    /// One of the two ends; whoever is chosen twice changes places.
+    /// The selector for one end. Picking the other end's process swaps them.
     fn end(&self, name: &'static str, text: &'static str, first: bool) -> Html {
         let (from, to) = self.typed.link;
         let (chosen, other) = if first { (from, to) } else { (to, from) };
@@ -226,7 +222,6 @@ impl Form<'_> {
     }
 }
 
-/// The form, in the place of a menu.
 #[component]
 pub(crate) fn LinkForm(props: &Props) -> Html {
     let s = props.model.get();

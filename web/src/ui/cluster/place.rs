@@ -1,38 +1,38 @@
-//! Where things stand in the cluster: plain geometry, with circles by rational functions.
+//! The geometry of the cluster view. Lengths are in pixels.
 
 use lightcone_core::views::diagram::font::text_width;
 pub(crate) use lightcone_core::views::diagram::scene::Point;
 use lightcone_core::views::diagram::scene::Rect;
 
-/// With more processes than this they are drawn small.
+/// More processes than this are drawn smaller.
 const MANY: usize = 12;
-/// A picture narrower than this must be higher when there are many, in pixels.
+/// Below this width, many processes need extra height.
 const NARROW: f32 = 380.0;
-/// Points of a quarter of the ring, for walking along it.
+/// Sample points per quarter of the ring.
 const QUARTER: usize = 48;
-/// Messages keep to the right of the line between two processes, by so many pixels.
+/// Offset of messages to the right of their link.
 const RIGHT_PX: f32 = 4.5;
-/// Room around a process for its timer, in pixels.
+/// Room around a process for its timer.
 pub(super) const RIM: f32 = 5.0;
-/// Free room between a process that was put somewhere and the others, in pixels.
+/// Minimum gap around a dragged process.
 const APART: f32 = 2.0 * RIM + 2.0;
-/// How far a step is in the search for such a place, in pixels.
+/// Step size when searching for a free position.
 const STEP: f32 = 4.0;
-/// How wide a line is that texts avoid, in pixels.
+/// Width of the strip along a line that labels avoid.
 const LINE_PX: f32 = 5.0;
-/// Free room around a label, in pixels.
+/// Margin around a label.
 const MARGIN: f32 = 1.0;
 
-/// Sizes that follow from the number of processes.
+/// Sizes that depend on the number of processes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Measure {
     /// Half the height of a process.
     pub(super) r: f32,
-    /// Size of its name.
+    /// Font size of names.
     pub(super) name: f32,
-    /// Size of what stands beside it.
+    /// Font size of labels.
     pub(super) small: f32,
-    /// Free room beside its name.
+    /// Horizontal padding of a name.
     pad: f32,
 }
 
@@ -45,18 +45,18 @@ impl Measure {
         }
     }
 
-    /// Height of a row: a process and a line under it.
+    /// Height of a process with its label.
     fn row(self) -> f32 {
         2.0 * self.r + self.small + 10.0 + RIM
     }
 }
 
-/// A process in the picture.
+/// The box of a process.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Spot {
-    /// Its middle.
+    /// The centre.
     pub(super) at: Point,
-    /// Half its width and height.
+    /// Half the width and height.
     pub(super) half: (f32, f32),
 }
 
@@ -70,7 +70,7 @@ impl Spot {
     }
 }
 
-/// Height of the picture that so many processes need in a width.
+/// The picture's preferred height.
 pub(super) fn height(width: f32, roles: &[String]) -> f32 {
     let needed = match roles.len() > MANY {
         true if width < NARROW => 400.0 + 2.0 * RIM,
@@ -83,7 +83,7 @@ pub(super) fn height(width: f32, roles: &[String]) -> f32 {
     needed + rows * 12.0
 }
 
-/// The same in a pane of some height: as high as that where nothing would lie on anything else.
+/// Fits the height to a pane, as far as possible without overlaps.
 pub(super) fn height_in(width: f32, roles: &[String], pane: f32) -> f32 {
     let usual = height(width, roles);
     let measure = Measure::of(roles.len());
@@ -93,8 +93,8 @@ pub(super) fn height_in(width: f32, roles: &[String], pane: f32) -> f32 {
     pane.min(usual).max(least)
 }
 
-/// Where all processes stand: those of the first role on a ring, the others in rows below, and where a person put one,
-/// there (in shares of the picture).
+/// Places the first role on a ring and the others in rows below. `put` has the user's positions, as fractions of
+/// `size`.
 pub(super) fn spots(names: &[String], roles: &[String], size: Point, put: &[Option<Point>]) -> Vec<Spot> {
     let measure = Measure::of(names.len());
     let half = |name: &String| ((text_width(name, measure.name, true) / 2.0 + measure.pad).max(measure.r), measure.r);
@@ -129,7 +129,7 @@ pub(super) fn spots(names: &[String], roles: &[String], size: Point, put: &[Opti
     (0..names.len()).map(spot).collect()
 }
 
-/// The place nearest to where a process was put at which it covers no other one; where there is none, the place itself.
+/// The nearest position without overlap, or the current one if there is none.
 pub(super) fn beside_others(spots: &[Spot], node: usize, size: Point) -> Point {
     let (here, (hw, hh)) = (spots[node].at, spots[node].half);
     let others = || spots.iter().enumerate().filter(|(i, _)| *i != node).map(|(_, spot)| spot);
@@ -147,7 +147,7 @@ pub(super) fn beside_others(spots: &[Spot], node: usize, size: Point) -> Point {
     rings.into_iter().find(|at| inside(*at) && !covers(*at)).unwrap_or(here)
 }
 
-/// The others in as few rows as they fit into, evenly.
+/// Distributes processes evenly over as few rows as possible.
 fn rows(others: &[usize], halves: &[(f32, f32)], width: f32) -> Vec<Vec<usize>> {
     if others.is_empty() {
         return Vec::new();
@@ -157,12 +157,12 @@ fn rows(others: &[usize], halves: &[(f32, f32)], width: f32) -> Vec<Vec<usize>> 
     others.chunks(others.len().div_ceil(count)).map(<[usize]>::to_vec).collect()
 }
 
-/// So many points on an ellipse, equally far apart along it, clockwise from its top; two stand left and right.
+/// Equally spaced points on an ellipse, clockwise from the top. Two points go left and right.
 pub(crate) fn on_ring(count: usize, centre: Point, radii: Point) -> Vec<Point> {
     if count == 1 {
         return vec![centre];
     }
-    // A quarter circle from its top, by the parametrisation with rational functions.
+    // Rational parametrisation of a quarter circle.
     let quarter = |i: usize| {
         let t = i as f32 / QUARTER as f32;
         let d = 1.0 + t * t;
@@ -194,12 +194,11 @@ pub(crate) fn on_ring(count: usize, centre: Point, radii: Point) -> Vec<Point> {
     (0..count).map(place).collect()
 }
 
-/// Distance of two points.
 pub(super) fn length(a: Point, b: Point) -> f32 {
     ((a.0 - b.0).powi(2) + (a.1 - b.1).powi(2)).sqrt()
 }
 
-/// The way of messages from one process to another, to the right of the line between them.
+/// The path of messages from `a` to `b`, offset to the right.
 pub(super) fn lane(a: &Spot, b: &Spot) -> (Point, Point) {
     let whole = length(a.at, b.at).max(0.001);
     let (ux, uy) = ((b.at.0 - a.at.0) / whole, (b.at.1 - a.at.1) / whole);
@@ -209,12 +208,12 @@ pub(super) fn lane(a: &Spot, b: &Spot) -> (Point, Point) {
     ((a.at.0 + ux * start + sx, a.at.1 + uy * start + sy), (b.at.0 - ux * end + sx, b.at.1 - uy * end + sy))
 }
 
-/// A point between two, by a share of the way.
+/// Linear interpolation.
 pub(super) fn between(a: Point, b: Point, share: f32) -> Point {
     (a.0 + (b.0 - a.0) * share, a.1 + (b.1 - a.1) * share)
 }
 
-/// Distance of a point from a stretch.
+/// Distance from a point to a line segment.
 pub(super) fn off(p: Point, a: Point, b: Point) -> f32 {
     let (dx, dy) = (b.0 - a.0, b.1 - a.1);
     let square = (dx * dx + dy * dy).max(0.001);
@@ -222,17 +221,16 @@ pub(super) fn off(p: Point, a: Point, b: Point) -> f32 {
     length(p, between(a, b, share))
 }
 
-/// On which side of the line through two points a point lies.
 pub(super) fn is_left(p: Point, a: Point, b: Point) -> bool {
     (b.0 - a.0) * (p.1 - a.1) - (b.1 - a.1) * (p.0 - a.0) < 0.0
 }
 
-/// The ground of each process – what is nearer to it than to any other – and the borders between groups.
+/// Each process's Voronoi cell, and the borders between groups.
 pub(super) fn grounds(spots: &[Spot], groups: &[u16], size: Point) -> (Vec<Vec<Point>>, Vec<(Point, Point)>) {
     let mut borders = Vec::new();
     let mut all = Vec::new();
     for (i, here) in spots.iter().enumerate() {
-        // Corners, each with the process on the other side of the edge that begins there.
+        // Each vertex has the neighbour across the edge that starts there.
         let mut ground: Vec<(Point, Option<usize>)> =
             [(0.0, 0.0), (size.0, 0.0), size, (0.0, size.1)].map(|p| (p, None)).to_vec();
         for (j, other) in spots.iter().enumerate().filter(|(j, _)| *j != i) {
@@ -248,7 +246,7 @@ pub(super) fn grounds(spots: &[Spot], groups: &[u16], size: Point) -> (Vec<Vec<P
     (all, borders)
 }
 
-/// What of a convex ground is nearer to one point than to another.
+/// Clips a convex polygon to the points nearer to `here` than to `other`.
 fn halved(ground: &[(Point, Option<usize>)], here: Point, other: Point, j: usize) -> Vec<(Point, Option<usize>)> {
     let (nx, ny) = (other.0 - here.0, other.1 - here.1);
     let middle = between(here, other, 0.5);
@@ -268,10 +266,10 @@ fn halved(ground: &[(Point, Option<usize>)], here: Point, other: Point, j: usize
     kept
 }
 
-/// Where texts find room: never on another text, nor on a process.
+/// Places labels so that they cover no process or other label.
 pub(super) struct Room {
     taken: Vec<Rect>,
-    /// What a text stands on only where there is no other room.
+    /// Covered only as a last resort.
     lines: Vec<Rect>,
     size: Point,
 }
@@ -281,7 +279,7 @@ impl Room {
         Room { taken: spots.iter().map(Spot::rect).collect(), lines: Vec::new(), size }
     }
 
-    /// Keeps texts off a line, as far as they have room elsewhere.
+    /// Keeps labels off a line where possible.
     pub(super) fn avoid(&mut self, a: Point, b: Point) {
         let steps = (length(a, b) / LINE_PX).ceil().max(1.0);
         let part = |i: usize| {
@@ -291,7 +289,7 @@ impl Room {
         self.lines.extend((0..=steps as usize).map(part));
     }
 
-    /// The first of some places for the middle of a text's baseline at which it fits.
+    /// Takes the first candidate where the text fits. Candidates are baseline centres.
     pub(super) fn place(&mut self, text: &str, px: f32, places: impl IntoIterator<Item = Point>) -> Option<Point> {
         let size = (text_width(text, px, false), px * 1.1);
         let up = px * 0.3;
@@ -299,7 +297,7 @@ impl Room {
         Some((found.0, found.1 + up))
     }
 
-    /// The same for the middle of anything of a size.
+    /// Takes the first candidate centre where a box fits.
     pub(super) fn place_box(&mut self, (w, h): Point, places: impl IntoIterator<Item = Point>) -> Option<Point> {
         let places: Vec<Point> = places.into_iter().collect();
         let rect = |(x, y): Point| Rect {
@@ -317,7 +315,7 @@ impl Room {
     }
 }
 
-/// The places for what is said of a process: outside of the ring, where no messages pass; else where there is room.
+/// Candidates for a process's label. Outside the ring comes first, since no messages pass there.
 pub(super) fn beside(spot: &Spot, text: &str, px: f32, centre: f32) -> [Point; 4] {
     let (x, y) = spot.at;
     let (hw, hh) = spot.half;
@@ -329,7 +327,7 @@ pub(super) fn beside(spot: &Spot, text: &str, px: f32, centre: f32) -> [Point; 4
     [near, far, (x + hw + w, y + px * 0.35), (x - hw - w, y + px * 0.35)]
 }
 
-/// The places for a row of signs at a process: outwards, inwards, then above and below what is said of it.
+/// Candidates for a row of badges: outwards, inwards, then above and below the label.
 pub(super) fn beside_box(spot: &Spot, width: f32, middle: Point) -> [Point; 10] {
     let (x, y) = spot.at;
     let aside = spot.half.0 + width / 2.0 + 9.0;
@@ -399,7 +397,7 @@ mod tests {
         let spots = [spot(100.0, 50.0), spot(100.0, 150.0), spot(300.0, 100.0)];
         let (grounds, borders) = grounds(&spots, &[0, 0, 1], (400.0, 200.0));
         assert_eq!(grounds.len(), 3);
-        // The middle between what stands left and what stands right, and nothing between the two on the left.
+        // The border separates left from right, but not the two processes on the left.
         assert_eq!(borders.len(), 2);
         for ((ax, _), (bx, _)) in borders {
             assert!((170.0..=230.0).contains(&ax) && (170.0..=230.0).contains(&bx), "{ax} {bx}");

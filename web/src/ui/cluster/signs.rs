@@ -1,4 +1,4 @@
-//! What stands around the processes: timers that run out, who leads, and small signs of what somebody has or awaits.
+//! Timers, roles and badges of the processes in the cluster.
 
 use super::place::{Point, RIM, Room, Spot, beside_box};
 use crate::model::session::Session;
@@ -8,16 +8,16 @@ use lightcone_core::views::diagram::svg::n;
 use lightcone_core::views::diagram::theme::TONES;
 use yew::prelude::*;
 
-/// Width of a sign, and height of the name under it.
+/// Width of a badge; `NAME` is the height of its label.
 const SIGN: f32 = 13.0;
 const NAME: f32 = 10.0;
-/// What their ground has around them.
+/// Padding around the badges.
 const GROUND: f32 = 2.0;
 
-/// A timer as it is drawn: whose, and from when to when it runs.
+/// A timer: process, start and expiry in microseconds.
 pub(super) type Arc = (usize, u64, u64);
 
-/// For each process that runs, the timer that runs out next.
+/// The next timer of each process that has not crashed.
 pub(super) fn arcs(s: &Session) -> Vec<Arc> {
     let arc = |(i, p): (usize, &ProcessFrame)| {
         let next = p.timers.iter().min_by_key(|t| t.due_us)?;
@@ -26,14 +26,14 @@ pub(super) fn arcs(s: &Session) -> Vec<Arc> {
     s.frame().processes.iter().enumerate().filter_map(arc).collect()
 }
 
-/// What is left of a timer, as the dashes of a line that is 100 long.
+/// The remaining time as a dash pattern for a path of length 100.
 pub(super) fn left((_, armed_us, due_us): Arc, now_us: f64) -> String {
     let whole = due_us.saturating_sub(armed_us).max(1) as f64;
     let share = ((due_us as f64 - now_us) / whole).clamp(0.0, 1.0);
     format!("{} 200", n((share * 100.0) as f32))
 }
 
-/// The outline on which a timer shrinks; how far, is set from frame to frame.
+/// A timer's outline. Each frame sets its length.
 pub(super) fn arc(spot: &Spot) -> Html {
     let ((x, y), (hw, hh)) = (spot.at, (spot.half.0 + RIM, spot.half.1 + RIM));
     html! {
@@ -41,7 +41,7 @@ pub(super) fn arc(spot: &Spot) -> Html {
     }
 }
 
-/// Colour and role of a process in the picture: where the run has phases, by what it does in them, else its own.
+/// A process's colour and class, which follow its role if the lab has phases.
 pub(super) fn role(s: &Session, i: usize) -> (u8, &'static str) {
     let band = s.frame().processes[i].band.as_ref();
     match s.lab().spec().phases.zip(band).filter(|(phases, band)| phases.counts(band.word)) {
@@ -52,7 +52,7 @@ pub(super) fn role(s: &Session, i: usize) -> (u8, &'static str) {
     }
 }
 
-/// The signs of a process in a row, each over its name, where there is room; and what ties them to the process, to be drawn under it.
+/// A process's badges, if they fit. Returns the connector to draw under the process, and the badges.
 pub(super) fn badges(p: &ProcessFrame, spot: &Spot, room: &mut Room, middle: Point) -> (Html, Html) {
     if p.badges.is_empty() {
         return Default::default();
@@ -80,7 +80,7 @@ pub(super) fn badges(p: &ProcessFrame, spot: &Spot, room: &mut Room, middle: Poi
     (tail, html! { <g class="signs">{ ground }{ for p.badges.iter().enumerate().map(sign) }</g> })
 }
 
-/// A sign around 0: a full disc with a hook, a half disc, an empty one, a cross.
+/// A badge centred on the origin: tick, half disc, empty disc or cross.
 fn shape(sign: Sign) -> Html {
     let (class, d) = match sign {
         Sign::Have => ("have", "M-3 0-.8 2.4 3-2.4"),
@@ -91,7 +91,7 @@ fn shape(sign: Sign) -> Html {
     html! { <g {class}><circle r="5" /><path {d} /></g> }
 }
 
-/// What the signs mean, while there are some; and what the outlines mean.
+/// The legend for badges and outlines.
 pub(super) fn key(s: &Session) -> Html {
     let drawn = |sign: Sign| s.frame().processes.iter().flat_map(|p| &p.badges).any(|b| b.sign == sign);
     let entry = |sign: Sign| {
@@ -101,7 +101,7 @@ pub(super) fn key(s: &Session) -> Html {
     html! { <>{ for signs.map(entry) }</> }
 }
 
-/// What a screen reader hears of timers and signs.
+/// Describes timers and badges for screen readers.
 pub(super) fn words(p: &ProcessFrame) -> String {
     let mut words = String::new();
     if let Some(timer) = p.timers.iter().min_by_key(|t| t.due_us).filter(|_| p.status != Status::Crashed) {

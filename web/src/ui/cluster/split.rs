@@ -1,4 +1,4 @@
-//! Partitions by name: presets around one process, one way, and groups by hand.
+//! Controls for partitions: presets, one-way blocks and custom groups.
 
 use crate::model::command::Command;
 use crate::ui::controls::{Props, choice, value_of};
@@ -6,10 +6,9 @@ use lightcone_core::tables::LinkChange;
 use lightcone_core::trace::{Act, NodeId};
 use yew::prelude::*;
 
-/// Most groups that can be made by hand: letters enough for what one can follow.
 const GROUPS_MAX: usize = 6;
 
-/// The act that cuts the network into groups, given the group of each process.
+/// The partition action, given each process's group.
 pub(super) fn partition(groups: &[usize]) -> Act {
     let mut numbers = groups.to_vec();
     numbers.sort();
@@ -24,12 +23,12 @@ fn one_way(from: usize, to: usize) -> Act {
     Act::Link { from: from as NodeId, to: to as NodeId, change }
 }
 
-/// The largest minority of so many.
+/// Size of the largest minority.
 fn minority(count: usize) -> usize {
     count.saturating_sub(1) / 2
 }
 
-/// Who is cut off: a minority of those with the role of a process, with it or without it; everybody else stays.
+/// A largest minority of the processes with `who`'s role, including `who` if `with_it`.
 fn cut_off(roles: &[String], who: usize, with_it: bool) -> Vec<usize> {
     let peers: Vec<usize> = (0..roles.len()).filter(|&i| roles[i] == roles[who]).collect();
     let others = peers.iter().copied().filter(|&i| i != who);
@@ -37,7 +36,6 @@ fn cut_off(roles: &[String], who: usize, with_it: bool) -> Vec<usize> {
     if with_it { std::iter::once(who).chain(others).take(size).collect() } else { others.rev().take(size).collect() }
 }
 
-/// A list of processes to choose from.
 fn chooser(name: &'static str, names: &[String], chosen: usize, state: &UseStateHandle<usize>) -> Html {
     let onchange = {
         let state = state.clone();
@@ -47,14 +45,13 @@ fn chooser(name: &'static str, names: &[String], chosen: usize, state: &UseState
     html! { <select aria-label={name} {onchange}>{ for names.iter().enumerate().map(option) }</select> }
 }
 
-/// A button that does something to the network, unless there is a reason not to.
+/// A button for an action, disabled if `why_not` is set.
 fn act(on: &Callback<Command>, text: String, says: String, act: Act, why_not: Option<&'static str>) -> Html {
     let onclick = on.reform(move |_: MouseEvent| Command::Act(act.clone()));
     let title = why_not.map_or(says, str::to_string);
     html! { <button {onclick} disabled={why_not.is_some()} {title}>{ text }</button> }
 }
 
-/// Partitions: part of the network panel.
 #[component]
 pub(crate) fn Partitions(props: &Props) -> Html {
     let s = props.model.get();
@@ -96,13 +93,13 @@ pub(crate) fn Partitions(props: &Props) -> Html {
     }
 }
 
-/// A group for each process: what scissors do, for whoever has no pointer.
+/// A group selector per process: the keyboard alternative to drawing a partition.
 #[component]
 fn ByHand(props: &Props) -> Html {
     let s = props.model.get();
     let names = s.run().names();
     let chosen = use_state(Vec::<usize>::new);
-    // As it is cut now, until somebody chooses otherwise.
+    // Defaults to the current partition.
     let now = |i: usize| s.frame().network.groups.as_ref().map_or(0, |g| usize::from(g[i]));
     let groups: Vec<usize> = (0..names.len())
         .map(|i| if chosen.len() == names.len() { chosen[i] } else { now(i) }.min(GROUPS_MAX - 1))

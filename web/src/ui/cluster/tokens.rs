@@ -1,7 +1,7 @@
-//! Messages in flight: which ones are drawn, and their places from frame to frame.
+//! Animates the messages in the cluster.
 //!
-//! The page's panels are drawn some ten times a second; messages move with every frame. So only their places are set
-//! there, on the elements that the component has drawn.
+//! Panels render about ten times per second, but messages move in every frame. So each frame sets positions directly on
+//! the rendered elements.
 
 use super::place::{between, lane};
 use super::signs::{Arc, arcs, left};
@@ -16,21 +16,21 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Most messages that are drawn: more would only hide one another.
+/// More messages would only hide each other.
 pub(super) const SHOWN_MAX: usize = 150;
 
-/// What tells one thing in flight from every other: message, copy, the record of its sending.
+/// Identifies a flight: message, copy and send record.
 pub(super) type Key = (Option<u32>, u16, u32);
 
-/// A message on its way across the picture.
+/// A message in flight.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Token {
     pub(super) key: Key,
     pub(super) from: u16,
     pub(super) to: u16,
-    /// Which shape and colour its sort has.
+    /// Index of its shape and colour.
     pub(super) look: usize,
-    /// Whether it is a frame that the link layer added.
+    /// Whether it is a link-layer frame.
     pub(super) link: bool,
     pub(super) label: String,
     pub(super) sent_us: u64,
@@ -38,14 +38,13 @@ pub(super) struct Token {
 }
 
 impl Token {
-    /// Which share of its way it has gone.
+    /// The fraction of its path travelled.
     pub(super) fn share(&self, now_us: f64) -> f32 {
         let flight = (self.arrive_us.max(self.sent_us + 1) - self.sent_us) as f64;
         ((now_us - self.sent_us as f64) / flight).clamp(0.0, 1.0) as f32
     }
 }
 
-/// What the page and the component share.
 #[derive(Default)]
 struct Inner {
     layer: NodeRef,
@@ -53,16 +52,16 @@ struct Inner {
     arcs: RefCell<Vec<Arc>>,
     shown: RefCell<Vec<(Token, (Point, Point))>>,
     redraw: RefCell<Option<html::Scope<Cluster>>>,
-    /// Nothing moves between two drawings of the panels: hidden, or motion is not wanted.
+    /// No animation: the cluster is hidden or the user prefers reduced motion.
     still: Cell<bool>,
 }
 
-/// The messages as they are drawn; one for the whole page.
+/// The rendered messages, shared by the page and the cluster.
 #[derive(Clone, Default)]
 pub(crate) struct Tokens(Rc<Inner>);
 
 impl PartialEq for Tokens {
-    // By hand, because what matters is that it is the same cell.
+    // Compares by identity.
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
@@ -72,13 +71,13 @@ fn key(flight: &FlightFrame) -> Key {
     (flight.message, flight.copy, flight.origin)
 }
 
-/// What is in flight and wanted in the picture.
+/// The flights whose kind is not hidden.
 pub(super) fn visible(s: &Session) -> impl Iterator<Item = &FlightFrame> {
     let shows = |f: &&FlightFrame| !s.hidden().contains(&sort_of_message(s.run(), f.message, f.link));
     s.frame().in_flight.iter().filter(move |f| s.hidden().is_empty() || shows(f))
 }
 
-/// The first ones of them as tokens.
+/// Tokens for the first [`SHOWN_MAX`] visible flights.
 pub(super) fn tokens(s: &Session) -> Vec<Token> {
     let token = |f: &FlightFrame| {
         let kind = sort_of_message(s.run(), f.message, f.link);
@@ -97,17 +96,17 @@ pub(super) fn tokens(s: &Session) -> Vec<Token> {
 }
 
 impl Tokens {
-    /// The element whose children the tokens are.
+    /// The parent element of the tokens.
     pub(super) fn layer(&self) -> NodeRef {
         self.0.layer.clone()
     }
 
-    /// The element whose children the timers' outlines are.
+    /// The parent element of the timer outlines.
     pub(super) fn timers(&self) -> NodeRef {
         self.0.timers.clone()
     }
 
-    /// Takes in what was drawn, each with its way, and moves all of it into place.
+    /// Records the rendered tokens with their paths, and positions them.
     pub(super) fn drawn(&self, shown: Vec<(Token, (Point, Point))>, arcs: Vec<Arc>, still: bool, now_us: f64) {
         *self.0.arcs.borrow_mut() = arcs;
         *self.0.shown.borrow_mut() = shown;
@@ -115,12 +114,12 @@ impl Tokens {
         self.place(now_us);
     }
 
-    /// Who draws again when others are in flight.
+    /// Sets the component to render when the set of flights changes.
     pub(super) fn drawn_by(&self, scope: html::Scope<Cluster>) {
         *self.0.redraw.borrow_mut() = Some(scope);
     }
 
-    /// The token nearest to a point, within reach.
+    /// The nearest token within `reach`.
     pub(super) fn at(&self, p: Point, now_us: f64, reach: f32) -> Option<Token> {
         let shown = self.0.shown.borrow();
         let far = |(t, (a, b)): &(Token, (Point, Point))| super::place::length(p, between(*a, *b, t.share(now_us)));
@@ -128,7 +127,7 @@ impl Tokens {
         near.min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, (t, _))| t.clone())
     }
 
-    /// One frame of the page.
+    /// Updates the tokens for an animation frame.
     pub(crate) fn frame(&self, s: &Session) {
         if self.0.still.get() {
             return;
@@ -139,7 +138,7 @@ impl Tokens {
             let arcs = arcs(s);
             let whose = |arcs: &[Arc]| arcs.iter().map(|a| a.0).collect::<Vec<_>>();
             let same = whose(&arcs) == whose(&self.0.arcs.borrow());
-            // A timer that was armed anew goes on at the same place.
+            // A restarted timer reuses its element.
             *self.0.arcs.borrow_mut() = if same { arcs } else { Vec::new() };
             same && now.eq(shown.iter().map(|(t, _)| (t.key, t.arrive_us)))
         };
@@ -167,7 +166,7 @@ impl Tokens {
     }
 }
 
-/// The way of a token between two processes.
+/// Start and end of a token's path.
 pub(super) fn way(token: &Token, spots: &[super::place::Spot]) -> (Point, Point) {
     lane(&spots[usize::from(token.from)], &spots[usize::from(token.to)])
 }

@@ -1,6 +1,6 @@
-//! The component: what the pointer and the keys do in the cluster.
+//! Pointer and keyboard handling of the cluster.
 //!
-//! A large component: what a press becomes depends on every other pointer and key of the same picture.
+//! A large component: the meaning of a press depends on all other pointers and keys.
 
 use super::draw::{Picture, network_words};
 use super::place::{Measure, Point, Room, Spot, beside_others, height_in, is_left, lane, length, off, spots};
@@ -18,67 +18,60 @@ use lightcone_core::views::diagram::svg::n;
 use web_sys::{Element, KeyboardEvent, MouseEvent, PointerEvent};
 use yew::prelude::*;
 
-/// A pointer that has moved less than this was a click, in pixels.
+/// A shorter movement counts as a click.
 const CLICK_PX: f32 = 5.0;
-/// How long a press is until it is a long one, in milliseconds.
 const LONG_PRESS_MS: u32 = 550;
-/// How far off a message may be pointed at, in pixels: half a fingertip.
+/// Hit radius of a message in pixels: half a fingertip.
 const REACH: f32 = 14.0;
-/// How far off a link's line may be pointed at, in pixels.
+/// Hit distance of a link in pixels.
 const REACH_LINK: f32 = 7.0;
-/// By how much an arrow key moves a process, in pixels.
+/// Distance that an arrow key moves a process.
 const KEY_PX: f32 = 12.0;
-/// What stands above the picture and around it in its pane, in pixels.
+/// Height of the pane's heading and padding, in pixels.
 const AROUND: f32 = 70.0;
-/// A cut goes on beyond both ends of what was drawn, by so many times its length and more.
+/// A partition line extends past both ends by this multiple of its length.
 const BEYOND: f32 = 60.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The messages as they are drawn.
     pub tokens: Tokens,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// A process on the move.
+/// A process being dragged.
 struct Drag {
     node: usize,
     pointer: i32,
     start: Point,
-    /// From the pointer to its middle.
+    /// Offset from the pointer to the process's centre.
     off: Point,
     moved: bool,
 }
 
-/// The cluster.
 #[derive(Default)]
 pub(crate) struct Cluster {
     svg: NodeRef,
-    /// Width and height of the picture; nothing is drawn where it has none.
+    /// Nothing is drawn while this is zero.
     size: Point,
-    /// Where a person has put processes, in shares of the picture.
+    /// Positions set by the user, as fractions of `size`.
     put: Vec<Option<Point>>,
-    /// Which lab these places are for, and with how many processes.
+    /// The lab and number of processes that `put` belongs to.
     of: (&'static str, usize),
     drag: Option<Drag>,
-    /// The next drag cuts.
+    /// The next drag draws a partition.
     cutting: bool,
     cut: Option<(Point, Point)>,
-    /// The last press became something else than a click.
+    /// The last press was not a click.
     spent: bool,
     press: Option<Timeout>,
-    /// The message that Tab reaches; arrow keys go on from there.
+    /// The message in the tab order. Arrow keys reach the others.
     stop: Option<Key>,
     note: Option<&'static str>,
 }
 
-/// What happens.
 pub(crate) enum Msg {
-    /// Others are in flight, or the place has another size.
+    /// The messages in flight or the size changed.
     Redraw,
     Down(PointerEvent),
     Move(PointerEvent),
@@ -201,7 +194,7 @@ impl Cluster {
         spots(s.run().names(), &roles(s), self.size, &self.put)
     }
 
-    /// How high the picture can be and stay in sight, where it stands in a pane that scrolls.
+    /// The height available without scrolling.
     fn pane(&self) -> f32 {
         let pane = self.svg.cast::<Element>().and_then(|svg| svg.closest(".card.below").ok().flatten());
         let scrolls = !platform::is_small();
@@ -360,7 +353,7 @@ impl Cluster {
         drag.moved
     }
 
-    /// Cuts along a line, finer than the network is cut already.
+    /// Partitions along a line, subdividing any existing groups.
     fn split(&mut self, ctx: &Context<Self>, a: Point, b: Point) {
         let s = ctx.props().model.get();
         let before = |i: usize| s.frame().network.groups.as_ref().map_or(0, |g| usize::from(g[i]));
@@ -375,7 +368,7 @@ impl Cluster {
         ctx.props().on.emit(Command::Act(partition(&groups)));
     }
 
-    /// Opens the menu of what is at a point; links have one for a click only.
+    /// Opens the menu for the item at a point. Links respond only to a plain click.
     fn menu(&self, ctx: &Context<Self>, at: Point, client: (i32, i32), click: bool) {
         let s = ctx.props().model.get();
         let message = ctx.props().tokens.at(at, s.view_us(), REACH);
@@ -389,7 +382,7 @@ impl Cluster {
         }
     }
 
-    /// The link whose line is at a point, in the direction that keeps to this side of it.
+    /// The link at a point. The side of the line determines the direction.
     fn link_at(&self, s: &Session, spots: &[Spot], at: Point) -> Option<Target> {
         let picture = Picture { s, spots, size: self.size, measure: Measure::of(spots.len()) };
         let network = &s.frame().network;
@@ -444,7 +437,7 @@ impl Cluster {
         true
     }
 
-    /// Enter, the space bar and the menu key open the menu of what has the focus, there where it stands.
+    /// Opens the focused item's menu on Enter, Space or the menu key.
     fn open_by_key(&self, ctx: &Context<Self>, target: Target, e: &KeyboardEvent) {
         let menu = matches!(e.key().as_str(), "Enter" | " " | "ContextMenu") || (e.key() == "F10" && e.shift_key());
         if !menu || e.ctrl_key() || e.meta_key() || e.alt_key() {
@@ -458,7 +451,7 @@ impl Cluster {
     }
 }
 
-/// The line that is being drawn, and how it goes on.
+/// The partition line being drawn, with its extension.
 fn scissors(a: Point, b: Point) -> Html {
     let (dx, dy) = ((b.0 - a.0) * BEYOND, (b.1 - a.1) * BEYOND);
     let (x1, y1, x2, y2) = (n(a.0 - dx), n(a.1 - dy), n(b.0 + dx), n(b.1 + dy));

@@ -1,6 +1,6 @@
-//! The line with its completions: a combobox that is worked by keyboard alone.
+//! The console's input line, a combobox with completions.
 //!
-//! A large component: a combobox is one state of line, cursor, completions and history, which every key may change.
+//! A large component: any key may change the text, caret, completions and history position together.
 
 use super::shown;
 use crate::model::Model;
@@ -10,23 +10,18 @@ use lightcone_core::scenario::console::Completion;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-/// Words that the page takes besides the simulator's.
+/// Commands that the page handles itself.
 const OWN_WORDS: [(&str, &str); 2] = [("help", "What there is to type."), ("clear", "The lines above go away.")];
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// What was typed.
     pub log: LogRef,
-    /// Whether it is asked for. (On a small screen it stands in a tab and is always there.)
+    /// On a small screen the console is in a tab and always shown.
     pub open: bool,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The console.
 #[derive(Default)]
 pub(crate) struct Console {
     input: NodeRef,
@@ -34,22 +29,19 @@ pub(crate) struct Console {
     foot: NodeRef,
     completions: Vec<Completion>,
     selected: Option<usize>,
-    /// Place in the history, while one goes through it.
+    /// Index in the history, while browsing it.
     browsing: Option<usize>,
-    /// What was being typed before.
+    /// The input from before browsing.
     draft: String,
     focus: bool,
 }
 
-/// What happens to the line.
 pub(crate) enum Msg {
-    /// It was typed in.
     Typed,
-    /// A key that is not text.
     Key(KeyboardEvent),
-    /// A completion was chosen with the pointer.
+    /// A completion was clicked.
     Accept(usize),
-    /// It lost the focus.
+    /// The field lost the focus.
     Left,
 }
 
@@ -136,7 +128,7 @@ fn example(s: &crate::model::session::Session) -> String {
     format!("{} {}", at.map_or("", |p| p.name.as_str()), operation.name)
 }
 
-/// A key, as the line hears it. What the browser would do with it must be held back at once: the message may come when it is done.
+/// Prevents a key's default immediately, because Yew may handle the message too late.
 fn heard(e: KeyboardEvent, expanded: bool) -> Msg {
     let own = match e.key().as_str() {
         "Tab" => expanded && !e.shift_key(),
@@ -149,7 +141,7 @@ fn heard(e: KeyboardEvent, expanded: bool) -> Msg {
     Msg::Key(e)
 }
 
-/// The caret, in bytes; the browser counts in units of UTF-16.
+/// The caret as a byte offset. The browser counts UTF-16 units.
 fn caret(input: &HtmlInputElement, text: &str) -> usize {
     let units = input.selection_start().ok().flatten().unwrap_or(u32::MAX) as usize;
     let mut seen = 0;
@@ -187,7 +179,7 @@ impl Console {
                 says,
             }));
         }
-        // What stands there already is no completion.
+        // Omit words that are already typed in full.
         found.retain(|c| text[c.from..caret] != c.text);
         (self.completions, self.selected) = (found, None);
     }
@@ -202,7 +194,7 @@ impl Console {
         self.complete(ctx, input);
     }
 
-    /// True when there is something to draw.
+    /// Returns whether to render.
     fn key(&mut self, ctx: &Context<Self>, input: &HtmlInputElement, e: &KeyboardEvent) -> bool {
         let count = self.completions.len();
         match e.key().as_str() {
@@ -210,7 +202,7 @@ impl Console {
                 Some(i) => self.accept(ctx, input, i),
                 None => self.run(ctx, input),
             },
-            // With nothing to complete Tab goes on to what comes next, as everywhere.
+            // Without completions, Tab moves the focus as usual.
             "Tab" if count > 0 && !e.shift_key() => self.accept(ctx, input, self.selected.unwrap_or(0)),
             "ArrowDown" if self.browsing.is_some() => self.browse(ctx, input, false),
             "ArrowUp" if self.browsing.is_some() || self.selected.is_none() => self.browse(ctx, input, true),
@@ -239,7 +231,7 @@ impl Console {
         self.close();
     }
 
-    /// Through the history: further back, or towards what was being typed.
+    /// Steps through the history.
     fn browse(&mut self, ctx: &Context<Self>, input: &HtmlInputElement, back: bool) {
         let log = ctx.props().log.0.borrow();
         let len = log.history.len();

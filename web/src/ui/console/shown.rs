@@ -1,4 +1,4 @@
-//! What came of a line, as it is shown.
+//! Renders the results of console lines.
 
 use crate::model::console::{Came, Entry, is_there, reply_to};
 use crate::model::session::Session;
@@ -8,7 +8,6 @@ use lightcone_core::scenario::console::VERBS;
 use lightcone_core::tables::HttpForm;
 use yew::prelude::*;
 
-/// A line with what came of it.
 pub(super) fn entry(s: &Session, entry: &Entry) -> Html {
     let (class, what) = match &entry.came {
         Came::Wrong(column, what) => return wrong(&entry.line, *column, what),
@@ -24,7 +23,7 @@ pub(super) fn entry(s: &Session, entry: &Entry) -> Html {
     html! { <li {class}><code>{ &entry.line }</code><div>{ what }</div></li> }
 }
 
-/// The line with the place marked, and the sentence.
+/// A line with its error marked and explained.
 fn wrong(line: &str, column: usize, what: &str) -> Html {
     let at = line.char_indices().nth(column.saturating_sub(1)).map_or(line.len(), |(i, _)| i);
     let (head, tail) = line.split_at(at);
@@ -58,7 +57,6 @@ fn http_usage(form: &HttpForm, processes: &[ProcessInfo]) -> String {
     text
 }
 
-/// What there is to type.
 fn help(s: &Session) -> Html {
     let spec = s.lab().spec();
     let processes = s.run().scenario().processes();

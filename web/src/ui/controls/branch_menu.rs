@@ -1,4 +1,4 @@
-//! The branch that is shown, at the foot, with a menu to change to another one.
+//! The branch selector in the bottom bar.
 
 use super::{Drop, Props, close};
 use crate::model::branches::{Branch, BranchCommand};
@@ -6,7 +6,6 @@ use crate::model::command::{Command, Tab};
 use lightcone_core::base::json::millis_text;
 use yew::prelude::*;
 
-/// The button and its menu.
 #[component]
 pub(crate) fn BranchMenu(props: &Props) -> Html {
     let s = props.model.get();

@@ -1,22 +1,19 @@
-//! A button that drops a panel: closes when it is left, and at Escape.
+//! A dropdown that closes on blur and on Escape.
 
 use crate::platform;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// What it is for, for those who cannot see where it stands.
+    /// The accessible name.
     #[prop_or_default]
     pub name: Option<AttrValue>,
-    /// What the button says.
+    /// The button's label.
     pub text: AttrValue,
-    /// What is dropped.
     pub children: Html,
 }
 
-/// The button and its panel.
 #[component]
 pub(crate) fn Drop(props: &Props) -> Html {
     let left = Callback::from(|e: FocusEvent| {
@@ -39,7 +36,7 @@ pub(crate) fn Drop(props: &Props) -> Html {
     }
 }
 
-/// A press anywhere else closes what is open: on a screen to touch nothing else may take the focus.
+/// Closes dropdowns on a press elsewhere. On a touch screen that may not move the focus.
 pub(crate) fn close_when_left() {
     platform::on_window("pointerdown", |e: web_sys::Event| {
         let under = e.target().and_then(|t| t.dyn_into::<web_sys::Node>().ok());
@@ -51,7 +48,7 @@ pub(crate) fn close_when_left() {
     });
 }
 
-/// Closes the panel in which an event happened; its button has the focus then, not what is gone.
+/// Closes the dropdown around an event's target and focuses its button.
 pub(crate) fn close(e: &web_sys::Event) {
     let target = e.target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
     if let Some(details) = target.and_then(|t| t.closest("details").ok().flatten()) {

@@ -1,4 +1,4 @@
-//! The dialog in which the page asks an exercise and marks the answers.
+//! The exercise dialog, which asks questions and marks the answers.
 
 use super::leaving::{paint_small, use_modal};
 use super::{input_value, is_checked, segmented};
@@ -14,27 +14,20 @@ use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 const LEVELS: [(Level, &str); 3] = [(Level::One, "1"), (Level::Two, "2"), (Level::Three, "3")];
-/// Numbers of questions, as they stand in the picture.
+/// Question numbers as drawn in the picture.
 const CIRCLED: &str = "①②③④⑤⑥⑦⑧⑨⑩⑪⑫⑬⑭⑮⑯⑰⑱⑲⑳";
-/// How the two events of a relation stand to each other.
 const RELATIONS: [&str; 3] = ["→", "←", "∥"];
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Which exercise.
     pub choice: Choice,
-    /// Whether a link asked for it: then somebody is to solve it, and not to choose another one.
+    /// An exercise opened by a link cannot be changed.
     pub linked: bool,
-    /// The colours of the page.
     pub theme: Theme,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The dialog.
 #[component]
 pub(crate) fn Exercises(props: &Props) -> Html {
     let place = use_node_ref();
@@ -43,7 +36,7 @@ pub(crate) fn Exercises(props: &Props) -> Html {
     let exercise = use_memo(props.choice, move |choice| make(*choice, &model.get()).map(Rc::new));
     let wish = |wish: ExerciseCommand| props.on.reform(move |_: MouseEvent| Command::Exercise(wish));
     let choice = props.choice;
-    // The browser closes it, too: by the way back of a telephone, say.
+    // The browser can also close it, for example with a phone's Back button.
     let onclose = props.on.reform(|_: Event| Command::Exercise(ExerciseCommand::Close));
     html! {
         <dialog class="dialog leaving exercise" aria-label="Exercise" ref={place} {onclose}>
@@ -68,7 +61,7 @@ pub(crate) fn Exercises(props: &Props) -> Html {
     }
 }
 
-/// What kind of exercise, how hard, and about which run.
+/// Controls for the kind, level and run.
 fn chooser(props: &Props) -> Html {
     let now = props.choice;
     let take = props.on.reform(|choice: Choice| Command::Exercise(ExerciseCommand::Take(choice)));
@@ -93,14 +86,13 @@ fn chooser(props: &Props) -> Html {
     </> }
 }
 
-/// Properties of the picture.
 #[derive(Properties, PartialEq)]
 struct SketchProps {
     exercise: Rc<Exercise>,
     theme: Theme,
 }
 
-/// What is given.
+/// The exercise's diagram.
 #[component]
 fn Sketch(props: &SketchProps) -> Html {
     let canvas = use_node_ref();
@@ -112,7 +104,7 @@ fn Sketch(props: &SketchProps) -> Html {
             }
         });
     }
-    // Who cannot see the picture is told the same.
+    // The text alternative for screen readers.
     let says = props.exercise.lanes.iter().flat_map(|lane| &lane.events).map(|event| {
         let says = event.says.as_deref().unwrap_or_default();
         format!("{} {} {} {says}. ", event.id, event.does, event.messages.join(", "))
@@ -122,13 +114,12 @@ fn Sketch(props: &SketchProps) -> Html {
     }
 }
 
-/// Properties of the questions.
 #[derive(Properties, PartialEq)]
 struct QuestionsProps {
     exercise: Rc<Exercise>,
 }
 
-/// What was answered, and what is known of it.
+/// The user's answers, and whether they were marked or the solutions shown.
 #[derive(Clone, Default, PartialEq)]
 struct Given {
     answers: Vec<String>,
@@ -136,7 +127,6 @@ struct Given {
     shown: bool,
 }
 
-/// The questions, and what is said about the answers.
 #[component]
 fn Questions(props: &QuestionsProps) -> Html {
     let exercise = &props.exercise;
@@ -182,7 +172,7 @@ fn Questions(props: &QuestionsProps) -> Html {
     }
 }
 
-/// A question in words. Where it is about one event, the picture has its number there and no name.
+/// A question's text. For a single event, adds the number that marks it in the picture.
 fn asked(question: &Question, place: usize) -> String {
     match (question.about.as_slice(), CIRCLED.chars().nth(place)) {
         ([event], Some(sign)) => question.text.replacen(event, &format!("{event}, at {sign}"), 1),
@@ -190,7 +180,7 @@ fn asked(question: &Question, place: usize) -> String {
     }
 }
 
-/// A question with room for its answer.
+/// A question with its answer field.
 fn field(exercise: &Exercise, question: &Question, asked: &str, text: &str, on: Callback<String>) -> Html {
     if exercise.kind == ExerciseKind::Relation {
         let button = |sign: &'static str| {

@@ -1,4 +1,4 @@
-//! Lab, scenario, and what leaves the page.
+//! The header: lab and scenario selectors, and the menus.
 
 use super::drop::{Drop, close};
 use super::{Props as ModelProps, UndoButtons, choice, files_of, give_keys_back, value_of};
@@ -12,22 +12,16 @@ use lightcone_core::labs;
 use lightcone_core::labs::LABS;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Whether the dark theme is on.
     pub dark: bool,
-    /// How the screen is divided.
     pub layout: Layout,
     /// Whether a guide is open.
     pub guide: bool,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The row at the top.
 #[component]
 pub(crate) fn Header(props: &Props) -> Html {
     let s = props.model.get();
@@ -52,7 +46,7 @@ pub(crate) fn Header(props: &Props) -> Html {
     }
 }
 
-/// To the lab's guide. It invites whoever is here for the first time.
+/// Highlighted until the user has opened any guide.
 fn guide_button(lab: &str, open: bool, on: &Callback<Command>) -> Html {
     if crate::model::guide::named(lab).is_none() {
         return html! {};
@@ -70,7 +64,7 @@ fn guide_button(lab: &str, open: bool, on: &Callback<Command>) -> Html {
 fn Choosers(props: &ModelProps) -> Html {
     let s = props.model.get();
     let spec = s.lab().spec();
-    // Who has chosen with the pointer goes on with the run's keys; who chooses with keys goes on choosing.
+    // Blur after a choice by pointer, so that shortcuts work. Keyboard users keep the focus.
     let pointed = use_mut_ref(|| false);
     let (by_pointer, by_key) = (pointed.clone(), pointed.clone());
     let onpointerdown = Callback::from(move |_: PointerEvent| *by_pointer.borrow_mut() = true);
@@ -90,7 +84,7 @@ fn Choosers(props: &ModelProps) -> Html {
         let builtin = spec.scenario(&id).unwrap_or(&spec.scenarios[0]);
         Command::Builtin(spec, builtin.id)
     });
-    // Read once for each lab, and not at every drawing.
+    // Parsed once per lab.
     let titles = use_memo(spec.id, move |_| {
         let title = |json: &str| labs::parse(json).map(|s| s.title).unwrap_or_default();
         spec.scenarios.iter().map(|b| title(&b.json())).collect::<Vec<String>>()
@@ -109,11 +103,9 @@ fn Choosers(props: &ModelProps) -> Html {
     }
 }
 
-/// Properties of the menu.
 #[derive(Properties, PartialEq)]
 struct MenuProps {
     model: Model,
-    /// Whether the dark theme is on.
     dark: bool,
     on: Callback<Command>,
 }
@@ -137,7 +129,7 @@ fn ExportMenu(props: &MenuProps) -> Html {
         });
         html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
     };
-    // What stands beside the menu where there is room.
+    // Items that wide screens show outside the menu.
     let beside = |command: Command, name: &'static str, note: &'static str| {
         let onclick = props.on.reform(move |e: MouseEvent| {
             close(&e);
@@ -183,7 +175,7 @@ fn ExportMenu(props: &MenuProps) -> Html {
     }
 }
 
-/// Lines that show the run in another page.
+/// Menu items that copy embed code.
 fn embeds(on: &Callback<Command>) -> Html {
     let item = |line: Line, name: &'static str, note: &'static str| {
         let onclick = on.reform(move |e: MouseEvent| {
@@ -198,7 +190,6 @@ fn embeds(on: &Callback<Command>) -> Html {
     </> }
 }
 
-/// Which panels are open.
 fn panels_menu(layout: &Layout, on: &Callback<Command>) -> Html {
     let row = |&(slot, _, title): &(Slot, &'static str, &'static str)| {
         let onchange = on.reform(move |_: Event| Command::Slot(slot));

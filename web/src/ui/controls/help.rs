@@ -9,10 +9,8 @@ use lightcone_core::trace::Kind;
 use lightcone_core::views::glossary::Entry;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
@@ -57,7 +55,7 @@ const KEYS: [(&str, &str); 29] = [
     ("?", "this list"),
 ];
 
-/// What the marks mean, and records of which kinds have them.
+/// The legend: symbol, meaning and record kinds.
 pub(crate) const MARKS: [(&str, &str, &[Kind]); 13] = [
     ("◉", "local event", &[Kind::Local]),
     ("●", "send", &[Kind::Send]),
@@ -74,7 +72,6 @@ pub(crate) const MARKS: [(&str, &str, &[Kind]); 13] = [
     ("- -", "dashed: lost, or a second copy", &[Kind::Drop]),
 ];
 
-/// The dialog.
 #[component]
 pub(crate) fn Help(props: &Props) -> Html {
     let place = use_node_ref();

@@ -1,4 +1,4 @@
-//! The dialog in which a person chooses in which form what of the run leaves the page.
+//! The export dialog.
 
 use super::{Typed, is_checked, segmented};
 use crate::model::Model;
@@ -16,11 +16,11 @@ use lightcone_core::views::export::Form;
 use web_sys::{HtmlCanvasElement, HtmlDialogElement};
 use yew::prelude::*;
 
-/// Most records of which a text is shown before it is saved, or put on the clipboard.
+/// Longer texts can be saved, but not previewed or copied.
 const TEXT_RECORDS_MAX: u32 = 20_000;
-/// Most pixels that the preview of a picture is wide.
+/// Maximum width of the preview.
 const PREVIEW_PX: f64 = 700.0;
-/// Most lines of a text that are shown.
+/// Lines in a text preview.
 const TEXT_LINES: usize = 40;
 
 const PICTURES: [Form; 5] = [Form::Svg, Form::Png, Form::Pdf, Form::Tex, Form::Typst];
@@ -34,20 +34,17 @@ const SIZES: [(Option<Preset>, &str); 4] = [
 const THEMES: [(Theme, &str); 3] = [(Theme::Light, "Light"), (Theme::Dark, "Dark"), (Theme::Print, "Print")];
 const SCALES: [(u8, &str); 4] = [(1, "1×"), (2, "2×"), (3, "3×"), (4, "4×")];
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// What is chosen at first.
+    /// The initial options.
     pub first: Choice,
-    /// Size of the diagram on the screen, in pixels.
+    /// The diagram's size on screen, in pixels.
     pub seen: (f32, f32),
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// What a form is for.
+/// Describes a format.
 fn says(form: Form) -> &'static str {
     match form {
         Form::Svg => {
@@ -65,7 +62,6 @@ fn says(form: Form) -> &'static str {
     }
 }
 
-/// The dialog.
 #[component]
 pub(crate) fn Leaving(props: &Props) -> Html {
     let place = use_node_ref();
@@ -82,7 +78,7 @@ pub(crate) fn Leaving(props: &Props) -> Html {
         segmented(name, &forms, now.form, update.reform(move |form| Choice { form, ..now }))
     };
     let close = props.on.reform(|_: MouseEvent| Command::Leave(ExportCommand::Close));
-    // The browser closes it, too: by the way back of a telephone, say.
+    // The browser can also close it, for example with a phone's Back button.
     let onclose = props.on.reform(|_: Event| Command::Leave(ExportCommand::Close));
     html! {
         <dialog class="dialog leaving" aria-label="Export" ref={place} {onclose}>
@@ -98,7 +94,7 @@ pub(crate) fn Leaving(props: &Props) -> Html {
     }
 }
 
-/// The dialog takes the keyboard for itself, and gives the focus back when it goes.
+/// Opens a dialog as modal and restores the focus afterwards.
 #[hook]
 pub(super) fn use_modal(place: NodeRef) {
     use_effect_with((), move |()| {
@@ -114,9 +110,9 @@ pub(super) fn use_modal(place: NodeRef) {
     });
 }
 
-/// What of the run.
+/// Controls for the part of the run to export.
 fn whats(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
-    // What has not been played nobody knows yet.
+    // Only events simulated so far can be exported.
     let all = if s.at_end() || s.in_the_past() { "The whole run" } else { "All so far" };
     let mut whats = vec![
         (What::Seen, "As seen"),
@@ -151,7 +147,7 @@ fn whats(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
     </> }
 }
 
-/// How a picture looks.
+/// Controls for a picture's appearance.
 fn looks(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
     let tick = |name: &'static str, ticked: bool, why_not: Option<String>, put: fn(Choice, bool) -> Choice| {
         let onchange = update.reform(move |e: Event| put(now, is_checked(&e)));
@@ -179,7 +175,6 @@ fn looks(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
     </> }
 }
 
-/// What can be done with it.
 fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
     let button = |class: &'static str, text: &'static str, wish: ExportCommand, why_not: Option<&'static str>| {
         let onclick = on.reform(move |_: MouseEvent| Command::Leave(wish));
@@ -199,7 +194,6 @@ fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
     }
 }
 
-/// Properties of the preview.
 #[derive(Properties, PartialEq)]
 struct PreviewProps {
     model: Model,
@@ -207,7 +201,6 @@ struct PreviewProps {
     seen: (f32, f32),
 }
 
-/// What will come out of it.
 #[component]
 fn Preview(props: &PreviewProps) -> Html {
     let canvas = use_node_ref();
@@ -255,7 +248,6 @@ fn Preview(props: &PreviewProps) -> Html {
     }
 }
 
-/// How large the picture is.
 fn size_words(scene: &Scene, choice: &Choice) -> String {
     let pixels = |length: f32| (length * f32::from(choice.scale)).round() as u64;
     match (choice.form, scene.millimetres) {
@@ -265,7 +257,7 @@ fn size_words(scene: &Scene, choice: &Choice) -> String {
     }
 }
 
-/// Paints a picture as large as its place can be at most.
+/// Paints a scene at preview size.
 pub(super) fn paint_small(canvas: &HtmlCanvasElement, scene: &Scene, theme: Theme) {
     let (wide, high) = (shown_px(scene), shown_px(scene) * f64::from(scene.height / scene.width.max(1.0)));
     if let Some((context, scale)) = platform::size_canvas(canvas, wide, high) {
@@ -273,7 +265,7 @@ pub(super) fn paint_small(canvas: &HtmlCanvasElement, scene: &Scene, theme: Them
     }
 }
 
-/// How wide a picture is shown, in pixels.
+/// The preview's width.
 fn shown_px(scene: &Scene) -> f64 {
     f64::from(scene.width).clamp(1.0, PREVIEW_PX)
 }

@@ -1,4 +1,4 @@
-//! The moments of the run, beside the time: a list in which each is one click away, and marks on the time line.
+//! The menu of key moments and their ticks on the time slider.
 
 use super::{Drop, Props, close};
 use crate::model::command::Command;
@@ -7,7 +7,6 @@ use lightcone_core::views::diagram::Moment;
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
 
-/// The button and its list.
 #[component]
 pub(crate) fn MomentsMenu(props: &Props) -> Html {
     let s = props.model.get();
@@ -30,7 +29,7 @@ pub(crate) fn MomentsMenu(props: &Props) -> Html {
         });
         html! { <button class="way" {onclick}><span>{ key }</span><b>{ what }</b></button> }
     };
-    // What has not happened yet is made known when somebody wants to see the list.
+    // Opening the menu simulates ahead to find later moments.
     let onclick = props.on.reform(|_| Command::KnowMoments);
     html! {
         <div class="foot-menu moments-menu" {onclick}>
@@ -43,7 +42,6 @@ pub(crate) fn MomentsMenu(props: &Props) -> Html {
     }
 }
 
-/// Where they are on the time line.
 pub(super) fn ticks(all: &[Moment], end_us: u64) -> Html {
     let tick = |moment: &Moment| {
         let left = moment.at_us as f64 / end_us.max(1) as f64 * 100.0;
@@ -52,7 +50,7 @@ pub(super) fn ticks(all: &[Moment], end_us: u64) -> Html {
     html! { <div class="chapters" aria-hidden="true">{ for all.iter().filter(|m| m.at_us <= end_us).map(tick) }</div> }
 }
 
-/// The moment nearest to a time, if one is so near.
+/// The nearest moment, if it is within `within_us`.
 pub(super) fn near(all: &[Moment], at_us: u64, within_us: u64) -> Option<&Moment> {
     let far = |m: &&Moment| m.at_us.abs_diff(at_us);
     all.iter().min_by_key(far).filter(|m| far(m) <= within_us)

@@ -5,14 +5,12 @@ use crate::platform;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// What the picture is called.
     pub title: AttrValue,
 }
 
-/// A file's name: small letters, and no spaces.
+/// Converts a title to lower case without spaces.
 fn file_name(title: &str) -> String {
     title
         .to_lowercase()
@@ -22,7 +20,7 @@ fn file_name(title: &str) -> String {
         .join("-")
 }
 
-/// The button. It stands in the panel, and finds the picture there.
+/// Must be placed inside the panel.
 #[component]
 pub(crate) fn SaveView(props: &Props) -> Html {
     let failed = use_state(|| false);

@@ -1,4 +1,4 @@
-//! The run from end to end, painted with what happened: phases, faults, broken rules, and what the person did.
+//! The time slider, marked with phases, faults, violations and the user's actions.
 
 use super::{Props, input_number, moments};
 use crate::model::command::Command;
@@ -12,16 +12,15 @@ use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// Width of the slider's thumb, in pixels: that of every browser.
+/// Width of the slider's thumb, the same in all browsers.
 const THUMB_PX: f64 = 16.0;
-/// Most marks of a sort: more would only paint over one another.
+/// Limit per kind; more marks would overlap.
 const MARKS_MAX: usize = 400;
-/// Most phases that are drawn.
 const PHASES_MAX: usize = 200;
-/// How near a mark must be to be told of, as a share of the whole run.
+/// How close a mark must be to appear in the tooltip, as a fraction of the run.
 const NEAR: f64 = 0.012;
 
-/// What is marked: its name, its shape around 0 in a strip 16 high, and its records.
+/// A kind of mark. `d` is its path, centred on x = 0 in a strip 16 units high.
 struct Sort {
     name: &'static str,
     class: &'static str,
@@ -42,11 +41,11 @@ const SORTS: [Sort; 5] = [
     Sort { name: "broken rule", class: "violation", d: "M-5 0h10L0 8zM-1 6h2v10h-2z", kinds: &[Kind::Violation] },
 ];
 
-/// The records of each sort with their times, and between which of them a process was down or the network cut.
+/// The marks of each kind with their times, and the periods of crashes and partitions.
 #[derive(PartialEq)]
 struct Painted {
     marks: [Vec<(RecordId, u64)>; SORTS.len()],
-    /// Class, from, to: in microseconds.
+    /// CSS class, start and end in microseconds.
     stretches: Vec<(&'static str, u64, u64)>,
 }
 
@@ -56,7 +55,7 @@ impl Painted {
         let mut painted = Painted { marks: Default::default(), stretches: Vec::new() };
         let mut down = vec![None; trace.width()];
         let mut cut = None;
-        // The index is brought up to date when the diagram is painted, which may be a moment later.
+        // The index may lag behind the trace until the next paint.
         for &id in s.index().landmarks().iter().filter(|id| **id < trace.len()) {
             let record = trace.record(id);
             if let Some(sort) = SORTS.iter().position(|sort| sort.kinds.contains(&record.kind)) {
@@ -93,7 +92,6 @@ fn percent(us: u64, end_us: u64) -> String {
     format!("{}%", n((us as f64 / end_us.max(1) as f64 * 100.0) as f32))
 }
 
-/// The phase at a time, if the lab has phases.
 fn phase_text(s: &Session, at_us: u64) -> Option<String> {
     let spec = s.lab().spec().phases?;
     let phases = s.index().phases();
@@ -101,7 +99,6 @@ fn phase_text(s: &Session, at_us: u64) -> Option<String> {
     Some(phases[at].text(&spec, s.run().names()))
 }
 
-/// The slider and what is painted on it.
 #[component]
 pub(super) fn Scrubber(props: &Props) -> Html {
     let s = props.model.get();
@@ -113,7 +110,7 @@ pub(super) fn Scrubber(props: &Props) -> Html {
     if let Some(phase) = phase_text(&s, view_us) {
         text = format!("{text}, {phase}");
     }
-    // Found once for what is known: a step through a long run does not go through all of it.
+    // Memoised, so that a step does not scan a long run.
     let painted = use_memo((s.known_mark(), end_us), |_| Painted::of(&s, end_us));
     let chapters = use_memo(s.known_mark(), |_| s.chapters());
     let pointed = use_state(|| None::<f64>);
@@ -122,7 +119,7 @@ pub(super) fn Scrubber(props: &Props) -> Html {
     let point = pointed.setter();
     let onpointermove = Callback::from(move |e: PointerEvent| {
         let Some(place) = e.target_dyn_into::<HtmlElement>().filter(|p| p.id() == "scrubber") else { return };
-        // As the slider itself counts: its ends are where the middle of its thumb comes.
+        // The slider's range ends half a thumb inside each edge.
         let share = (f64::from(e.offset_x()) - THUMB_PX / 2.0) / (f64::from(place.offset_width()) - THUMB_PX).max(1.0);
         point.set(Some(share.clamp(0.0, 1.0)));
     });
@@ -138,12 +135,12 @@ pub(super) fn Scrubber(props: &Props) -> Html {
     }
 }
 
-/// What is at a place: the time, the phase, and the nearest mark.
+/// The tooltip: time, phase and nearest mark.
 fn tip(s: &Session, painted: &Painted, chapters: &[Moment], share: f64, end: f64) -> Html {
     let at_us = (share * end) as u64;
     let far = |(_, mark_us): &(RecordId, u64)| mark_us.abs_diff(at_us);
     let moment = moments::near(chapters, at_us, (end * NEAR) as u64);
-    // A moment has said already what its record says.
+    // Skip a mark that the moment already describes.
     let told = moment.as_ref().map(|m| m.at_us);
     let near = painted.marks.iter().flatten().copied().min_by_key(far).filter(|mark| far(mark) as f64 <= end * NEAR);
     let near = near.filter(|(_, mark_us)| told != Some(*mark_us));
@@ -162,14 +159,13 @@ fn tip(s: &Session, painted: &Painted, chapters: &[Moment], share: f64, end: f64
     }
 }
 
-/// Properties of the marks.
 #[derive(Properties, PartialEq)]
 struct MarksProps {
     painted: Rc<Painted>,
     end_us: u64,
 }
 
-/// The marks: drawn again only when there are others.
+/// A separate component, so that it renders only when the marks change.
 #[component]
 fn Marks(props: &MarksProps) -> Html {
     let MarksProps { painted, end_us } = props;
@@ -193,7 +189,7 @@ fn marks(sort: &Sort, all: &[(RecordId, u64)], end_us: u64) -> Html {
     html! { <>{ for all.iter().map(mark) }</> }
 }
 
-/// The phases, one beside the other; their words fit or go.
+/// The strip of phases. Labels that do not fit are hidden.
 fn tape(s: &Session, end_us: u64, on: &Callback<Command>) -> Html {
     let Some(spec) = s.lab().spec().phases else { return html! {} };
     let phases = s.index().phases();
@@ -210,15 +206,15 @@ fn tape(s: &Session, end_us: u64, on: &Callback<Command>) -> Html {
             </li>
         }
     };
-    // The newest, where there are too many.
+    // Keep the latest if there are too many.
     let first = phases.len().saturating_sub(PHASES_MAX);
-    // The slider below it says the same to keys.
+    // Keyboard users have the slider instead.
     let on = on.clone();
     let onclick = Callback::from(move |e: MouseEvent| {
-        // Not the current target: events are taken in at the root of the page.
+        // Not `current_target`: Yew listens at the root.
         let Some(under) = e.target_dyn_into::<HtmlElement>() else { return };
-        // The words of a phase lead to the moment at which it was decided; all around them a click goes where it is.
-        // On a small screen there is no such place beside them.
+        // A click on a phase's label goes to the event that decided it; other clicks seek. On a small screen the whole
+        // phase counts as its label.
         let small = platform::is_small();
         let phase = under.closest(if small { "[data-decided]" } else { "[data-decided] > span" }).ok().flatten();
         let words = if small { phase } else { phase.and_then(|words| words.parent_element()) };
@@ -234,7 +230,7 @@ fn tape(s: &Session, end_us: u64, on: &Callback<Command>) -> Html {
     html! { <ol class="tape" aria-hidden="true" {onclick}>{ for phases.iter().enumerate().skip(first).map(stretch) }</ol> }
 }
 
-/// What the marks mean, for the help.
+/// The legend for the help dialog.
 pub(super) fn key() -> Html {
     let entry = |sort: &Sort| {
         html! {

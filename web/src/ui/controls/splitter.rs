@@ -1,4 +1,4 @@
-//! A line between two parts of the screen: dragged, or moved with the arrow keys.
+//! A splitter, moved by dragging or with the arrow keys.
 
 use crate::model::command::Command;
 use crate::model::layout::Edge;
@@ -6,28 +6,24 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
-/// Pixels that a key moves it.
+/// Distance per key press.
 const KEY_PX: f64 = 24.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// Which line.
     pub edge: Edge,
-    /// Size of the part beside it, in pixels.
+    /// Size of the adjacent area, in pixels.
     pub size: u32,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The line.
 #[component]
 pub(crate) fn Splitter(props: &Props) -> Html {
     let Props { edge, size, .. } = *props;
-    // Where the pointer went down, and how large the part was then.
+    // Pointer position and area size at the start of the drag.
     let held = use_mut_ref(|| None::<(f64, f64)>);
     let along = move |e: &PointerEvent| f64::from(if edge == Edge::Below { e.client_y() } else { e.client_x() });
-    // Moved to the right or down, the line makes the left part larger and every other one smaller.
+    // Moving right or down grows the left column and shrinks the other areas.
     let sign = if edge == Edge::Left { 1.0 } else { -1.0 };
     let down = {
         let held = held.clone();
@@ -55,7 +51,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             let way = match (e.key().as_str(), edge == Edge::Below) {
                 ("ArrowLeft", false) | ("ArrowUp", true) => -1.0,
                 ("ArrowRight", false) | ("ArrowDown", true) => 1.0,
-                // The least and the most, whichever way that is.
+                // Minimum and maximum size.
                 ("Home", _) => -sign * f64::INFINITY,
                 ("End", _) => sign * f64::INFINITY,
                 _ => return,
@@ -81,7 +77,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     }
 }
 
-/// How high the views below the diagram are now: as a rule they have what is left.
+/// Measures the views below the diagram, which by default have no fixed height.
 fn part_of(e: &web_sys::Event, edge: Edge) -> Option<f64> {
     let line = e.target()?.dyn_into::<Element>().ok().filter(|_| edge == Edge::Below)?;
     Some(line.next_element_sibling()?.get_bounding_client_rect().height())

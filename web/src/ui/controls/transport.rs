@@ -7,7 +7,6 @@ use crate::model::session::SPEEDS;
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
 
-/// The row at the foot.
 #[component]
 pub(crate) fn Transport(props: &Props) -> Html {
     let s = props.model.get();
@@ -43,7 +42,7 @@ pub(crate) fn Transport(props: &Props) -> Html {
     }
 }
 
-/// Milliseconds with all three decimals, so that the digits stand still while they run.
+/// Always three decimals, so that the width stays constant during playback.
 fn exact_millis(us: f64) -> String {
     let us = us as u64;
     format!("{}.{:03}", us / 1000, us % 1000)

@@ -1,42 +1,32 @@
-//! A field whose text is left alone while it is being typed, though the page around it is drawn anew; it tells of a change
-//! when that is done.
+//! An input that keeps the user's text across renders and reports it when editing ends.
 
 use super::{input_value, value_of};
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// Its name for those who cannot see where it stands.
+    /// The accessible name.
     pub name: AttrValue,
-    /// What it says while nothing is being typed.
+    /// Shown unless the user is typing.
     pub value: String,
     /// `text` or `number`.
     #[prop_or("text".into())]
     pub kind: AttrValue,
-    /// Least number.
     #[prop_or_default]
     pub min: Option<String>,
-    /// Largest number.
     #[prop_or_default]
     pub max: Option<String>,
-    /// Which keys a telephone offers.
     #[prop_or_default]
     pub inputmode: Option<AttrValue>,
-    /// Longest text, in characters.
     #[prop_or_default]
     pub maxlength: Option<String>,
-    /// For the style sheet.
     #[prop_or_default]
     pub class: Option<AttrValue>,
-    /// What it says to a pointer that rests on it.
     #[prop_or_default]
     pub title: Option<AttrValue>,
-    /// Told what was typed.
     pub on: Callback<String>,
 }
 
-/// The field.
 #[component]
 pub(crate) fn Typed(props: &Props) -> Html {
     let typed = use_state(|| None::<String>);

@@ -1,11 +1,10 @@
-//! One change back, one forward: the last thing done is named, and where there is none the button says so.
+//! The undo and redo buttons, whose tooltips name the step.
 
 use super::Props;
 use crate::model::branches::BranchCommand;
 use crate::model::command::Command;
 use yew::prelude::*;
 
-/// The two buttons.
 #[component]
 pub(crate) fn UndoButtons(props: &Props) -> Html {
     let s = props.model.get();

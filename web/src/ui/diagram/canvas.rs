@@ -1,7 +1,7 @@
-//! The canvas with its pointer and keys: hover, choose, pan, pinch, wheel, heads of messages, menus.
+//! Pointer and keyboard handling of the diagram: hover, select, pan, zoom, drag and menus.
 //!
-//! A large component: what a press becomes depends on every other pointer, key and message of the same canvas. What it
-//! then does is in the files beside it.
+//! A large component: the meaning of a press depends on all other pointers and keys. The neighbouring files implement
+//! the gestures.
 
 use super::cut::{one_lane, through, whole_line};
 use super::lane;
@@ -22,62 +22,55 @@ use web_sys::{HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, Pointer
 use yew::html::Scope;
 use yew::prelude::*;
 
-/// A pointer that has moved less than this was a click, in pixels.
+/// A shorter movement counts as a click.
 const CLICK_PX: f32 = 5.0;
-/// How long a press is until it is a long one, in milliseconds.
 const LONG_PRESS_MS: u32 = 550;
-/// The triangle before a name ends here, in pixels from the edge.
+/// Right edge of the triangle before a lane's name.
 const TRIANGLE_PX: f32 = 17.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The canvas, for the painter.
     pub canvas: NodeRef,
-    /// What was painted last.
     pub scene: SceneRef,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// A finger or a mouse button that is down.
+/// A pressed finger or mouse button.
 #[derive(Clone, Copy)]
 struct Down {
     id: i32,
     start: Point,
     last: Point,
     moved: bool,
-    /// Whether it draws the line over the lanes, and the lane whose handle it has.
+    /// `Some` while it moves the cut, with the lane if it holds a handle.
     cuts: Option<Option<NodeId>>,
-    /// Whether it has crossed a lane with it.
+    /// Whether it has drawn the cut across a lane.
     crossed: bool,
-    /// The lane whose name it has.
+    /// The lane whose name it drags.
     lane: Option<NodeId>,
     /// The lane on which it went down, until the drag turns out to be a pan.
     on: Option<NodeId>,
     pace: Pace,
 }
 
-/// What the pointers do, between two events.
+/// The state of the current gestures.
 #[derive(Default)]
 pub(crate) struct Diagram {
     downs: Vec<Down>,
     press: Option<Timeout>,
     /// The message under the pointer, whose handle is shown.
     pointed: Option<(u32, u16)>,
-    /// The head that was taken, and where it has been moved to.
+    /// The dragged arrowhead and its new position.
     taken: Option<(Head, Option<f32>)>,
-    /// The lane that is being moved, and where the pointer is with it.
+    /// The dragged lane and the pointer's position.
     lane: Option<(NodeId, Point)>,
-    /// The line that is being drawn from lane to lane.
+    /// The arrow being drawn between lanes.
     line: Option<send::Line>,
-    /// What the keys are at: a lane or a message.
+    /// The lane or message with the keyboard focus.
     target: Option<Target>,
 }
 
-/// A pointer event, put into the canvas's pixels.
 pub(crate) enum Msg {
     Down(PointerEvent),
     Move(PointerEvent),
@@ -124,7 +117,7 @@ impl Component for Diagram {
             }
             Msg::Key(e) => return self.key(ctx, &e),
             Msg::Blur => return self.target.take().is_some(),
-            // The pointer has nothing any more, whatever it does until it comes down again.
+            // Ignore the pointer until it is pressed again.
             Msg::LetGo => {
                 self.drop_all();
                 return true;
@@ -170,7 +163,7 @@ impl Component for Diagram {
     }
 }
 
-/// Hears the wheel. What the browser would do by itself must be held back at once: a message may come when it is done.
+/// Prevents scrolling immediately, because Yew may handle the message too late.
 fn wheeled(link: &Scope<Diagram>) -> Callback<WheelEvent> {
     link.callback(|e: WheelEvent| {
         e.prevent_default();
@@ -178,7 +171,7 @@ fn wheeled(link: &Scope<Diagram>) -> Callback<WheelEvent> {
     })
 }
 
-/// The same where a menu is asked for.
+/// Prevents the browser's context menu immediately.
 fn asked(link: &Scope<Diagram>) -> Callback<MouseEvent> {
     link.callback(|e: MouseEvent| {
         e.prevent_default();
@@ -186,7 +179,7 @@ fn asked(link: &Scope<Diagram>) -> Callback<MouseEvent> {
     })
 }
 
-/// Over a name: all of it, and what a click does.
+/// Sets the tooltip of a lane's name.
 fn name_tip(props: &Props, e: &PointerEvent, at: Point) {
     let Some(under) = e.target().and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return };
     let name = props.scene.0.borrow().name_at(at);
@@ -204,20 +197,20 @@ fn name_tip(props: &Props, e: &PointerEvent, at: Point) {
     }
 }
 
-/// Whether a click on a name opens or collapses its lane: on the triangle before it, and wherever the lane is collapsed.
+/// Whether a click on a name toggles its lane: on the triangle, or anywhere if collapsed.
 fn folds(s: &Session, props: &Props, node: NodeId, at: Point) -> bool {
     let on_triangle = props.scene.0.borrow().orientation == Orientation::Right && at.0 < TRIANGLE_PX;
     on_triangle || s.look().collapsed.contains(&node)
 }
 
-/// Where a pointer is on the canvas. What lies over it stands where its style says, and counts from its own corner.
+/// The pointer's position on the canvas, also for events on overlays.
 fn place(e: &MouseEvent) -> Point {
     let under = e.target().and_then(|t| t.dyn_into::<HtmlElement>().ok());
     let (left, top) = under.map_or((0, 0), |over| (over.offset_left(), over.offset_top()));
     ((left + e.offset_x()) as f32, (top + e.offset_y()) as f32)
 }
 
-/// With a line over the lanes, arrow keys move the chosen lane's handle, and Tab goes from lane to lane.
+/// With a cut, arrow keys move the selected handle and Tab changes lanes.
 fn cut_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
     let chosen = s.look().cut.as_ref()?.chosen;
     let lanes = s.look().lanes(s.run().names().len());
@@ -225,7 +218,7 @@ fn cut_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
     Some(match (e.key().as_str(), e.shift_key()) {
         ("ArrowLeft" | "ArrowUp", _) => ViewCommand::CutStep { forward: false },
         ("ArrowRight" | "ArrowDown", _) => ViewCommand::CutStep { forward: true },
-        // At the last lane the focus goes on as usual.
+        // After the last lane, Tab moves the focus as usual.
         ("Tab", false) if here + 1 < lanes.len() => ViewCommand::CutChoose(lanes[here + 1]),
         ("Tab", true) if here > 0 => ViewCommand::CutChoose(lanes[here - 1]),
         ("Escape", _) => ViewCommand::NoCut,
@@ -234,14 +227,14 @@ fn cut_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
 }
 
 impl Diagram {
-    /// Something begins to follow the pointer: what it was at before is not spoken of any more.
+    /// Starts a drag and clears the hover.
     fn pull_begins(ctx: &Context<Self>) {
         if ctx.props().scene.pull(ctx.link().callback(|()| Msg::LetGo)) {
             ctx.props().on.emit(Command::Hover(None));
         }
     }
 
-    /// The pointers have nothing.
+    /// Cancels all gestures.
     fn drop_all(&mut self) {
         self.downs.clear();
         (self.press, self.taken, self.lane, self.line) = (None, None, None, None);
@@ -251,14 +244,14 @@ impl Diagram {
         ctx.props().scene.0.borrow().stretch()
     }
 
-    /// Draws the line over the lanes through a point, as a pointer came there.
+    /// Moves the cut as a pointer goes from `before` to `at`.
     fn cut(&mut self, ctx: &Context<Self>, pointer: i32, before: Point, at: Point) {
         let Some(down) = self.downs.iter_mut().find(|d| d.id == pointer) else { return };
         let wishes = {
             let (s, scene) = (ctx.props().model.get(), ctx.props().scene.0.borrow());
             match down.cuts {
                 Some(Some(node)) => vec![one_lane(&s, &scene, node, at)],
-                // Whoever drags over several lanes draws the line by hand.
+                // Dragging across lanes draws the cut freehand.
                 _ => {
                     let by_hand = if down.moved { through(&s, &scene, before, at) } else { Vec::new() };
                     down.crossed |= !by_hand.is_empty();
@@ -458,13 +451,13 @@ impl Diagram {
     }
 }
 
-/// Heads of messages, and what the keys do.
+/// Arrowheads and keyboard handling.
 impl Diagram {
     fn heads(ctx: &Context<Self>) -> Vec<Head> {
         retime::heads(&ctx.props().model.get(), &ctx.props().scene.0.borrow())
     }
 
-    /// Which message is pointed at: at its line, or on the way it has still to go.
+    /// Updates the hovered message, including its remaining path. Returns whether it changed.
     fn point(&mut self, ctx: &Context<Self>, at: Point) -> bool {
         let arrow = ctx.props().scene.0.borrow().arrow_at(at).filter(|a| a.in_flight && !a.link);
         let kept = || Self::heads(ctx).into_iter().find(|h| self.pointed == Some((h.message, h.copy)) && h.is_near(at));
@@ -472,7 +465,7 @@ impl Diagram {
         std::mem::replace(&mut self.pointed, pointed) != pointed
     }
 
-    /// Moves the head that was taken.
+    /// Moves the dragged arrowhead.
     fn pull(&mut self, ctx: &Context<Self>, e: &PointerEvent) -> bool {
         let Some(down) = self.downs.iter_mut().find(|d| d.id == e.pointer_id()) else { return false };
         let along = |p: Point| ctx.props().scene.0.borrow().along(p).0;
@@ -492,7 +485,7 @@ impl Diagram {
         true
     }
 
-    /// What is drawn over the canvas: a handle, a message that is being moved, what the keys are at.
+    /// The overlay: handles, drag previews and the keyboard focus.
     fn over(&self, ctx: &Context<Self>, s: &Session) -> Html {
         let scene = ctx.props().scene.0.borrow();
         let heads = if self.pointed.is_some() || self.target.is_some() { retime::heads(s, &scene) } else { Vec::new() };
@@ -510,8 +503,7 @@ impl Diagram {
         html! { <>{ Self::grip(ctx, &scene) }{ Self::hands(ctx, s, &scene) }<svg class="overlay" aria-hidden="true">{ moved }{ mark }{ lane.unwrap_or_default() }{ line.unwrap_or_default() }</svg><p class="sr" role="status">{ says }</p></> }
     }
 
-    /// Lies over the names, begins where the canvas does, and does as that does; but a finger that moves along it moves
-    /// a lane, and not the page.
+    /// An overlay on the names, so that a finger drags a lane instead of scrolling the page.
     fn grip(ctx: &Context<Self>, scene: &Scene) -> Html {
         let Some(plot) = scene.plot else { return html! {} };
         let (w, h) = match scene.orientation {
@@ -528,7 +520,7 @@ impl Diagram {
         }
     }
 
-    /// A ring on each lane where the cursor is, from which a line is drawn to another lane.
+    /// The rings at the cursor from which the user can draw an arrow.
     fn hands(ctx: &Context<Self>, s: &Session, scene: &Scene) -> Html {
         let link = ctx.link();
         let hand = |((x, y), size): (Point, f32)| {
@@ -544,7 +536,7 @@ impl Diagram {
         html! { <>{ for send::rings(s, scene).into_iter().map(hand) }</> }
     }
 
-    /// Up and down go through lanes, messages that have arrived and those under way; Enter or the menu key opens the menu of what they are at.
+    /// Up and Down move through lanes and messages. Enter or the menu key opens the menu.
     fn key(&mut self, ctx: &Context<Self>, e: &KeyboardEvent) -> bool {
         let moved = lane::key(&ctx.props().model.get(), self.target, e);
         if let Some(wish) = moved {
@@ -567,7 +559,7 @@ impl Diagram {
         };
         let mut all: Vec<Target> = lanes.into_iter().map(Target::Node).collect();
         all.extend(retime::arrived(&ctx.props().scene.0.borrow()));
-        // Last, where one step back leads: what is under way is what can be changed at once.
+        // Messages in flight come last, so that a single Up reaches them.
         all.extend(Self::heads(ctx).iter().map(|h| Target::Message(h.message, h.copy)));
         let here = all.iter().position(|t| Some(*t) == self.target);
         match e.key().as_str() {

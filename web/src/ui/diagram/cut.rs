@@ -1,4 +1,4 @@
-//! The line over the lanes: where a pointer puts it, and what it says.
+//! Places the cut with the pointer and reports whether it is consistent.
 
 use super::SceneRef;
 use crate::model::command::Command;
@@ -9,12 +9,12 @@ use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_core::views::diagram::scene::{Point, Scene};
 use yew::prelude::*;
 
-/// So near a lane a pointer is on it, in pixels.
+/// Hit distance of a lane.
 const NEAR_PX: f32 = 8.0;
-/// Most messages that are listed.
+/// Maximum number of messages listed.
 const LISTED_MAX: usize = 40;
 
-/// The line where the pointer is, or at the cursor if that is in sight, or in the middle; none where there is one.
+/// Toggles the cut. A new one goes to the pointer, else the visible cursor, else the middle.
 pub(crate) fn cut_at_pointer(s: &Session, scene: &SceneRef) -> ViewCommand {
     if s.look().cut.is_some() {
         return ViewCommand::NoCut;
@@ -26,7 +26,7 @@ pub(crate) fn cut_at_pointer(s: &Session, scene: &SceneRef) -> ViewCommand {
         None if (s.window().0..=s.window().1).contains(&s.now_units()) => {
             ViewCommand::Cut(vec![(s.now_units(), s.run().position()); s.run().names().len()])
         }
-        // Whoever looks at the past has it there.
+        // Keep the cut inside the visible range.
         None => {
             let middle = scene.plot.map(|plot| (plot.x + plot.w / 2.0, plot.y + plot.h / 2.0));
             whole_line(s, &scene, middle.unwrap_or_default())
@@ -34,13 +34,13 @@ pub(crate) fn cut_at_pointer(s: &Session, scene: &SceneRef) -> ViewCommand {
     }
 }
 
-/// The value of the axis at a point.
+/// The axis position of a point.
 fn units(s: &Session, scene: &Scene, p: Point) -> f64 {
     let (start, length) = scene.stretch();
     s.window().0 + f64::from((scene.along(p).0 - start) / length) * (s.window().1 - s.window().0)
 }
 
-/// First record of a lane that lies behind a point: what stands side by side is parted as it is drawn.
+/// A lane's first record after a point. Simultaneous events are split as they are drawn.
 fn bound(s: &Session, scene: &Scene, node: NodeId, p: Point) -> RecordId {
     let by_axis = bound_at(s, units(s, scene, p));
     let later = scene.events.iter().filter(|e| s.run().trace().record(e.id).node == node);
@@ -48,18 +48,18 @@ fn bound(s: &Session, scene: &Scene, node: NodeId, p: Point) -> RecordId {
     later.map(|e| e.id).min().unwrap_or(by_axis)
 }
 
-/// A straight line through a point.
+/// A straight cut through a point.
 pub(super) fn whole_line(s: &Session, scene: &Scene, p: Point) -> ViewCommand {
     let at = units(s, scene, p);
     ViewCommand::Cut((0..s.run().names().len()).map(|node| (at, bound(s, scene, node as NodeId, p))).collect())
 }
 
-/// The line goes through a point where it crosses a lane.
+/// Moves the cut on one lane to a point.
 pub(super) fn one_lane(s: &Session, scene: &Scene, node: NodeId, p: Point) -> ViewCommand {
     ViewCommand::CutLane(node, units(s, scene, p), bound(s, scene, node, p))
 }
 
-/// The line goes where a pointer has crossed lanes, or follows it along one.
+/// Moves the cut on each lane that the pointer has crossed or is on.
 pub(super) fn through(s: &Session, scene: &Scene, before: Point, at: Point) -> Vec<ViewCommand> {
     let (a, b) = (scene.along(before).1, scene.along(at).1);
     let crossing = |(node, lane): (usize, &f32)| {
@@ -73,7 +73,7 @@ pub(super) fn through(s: &Session, scene: &Scene, before: Point, at: Point) -> V
     scene.lanes.iter().enumerate().filter_map(crossing).collect()
 }
 
-/// What the line says.
+/// The cut's verdict and the messages that cross it.
 #[component]
 pub(crate) fn CutBar(props: &Props) -> Html {
     let s = props.model.get();

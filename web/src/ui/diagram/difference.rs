@@ -1,4 +1,4 @@
-//! What two compared branches do not have in common, drawn into their diagrams.
+//! Marks the differences between two compared branches.
 
 use crate::model::branches::Difference;
 use lightcone_core::engine::Run;
@@ -8,12 +8,12 @@ use lightcone_core::views::diagram::theme::Ink;
 use lightcone_core::views::diagram::{Axis, Index, LOGICAL_STEP, View};
 use std::collections::BTreeSet;
 
-/// How strongly the ground after the first difference is tinted.
+/// Opacity of the tint after the first difference.
 const TINT: f32 = 0.08;
-/// Half the side of the square around an event that the other branch does not have, in pixels.
+/// Half the side of the square around a differing event.
 const SQUARE_PX: f32 = 8.5;
 
-/// Tints the ground from the first difference on, and puts a square around each event that only this branch has.
+/// Tints the background from the first difference on, and boxes the events that only this branch has.
 pub(crate) fn mark_difference(
     scene: &mut Scene,
     run: &Run,
@@ -32,7 +32,7 @@ pub(crate) fn mark_difference(
         axis => index.end(axis, first.at_us as f64),
     };
     let share = (units - view.from) / (view.to - view.from);
-    // The whole breadth at a place along the time, which may run down.
+    // Spans all lanes in either orientation.
     let (start, length) = scene.stretch();
     let (near, far) = (scene.along((plot.x, plot.y)).1, scene.along((plot.x + plot.w, plot.y + plot.h)).1);
     let across = |x: f32| (scene.along((x, near)), scene.along((x, far)));

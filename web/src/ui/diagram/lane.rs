@@ -1,4 +1,4 @@
-//! Lanes in another order: a name that is dragged, an entry of the menu, a key.
+//! Reorders lanes by dragging or with the keyboard.
 
 use crate::model::command::Target;
 use crate::model::command::possible::step_lane;
@@ -11,7 +11,7 @@ use lightcone_core::views::diagram::svg::n;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-/// The other lanes in their order, and how many of them lie before a point.
+/// The other lanes' positions, and how many precede a point.
 fn others(s: &Session, scene: &Scene, node: NodeId, at: Point) -> (Vec<f32>, usize) {
     let across = scene.along(at).1;
     let lanes = s.look().lanes(s.run().names().len()).into_iter().filter(|lane| *lane != node);
@@ -20,12 +20,12 @@ fn others(s: &Session, scene: &Scene, node: NodeId, at: Point) -> (Vec<f32>, usi
     (places, before)
 }
 
-/// The lane is let go where the pointer is.
+/// The command for dropping a lane at a point.
 pub(super) fn dropped(s: &Session, scene: &Scene, node: NodeId, at: Point) -> ViewCommand {
     ViewCommand::Lane(node, others(s, scene, node, at).1)
 }
 
-/// Where the lane would come, with its name on that line.
+/// Previews where the lane would be dropped.
 pub(super) fn overlay(s: &Session, scene: &Scene, node: NodeId, at: Point) -> Html {
     let (places, before) = others(s, scene, node, at);
     let (Some(plot), Some(own)) = (scene.plot, scene.lanes.get(usize::from(node))) else { return html! {} };
@@ -51,7 +51,7 @@ pub(super) fn overlay(s: &Session, scene: &Scene, node: NodeId, at: Point) -> Ht
     }
 }
 
-/// Alt with an arrow key across the time moves the lane that the keys are at.
+/// Alt with an arrow key moves the focused lane.
 pub(super) fn key(s: &Session, target: Option<Target>, e: &KeyboardEvent) -> Option<ViewCommand> {
     let Some(Target::Node(node)) = target.filter(|_| e.alt_key() && !e.ctrl_key() && !e.meta_key()) else {
         return None;
@@ -83,7 +83,7 @@ mod tests {
         assert_eq!(s.look().lanes(3), [1, 0, 2]);
         let after = scene(&s);
         assert_eq!(after.lanes, [before.lanes[1], before.lanes[0], before.lanes[2]]);
-        // Let go where it is, it stays.
+        // Dropping a lane in place changes nothing.
         let wish = dropped(&s, &after, 0, (20.0, after.lanes[0]));
         look::carry_out(&mut s, wish);
         assert_eq!(s.look().lanes(3), [1, 0, 2]);

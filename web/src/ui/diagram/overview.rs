@@ -1,4 +1,4 @@
-//! The strip under the diagram: the whole run, and the part in sight as a frame that can be moved.
+//! The overview strip: the whole run, with a draggable frame for the visible part.
 
 use crate::model::Model;
 use crate::model::command::Command;
@@ -12,36 +12,30 @@ use lightcone_core::views::diagram::{Axis, LOGICAL_STEP, Overview as Strip, lay_
 use web_sys::{HtmlCanvasElement, PointerEvent};
 use yew::prelude::*;
 
-/// How near an end of the frame is taken hold of, with a mouse and with a finger, in pixels.
+/// Hit distance of the frame's edges for mouse and touch, in pixels.
 const GRIP: (f32, f32) = (7.0, 16.0);
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The canvas, for the painter.
     pub canvas: NodeRef,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// What of the frame is being dragged.
+/// The dragged part of the frame.
 #[derive(Clone, Copy, Debug)]
 enum Grip {
     From,
     To,
-    /// All of it, by a point so far behind its beginning.
+    /// Has the pointer's offset from the frame's start.
     Whole(f64),
 }
 
-/// What the pointer does, between two events.
 #[derive(Default)]
 pub(crate) struct Overview {
     grip: Option<(i32, Grip)>,
 }
 
-/// A pointer on the strip.
 pub(crate) enum Msg {
     Down(PointerEvent),
     Move(PointerEvent),
@@ -60,7 +54,6 @@ fn strip(s: &Session, width: f32, height: f32) -> Strip<'_> {
     }
 }
 
-/// Paints the strip.
 pub(crate) fn paint_overview(canvas: &HtmlCanvasElement, s: &Session, theme: Theme) {
     let Some((ctx, w, h, scale)) = platform::fit_canvas(canvas) else { return };
     if w > 2.0 && h > 2.0 {

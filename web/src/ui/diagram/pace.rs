@@ -1,13 +1,13 @@
-//! How fast a pointer moves: a finger that leaves the screen at speed wants to scroll, and not to let something go there.
+//! Detects flicks. A finger lifted at speed means to scroll, not to drop something.
 
 use lightcone_core::views::diagram::scene::Point;
 
-/// A finger that rests for so long before it is lifted means the place where it is, in milliseconds.
+/// Resting this long before lifting is not a flick.
 const REST_MS: f64 = 60.0;
-/// Slower than this it means it, too, in pixels a millisecond.
+/// Minimum speed of a flick, in pixels per millisecond.
 const SLOW: f64 = 0.5;
 
-/// The last movement of a pointer.
+/// A pointer's latest movement.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Pace {
     at_ms: f64,
@@ -15,7 +15,6 @@ pub(super) struct Pace {
 }
 
 impl Pace {
-    /// It went from one point to another.
     pub(super) fn moves(&mut self, from: Point, to: Point, now_ms: f64) {
         let way = f64::from((to.0 - from.0).hypot(to.1 - from.1));
         if way >= 1.0 {
@@ -24,7 +23,6 @@ impl Pace {
         }
     }
 
-    /// Whether it is lifted in full flight.
     pub(super) fn is_flick(&self, now_ms: f64) -> bool {
         now_ms - self.at_ms < REST_MS && self.speed > SLOW
     }

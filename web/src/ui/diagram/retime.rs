@@ -1,4 +1,4 @@
-//! Moving the head of a message along time: the way it has still to go, the handle, and where it would arrive.
+//! Drags a message's arrowhead to change when it arrives.
 
 use crate::model::command::{Command, Target};
 use crate::model::session::Session;
@@ -10,53 +10,52 @@ use lightcone_core::views::diagram::svg::n;
 use lightcone_core::views::diagram::{Axis, Orientation};
 use yew::prelude::*;
 
-/// How far off a head may be taken, in pixels.
+/// Hit radius of an arrowhead, in pixels.
 const REACH: f32 = 13.0;
-/// The same for a finger.
 const REACH_TOUCH: f32 = 24.0;
-/// Shortest time until an arrival, in microseconds.
+/// Minimum time until arrival.
 const SOONEST_US: f64 = 1.0;
 
-/// A message under way as it stands in the diagram.
+/// The arrow of a message in flight.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Head {
     pub(super) message: u32,
     pub(super) copy: u16,
-    /// Where its line begins, where it ends now, and where it will arrive.
+    /// The arrow runs from `from` to `end`, and will arrive at `goal`.
     pub(super) from: Point,
     pub(super) end: Point,
     pub(super) goal: Point,
     pub(super) arrive_us: u64,
 }
 
-/// Where the stretch that is shown begins, and how long it is, in pixels along time.
+/// Start and length of the time axis, in pixels.
 type Stretch = (f32, f32);
 
-/// Where so many units of the axis stand along it.
+/// Converts axis units to pixels.
 pub(super) fn place_at(s: &Session, (start, length): Stretch, units: f64) -> f32 {
     let (from, to) = s.window();
     start + ((units - from) / (to - from) * f64::from(length)) as f32
 }
 
-/// Where a time stands along the axis; `None` on the logical one, on which nothing can be moved in time.
+/// Converts a time to pixels; `None` on the logical axis, where messages cannot be dragged.
 fn along_of(s: &Session, stretch: Stretch, us: f64) -> Option<f32> {
     let units = s.index().units_at(s.axis(), s.run().trace(), us);
     (s.axis() != Axis::Logical).then(|| place_at(s, stretch, units))
 }
 
-/// The time that a place along the axis stands for, in microseconds.
+/// Converts pixels to microseconds.
 pub(super) fn us_at(s: &Session, (start, length): Stretch, along: f32) -> f64 {
     let (from, to) = s.window();
     let units = from + f64::from((along - start) / length.max(1.0)) * (to - from);
     s.index().us_at(s.axis(), s.run().trace(), units)
 }
 
-/// The arrival that a place along time stands for: never before now.
+/// The arrival time for a position, always after the cursor.
 pub(super) fn time_at(s: &Session, stretch: Stretch, along: f32) -> f64 {
     us_at(s, stretch, along).max(s.view_us() + SOONEST_US)
 }
 
-/// The messages under way that can be moved.
+/// The draggable messages.
 pub(super) fn heads(s: &Session, scene: &Scene) -> Vec<Head> {
     let flights = &s.frame().in_flight;
     let head = |a: &ArrowPlace| {
@@ -70,7 +69,7 @@ pub(super) fn heads(s: &Session, scene: &Scene) -> Vec<Head> {
 }
 
 impl Head {
-    /// Whether a point is near to the way that is still to go.
+    /// Whether a point is near the remaining path.
     pub(super) fn is_near(&self, at: Point) -> bool {
         let (dx, dy) = (self.goal.0 - self.end.0, self.goal.1 - self.end.1);
         let share = ((at.0 - self.end.0) * dx + (at.1 - self.end.1) * dy) / (dx * dx + dy * dy).max(0.001);
@@ -79,7 +78,7 @@ impl Head {
     }
 }
 
-/// The messages in sight that are not under way any more, in the order in which they were sent.
+/// The visible messages that are no longer in flight, in send order.
 pub(super) fn arrived(scene: &Scene) -> Vec<Target> {
     let in_sight = |a: &&ArrowPlace| scene.plot.is_some_and(|plot| plot.holds(a.to) || plot.holds(a.from));
     let done = scene.arrows.iter().filter(|a| !a.link && !a.in_flight).filter(in_sight);
@@ -89,7 +88,7 @@ pub(super) fn arrived(scene: &Scene) -> Vec<Target> {
     all.into_iter().map(|(message, copy)| Target::Message(message, copy)).collect()
 }
 
-/// Where a lane or a message is that the keys are at.
+/// The position of a lane or message.
 pub(super) fn place_of(scene: &Scene, heads: &[Head], target: Target) -> Option<Point> {
     match target {
         Target::Node(node) => Some(scene.along((scene.stretch().0, *scene.lanes.get(usize::from(node))?))),
@@ -102,7 +101,7 @@ pub(super) fn place_of(scene: &Scene, heads: &[Head], target: Target) -> Option<
     }
 }
 
-/// A mark around what the keys are at, and its name.
+/// The focus ring and accessible name of a target.
 pub(super) fn marked(s: &Session, scene: &Scene, heads: &[Head], target: Target) -> (Html, String) {
     let Some((x, y)) = place_of(scene, heads, target) else { return Default::default() };
     let (mark, name) = match target {
@@ -127,7 +126,7 @@ fn far(a: Point, b: Point) -> f32 {
     ((a.0 - b.0).powi(2) + (a.1 - b.1).powi(2)).sqrt()
 }
 
-/// The head or the handle at a point: handles only of messages that are shown with theirs.
+/// The message whose arrowhead is at a point. For the `shown` message, its handle also counts.
 pub(super) fn taken(heads: &[Head], shown: Option<(u32, u16)>, at: Point, touch: bool) -> Option<Head> {
     let reach = if touch { REACH_TOUCH } else { REACH };
     let off = |h: &Head| {
@@ -143,7 +142,7 @@ pub(super) fn taken(heads: &[Head], shown: Option<(u32, u16)>, at: Point, touch:
         .map(|h| h.1)
 }
 
-/// The act that lets a message arrive at a time.
+/// The action that sets a message's arrival time.
 pub(super) fn act(s: &Session, head: &Head, arrive_us: f64) -> Command {
     let in_us = (arrive_us - s.view_us()).max(SOONEST_US).round() as u64;
     let several = s.frame().in_flight.iter().filter(|f| f.carries(head.message)).count() > 1;
@@ -151,7 +150,7 @@ pub(super) fn act(s: &Session, head: &Head, arrive_us: f64) -> Command {
     Command::Act(Act::Message { which, surgery: Surgery::DeliverIn(in_us) })
 }
 
-/// What a message does at the end of its way, as things stand.
+/// Describes what will happen on arrival, given the current faults.
 fn arrival(s: &Session, head: &Head) -> &'static str {
     let frame = s.frame();
     let flight = frame.in_flight.iter().find(|f| f.carries(head.message) && f.copy == head.copy);
@@ -170,7 +169,7 @@ fn arrival(s: &Session, head: &Head) -> &'static str {
     }
 }
 
-/// The way a message has still to go, with its handle; while it is being moved, the way it would take.
+/// A message's remaining path and handle, or their preview during a drag.
 pub(super) fn overlay(s: &Session, scene: &Scene, head: &Head, moved_to: Option<f32>) -> Html {
     let right = scene.plot.map_or(scene.width, |p| p.x + p.w);
     let (goal, says) = match moved_to {

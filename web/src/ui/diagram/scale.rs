@@ -5,7 +5,6 @@ use crate::model::session::Session;
 use lightcone_core::views::diagram::Axis;
 use yew::prelude::*;
 
-/// The switch.
 pub(super) fn switch(s: &Session, on: &Callback<Command>) -> Html {
     let to_scale = s.axis() == Axis::Time;
     let (title, next) = if to_scale {

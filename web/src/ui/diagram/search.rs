@@ -1,4 +1,4 @@
-//! The field for the search, with what it has found.
+//! The search field and its hits.
 
 use crate::model::command::Command;
 use crate::model::look::{Finder, ViewCommand};
@@ -6,10 +6,8 @@ use crate::ui::controls::{Props, input_value};
 use crate::ui::words::Glossed;
 use yew::prelude::*;
 
-/// What can be asked for.
 const HINT: &str = "Words of a label, kind:drop, node:P2, message:7 (/)";
 
-/// The field.
 #[component]
 pub(super) fn SearchField(props: &Props) -> Html {
     let s = props.model.get();

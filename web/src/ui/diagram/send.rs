@@ -1,5 +1,4 @@
-//! A line from lane to lane: what one process is asked for that leads to another one. It begins anywhere on a lane that is
-//! pulled across, or at the ring that stands on each lane where the cursor is.
+//! Draws an arrow between lanes to make a request. It starts anywhere on a lane, or on a ring at the cursor.
 
 use super::retime::{place_at, us_at};
 use crate::model::ask;
@@ -12,13 +11,14 @@ use lightcone_core::views::diagram::scene::{Point, Scene};
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
 
-/// How far off its lane a line may begin, in pixels.
+/// Hit distance of a lane, in pixels.
 const REACH: f32 = 9.0;
-/// From so far off the cursor on a line begins there and not in the past, in pixels.
+/// A start within this many pixels snaps to the cursor.
 const NOW_REACH: f32 = 16.0;
-/// How large a ring is where there is room for it, in pixels.
+/// Maximum diameter of a ring, in pixels.
 const RING: f32 = 26.0;
-/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this far along them, in pixels.
+/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this far along them, in
+/// pixels.
 const MOUSE_PX: (f32, f32) = (4.0, 64.0);
 /// The same for a finger, which swipes less straight.
 const TOUCH_PX: (f32, f32) = (10.0, 30.0);
@@ -30,17 +30,16 @@ pub(super) enum Gesture {
     Pan,
 }
 
-/// A line that is being drawn.
+/// An arrow being drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Line {
-    /// Where it begins.
     pub from: NodeId,
-    /// The instant at which it begins, where that is not the cursor's, in microseconds.
+    /// The start time; `None` at the cursor.
     at_us: Option<f64>,
     start: Point,
     /// Where the pointer went down along the axis; `start` may have snapped to the cursor.
     pressed: f32,
-    /// Where the pointer is with it.
+    /// The pointer's position.
     pub at: Point,
 }
 
@@ -62,7 +61,6 @@ pub(super) fn gesture(s: &Session, scene: &Scene, (start, at): (Point, Point), p
     }
 }
 
-/// The line that begins where a lane was pressed.
 pub(super) fn begun(s: &Session, scene: &Scene, from: NodeId, start: Point, at: Point) -> Line {
     let along = scene.along(start).0;
     let is_past = along < place_at(s, scene.stretch(), s.now_units()) - NOW_REACH;
@@ -77,14 +75,14 @@ pub(super) fn begun(s: &Session, scene: &Scene, from: NodeId, start: Point, at: 
     }
 }
 
-/// Where the cursor stands along the time, if it is in sight.
+/// The cursor's position in pixels, if it is visible.
 fn now_along(s: &Session, scene: &Scene) -> Option<f32> {
     let (first, length) = scene.stretch();
     let at = place_at(s, (first, length), s.now_units());
     (first..=first + length).contains(&at).then_some(at)
 }
 
-/// The lane to which a line leads, if it is on one.
+/// The lane under the arrow's end, unless it is the sender's.
 fn goal(scene: &Scene, line: &Line) -> Option<NodeId> {
     scene.lane_at(line.at).filter(|to| *to != line.from)
 }
@@ -103,13 +101,13 @@ fn arrival_us(s: &Session, scene: &Scene, line: &Line) -> Option<u64> {
     (us >= line.at_us.unwrap_or(s.view_us()) + 1.0).then_some(us as u64)
 }
 
-/// What a line asks for when it is released.
+/// The command for a released arrow.
 pub(super) fn dropped(s: &Session, scene: &Scene, line: &Line, client: (i32, i32)) -> Option<Command> {
     let arrow = DrawnArrow { from: line.from, to: goal(scene, line)?, arrives_us: arrival_us(s, scene, line) };
     Some(Command::Ask(arrow, line.at_us, client))
 }
 
-/// The line, and what it would mean.
+/// The arrow with a label that previews its effect.
 pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
     let name = |node: NodeId| s.run().names().get(usize::from(node)).map_or("", String::as_str);
     let to = goal(scene, line);
@@ -117,7 +115,7 @@ pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
     let when = line.at_us.map(|us| format!(", from {} ms on", millis_text(us as u64))).unwrap_or_default();
     let says = match to {
         Some(to) => {
-            // What is done at once is said before; of several things one is chosen then.
+            // Name the request if only one fits; otherwise a menu follows.
             let offers = ask::between(s, line.from, to);
             let what = if let [only] = &*offers { format!(": {}", only.words) } else { String::new() };
             let arrives =
@@ -138,8 +136,7 @@ pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
     }
 }
 
-/// Where the rings stand from which lines are drawn, and how large each is at most so that it touches no other: on each
-/// lane at the cursor, unless the run is playing.
+/// Centre and size of each lane's ring at the cursor. There are none while playing or with a cut.
 pub(super) fn rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
     if s.is_playing() || s.look().cut.is_some() || scene.lanes.len() < 2 {
         return Vec::new();

@@ -1,4 +1,4 @@
-//! What stands at the pointer: the event under it in words, with its clock before and after.
+//! The tooltip of the hovered event, with its clock before and after.
 
 use super::SceneRef;
 use crate::model::Model;
@@ -9,23 +9,18 @@ use yew::prelude::*;
 
 /// Distance from the event, in pixels.
 const OFF: f32 = 16.0;
-/// Width that the tip may take, in pixels; static/style.css says the same.
+/// Maximum width in pixels; must match static/style.css.
 const WIDTH: f32 = 260.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Where the canvas is.
     pub canvas: NodeRef,
-    /// Where the events are on it.
     pub scene: SceneRef,
-    /// Whether that is the branch that is compared.
+    /// Whether it belongs to the compared branch.
     pub below: bool,
 }
 
-/// The tip, while the pointer is over an event.
 #[component]
 pub(crate) fn Tip(props: &Props) -> Html {
     let s = props.model.get();

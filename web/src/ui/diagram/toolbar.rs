@@ -1,4 +1,4 @@
-//! What to watch for, and what the diagram shows: search, clocks, axis, lanes, cut, zoom, back to now.
+//! The toolbar above the diagram: the scenario's summary, search and view settings.
 
 use super::search::SearchField;
 use crate::model::branches;
@@ -11,7 +11,6 @@ use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::{Axis, LINK_LAYER, Orientation};
 use yew::prelude::*;
 
-/// The row above the diagram.
 #[component]
 pub(crate) fn Toolbar(props: &Props) -> Html {
     let s = props.model.get();
@@ -39,7 +38,7 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
     }
 }
 
-/// Which clocks stand at the events. On a small screen the view's menu has these.
+/// Selects the clock labels. On a small screen it is in the view menu.
 fn clocks(s: &Session, on: &Callback<Command>) -> Html {
     let own = s.lab().spec().own_clock.map(|name| (ClockLabels::Own, name));
     let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "vector"), (ClockLabels::Both, "both")];
@@ -47,7 +46,7 @@ fn clocks(s: &Session, on: &Callback<Command>) -> Html {
     segmented("Clocks at the events", &labels, s.labels(), on.reform(Command::Labels))
 }
 
-/// What brings the routine messages out of the folds of a story, where there are any.
+/// The toggle for routine messages on the story axis.
 fn routine(s: &Session, on: &Callback<Command>) -> Html {
     if s.axis() != Axis::Story || s.lab().spec().diagram.routine.is_empty() {
         return html! {};
@@ -58,7 +57,7 @@ fn routine(s: &Session, on: &Callback<Command>) -> Html {
     }
 }
 
-/// What there is to be seen.
+/// What to watch for in this scenario.
 fn watch(s: &Session, on: &Callback<Command>) -> Html {
     let broken = &s.run().scenario().setup.broken;
     html! {
@@ -73,11 +72,11 @@ fn watch(s: &Session, on: &Callback<Command>) -> Html {
     }
 }
 
-/// The switches that one turns more rarely.
+/// The less common view settings.
 fn view_menu(s: &Session, on: &Callback<Command>) -> Html {
     let axes = [(Axis::Time, "time"), (Axis::Logical, "order"), (Axis::Story, "story")];
     let ways = [(Orientation::Right, "right"), (Orientation::Down, "down")];
-    // The link layer is nowhere to be seen until somebody asks for it: that is no news.
+    // The link layer is hidden by default, so it does not count.
     let hidden = |kind: &&&str| **kind != LINK_LAYER && s.hidden().contains(kind);
     let left_out = s.index().kinds().iter().filter(hidden).count() + s.look().collapsed.len();
     let text = if left_out == 0 { "view".into() } else { format!("view ({left_out} hidden)") };

@@ -1,4 +1,4 @@
-//! The lab's operations as forms, made from its tables.
+//! Request forms, generated from the lab's tables.
 
 use super::argument::{Argument, Values};
 use super::faults::{FaultBar, process_text};
@@ -14,7 +14,7 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Operation, Param, Takes};
 use yew::prelude::*;
 
-/// The operations panel: which operation, at which process, with which arguments.
+/// Selects an operation, a process and arguments.
 #[component]
 pub(crate) fn ActPanel(props: &Props) -> Html {
     let s = props.model.get();
@@ -78,18 +78,15 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
     }
 }
 
-/// Properties of the form for many requests.
 #[derive(Properties, PartialEq)]
 pub(crate) struct ManyProps {
-    /// The session.
     pub model: Model,
-    /// The operation that is chosen above: what a group asks for unless it says something else.
+    /// The operation selected above, which is each group's default.
     pub operation: &'static Operation,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The form for many requests at once.
+/// The load form, rendered on demand.
 #[component]
 fn Many(props: &ManyProps) -> Html {
     let wanted = use_state(|| false);
@@ -109,7 +106,7 @@ fn Many(props: &ManyProps) -> Html {
     }
 }
 
-/// The fields of an operation's arguments, and the request that they make.
+/// The argument fields and the resulting request.
 fn request(
     operation: &'static Operation,
     scenario: &Scenario,
@@ -140,7 +137,7 @@ fn request(
     (html! { { for operation.args.iter().map(argument) } }, json)
 }
 
-/// The operation's name with a capital.
+/// Capitalises an operation's name.
 fn verb(operation: &str) -> String {
     let mut letters = operation.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()

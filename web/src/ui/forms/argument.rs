@@ -1,34 +1,30 @@
-//! A field for an argument of an operation: the same for one request and for many.
+//! The input for an operation's argument, in requests and loads.
 
 use crate::ui::controls::{choice, input_value, value_of};
 use lightcone_core::tables::{Param, Takes};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 
-/// What was typed or chosen, by the names of arguments.
+/// The user's input by argument name.
 pub(super) type Values = BTreeMap<&'static str, String>;
 
-/// What the choice is called that leaves an argument to chance.
+/// Label of the option for a random value.
 const MADE_UP: &str = "made up";
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The argument.
     pub param: &'static Param,
-    /// What was typed or chosen, if anything was; else what it says at first.
+    /// The user's input, or the default.
     pub value: String,
-    /// Processes that may be chosen.
+    /// Selectable processes.
     pub names: Vec<String>,
-    /// Names in use, for who types one.
+    /// Suggested values.
     pub offers: Vec<String>,
-    /// Whether it may be left to chance.
+    /// Whether the value may be random.
     pub open: bool,
-    /// Told of a change.
     pub on: Callback<String>,
 }
 
-/// The field.
 #[component]
 pub(crate) fn Argument(props: &Props) -> Html {
     let p = props.param;
@@ -53,7 +49,7 @@ pub(crate) fn Argument(props: &Props) -> Html {
     html! { <label class="row" title={p.says}><span>{ p.name.replace('_', " ") }</span>{ field }</label> }
 }
 
-/// A field in which one types; names in use stand in a list below it.
+/// A text field with suggestions.
 fn typed_field(props: &Props) -> Html {
     let p = props.param;
     let none = p.default == Some("null");

@@ -1,4 +1,4 @@
-//! The switches that turn a rule of the protocol off, each with what it does and a run in which that shows.
+//! The switches that break a rule of the protocol, each with a description and a demo scenario.
 
 use crate::model::command::Command;
 use crate::ui::controls::Props;
@@ -6,7 +6,6 @@ use crate::ui::words::explained;
 use lightcone_core::tables::Switch;
 use yew::prelude::*;
 
-/// Rules to break.
 #[component]
 pub(crate) fn Breaks(props: &Props) -> Html {
     let s = props.model.get();

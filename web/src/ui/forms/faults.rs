@@ -8,7 +8,7 @@ use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Act, NodeId};
 use yew::prelude::*;
 
-/// What can befall a process, as two buttons.
+/// The two fault buttons that fit a process's status.
 fn buttons(s: &Session, i: usize, on: &Callback<Command>) -> Html {
     let (status, node, name) = (s.status(i), i as NodeId, &s.run().names()[i]);
     let (first, second) = match status {
@@ -27,7 +27,7 @@ fn buttons(s: &Session, i: usize, on: &Callback<Command>) -> Html {
     html! { <div class="group">{ button(first) }{ button(second) }</div> }
 }
 
-/// One process and what can befall it, in a line.
+/// A process selector with its fault buttons.
 #[component]
 pub(crate) fn FaultBar(props: &Props) -> Html {
     let s = props.model.get();
@@ -45,12 +45,11 @@ pub(crate) fn FaultBar(props: &Props) -> Html {
     }
 }
 
-/// The name of a process, and how it is if it does not run.
+/// A process's name, with its status unless it is up.
 pub(super) fn process_text(name: &str, status: Status) -> String {
     if status == Status::Up { name.to_string() } else { format!("{name} ({})", status.name()) }
 }
 
-/// The faults panel.
 #[component]
 pub(crate) fn Faults(props: &Props) -> Html {
     let s = props.model.get();

@@ -1,22 +1,18 @@
-//! A setting as a field: what it takes says what it looks like.
+//! The input for a setup field, chosen by the field's type.
 
 use crate::ui::controls::{Typed, choice, is_checked, value_of};
 use lightcone_core::base::json::{millis_text, quote};
 use lightcone_core::tables::{Param, Takes, Value};
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The setting.
     pub param: &'static Param,
-    /// How it stands.
     pub value: Value,
-    /// Told the new value as JSON.
+    /// Receives the new value as JSON.
     pub on: Callback<String>,
 }
 
-/// The field.
 #[component]
 pub(crate) fn Field(props: &Props) -> Html {
     let p = props.param;
@@ -69,7 +65,7 @@ pub(crate) fn Field(props: &Props) -> Html {
         _ => html! {},
     };
     let unit = matches!(p.takes, Takes::Millis { .. } | Takes::MillisRange { .. });
-    // The name in a scenario says its unit once more; for people it stands behind the number.
+    // The unit is shown after the number instead.
     let name = p.name.trim_end_matches("_ms").replace('_', " ");
     html! {
         <label class={classes!("row", unit.then_some("with-unit"))} title={p.says}>

@@ -1,5 +1,4 @@
-//! Many requests at once: who is asked for what, how often, and with which arguments. Each group is a workload; all of
-//! them begin in the same instant.
+//! The load form. Each group of fields is a workload, and all start at the same time.
 
 use super::act::ManyProps;
 use super::argument::{Argument, Values};
@@ -13,26 +12,23 @@ use lightcone_core::protocol::ProcessInfo;
 use lightcone_core::tables::{LabSpec, Load, Operation, Param, Takes};
 use yew::prelude::*;
 
-/// Most groups: more than one can keep apart.
 const GROUPS_MAX: usize = 8;
 
-/// A group as it stands in the form.
 #[derive(Clone, PartialEq)]
 struct Group {
-    /// What it asks for; none: what is chosen above.
+    /// `None` uses the operation selected above.
     operation: Option<&'static str>,
-    /// Processes that are not asked, by their names.
+    /// Names of the excluded processes.
     out: Vec<String>,
     count: String,
     every: String,
     args: Values,
 }
 
-/// The form.
 #[derive(Clone, PartialEq)]
 struct Draft {
     lab: &'static str,
-    /// The load that it was filled with, by its place.
+    /// Index of the preset that filled the form.
     named: Option<usize>,
     groups: Vec<Group>,
 }
@@ -69,13 +65,13 @@ impl Draft {
     }
 }
 
-/// Names of the processes that take an operation.
+/// Names of the processes that accept an operation.
 fn able<'a>(operation: Option<&'static Operation>, processes: &'a [ProcessInfo]) -> impl Iterator<Item = &'a str> {
     let at = operation.map_or(&[][..], |o| o.at);
     processes.iter().filter(move |p| at.is_empty() || at.contains(&p.role)).map(|p| p.name.as_str())
 }
 
-/// What an argument's field says in a group: the default, where nobody has said anything else; nothing is left to chance.
+/// The user's input for an argument, or its default. An empty value means random.
 fn value(p: &'static Param, args: &Values) -> String {
     args.get(p.name).cloned().unwrap_or_else(|| default_text(p))
 }
@@ -89,7 +85,6 @@ fn json(group: &Group, operation: &'static Operation, processes: &[ProcessInfo])
     format!("{{\"workload\":{}}}", o.end())
 }
 
-/// The form.
 #[component]
 pub(crate) fn LoadForm(props: &ManyProps) -> Html {
     let s = props.model.get();
@@ -160,7 +155,7 @@ pub(crate) fn LoadForm(props: &ManyProps) -> Html {
     }
 }
 
-/// The lab's loads by their names; what stands in the way of the chosen one.
+/// The lab's presets, and any problem with the selected one.
 fn named(
     spec: &'static LabSpec,
     draft: &Draft,
@@ -198,7 +193,6 @@ fn named(
     }
 }
 
-/// The fields of a group.
 fn group(
     spec: &'static LabSpec,
     operation: &'static Operation,
@@ -263,7 +257,7 @@ fn able_for(p: &Param, processes: &[ProcessInfo]) -> Vec<String> {
     processes.iter().filter(fits).map(|p| p.name.clone()).collect()
 }
 
-/// What an event changes in a group.
+/// A callback that edits a group.
 fn reform<E: 'static>(change: &Change, with: impl Fn(E, &mut Group) + Clone + 'static) -> Callback<E> {
     change.reform(move |e: E| -> Box<dyn FnOnce(&mut Group)> {
         let with = with.clone();

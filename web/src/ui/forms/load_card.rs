@@ -1,4 +1,4 @@
-//! How far a load is, and what came of it: a card that stands over the page until it is closed.
+//! The card with a load's progress and results.
 
 use crate::model::command::{Command, Tab};
 use crate::model::load::{Load, LoadCommand, Stage};
@@ -10,7 +10,6 @@ use lightcone_core::base::words::grouped;
 use lightcone_core::trace::frame::{Cell, Panel};
 use yew::prelude::*;
 
-/// The card.
 #[component]
 pub(crate) fn LoadCard(props: &Props) -> Html {
     let s = props.model.get();
@@ -40,7 +39,7 @@ pub(crate) fn LoadCard(props: &Props) -> Html {
     }
 }
 
-/// How many of how many.
+/// The progress as text.
 fn far(load: &Load) -> String {
     let (c, of) = (&load.count, grouped(load.of()));
     if !load.has_answers() {
@@ -55,7 +54,7 @@ fn far(load: &Load) -> String {
     text
 }
 
-/// Why it stands still.
+/// Explains why the load has stopped.
 fn ended(load: &Load, s: &Session) -> String {
     let left = load.left();
     match load.stage {
@@ -73,12 +72,11 @@ fn ended(load: &Load, s: &Session) -> String {
     }
 }
 
-/// A length of time: in seconds where it has some.
+/// A duration in milliseconds, or in seconds from 1 s on.
 fn span_text(us: u64) -> String {
     if us < 1_000_000 { format!("{} ms", millis_text(us)) } else { format!("{} s", millis_text(us / 1_000)) }
 }
 
-/// What came of it.
 fn numbers(load: &Load, s: &Session) -> Html {
     let row = |(name, value): (String, String)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
     let lasted_us = load.lasted_us();
@@ -113,7 +111,7 @@ fn numbers(load: &Load, s: &Session) -> Html {
     }
 }
 
-/// The lab's counters, a line for each process.
+/// The lab's counters, one row per process.
 fn counters(s: &Session) -> Html {
     let wanted = s.lab().spec().loads.panel;
     let found = s.panels().iter().find_map(|panel| match panel {

@@ -44,7 +44,7 @@ fn nearest(us: u64) -> usize {
     (0..DELAYS_US.len()).min_by_key(|&i| DELAYS_US[i].abs_diff(us)).unwrap_or(0)
 }
 
-/// One slider with its value beside it; tells of a change when it is let go.
+/// A slider that shows its value and reports it on release.
 #[derive(Properties, PartialEq)]
 struct SliderProps {
     name: &'static str,
@@ -57,7 +57,7 @@ struct SliderProps {
 #[component]
 fn Slider(props: &SliderProps) -> Html {
     let held = use_state(|| None::<usize>);
-    // A finger that scrolls the page may begin on the slider: the browser takes the touch away, and yet says that something was chosen.
+    // If a scroll gesture starts on the slider, the browser cancels the touch but still fires `change`.
     let scrolled = use_mut_ref(|| false);
     let touch = |by: bool| {
         let scrolled = scrolled.clone();
@@ -87,7 +87,6 @@ fn Slider(props: &SliderProps) -> Html {
     }
 }
 
-/// The network panel.
 #[component]
 pub(crate) fn NetworkPanel(props: &Props) -> Html {
     let s = props.model.get();
@@ -104,7 +103,7 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
         })
     };
     let percent = Callback::from(|i: usize| format!("{i} %"));
-    // In percent, and the parts per million that a link counts in.
+    // Links count in parts per million.
     let ppm = |percent: usize| Some(percent as u32 * 10_000);
     let on_loss = props.on.reform(move |i| change(LinkChange { loss_ppm: ppm(i), ..LinkChange::default() }));
     let on_twice = props.on.reform(move |i| change(LinkChange { duplicate_ppm: ppm(i), ..LinkChange::default() }));
@@ -139,7 +138,7 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
     }
 }
 
-/// What the lab's settings lead to on this network.
+/// The lab's forecast for its settings on this network.
 fn outlook_view(outlook: &Outlook) -> Html {
     let word = match outlook.mark {
         Mark::Bad => "unstable",

@@ -1,17 +1,16 @@
-//! The seed: all that is drawn by chance follows from it.
+//! The seed, which determines all random choices.
 
 use crate::model::branches::BranchCommand;
 use crate::model::command::Command;
 use crate::ui::controls::{Props, Typed};
 use yew::prelude::*;
 
-/// The field and the button for another one.
 #[component]
 pub(crate) fn Seed(props: &Props) -> Html {
     let s = props.model.get();
     let seed = s.run().scenario().seed;
     let on = props.on.reform(|text: String| Command::Tree(BranchCommand::Seed(text)));
-    // Draws are hashed with the seed: the next number is as good as any, and can be found again.
+    // The seed is hashed, so adding 1 is as good as a random seed and easier to reproduce.
     let another =
         props.on.reform(move |_: MouseEvent| Command::Tree(BranchCommand::Seed(seed.wrapping_add(1).to_string())));
     html! {

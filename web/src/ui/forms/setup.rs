@@ -6,7 +6,6 @@ use crate::model::command::Command;
 use crate::ui::controls::Props;
 use yew::prelude::*;
 
-/// Settings.
 #[component]
 pub(crate) fn SetupPanel(props: &Props) -> Html {
     let s = props.model.get();

@@ -1,4 +1,4 @@
-//! Situations that the lab can bring about with one click or key, and the moments of a scenario that is told step by step.
+//! Buttons for a lab's prepared situations and a scenario's scripted steps.
 
 use crate::model::command::Command;
 use crate::model::session::Session;
@@ -8,15 +8,13 @@ use lightcone_core::protocol::How;
 use lightcone_core::tables::Step;
 use yew::prelude::*;
 
-/// How many of them have a key of their own: 1 to 9.
+/// The first nine situations have number keys.
 const KEYS: usize = 9;
 
-/// Whether there is a panel of them.
 pub(crate) fn has_situations(s: &Session) -> bool {
     !s.run().situations().is_empty() || !s.moments().is_empty()
 }
 
-/// The panel; nothing where the lab has neither.
 #[component]
 pub(crate) fn Situations(props: &Props) -> Html {
     let s = props.model.get();
@@ -47,7 +45,7 @@ pub(crate) fn Situations(props: &Props) -> Html {
     }
 }
 
-/// A row of moments; the one that was reached last is pressed, and what is to be seen there stands below.
+/// One button per step, and the description of the last one reached.
 fn steps(moments: &[&'static Step], view_us: f64, on: &Callback<Command>) -> Html {
     let reached = moments.iter().rposition(|m| m.at_us as f64 <= view_us);
     let button = |(place, moment): (usize, &&'static Step)| {
@@ -59,7 +57,7 @@ fn steps(moments: &[&'static Step], view_us: f64, on: &Callback<Command>) -> Htm
         || "Take it step by step: Page Down leads to the next one.".into(),
         |place| {
             let Step { at_us, says, .. } = moments[place];
-            // Later on it may not be so any more.
+            // The description may no longer hold, so give its time.
             if view_us > *at_us as f64 + 1.0 {
                 format!("At {} ms: {says}", millis_text(*at_us))
             } else {

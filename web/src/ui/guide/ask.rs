@@ -1,4 +1,4 @@
-//! A question, what is typed or chosen, and what is said about it.
+//! A guide's question, answer fields and feedback.
 
 use crate::model::Model;
 use crate::model::guide::GuideCommand;
@@ -7,18 +7,13 @@ use crate::ui::controls::input_value;
 use lightcone_core::views::guide::Answer;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The guide.
     pub player: PlayerRef,
-    /// Calls back.
     pub on: Callback<GuideCommand>,
 }
 
-/// The question of a step.
 #[component]
 pub(crate) fn Question(props: &Props) -> Html {
     let player = props.player.0.borrow();
@@ -67,7 +62,6 @@ fn verdict(progress: &Progress, answer: &Answer) -> Html {
     }
 }
 
-/// What is typed or chosen.
 fn fields(
     answer: &Answer,
     values: &[String],
@@ -111,7 +105,7 @@ fn fields(
     }
 }
 
-/// Texts that are put in order by choosing one after the other.
+/// An ordering question, answered by clicking the options in sequence.
 fn order(right: &[String], values: &[String], over: bool, typed: &UseStateHandle<Vec<String>>) -> Html {
     let mut options = right.to_vec();
     options.sort();

@@ -11,20 +11,14 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The guide.
     pub player: PlayerRef,
-    /// Whether it is shown to an audience.
     pub present: bool,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The step.
 #[component]
 pub(crate) fn GuidePanel(props: &Props) -> Html {
     let s = props.model.get();
@@ -34,7 +28,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
     let step = &player.guide.steps[at];
     let heading = use_node_ref();
     {
-        // Who goes on by keyboard or with a screen reader comes to the new step's heading.
+        // Focus the new step's heading for keyboard and screen reader users.
         let heading = heading.clone();
         use_effect_with((at, player.guide.title.clone()), move |_| {
             if let Some(heading) = heading.cast::<web_sys::HtmlElement>() {
@@ -89,7 +83,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
     }
 }
 
-/// Another lab or scenario was opened: what the step says is about none of it, so only the ways on stand there.
+/// Replaces the step with navigation while another lab or scenario is open.
 fn elsewhere(player: &Player, lab: &str, wish: &Callback<GuideCommand>) -> Html {
     let own = player.lab_of(player.at).is_some_and(|of| of.spec().title == lab);
     html! {
@@ -107,7 +101,7 @@ fn elsewhere(player: &Player, lab: &str, wish: &Callback<GuideCommand>) -> Html 
     }
 }
 
-/// Words of the text that show what they speak of.
+/// Handles clicks on references to events and panels.
 fn links(wish: &Callback<GuideCommand>) -> Callback<MouseEvent> {
     let wish = wish.clone();
     Callback::from(move |e: MouseEvent| {
@@ -121,7 +115,7 @@ fn links(wish: &Callback<GuideCommand>) -> Callback<MouseEvent> {
     })
 }
 
-/// What the person is to do, and whether it is done.
+/// The step's task and whether it is done.
 fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<GuideCommand>) -> Html {
     let done = player.progress[player.at].done;
     let html = |text: &str| Html::from_html_unchecked(AttrValue::from(format!("<p>{text}</p>")));

@@ -6,14 +6,12 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::NO_NODE;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
 }
 
-/// The last event in words, why it turned out as it did, and how far the run is.
+/// The latest event, its explanation and the run's progress.
 #[component]
 pub(crate) fn Presented(props: &Props) -> Html {
     let s = props.model.get();

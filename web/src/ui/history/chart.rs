@@ -1,4 +1,4 @@
-//! The chart of a history: painted in the part that is in sight, so that its length does not matter.
+//! The history chart. Only the visible part is painted, so its length does not matter.
 
 use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel};
@@ -10,10 +10,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;
 
-/// The size by which it is known how long a chart is, in pixels.
+/// The canvas size assumed when measuring the chart.
 const USUAL_PX: f32 = 1_000.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub bench: BenchModel,
@@ -22,13 +21,12 @@ pub(super) struct Props {
     pub on: Callback<HistoryCommand>,
 }
 
-/// How the chart is looked at; `size` is that of its canvas.
+/// The chart's view settings; `size` is the canvas's.
 fn look(bench: &Bench, frame: &Element, size: (f32, f32)) -> HistoryLook {
     let scroll = (frame.scroll_left() as f32, frame.scroll_top() as f32);
     HistoryLook { scroll, size, chosen: bench.chosen }
 }
 
-/// Paints the part that is in sight.
 pub(crate) fn paint_history(canvas: &HtmlCanvasElement, bench: &Bench, theme: Theme) {
     let Some(frame) = canvas.closest(".history-chart").ok().flatten() else { return };
     let Some((ctx, w, h, scale)) = platform::fit_canvas(canvas) else { return };
@@ -37,7 +35,7 @@ pub(crate) fn paint_history(canvas: &HtmlCanvasElement, bench: &Bench, theme: Th
     }
 }
 
-/// Scrolls to an operation that is out of sight, so that it stands a little behind the middle.
+/// Scrolls an operation to just past the middle, unless it is visible.
 fn bring(canvas: &HtmlCanvasElement, bench: &Bench, operation: Option<usize>) {
     let Some(frame) = canvas.closest(".history-chart").ok().flatten() else { return };
     let size = (canvas.client_width() as f32, canvas.client_height() as f32);
@@ -52,7 +50,6 @@ fn bring(canvas: &HtmlCanvasElement, bench: &Bench, operation: Option<usize>) {
     frame.set_scroll_top(y.max(0.0) as i32);
 }
 
-/// What keys do on the chart.
 fn keys(on: &Callback<HistoryCommand>) -> Callback<KeyboardEvent> {
     let on = on.clone();
     Callback::from(move |e: KeyboardEvent| {
@@ -68,7 +65,6 @@ fn keys(on: &Callback<HistoryCommand>) -> Callback<KeyboardEvent> {
     })
 }
 
-/// The chart.
 #[component]
 pub(super) fn Chart(props: &Props) -> Html {
     let bench = props.bench.get();
@@ -83,7 +79,7 @@ pub(super) fn Chart(props: &Props) -> Html {
         }
     };
     {
-        // What breaks a new chart is brought into sight once.
+        // Scroll to the violation once per chart.
         let (canvas, model) = (canvas.clone(), model.clone());
         use_effect_with(bench.brought, move |_| {
             if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {

@@ -11,22 +11,15 @@ use lightcone_core::histories::{Consistency, KNOSSOS_DIFFERENCES, Model as Objec
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The history.
     pub bench: BenchModel,
-    /// The canvas, for the painter.
     pub canvas: NodeRef,
-    /// Whether the dark theme is on.
     pub dark: bool,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The panel.
 #[component]
 pub(crate) fn HistoryPanel(props: &Props) -> Html {
     let bench = props.bench.get();
@@ -35,7 +28,7 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
         let s = props.model.get();
         ((s.scenario_mark(), s.run().trace().len()), s.lab().capabilities().history)
     };
-    // As long as it is the run's own history, it follows the run.
+    // The run's own history updates with the run.
     let follow = (bench.file.is_none() && own).then_some(mark);
     {
         let on = on.clone();
@@ -64,7 +57,7 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
     }
 }
 
-/// What is to be done where there is nothing.
+/// The text of the empty panel.
 fn none(own: bool) -> &'static str {
     if own {
         "No client of this run has asked for anything yet. Let one ask, and see here whether all answers fit together."
@@ -73,7 +66,7 @@ fn none(own: bool) -> &'static str {
     }
 }
 
-/// Where the history comes from, and what it is held against.
+/// Controls for the history's source and model.
 fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
     let on_file = {
         let on = on.clone();
@@ -110,7 +103,7 @@ fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
     }
 }
 
-/// What a model is, for people.
+/// A model's display name.
 fn named(model: Object) -> &'static str {
     match model {
         Object::Register => "a register",
@@ -122,7 +115,7 @@ fn named(model: Object) -> &'static str {
     }
 }
 
-/// A field for a text that is on the clipboard.
+/// A field for pasting a history.
 fn paste(on: &Callback<HistoryCommand>) -> Html {
     let onclick = {
         let on = on.clone();
@@ -144,7 +137,7 @@ fn paste(on: &Callback<HistoryCommand>) -> Html {
     }
 }
 
-/// What stands in the field at first: a read that comes back to what was overwritten.
+/// The field's initial text: a history with a stale read.
 const EXAMPLE: &str = "{:process 1, :type :invoke, :f :write, :value 1}
 {:process 1, :type :ok, :f :write, :value 1}
 {:process 1, :type :invoke, :f :write, :value 2}
@@ -155,7 +148,7 @@ const EXAMPLE: &str = "{:process 1, :type :invoke, :f :write, :value 1}
 {:process 1, :type :ok, :f :write, :value 2}
 ";
 
-/// How far the helper is, and the button that stops it.
+/// The worker's progress bar and stop button.
 fn work(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let Some((done, of)) = bench.going else { return html! {} };
     html! {
@@ -167,7 +160,7 @@ fn work(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     }
 }
 
-/// The questions with their answers, and what the chosen one means here.
+/// The verdict per consistency level, and an explanation of the selected one.
 fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let one = |consistency: Consistency| {
         let (class, says) = match bench.found(consistency) {
@@ -195,7 +188,7 @@ fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     }
 }
 
-/// Keys or locks, each with its own order, where they are too many for one chart.
+/// Selects a key or lock if one chart cannot show all.
 fn parts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let Some(Finding::Parts(all)) = bench.found(bench.shown) else { return html! {} };
     if all.len() < 2 || bench.judgements().len() == all.len() {

@@ -1,4 +1,4 @@
-//! How a log is read: an expression, tried out on the first lines while it is typed.
+//! The regular expression form, with a live preview of the first lines.
 
 use crate::model::log::ask::{Ask, USUAL};
 use crate::model::log::{Desk, LogCommand};
@@ -6,12 +6,11 @@ use crate::ui::controls::input_value;
 use lightcone_core::imports::{Execution, Log};
 use yew::prelude::*;
 
-/// So many events of the first lines are shown.
+/// Events in the preview.
 const SHOWN: usize = 5;
-/// So many lines of the file stand there to look at.
+/// Lines of the file shown.
 const LINES: usize = 12;
 
-/// The form.
 pub(super) fn ask(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let ask = &desk.ask;
     let usual = |(name, expression, example): (&'static str, &'static str, &'static str)| {

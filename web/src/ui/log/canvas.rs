@@ -1,4 +1,4 @@
-//! The diagram of a log with its pointers: pan, zoom, choose, compare, collapse, cut.
+//! Pointer handling of a log's diagram: pan, zoom, select, collapse and cut.
 
 use crate::model::log::LogCommand;
 use crate::ui::diagram::SceneRef;
@@ -7,30 +7,25 @@ use lightcone_core::views::diagram::scene::Point;
 use web_sys::{HtmlCanvasElement, MouseEvent, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
-/// A pointer that has moved less than this was a click, in pixels.
+/// A shorter movement counts as a click.
 const CLICK_PX: f32 = 5.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    /// Its name in the page.
     pub id: &'static str,
-    /// The canvas, for the painter.
     pub canvas: NodeRef,
-    /// What was painted last.
     pub scene: SceneRef,
-    /// What it is, in words.
+    /// The accessible name.
     pub label: AttrValue,
-    /// Calls back.
     pub on: Callback<LogCommand>,
 }
 
-/// A finger or a mouse button that is down.
+/// A pressed finger or mouse button.
 struct Down {
     id: i32,
     at: Point,
     moved: f32,
-    /// Whose handle of the line over the lanes it has.
+    /// The lane whose cut handle it holds.
     handle: Option<NodeId>,
 }
 
@@ -38,7 +33,7 @@ fn place(e: &MouseEvent) -> Point {
     (e.offset_x() as f32, e.offset_y() as f32)
 }
 
-/// What a pointer that moves asks for: one moves the picture, two bring it nearer.
+/// One pointer pans; two zoom.
 fn moved(downs: &mut [Down], e: &PointerEvent) -> Option<LogCommand> {
     let at = place(e);
     let n = downs.iter().position(|down| down.id == e.pointer_id())?;
@@ -59,7 +54,6 @@ fn moved(downs: &mut [Down], e: &PointerEvent) -> Option<LogCommand> {
     }
 }
 
-/// What a click asks for.
 fn clicked(scene: &SceneRef, at: Point) -> LogCommand {
     let scene = scene.0.borrow();
     match (scene.name_at(at), scene.fold_at(at)) {
@@ -69,7 +63,6 @@ fn clicked(scene: &SceneRef, at: Point) -> LogCommand {
     }
 }
 
-/// What a wheel asks for.
 fn wheeled(e: &WheelEvent) -> LogCommand {
     let unit = if e.delta_mode() == 1 { 20.0 } else { 1.0 };
     let (right, down) = ((e.delta_x() * unit) as f32, (e.delta_y() * unit) as f32);
@@ -80,7 +73,6 @@ fn wheeled(e: &WheelEvent) -> LogCommand {
     }
 }
 
-/// The canvas.
 #[component]
 pub(super) fn LogCanvas(props: &Props) -> Html {
     let downs = use_mut_ref(Vec::<Down>::new);

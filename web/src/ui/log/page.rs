@@ -1,4 +1,4 @@
-//! The page of a log: what it is, its diagram, and what is chosen.
+//! The log page: header, diagram and selection.
 
 use super::ask::ask;
 use super::canvas::LogCanvas;
@@ -13,9 +13,9 @@ use lightcone_core::imports::{Event as Happened, Execution};
 use lightcone_core::views::export::Form;
 use yew::prelude::*;
 
-/// Width that a tip may take, in pixels; static/style.css says the same.
+/// Maximum width of a tooltip; must match static/style.css.
 const TIP_PX: f32 = 260.0;
-/// The forms in which a log is drawn, and for what.
+/// Export formats with name and description.
 const PICTURES: [(Form, &str, &str); 5] = [
     (Form::Svg, "SVG", "text stays text, and can be searched"),
     (Form::Png, "PNG", "pixels, at twice the size"),
@@ -24,20 +24,15 @@ const PICTURES: [(Form, &str, &str); 5] = [
     (Form::Typst, "Typst", "the same for Typst"),
 ];
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The log.
     pub desk: DeskModel,
-    /// The canvases, for the painter: of the log, and of the execution that is compared.
+    /// For the current and the compared execution.
     pub canvases: [NodeRef; 2],
-    /// What was painted last.
     pub scenes: [SceneRef; 2],
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The page.
 #[component]
 pub(crate) fn LogPage(props: &Props) -> Html {
     let desk = props.desk.get();
@@ -65,7 +60,7 @@ pub(crate) fn LogPage(props: &Props) -> Html {
     }
 }
 
-/// The diagram of an execution, with what the pointer is at.
+/// An execution's diagram and tooltip.
 fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<LogCommand>) -> Html {
     let Some((execution, sheet)) = desk.sheet(below) else { return html! {} };
     let (canvas, scene) = (props.canvases[usize::from(below)].clone(), props.scenes[usize::from(below)].clone());
@@ -78,7 +73,7 @@ fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<LogCommand>) -> 
     }
 }
 
-/// Where two executions part, in words.
+/// Describes the first difference between two executions.
 fn parting(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let (Some(other), Some(above)) = (&desk.other, desk.execution()) else { return html! {} };
     let Some(part) = other.part else {
@@ -105,7 +100,6 @@ fn label(execution: &Execution) -> String {
     format!("Space-time diagram of a log: {}. What is chosen is told beside it.", size(execution))
 }
 
-/// How many events there are on how many hosts.
 fn size(execution: &Execution) -> String {
     let counted = |n: usize, what| format!("{} {what}{}", grouped(n as u64), if n == 1 { "" } else { "s" });
     format!("{} on {}", counted(execution.events.len(), "event"), counted(execution.hosts.len(), "host"))
@@ -232,7 +226,7 @@ fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     }
 }
 
-/// What the line over the lanes says.
+/// The cut's verdict.
 fn cut(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let Some((execution, sheet)) = desk.sheet(false) else { return html! {} };
     let Some(report) = sheet.cut_report(execution) else { return html! {} };
@@ -251,7 +245,6 @@ fn cut(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     }
 }
 
-/// The event under the pointer.
 fn tip(desk: &Desk, (execution, sheet): (&Execution, &Sheet), scene: &SceneRef) -> Html {
     let scene = scene.0.borrow();
     let place = sheet.hover.and_then(|n| scene.events.iter().find(|event| event.id == n));
@@ -269,7 +262,7 @@ fn tip(desk: &Desk, (execution, sheet): (&Execution, &Sheet), scene: &SceneRef) 
     }
 }
 
-/// Where in the log one is.
+/// Scrolls the log, unless all of it is visible.
 fn slider(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html {
     let (first, seen) = desk.sheet.seen(execution);
     let last = desk.sheet.length() - seen;

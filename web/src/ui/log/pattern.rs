@@ -1,4 +1,4 @@
-//! A pattern of messages, drawn from lane to lane, and found in the log.
+//! The editor for message patterns to search for in a log.
 
 use crate::model::log::{LogCommand, Sheet};
 use crate::ui::controls::Drop;
@@ -6,11 +6,10 @@ use lightcone_core::imports::PATTERN_LANES;
 use web_sys::PointerEvent;
 use yew::prelude::*;
 
-/// Distances in the drawing, in pixels.
 const LANE_PX: usize = 28;
 const ARROW_PX: usize = 34;
 const WIDE_PX: usize = 260;
-/// Most messages of a pattern: as many as the drawing has room for.
+/// The drawing has no room for more.
 const ARROWS_MAX: usize = 6;
 
 /// Patterns that many protocols have.
@@ -21,7 +20,6 @@ const USUAL: [(&str, &[(usize, usize)]); 4] = [
     ("passed on", &[(0, 1), (1, 2)]),
 ];
 
-/// The button and what it drops.
 pub(super) fn pattern(sheet: &Sheet, on: &Callback<LogCommand>) -> Html {
     let usual = |(name, arrows): (&'static str, &'static [(usize, usize)])| {
         html! { <button onclick={on.reform(move |_: MouseEvent| LogCommand::Pattern(arrows.to_vec()))}>{ name }</button> }

@@ -1,14 +1,13 @@
-//! What a person should know of a log: what its order rests on, what is missing in it, and what cannot be.
+//! Notes on a log: the source of its order, missing events and contradictions.
 
 use crate::model::log::{Desk, LogCommand};
 use lightcone_core::base::words::grouped;
 use lightcone_core::imports::{Clocks, Execution, Remark};
 use yew::prelude::*;
 
-/// Most remarks of one sort that are shown: who has a thousand has one reason for them.
+/// Limit per kind. Many similar remarks usually share one cause.
 const SHOWN: usize = 12;
 
-/// The remarks, where there are any.
 pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html {
     let rests = match execution.clocks {
         Clocks::Vector => None,

@@ -1,14 +1,13 @@
-//! What is chosen: an event with its clock and its lines in the file, or two and how they stand.
+//! The log's inspector: an event with its clock and source lines, or the relation between two events.
 
 use super::remarks::remarks;
 use crate::model::log::{Desk, LogCommand, Sheet};
 use lightcone_core::imports::{Clocks, Execution, Relation};
 use yew::prelude::*;
 
-/// The column beside the diagram.
 pub(super) fn side(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let Some((execution, sheet)) = desk.sheet(false) else { return html! {} };
-    // What is chosen in the lower one of two executions is told, where nothing is chosen above.
+    // Without a selection above, use the lower execution's.
     let (of, sheet, to) = match desk.sheet(true) {
         Some((of, below)) if sheet.chosen[0].is_none() => {
             (of, below, on.reform(|wish| LogCommand::Below(Box::new(wish))))

@@ -1,14 +1,13 @@
-//! The lines that cost most, and who uses which of their words.
+//! The costliest cache lines, and the processors that use each of their words.
 
 use crate::model::memory::{Desk, MemoryCommand};
 use lightcone_core::coherence::{Cause, LineTally, WordUse};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 
-/// Most words of a line that are told.
+/// Words listed per line.
 const WORDS_MAX: usize = 64;
 
-/// The table.
 pub(super) fn costly(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let lines = &desk.overview.costly;
     html! {
@@ -49,7 +48,6 @@ fn line(desk: &Desk, base: u64, tally: &LineTally, on: &Callback<MemoryCommand>)
     }
 }
 
-/// The words of a line with their users.
 fn uses(words: &[WordUse]) -> Html {
     let mut by_word: BTreeMap<u64, Vec<String>> = BTreeMap::new();
     for WordUse { address, processor, reads, writes } in words {
@@ -64,7 +62,7 @@ fn uses(words: &[WordUse]) -> Html {
     }
 }
 
-/// What is to be done about it.
+/// Advice on reducing a line's misses.
 fn verdict(words: &[WordUse], tally: &LineTally, line: u64) -> String {
     let (truly, falsely) = (tally.of(Cause::TrueSharing), tally.of(Cause::FalseSharing));
     let alone = |address: u64| words.iter().filter(|w| w.address == address).count() == 1;

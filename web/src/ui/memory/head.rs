@@ -1,4 +1,4 @@
-//! Where a trace comes from, how the caches are, and what leaves the page.
+//! Controls for a memory trace's source, cache shape and exports.
 
 use crate::model::memory::{DeskModel, MemoryCommand};
 use crate::ui::controls::{Drop, Typed, choice, close, files_of, is_checked, value_of};
@@ -6,11 +6,11 @@ use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{ACCESSES_MAX, Family, LINES_MAX, Mix, Pattern, SIZE_BYTES_MAX, Shape, Supplier};
 use yew::prelude::*;
 
-/// Most processors of a trace that is made up: as many as the simulated bus has caches.
+/// A generated trace has at most as many processors as the simulated bus has caches.
 const PROCESSORS_MAX: usize = 8;
-/// Most words of shared data.
+/// Maximum words of shared data.
 const WORDS_MAX: u64 = 1_000_000;
-/// What is made up at first.
+/// The generator's defaults.
 pub(super) const USUAL: Mix = Mix {
     pattern: Pattern::Counters,
     count: 10_000,
@@ -21,16 +21,12 @@ pub(super) const USUAL: Mix = Mix {
     seed: 1,
 };
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    /// The desk.
     pub desk: DeskModel,
-    /// Calls back.
     pub on: Callback<MemoryCommand>,
 }
 
-/// The part.
 #[component]
 pub(super) fn Head(props: &Props) -> Html {
     let desk = props.desk.get();
@@ -86,7 +82,7 @@ fn processors(n: usize) -> String {
 
 fn field(name: &'static str, value: u64, (min, max): (u64, u64), unit: &'static str, set: Callback<u64>) -> Html {
     let on = Callback::from(move |text: String| {
-        // What is no number is set back by the field, which shows what holds.
+        // The field reverts invalid input itself.
         if let Ok(number) = text.trim().parse::<u64>() {
             set.emit(number.clamp(min, max));
         }
@@ -99,7 +95,6 @@ fn field(name: &'static str, value: u64, (min, max): (u64, u64), unit: &'static 
     }
 }
 
-/// How the caches are.
 fn shape(shape: Shape, on: &Callback<MemoryCommand>) -> Html {
     let number = |set: fn(&mut Shape, u64)| {
         on.reform(move |value| {
@@ -111,7 +106,7 @@ fn shape(shape: Shape, on: &Callback<MemoryCommand>) -> Html {
     let on_family = on.reform(move |e: Event| {
         let named = value_of(&e);
         let family = Family::ALL.into_iter().find(|family| family.name() == named).unwrap_or_default();
-        // There a clean line comes from the cache in F, or nothing is left of the protocol.
+        // MESIF exists so that the cache in state F supplies clean lines.
         let supplier = if family == Family::Mesif { Supplier::Cache } else { shape.supplier };
         MemoryCommand::Shape(Shape { family, supplier, ..shape })
     });
@@ -138,14 +133,12 @@ fn shape(shape: Shape, on: &Callback<MemoryCommand>) -> Html {
     }
 }
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 struct MakeUpProps {
-    /// Calls back.
     on: Callback<MemoryCommand>,
 }
 
-/// A trace that is made up.
+/// The form that generates a trace.
 #[component]
 fn MakeUp(props: &MakeUpProps) -> Html {
     let mix = use_state(|| USUAL);

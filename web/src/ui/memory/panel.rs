@@ -1,4 +1,4 @@
-//! The panel: what is on the desk, the way through it, and what it costs.
+//! Assembles the memory trace panel.
 
 use super::costly::costly;
 use super::head::{Head, USUAL};
@@ -10,16 +10,12 @@ use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{Mix, Pattern};
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The desk.
     pub desk: DeskModel,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The panel.
 #[component]
 pub(crate) fn MemoryPanel(props: &Props) -> Html {
     let desk = props.desk.get();
@@ -35,7 +31,7 @@ pub(crate) fn MemoryPanel(props: &Props) -> Html {
     }
 }
 
-/// Patterns to begin with.
+/// Buttons that generate example traces.
 fn patterns(on: &Callback<MemoryCommand>) -> Html {
     let tile = |(pattern, name, says): (Pattern, &'static str, &'static str)| {
         let onclick = on.reform(move |_: MouseEvent| MemoryCommand::Make(Mix { pattern, ..USUAL }));
@@ -60,7 +56,7 @@ fn found(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     }
 }
 
-/// How far the work is, and the button that stops it.
+/// The progress bar and stop button.
 fn work(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let (says, done, of) = match desk.stage {
         Stage::Still => return html! {},

@@ -1,4 +1,4 @@
-//! The whole trace in a strip, with misses by their cause, and the way to any access.
+//! An overview of a trace's misses by cause, with navigation.
 
 use crate::model::memory::{Desk, MemoryCommand};
 use crate::ui::controls::{Typed, choice, input_number, is_checked, value_of};
@@ -7,10 +7,9 @@ use lightcone_core::coherence::{Cause, Sort, Study};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// Height of the strip, in its own units.
+/// In SVG units.
 const HEIGHT: u32 = 100;
 
-/// What is drawn for a cause.
 pub(super) const fn class(cause: Cause) -> &'static str {
     match cause {
         Cause::Cold => "cold",
@@ -20,7 +19,6 @@ pub(super) const fn class(cause: Cause) -> &'static str {
     }
 }
 
-/// The strip and what moves along it.
 pub(super) fn strip(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     let stretches = &desk.overview.stretches;
     let at_click = {
@@ -44,7 +42,7 @@ pub(super) fn strip(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) ->
     }
 }
 
-/// Causes with their shares of all accesses.
+/// Each cause with its share of all accesses.
 fn legend(stretches: &[[u32; 4]], all: u32) -> Html {
     let sums: [u32; 4] = std::array::from_fn(|cause| stretches.iter().map(|s| s[cause]).sum());
     let misses: u32 = sums.iter().sum();
@@ -67,7 +65,7 @@ fn legend(stretches: &[[u32; 4]], all: u32) -> Html {
     }
 }
 
-/// Each cause as one shape over all stretches, on top of those before it.
+/// Stacked bars, with one path per cause.
 fn columns(stretches: &[[u32; 4]]) -> Html {
     let most = stretches.iter().map(|s| s.iter().sum::<u32>()).max().unwrap_or(0).max(1);
     let height = |n: u32| (u64::from(n) * u64::from(HEIGHT)).div_ceil(u64::from(most)) as u32;
@@ -79,7 +77,7 @@ fn columns(stretches: &[[u32; 4]]) -> Html {
             .map(|(x, s)| {
                 let (below, to) = (s[..cause as usize].iter().sum::<u32>(), s[..=cause as usize].iter().sum::<u32>());
                 let (bottom, top) = (HEIGHT - height(below).min(HEIGHT), HEIGHT - height(to).min(HEIGHT));
-                // Those of false sharing stand apart, so that they are told by more than their colour.
+                // Narrower bars distinguish false sharing without relying on colour.
                 let width = if cause == Cause::FalseSharing { ".6" } else { "1" };
                 format!("M{x} {bottom}V{top}h{width}V{bottom}z")
             })
@@ -89,7 +87,7 @@ fn columns(stretches: &[[u32; 4]]) -> Html {
     html! { <>{ for Cause::ALL.map(shape) }</> }
 }
 
-/// Slider, number and buttons.
+/// The navigation controls.
 fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     let sort = desk.sort;
     let (here, all) = (study.position(), study.len());

@@ -9,7 +9,7 @@ use lightcone_core::coherence::{Counters, Escape, Held, State, Step, Study};
 use lightcone_core::trace::frame::{CachePicture, CachePlace, CacheSet, state_tone};
 use yew::prelude::*;
 
-/// The access that one looks at, and the set of each cache that it concerns.
+/// The current access and the affected set of each cache.
 pub(super) fn moment(desk: &Desk, study: &Study) -> Html {
     html! {
         <section aria-label="The access">
@@ -55,7 +55,7 @@ fn said(step: &Step, number: usize) -> Html {
     }
 }
 
-/// Each cache with the set that the access falls into; at the beginning with its first set.
+/// The affected set of each cache; set 0 before the first access.
 fn pictures(study: &Study, step: Option<&Step>) -> Vec<CachePicture> {
     let set = step.map_or(0, |s| s.set);
     let geometry = study.geometry();
@@ -85,7 +85,7 @@ fn place(held: Option<Held>, step: Option<&Step>) -> CachePlace {
     }
 }
 
-/// What is counted, in words.
+/// The counters' labels.
 const COUNTED: [&str; 13] = [
     "reads",
     "read misses",
@@ -147,7 +147,7 @@ pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>)
     }
 }
 
-/// The share of accesses that found the line, with one decimal.
+/// The hit rate, with one decimal.
 fn hits(c: &Counters) -> String {
     let all = c.reads + c.writes;
     let Some(per_mille) = (1_000 * (all - c.read_misses - c.write_misses)).checked_div(all) else {

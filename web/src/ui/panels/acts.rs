@@ -1,4 +1,4 @@
-//! The list of acts: all that is done to the run, to be read, moved, changed and deleted.
+//! The editable list of the run's actions.
 
 use crate::model::Model;
 use crate::model::branches::BranchCommand;
@@ -9,19 +9,15 @@ use lightcone_core::base::json::{Doc, millis_text};
 use lightcone_core::trace::When;
 use yew::prelude::*;
 
-/// Rows at a time: more fields than this make a page slow.
+/// Rows per page; more inputs make the page slow.
 const ROWS: usize = 60;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The panel.
 #[component]
 pub(crate) fn Acts(props: &Props) -> Html {
     let s = props.model.get();
@@ -34,7 +30,7 @@ pub(crate) fn Acts(props: &Props) -> Html {
         Callback::from(move |_: MouseEvent| page.set(to))
     };
     let on_page: Vec<&ActRow> = rows.iter().skip(shown * ROWS).take(ROWS).collect();
-    // What is typed into a row belongs to its act, wherever that goes: of the same ones, to the first, the second and so on.
+    // Key by action and occurrence, so that unfinished input moves with its action.
     let row = |(n, row): (usize, &&ActRow)| {
         let same = on_page[..n].iter().filter(|other| other.json == row.json).count();
         let key = format!("{same} {}", row.json);
@@ -46,7 +42,7 @@ pub(crate) fn Acts(props: &Props) -> Html {
                 <p class="says">{ "Every act of this branch. A change replays the run up to the same time; it makes no branch, and Undo takes it back." }</p>
                 <UndoButtons model={props.model.clone()} on={props.on.clone()} />
             </div>
-            // Over the list: what is added must not push the button away from under the pointer.
+            // Above the list, so that new rows do not move the button.
             <Adder model={props.model.clone()} on={props.on.clone()} />
             if rows.is_empty() { <p class="empty">{ "Nothing is done to this run: what happens, happens by itself." }</p> }
             if last > 0 {
@@ -60,18 +56,16 @@ pub(crate) fn Acts(props: &Props) -> Html {
     }
 }
 
-/// What is wrong with a time, if anything is.
 fn time_trouble(text: &str) -> Option<String> {
     read_millis(text).err().map(|e| e.to_string())
 }
 
-/// What is wrong with an act, if anything is.
 fn act_trouble(model: &Model, text: &str) -> Option<String> {
     let wrong = Doc::parse(text).and_then(|_| model.get().run().scenario().read_act(text)).err()?;
     Some(wrong.to_string())
 }
 
-/// A field, the text in it, and what is wrong with that.
+/// The state of an edited text or an error message.
 type Field = UseStateHandle<Option<String>>;
 
 fn typing(field: &Field) -> Callback<InputEvent> {
@@ -160,7 +154,7 @@ fn Row(props: &RowProps) -> Html {
     }
 }
 
-/// An act as JSON, and a button that takes it.
+/// An editor for an action's JSON.
 #[derive(Properties, PartialEq)]
 struct JsonProps {
     name: String,
@@ -195,7 +189,7 @@ struct AdderProps {
     on: Callback<Command>,
 }
 
-/// One more act: at the cursor's time unless another is typed.
+/// Adds an action, by default at the cursor's time.
 #[component]
 fn Adder(props: &AdderProps) -> Html {
     let time: Field = use_state(|| None);

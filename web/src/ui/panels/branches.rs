@@ -8,21 +8,17 @@ use crate::ui::controls::{Typed, UndoButtons, choice, value_of};
 use lightcone_core::base::json::millis_text;
 use yew::prelude::*;
 
-/// Width of a step of the tree, in pixels.
+/// Indentation per level.
 const STEP_PX: usize = 18;
-/// Deeper branches are not drawn further to the right.
+/// Deeper branches are not indented further.
 const DEPTH_MAX: usize = 7;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The panel.
 #[component]
 pub(crate) fn Branches(props: &Props) -> Html {
     let s = props.model.get();
@@ -42,7 +38,7 @@ pub(crate) fn Branches(props: &Props) -> Html {
     }
 }
 
-/// What may stand beside the run that is shown: the same with another rule broken or whole, or another scenario.
+/// Selects a run to compare with: a toggled switch or another scenario.
 fn beside(s: &Session, on: &Callback<Command>) -> Html {
     let spec = s.lab().spec();
     let wanted = move |value: &str| match value.split_once(' ')? {
@@ -53,7 +49,7 @@ fn beside(s: &Session, on: &Callback<Command>) -> Html {
     let on = on.clone();
     let onchange = Callback::from(move |e: Event| {
         if let Some(beside) = wanted(&value_of(&e)) {
-            // The list says again what it is for.
+            // Show the placeholder again.
             e.target_unchecked_into::<web_sys::HtmlSelectElement>().set_value("");
             on.emit(Command::Tree(BranchCommand::Beside(beside)));
         }

@@ -1,18 +1,15 @@
-//! The lab's panels by their names: a click leads to one, and those in sight are marked. So nobody has to know that more
-//! lies below the edge.
+//! Links to the lab's panels, with the visible ones marked. They show that there is more to scroll to.
 
 use crate::model::Model;
 use lightcone_core::trace::frame::Panel;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
 }
 
-/// The chips; none where there is one panel alone.
+/// Renders nothing for a single panel.
 #[component]
 pub(crate) fn Chips(props: &Props) -> Html {
     let s = props.model.get();

@@ -1,4 +1,4 @@
-//! Two runs compared, side by side: the first event at which they differ, in a sentence with both events.
+//! The comparison of two runs and their first difference.
 
 use crate::model::branches::{BranchCommand, Compare, OtherClock};
 use crate::model::command::Command;
@@ -15,23 +15,19 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
-/// How far a pointer may move in a click, in pixels.
+/// A shorter movement counts as a click.
 const STILL_PX: f32 = 3.0;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The canvas of the other branch, for the painter.
+    /// The compared branch's canvas.
     pub canvas: NodeRef,
-    /// What was painted on it last.
     pub scene: SceneRef,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The sentence between the two diagrams, and the lower diagram.
+/// The bar between the diagrams, and the lower diagram.
 #[component]
 pub(crate) fn CompareBar(props: &Props) -> Html {
     let last = use_mut_ref(Point::default);
@@ -72,7 +68,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     }
 }
 
-/// Whether the other run has a clock of its own, and where that stands.
+/// Controls for the compared run's separate time.
 fn other_clock(props: &Props, compare: &Compare, shown_us: f64) -> Html {
     let wish =
         |clock: OtherClock| props.on.reform(move |_: MouseEvent| Command::Tree(BranchCommand::OtherClock(clock)));
@@ -97,8 +93,7 @@ fn other_clock(props: &Props, compare: &Compare, shown_us: f64) -> Html {
     }
 }
 
-/// The lower diagram is moved and zoomed as the upper one is, and both show the same stretch; and an event of it shows
-/// its light cones as well.
+/// Handlers for the lower diagram. Pan and zoom move both diagrams; hovering shows light cones.
 fn handles(
     props: &Props,
     last: &Rc<RefCell<Point>>,
@@ -137,8 +132,8 @@ fn handles(
     (wheel, down, moved)
 }
 
-/// A click on an event of the other run leads to its moment: its own clock does where it has one, else both runs do. What is
-/// said of an event under the pointer is said of it as well: a finger points at nothing.
+/// Clicking an event seeks to it, in both runs unless their times are separate. It also hovers the event, for touch
+/// screens.
 fn clicks(props: &Props, pressed: &Rc<RefCell<Point>>) -> Callback<MouseEvent> {
     let (on, pressed, scene, model) = (props.on.clone(), Rc::clone(pressed), props.scene.clone(), props.model.clone());
     Callback::from(move |e: MouseEvent| {
@@ -160,12 +155,11 @@ fn clicks(props: &Props, pressed: &Rc<RefCell<Point>>) -> Callback<MouseEvent> {
     })
 }
 
-/// Where a pointer is on the lower diagram.
 fn place(e: &MouseEvent) -> Point {
     (e.offset_x() as f32, e.offset_y() as f32)
 }
 
-/// The first difference in words.
+/// Describes the first difference.
 fn sentence(shown: &Run, name: &str, compare: &Compare, other: &str) -> String {
     let Some(first) = compare.first else {
         return format!("“{name}” and “{other}” do not differ until {} ms.", millis_text(compare.until_us));

@@ -1,4 +1,4 @@
-//! Every event as a row: the picture for those who cannot see it, and for tests.
+//! The event table, a text alternative to the diagram.
 
 use crate::model::Model;
 use crate::model::command::Command;
@@ -8,19 +8,15 @@ use lightcone_core::trace::{Kind, NO_NODE, NONE};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// Rows at a time: a table of everything would be a page of a hundred thousand rows.
+/// Rows per page.
 const ROWS: u32 = 100;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The table of events.
 #[component]
 pub(crate) fn EventTable(props: &Props) -> Html {
     let s = props.model.get();
@@ -55,7 +51,7 @@ pub(crate) fn EventTable(props: &Props) -> Html {
     let last = total.saturating_sub(1) / ROWS;
     let table = use_node_ref();
     {
-        // The table opens where the run stands, and not where it began.
+        // Scroll to the cursor's row.
         let table = table.clone();
         use_effect_with(page, move |_| {
             let Some(table) = table.cast::<web_sys::Element>() else { return };

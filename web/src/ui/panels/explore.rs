@@ -16,25 +16,19 @@ use lightcone_core::engine::explore::{Condition, Fault};
 use result::Result;
 use yew::prelude::*;
 
-/// Numbers of runs that a search may try.
+/// Options for the maximum number of runs.
 const RUNS: [u64; 5] = [100, 1_000, 10_000, 100_000, 1_000_000];
-/// Numbers of faults that a run may have.
+/// Options for the maximum faults per run.
 const MOST: [u32; 7] = [0, 1, 2, 3, 5, 10, FAULTS_MAX];
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// The search.
     pub explorer: Model<Explorer>,
-    /// The cards.
     pub challenge: Model<Challenge>,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The panel.
 #[component]
 pub(crate) fn Explore(props: &Props) -> Html {
     let (s, e) = (props.model.get(), props.explorer.get());
@@ -65,12 +59,11 @@ pub(crate) fn Explore(props: &Props) -> Html {
     }
 }
 
-/// What a button asks for.
 fn press(on: &Callback<ExploreCommand>, wish: ExploreCommand) -> Callback<MouseEvent> {
     on.reform(move |_| wish.clone())
 }
 
-/// A check box with its name, and what it means where that is known.
+/// A check box with the tooltip `says`, disabled if `still`.
 fn check(name: &'static str, says: &'static str, on: bool, still: bool, wish: Callback<Event>) -> Html {
     html! {
         <label class="switch" title={says}>
@@ -79,7 +72,7 @@ fn check(name: &'static str, says: &'static str, on: bool, still: bool, wish: Ca
     }
 }
 
-/// What is tried, and how many runs of it.
+/// Controls for the search strategy and the number of runs.
 fn source(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let chosen = on.reform(|e: Event| {
         let place = value_of(&e).parse().unwrap_or(0_usize);
@@ -110,7 +103,7 @@ fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) 
         let wish = on.reform(move |_: Event| ExploreCommand::Watch(rule.name));
         check(rule.name, rule.says, e.watches(s, rule.name), still || own, wish)
     };
-    // With every letter: whoever types while the run plays would else find the field as it was before.
+    // Update on every key, or a render during playback would reset the field.
     let typed = on.reform(|e: InputEvent| ExploreCommand::Condition(value_of(&e)));
     let (known, spec) = (e.condition.clone(), s.lab().spec());
     let added = on.reform(move |e: Event| {

@@ -1,4 +1,4 @@
-//! What is selected: an event with its clocks before and after, or two events and how they stand.
+//! The inspector: an event with its clocks before and after, or the relation between two events.
 
 use crate::model::Model;
 use crate::model::command::Command;
@@ -13,16 +13,12 @@ use lightcone_core::trace::{Kind, NONE, RecordId};
 use lightcone_core::views::diagram::words::comparison;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The inspector.
 #[component]
 pub(crate) fn Inspector(props: &Props) -> Html {
     let s = props.model.get();
@@ -40,7 +36,7 @@ pub(crate) fn Inspector(props: &Props) -> Html {
     }
 }
 
-/// Says the event at which the run stands, or those that are chosen, to whoever does not see them. While the run plays it is silent.
+/// Announces the current or selected events to screen readers, except during playback.
 #[component]
 pub(crate) fn Spoken(props: &Props) -> Html {
     let s = props.model.get();
@@ -61,7 +57,7 @@ pub(crate) fn Spoken(props: &Props) -> Html {
     html! { <p class="sr" role="status">{ text }</p> }
 }
 
-/// The event under the pointer, but for one that was just chosen there.
+/// The hovered event, unless it is selected.
 fn pointed(s: &Session) -> Option<RecordId> {
     s.hover().filter(|id| !s.chosen().contains(&Some(*id)))
 }
@@ -104,7 +100,7 @@ fn event(s: &Session, id: RecordId, on: &Callback<Command>) -> Html {
     }
 }
 
-/// A reason: the event's own, or that of the other end of its message.
+/// The explanation of the event, or of the other end of its message.
 fn why(
     s: &Session,
     id: RecordId,
@@ -124,7 +120,7 @@ fn why(
     }
 }
 
-/// What the event's process holds now, at the cursor.
+/// The state of the event's process at the cursor.
 fn process(s: &Session, id: RecordId) -> Html {
     let node = s.run().trace().record(id).node;
     let Some(process) = s.frame().processes.get(usize::from(node)).filter(|p| !p.fields.is_empty()) else {
@@ -148,7 +144,7 @@ fn jump(id: RecordId, text: String, on: &Callback<Command>) -> Html {
     html! { <button class="link" {onclick}>{ text }</button> }
 }
 
-/// The clocks as far as they are asked for: what is switched off in the picture steps back here, too.
+/// The clocks, collapsed if the diagram hides them.
 fn clocks_wanted(s: &Session, id: RecordId) -> Html {
     match s.labels() {
         ClockLabels::None => html! { <details class="data"><summary>{ "clocks" }</summary>{ clocks(s, id) }</details> },
@@ -156,14 +152,14 @@ fn clocks_wanted(s: &Session, id: RecordId) -> Html {
     }
 }
 
-/// Before → after, component by component: the protocol's own clock where it keeps one, else the observer's.
+/// Each component before and after: of the protocol's clock if it has one, else of the simulator's.
 fn clocks(s: &Session, id: RecordId) -> Html {
     let trace = s.run().trace();
     let record = trace.record(id);
     let stamp = s.run().observed(id).unwrap_or_default();
     let earlier = previous_event(trace, id);
     let stamped_before = || earlier.and_then(|p| s.run().observed(p)).unwrap_or_else(|| vec![0; stamp.len()]);
-    // The protocol's own vector where it is to be the observer's, else the observer's alone.
+    // Use the protocol's vector only if it is meant to equal the simulator's.
     let apart = s.lab().spec().own_clock.is_some();
     let own_of = |id: RecordId| s.run().own_clock(id).filter(|_| !apart);
     let (before, after) = own_of(id).unwrap_or_else(|| (stamped_before(), stamp.clone()));
@@ -174,7 +170,7 @@ fn clocks(s: &Session, id: RecordId) -> Html {
     });
     let wrong = after != stamp;
     let own = usize::from(record.node);
-    // With Lamport's clocks alone beside the events, the vectors would be an answer to another question.
+    // Hide the vectors while the diagram shows only Lamport clocks.
     let vectors = s.labels() != ClockLabels::Lamport;
     let row = |(i, name): (usize, &String)| {
         let class = if i == own {

@@ -1,4 +1,4 @@
-//! The lab's own views: one component for each kind of panel, and no lab's name.
+//! The lab's views. There is one renderer per kind of panel, and none refers to a specific lab.
 
 mod caches;
 mod graph;
@@ -26,18 +26,14 @@ use yew::prelude::*;
 /// More lists than this take the whole width.
 const LISTS_NARROW: usize = 3;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// What an audience should see, where there is one: these titles, or what the scenario says where there are none.
+    /// In a presentation, the titles of the views to show. If empty, the scenario's defaults apply.
     pub lesson: Option<Rc<[String]>>,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// All views of the lab.
 #[component]
 pub(crate) fn LabPanels(props: &Props) -> Html {
     let s = props.model.get();
@@ -48,7 +44,7 @@ pub(crate) fn LabPanels(props: &Props) -> Html {
         [] => usual.to_vec(),
         titles => titles.iter().map(String::as_str).collect(),
     });
-    // An audience sees them in the order in which they matter.
+    // A presentation uses the lesson's order.
     let rank = |panel: &Panel| lesson.as_ref()?.iter().position(|title| *title == panel.title());
     let wanted = |(place, panel): &(usize, &Panel)| match lesson.as_deref() {
         None => true,
@@ -107,7 +103,6 @@ fn panel(panel: &Panel, things: &Things) -> Html {
     }
 }
 
-/// A panel's heading.
 fn head(title: &str, says: &str) -> Html {
     html! { <Head key={title.to_string()} title={Rc::from(title)} says={Rc::from(says)} /> }
 }

@@ -1,4 +1,4 @@
-//! Numbers over time: core works them out, here they become lines and bars.
+//! Renders core's time series and the lab's metrics.
 
 use crate::model::Model;
 use crate::model::command::{Command, Form};
@@ -8,23 +8,19 @@ use lightcone_core::base::words::grouped;
 use lightcone_core::views::series::{BUCKETS, Chart, Line, charts};
 use yew::prelude::*;
 
-/// Height of a chart, in its own units.
+/// In SVG units.
 const HEIGHT: u64 = 100;
-/// How the lines of a chart are drawn, for those who see no colours: the pattern of dashes in pixels.
+/// Dash patterns distinguish the lines without relying on colour.
 const DASHES: [&str; 4] = ["none", "6 4", "2 3", "10 3 2 3"];
-/// The palette's colours for them, far enough from each other where the lines lie on each other.
+/// Colours that stay distinct where lines overlap.
 const TONES: [&str; 4] = ["tone0", "tone1", "tone2", "tone3"];
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// All charts, and the way to take their numbers away.
 #[component]
 pub(crate) fn Metrics(props: &Props) -> Html {
     let s = props.model.get();
@@ -40,7 +36,7 @@ pub(crate) fn Metrics(props: &Props) -> Html {
     }
 }
 
-/// One of the lab's numbers. Its name says its unit.
+/// A metric, formatted by the unit in its name.
 fn figure(name: &str, value: u64) -> Html {
     let (name, value) = match (name.strip_suffix("_percent"), name.find("_us")) {
         (Some(name), _) => (name.to_string(), format!("{value} %")),
@@ -54,12 +50,12 @@ fn value_text(value: u64, unit: &str) -> String {
     if unit == "µs" { format!("{} ms", millis_text(value)) } else { format!("{value} {unit}") }
 }
 
-/// What a line has come to, if that is worth a word.
+/// A line's current value, if it has one.
 fn now_text(line: &Line, unit: &str) -> String {
     line.now.map_or(String::new(), |now| value_text(now, unit).trim_end().into())
 }
 
-/// The `i`-th line: more than four would be no picture any more, and no lab has them.
+/// The `i`th line. Styles repeat after four, which no lab exceeds.
 fn stroke(i: usize, d: String) -> Html {
     let i = i % DASHES.len();
     html! { <path class={classes!("line", TONES[i], (i == 0).then_some("first"))} stroke-dasharray={DASHES[i]} {d} /> }
@@ -67,7 +63,7 @@ fn stroke(i: usize, d: String) -> Html {
 
 fn chart(chart: &Chart) -> Html {
     let most = chart.lines.iter().flat_map(|l| l.values.iter().flatten()).copied().max().unwrap_or(0);
-    // A share of a whole has its whole in sight; some percentages go beyond it.
+    // A percentage axis reaches at least 100.
     let top = if chart.unit == "%" { most.max(100) } else { most };
     let key = |(i, l): (usize, &Line)| {
         html! {
@@ -92,7 +88,7 @@ fn chart(chart: &Chart) -> Html {
     }
 }
 
-/// What lines have come to, side by side: a table whose numbers have lengths.
+/// The current values as a bar chart.
 fn bars(chart: &Chart) -> Html {
     let most = chart.lines.iter().filter_map(|l| l.now).max().unwrap_or(0).max(1);
     let row = |l: &Line| {
@@ -113,7 +109,7 @@ fn bars(chart: &Chart) -> Html {
     }
 }
 
-/// A line through the buckets that have a value, over those that have none; one alone is a short dash.
+/// A path through the buckets that have a value. A single value becomes a short dash.
 fn path(line: &Line, most: u64) -> String {
     let mut d = String::new();
     for (i, value) in line.values.iter().enumerate() {

@@ -1,26 +1,22 @@
-//! The lab's rules and how they stand.
+//! The lab's rules and whether they hold.
 
 use crate::model::Model;
 use crate::model::command::{Command, Tab};
 use crate::ui::words::explained;
 use yew::prelude::*;
 
-/// With no more rules than this, their sentences stand open.
+/// With more rules, the descriptions start collapsed.
 const RULES_OPEN: usize = 2;
 
-/// The one rule that is named after its breach, in every lab.
+/// The only rule that is named after its violation.
 const STUCK: &str = "stuck";
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// The session.
     pub model: Model,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The rules panel.
 #[component]
 pub(crate) fn Rules(props: &Props) -> Html {
     let s = props.model.get();

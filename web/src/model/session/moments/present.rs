@@ -6,7 +6,7 @@ use lightcone_core::trace::{Kind, NO_NODE, RecordId};
 use lightcone_core::views::diagram::Index;
 use lightcone_core::views::guide::whole;
 
-/// Whether an audience learns something from a record: not from what only keeps the system going, nor from what only arrives.
+/// Whether a record is a highlight. Routine events and plain receipts are not.
 fn matters(run: &Run, index: &Index, id: RecordId) -> bool {
     let record = run.trace().record(id);
     if index.is_routine(id) || record.kind == Kind::Boot {

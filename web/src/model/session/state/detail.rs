@@ -23,7 +23,6 @@ impl Detail {
         sort_of_record(run, run.trace().record(id)).is_some_and(|kind| self.hidden.contains(&kind))
     }
 
-    /// Shows or hides a sort of messages.
     pub(crate) fn toggle_hidden(&mut self, kind: &'static str) {
         match self.hidden.iter().position(|k| *k == kind) {
             Some(i) => drop(self.hidden.remove(i)),

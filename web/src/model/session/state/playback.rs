@@ -4,7 +4,7 @@ use crate::model::session::SPEEDS;
 use crate::model::session::consequence::Consequence;
 use lightcone_core::trace::RecordId;
 
-/// Seconds that a scenario takes to play at the speed chosen for it.
+/// Target duration of a scenario at its initial speed, in seconds.
 const PLAY_S: f64 = 9.0;
 
 #[derive(Default)]
@@ -31,7 +31,6 @@ impl Playback {
         Playback { playing: true, speed, ..Playback::default() }
     }
 
-    /// Faster or slower.
     pub(crate) fn change_speed(&mut self, up: bool) {
         self.speed = if up { (self.speed + 1).min(SPEEDS.len() - 1) } else { self.speed.saturating_sub(1) };
     }

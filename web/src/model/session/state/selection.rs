@@ -14,7 +14,7 @@ pub(crate) struct Selection {
 }
 
 impl Selection {
-    /// Chooses an event: the first one, then the one to compare it with, then a first one again.
+    /// Selects a first event, then a second to compare it with, then starts over.
     pub(crate) fn choose(&mut self, id: Option<RecordId>) {
         self.chosen = match (id, self.chosen) {
             (None, _) => [None, None],

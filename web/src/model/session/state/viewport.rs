@@ -3,16 +3,16 @@
 use crate::model::session::SPAN_MIN;
 use lightcone_core::views::diagram::{Axis, Usual, WHOLE, around};
 
-/// How wide a diagram is where nobody has said it, and how much of that the names of the lanes take, in pixels.
+/// The diagram's assumed width until it is measured.
 const WIDE_PX: f64 = 1_440.0;
 const NAMES_PX: f64 = 90.0;
-/// Pixels of a unit of the story at which marks stand well apart and messages have room for their names.
+/// Pixels per story unit that leave room for marks and message labels.
 const UNIT_PX: f64 = 67.0;
-/// How much of what is in sight lies before the cursor, where one has gone somewhere else.
+/// Fraction of the window before the cursor after a jump.
 const BEFORE: f64 = 0.65;
-/// How much lies before it at most while it is followed, and also where nothing is to come.
+/// Largest fraction before the cursor, while following or at the end of the run.
 const BEFORE_MOST: f64 = 0.86;
-/// Fewest and most units in sight at first.
+/// Limits on the story units in the default window.
 const UNITS_LEAST: f64 = 5.0;
 const UNITS_MOST: f64 = 30.0;
 

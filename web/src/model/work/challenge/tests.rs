@@ -75,7 +75,7 @@ fn a_card_is_solved_by_what_the_person_does_and_not_by_the_machines_run() {
     let mut machine = Session::new(labs::parse(&bad.scenario).expect("a scenario"));
     machine.go_to_violation(bad.settle);
     assert_eq!(challenge.solve(&machine), None);
-    // The person does what the machine did.
+    // The user repeats the computer's solution.
     for planned in machine.run().scenario().acts.clone() {
         if let When::At(us) = planned.when {
             session.seek_time(us as f64);
@@ -83,7 +83,7 @@ fn a_card_is_solved_by_what_the_person_does_and_not_by_the_machines_run() {
         session.act(planned.act);
     }
     session.go_to_violation(bad.settle);
-    // Who comes back to the page has the card still.
+    // The challenge survives a reload.
     let mut later = Challenge::from_text(&challenge.text());
     assert!(later.is_due(&session));
     assert!(later.solve(&session).is_some() && !later.text().contains("now:"));

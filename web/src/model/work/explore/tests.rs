@@ -1,4 +1,4 @@
-//! Tests of a search as it is asked for and watched.
+//! Tests of the search's settings and progress.
 
 use super::*;
 use crate::model::work::Task;
@@ -17,7 +17,7 @@ fn begun(explorer: &mut Explorer, session: &Session) -> Box<Job> {
     }
 }
 
-/// Does the work of a helper, a word each 10 ms. What was told aloud last.
+/// Acts as the worker, with one message per 10 ms. Returns the last notice.
 fn work(explorer: &mut Explorer, job: &Job) -> String {
     let mut task = Task::read(&job.json());
     let (mut now_ms, mut said) = (0.0, None);
@@ -72,7 +72,7 @@ fn a_search_pauses_goes_on_and_stops_and_its_pace_does_not_count_pauses() {
     assert_eq!(explorer.wish(ExploreCommand::Stop, &session), Deed::End);
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     assert!(outcome.stopped && outcome.whole.is_none() && outcome.tried == 50);
-    // What a helper still says on its way out changes nothing.
+    // Late messages from a stopped worker are ignored.
     let before = explorer.clone();
     assert_eq!(explorer.hear(Word::Nothing(3, 2), 0.0), None);
     assert_eq!(explorer, before);

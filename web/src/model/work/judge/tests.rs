@@ -3,7 +3,7 @@ use crate::model::work::{Task, Word};
 use lightcone_core::engine::run;
 use lightcone_core::labs;
 
-/// A read that comes back to what was overwritten before it began.
+/// A read returns a value that was overwritten before the read began.
 const STALE: &str = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
     {:process 0, :type :invoke, :f :write, :value 2}\n{:process 0, :type :ok, :f :write, :value 2}\n\
     {:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 1}\n";

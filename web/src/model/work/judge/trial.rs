@@ -1,25 +1,24 @@
-//! One history, asked all questions of its model, a little at a time.
+//! Checks a history against each consistency level of its model, incrementally.
 
 use crate::model::work::wire::to_json;
 use lightcone_core::histories::{Consistency, History, Judgement, Judging, Limits, LineError, Model, read};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// What a search may keep in a browser: beyond that it answers that it does not know.
+/// Memory limits in a browser. Beyond them the verdict is "unknown".
 const LIMITS: Limits = Limits { states: 5_000_000, bytes: 512 << 20 };
-/// What one question counts in the progress.
+/// Progress units per consistency level.
 const OF: u64 = 1_000;
 
-/// What was found about one kind of consistency.
+/// The result for one consistency level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Finding {
     /// A judgement for each part, the worst first.
     Parts(#[serde(with = "super::wire")] Vec<Judgement>),
-    /// It cannot be asked of this history, and why.
+    /// Why the level does not apply to this history.
     Misfit(String),
 }
 
-/// A history that is judged.
 pub(crate) struct Trial {
     history: Rc<History>,
     model: Model,
@@ -32,12 +31,11 @@ impl Trial {
         Trial { history, model, going: None, found: Vec::new() }
     }
 
-    /// Reads the history first.
     pub(crate) fn read(text: &str, model: Model) -> Result<Trial, LineError> {
         Ok(Trial::new(Rc::new(read(text, model)?), model))
     }
 
-    /// Goes on a little; false when all is known.
+    /// Does a little work. Returns false when finished.
     pub(crate) fn step(&mut self) -> bool {
         let Some(consistency) = self.model.consistencies().get(self.found.len()).copied() else { return false };
         match self.going.take() {
@@ -60,7 +58,7 @@ impl Trial {
         self.found.len() < self.model.consistencies().len()
     }
 
-    /// How far it is, and out of how much.
+    /// Done and total.
     pub(crate) fn progress(&self) -> (u64, u64) {
         let going = self.going.as_ref().map_or(0, Judging::progress);
         (self.found.len() as u64 * OF + going, self.model.consistencies().len() as u64 * OF)
@@ -70,7 +68,7 @@ impl Trial {
         self.found
     }
 
-    /// What was found, as it is told to the page.
+    /// The results, to send to the page.
     pub(crate) fn json(&self) -> String {
         to_json(&self.found)
     }

@@ -37,7 +37,7 @@ fn a_picture_of_the_past_has_every_message_where_the_screen_has_it() {
     let made = picture(&s, &choice(), SEEN, None);
     assert!(screen.arrows.len() > 2 && screen.arrows.iter().any(|arrow| arrow.in_flight));
     assert_eq!(made.scene.arrows, screen.arrows);
-    // All else tells of the run as it is known, wherever somebody stands in it.
+    // The other ranges do not depend on the cursor.
     let whole = Choice { what: What::Whole, size: Some(Preset::Page), ..choice() };
     let there = picture(&s, &whole, SEEN, None).scene;
     assert!(there.arrows.iter().all(|arrow| !arrow.in_flight));

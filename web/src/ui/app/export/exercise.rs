@@ -1,4 +1,4 @@
-//! Exercises: opened from the menu or by a link, and taken away as sheets.
+//! Opens, saves, prints and shares exercises.
 
 use super::App;
 use super::leave::copied;
@@ -14,31 +14,28 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The exercise that is asked.
+/// The state of the exercise dialog.
 #[derive(Default)]
 pub(in crate::ui::app) struct Asked {
     pub(in crate::ui::app) choice: Option<Choice>,
-    /// Whether a link asked for it.
+    /// Whether a link opened it.
     linked: bool,
-    /// The sheet that is printed next, in place of the figure.
+    /// The sheet to print instead of the figure.
     pub(in crate::ui::app) paper: Rc<RefCell<Option<String>>>,
 }
 
 impl App {
-    /// The dialog, while an exercise is asked.
     pub(in crate::ui::app) fn exercise_view(&self, on: &Callback<Command>) -> Html {
         let Some(choice) = self.dialogs.exercise.choice else { return html! {} };
         let (model, theme, linked) = (self.store.model(), self.theme, self.dialogs.exercise.linked);
         html! { <Exercises {model} {choice} {linked} {theme} on={on.clone()} /> }
     }
 
-    /// Opens the exercise that the address asks for.
     pub(in crate::ui::app) fn open_linked_exercise(&mut self) {
         self.dialogs.exercise.choice = Link::read(&platform::hash()).value("x").and_then(|text| Choice::read(&text));
         self.dialogs.exercise.linked = self.dialogs.exercise.choice.is_some();
     }
 
-    /// Carries out a wish about exercises.
     pub(in crate::ui::app) fn ask_exercise(&mut self, ctx: &Context<Self>, wish: ExerciseCommand) {
         match wish {
             ExerciseCommand::Open => {
@@ -69,7 +66,7 @@ impl App {
         }
     }
 
-    /// A link that asks an exercise: short where it is about a random run, else with the run, at its beginning.
+    /// A link to an exercise. It contains the run unless that is random.
     fn exercise_link(&self, choice: Choice) -> String {
         let (scenario, base) = (self.store.read().scenario(), platform::base());
         let lab = scenario.lab.spec().id;

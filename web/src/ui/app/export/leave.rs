@@ -1,4 +1,4 @@
-//! What leaves the page for other programs: any form, of any part of the run, as a file or on the clipboard.
+//! Executes the commands of the export dialog.
 
 use super::{App, TRACE_AT_ONCE};
 use crate::model::command::export::{Choice, ExportCommand, Line};
@@ -15,15 +15,14 @@ use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::pdf::{self, Faces};
 use yew::prelude::*;
 
-/// The files of the typeface, for a PDF that brings it along.
+/// The fonts embedded in a PDF.
 const FONTS: [&str; 2] = ["fonts/lightcone-sans-400.ttf", "fonts/lightcone-sans-600.ttf"];
-/// Largest PNG, in pixels a side: what common browsers still paint and common viewers open.
+/// The longest PNG side that common browsers and viewers support.
 const SIDE_PX_MAX: f64 = 16_384.0;
-/// Milliseconds for which the page says how to come back from the diagram alone.
+/// Short, so that the notice is gone before the user takes a screenshot.
 const ALONE_SAYS_MS: u32 = 2_000;
 
 impl App {
-    /// Carries out a wish about what leaves the page.
     pub(in crate::ui::app) fn leave(&mut self, ctx: &Context<Self>, wish: ExportCommand) {
         self.dialogs.export_dialog = match wish {
             ExportCommand::Open => {
@@ -50,7 +49,7 @@ impl App {
         self.dialogs.last_export = Some(choice);
     }
 
-    /// Nothing but the diagram, or everything again. How to come back is said, and gone before a picture of the screen is taken.
+    /// Toggles showing only the diagram.
     pub(in crate::ui::app) fn stand_alone(&mut self) {
         self.alone = !self.alone;
         self.notices.dismiss();
@@ -61,13 +60,11 @@ impl App {
         }
     }
 
-    /// The picture, with the link to this very page in its caption.
     fn picture(&self, choice: &Choice) -> Picture {
         let s = self.store.read();
         picture(&s, choice, self.canvases.size(), caption_link(&s, &platform::base()).as_deref())
     }
 
-    /// What a file is called.
     fn file_name(&self, choice: &Choice) -> String {
         let s = self.store.read();
         let name = s.builtin_id().unwrap_or(s.lab().spec().id);
@@ -107,7 +104,7 @@ impl App {
         platform::save_text(&text, &name, form.mime());
     }
 
-    /// Saves a picture as pixels; says so where it is too large for a browser.
+    /// Downloads a PNG, or reports that it is too large.
     pub(in crate::ui::app) fn save_png(
         &self,
         ctx: &Context<Self>,
@@ -128,7 +125,7 @@ impl App {
         }
     }
 
-    /// Saves a picture with a title as a PDF, once the files of its typeface are there.
+    /// Fetches the fonts, then downloads a PDF.
     pub(in crate::ui::app) fn save_pdf(
         &self,
         ctx: &Context<Self>,
@@ -182,7 +179,7 @@ impl App {
     }
 }
 
-/// What is said of something that was put on the clipboard, or should have been.
+/// The notice after copying to the clipboard.
 pub(super) fn copied(what: &str, worked: bool) -> Msg {
     let text = if worked {
         format!("The {what} is on the clipboard.")
@@ -196,7 +193,7 @@ fn too_large() -> String {
     "This picture is too large for a PNG: choose fewer pixels, or a shorter stretch.".into()
 }
 
-/// A scene as pixels, where it is not too large for that.
+/// Paints a scene off screen; `None` if it is too large.
 fn painted(scene: &Scene, theme: Theme, scale: f64) -> Option<web_sys::HtmlCanvasElement> {
     let (w, h) = ((f64::from(scene.width) * scale).round(), (f64::from(scene.height) * scale).round());
     if w > SIDE_PX_MAX || h > SIDE_PX_MAX {

@@ -1,4 +1,4 @@
-//! The page on paper: when the browser prints, a figure with its caption and a legend takes the place of everything else.
+//! Printing replaces the page with a figure, caption and legend.
 
 use crate::model::Store;
 use crate::model::command::export::Choice;
@@ -15,10 +15,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::Event;
 
-/// From now on what is in sight is what is printed, or the sheet that was put there for it.
+/// Installs the print handlers. They print `paper` if it is set, else the visible diagram.
 pub(in crate::ui::app) fn print_figures(store: &Rc<Store>, paper: &Rc<RefCell<Option<String>>>) {
     let (store, paper) = (Rc::clone(store), Rc::clone(paper));
-    // The browser asks just before it prints and does not wait: whatever is drawn by components would come too late.
+    // The browser does not wait after this event, so a component would render too late.
     platform::on_window("beforeprint", move |_: Event| {
         let ready = paper.borrow_mut().take();
         platform::put_on_paper(&ready.unwrap_or_else(|| sheet(&store.read())));
@@ -26,7 +26,7 @@ pub(in crate::ui::app) fn print_figures(store: &Rc<Store>, paper: &Rc<RefCell<Op
     platform::on_window("afterprint", |_: Event| platform::put_on_paper(""));
 }
 
-/// A figure of what is in sight, as HTML.
+/// The visible diagram as an HTML figure.
 fn sheet(s: &Session) -> String {
     let choice = Choice { size: Some(Preset::Page), ..Choice::first(Theme::Print) };
     let figure = picture(s, &choice, (1.0, 1.0), None).text(s, &choice).unwrap_or_default();

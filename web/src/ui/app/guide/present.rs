@@ -11,7 +11,7 @@ use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 impl App {
-    /// Before an audience a click anywhere goes on.
+    /// In a presentation, a click outside the controls advances.
     pub(in crate::ui::app) fn on_present(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
         let link = ctx.link().clone();
         (self.mode == Mode::Present).then(|| {
@@ -25,7 +25,6 @@ impl App {
         })
     }
 
-    /// What a key means before an audience.
     pub(in crate::ui::app) fn present_key(&self, e: &KeyboardEvent) -> Option<GuideCommand> {
         let key = e.key();
         if self.mode != Mode::Present || e.ctrl_key() || e.meta_key() || e.alt_key() {
@@ -48,7 +47,7 @@ impl App {
         }
     }
 
-    /// Whether a key is left alone: what it means elsewhere has nothing to show before an audience but surprises.
+    /// A presentation disables all other shortcuts except the theme.
     pub(in crate::ui::app) fn is_key_shut(&self, e: &KeyboardEvent) -> bool {
         self.mode == Mode::Present && e.key() != "t"
     }

@@ -90,7 +90,6 @@ impl App {
         }
     }
 
-    /// Files that are dropped anywhere on the page.
     pub(in crate::ui::app) fn on_drop(&self, ctx: &Context<Self>) -> Callback<DragEvent> {
         let link = ctx.link().clone();
         Callback::from(move |e: DragEvent| {

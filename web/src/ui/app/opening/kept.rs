@@ -1,4 +1,4 @@
-//! What stands beside the run across a reload: the log, the history and the memory trace that were open, and the panels in front.
+//! Stores the open log, history, memory trace and selected tabs across a reload.
 
 use crate::model::branches::opened::Opened;
 use crate::model::command::Tab;
@@ -6,20 +6,17 @@ use crate::platform;
 use crate::ui::app::App;
 use yew::prelude::*;
 
-/// Where a tab keeps the history that was opened in it.
 pub(in crate::ui::app) const HISTORY: &str = "lightcone.history";
-/// Where it keeps the memory trace.
 pub(in crate::ui::app) const TRACE: &str = "lightcone.trace";
-/// Where it keeps which panels are in front.
 const PANELS: &str = "lightcone.panels";
 
 impl App {
-    /// Keeps a text that somebody has opened for a reload, or nothing any more.
+    /// Stores an opened file; `None` removes it.
     pub(in crate::ui::app) fn keep_opened(&self, key: &str, opened: Option<Opened>) {
         self.keep_text(key, |room| opened.as_ref().map(|opened| opened.to_json(room)));
     }
 
-    /// Keeps for a reload what is made for it, with its text where there is room for that, else without.
+    /// Stores `made(true)`, or `made(false)` (without the text) if that does not fit.
     pub(super) fn keep_text(&self, key: &str, made: impl Fn(bool) -> Option<String>) {
         let kept = |room: bool| platform::keep_here(key, made(room).as_deref());
         if !self.mode.is_embedded() && !kept(true) {
@@ -27,14 +24,13 @@ impl App {
         }
     }
 
-    /// Keeps which panels are in front: at the left, in the middle, and the one of a small screen.
     pub(in crate::ui::app) fn keep_panels(&self) {
         if !self.mode.is_embedded() {
             platform::keep_here(PANELS, Some(&self.tabs.text()));
         }
     }
 
-    /// Opens again what stood beside the run before a reload.
+    /// Restores the history, the memory trace and the tabs.
     pub(in crate::ui::app) fn reopen_beside(&mut self, ctx: &Context<Self>) {
         let [history, trace, panels] = [HISTORY, TRACE, PANELS].map(platform::taken_here);
         if !platform::is_back() || self.mode.is_embedded() {
@@ -57,7 +53,7 @@ impl App {
         }
     }
 
-    /// The name, the manner and the text of what was kept; or a sentence where the text was too long for that.
+    /// A stored file's name, settings and text. Shows an error if the text was too long to store.
     fn kept_text(&mut self, kept: Option<String>) -> Option<(String, String, String)> {
         let Opened { name, how, text } = Opened::parse(&kept?).ok()?;
         if text.is_none() {
@@ -66,7 +62,6 @@ impl App {
         Some((name, how, text?))
     }
 
-    /// Says that something cannot be opened again by itself.
     pub(super) fn say_too_long(&mut self, name: &str) {
         let what = format!("“{name}” was open here. It is too long to be kept for a reload: open it again.");
         self.notices.error(what);

@@ -1,4 +1,4 @@
-//! A log of one's own program in place of the simulator: opened, read in the background, painted, saved as a picture.
+//! Opens, parses, paints and exports a log of the user's own program.
 
 use crate::model::command::Command;
 use crate::model::log::{Desk, Kept, LogCommand};
@@ -14,16 +14,14 @@ use lightcone_core::views::export::picture::{tex, typst};
 use web_sys::{DragEvent, HtmlCanvasElement, KeyboardEvent};
 use yew::prelude::*;
 
-/// Device pixels a pixel in a picture that is saved.
+/// Pixel ratio of an exported PNG.
 const PNG_SCALE: f64 = 2.0;
-/// How far an arrow key moves the picture, in pixels.
+/// Scroll distance of an arrow key.
 const KEY_PX: f32 = 80.0;
 
-/// Where a tab keeps the log that is open in it.
 const STORED: &str = "lightcone.log";
 
 impl App {
-    /// Carries out a wish about a log.
     pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, wish: LogCommand) {
         match &wish {
             LogCommand::Save(form) => return self.save_log(ctx, *form),
@@ -55,7 +53,6 @@ impl App {
         }
     }
 
-    /// Goes back to the simulator, for something that is shown there.
     pub(in crate::ui::app) fn close_log(&mut self) {
         if self.log.read().open {
             self.workers.matcher = None;
@@ -64,12 +61,12 @@ impl App {
         }
     }
 
-    /// Keeps the log for a reload, or nothing where none is open.
+    /// Stores the log for a reload, or removes it if none is open.
     fn keep_log(&self) {
         self.keep_text(STORED, |room| self.log.read().to_keep(room));
     }
 
-    /// Opens the log again that was open before a reload.
+    /// Restores the log after a reload.
     pub(in crate::ui::app) fn reopen_log(&mut self, ctx: &Context<Self>) {
         let kept = platform::taken_here(STORED).filter(|_| platform::is_back() && !self.mode.is_embedded());
         match kept.and_then(|text| Kept::parse(&text).ok()) {
@@ -79,7 +76,7 @@ impl App {
         }
     }
 
-    /// The log in place of everything else, while one is open.
+    /// The log page, which replaces the simulator while a log is open.
     pub(in crate::ui::app) fn log_view(&self, ctx: &Context<Self>) -> Option<Html> {
         let on = ctx.link().callback(Msg::Do);
         self.log.read().open.then(|| {
@@ -92,7 +89,7 @@ impl App {
         })
     }
 
-    /// Paints the log, if one is open: whether what stands around it is to be drawn, too.
+    /// Paints the log and returns whether to render again; `None` if no log is open.
     pub(in crate::ui::app) fn paint_log(&self) -> Option<bool> {
         if !self.log.read().open {
             return None;
@@ -101,7 +98,7 @@ impl App {
         Some(self.paint_sheet(true, &self.canvases.other, &self.canvases.other_scene) | above)
     }
 
-    /// Paints one of two executions; whether it has another size now.
+    /// Paints one execution. Returns whether its size changed.
     fn paint_sheet(&self, below: bool, canvas: &NodeRef, seen: &SceneRef) -> bool {
         let canvas = canvas.cast::<HtmlCanvasElement>();
         let known = self.log.read().sheet(below).map(|(_, sheet)| sheet.size);
@@ -119,7 +116,7 @@ impl App {
         known != size
     }
 
-    /// Opens what the log tells in a lab that can replay it.
+    /// Converts the log to a scenario and opens it.
     fn replay_log(&mut self) {
         let Some(make) = LABS.iter().find_map(|lab| lab.capabilities().log) else { return };
         let made = self.log.read().execution().map(make);
@@ -130,7 +127,6 @@ impl App {
         }
     }
 
-    /// What a key asks for while a log is open.
     pub(in crate::ui::app) fn log_key(&self, e: &KeyboardEvent) -> Option<Command> {
         let key = e.key();
         let desk = self.log.read();
@@ -177,7 +173,6 @@ impl App {
     }
 }
 
-/// What a picture of the log is called.
 fn title(desk: &Desk) -> String {
     let label = desk.execution().map(|execution| execution.label.clone()).filter(|label| !label.is_empty());
     label.or_else(|| desk.files.first().map(|(name, _)| name.clone())).unwrap_or_default()

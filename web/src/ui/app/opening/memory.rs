@@ -1,4 +1,4 @@
-//! Memory traces: files in pieces, work in slices, and what leaves the desk.
+//! Reads, simulates and exports memory traces.
 
 use super::kept::TRACE;
 use crate::model::command::{Command, Tab};
@@ -11,16 +11,14 @@ use lightcone_core::labs::LABS;
 use lightcone_core::protocol::Lab;
 use yew::prelude::*;
 
-/// Milliseconds of work between two drawings.
+/// Working time between renders.
 const SLICE_MS: f64 = 8.0;
 
 impl App {
-    /// The desk as it is now.
     pub(in crate::ui::app) fn desk(&self) -> DeskModel {
         self.desk.model()
     }
 
-    /// Carries out a wish about a memory trace.
     pub(in crate::ui::app) fn memory(&mut self, ctx: &Context<Self>, wish: MemoryCommand) {
         match wish {
             MemoryCommand::Open(files) => {
@@ -66,7 +64,7 @@ impl App {
         self.work_on_memory(ctx);
     }
 
-    /// Goes on with what takes long, for a while; and keeps for a reload what has been read.
+    /// Stores the trace for a reload, works for one slice and schedules the next.
     pub(in crate::ui::app) fn work_on_memory(&self, ctx: &Context<Self>) {
         let kept = self.desk.read().to_keep();
         if kept.is_some() {
@@ -79,7 +77,7 @@ impl App {
         }
     }
 
-    /// Shows the desk, in a lab that has one.
+    /// Shows the panel, switching to a lab that has it if necessary.
     fn show_memory(&mut self, ctx: &Context<Self>) {
         self.close_log();
         let takes = |lab: &&'static dyn Lab| lab.capabilities().memory_trace.is_some();
@@ -118,7 +116,7 @@ impl App {
     }
 }
 
-/// Asks for the next piece of a file.
+/// Reads the next chunk of a file.
 fn fetch(ctx: &Context<App>, file: FileId, ticket: u32, from: f64) {
     let link = ctx.link().clone();
     platform::read_piece(file, from, from + PIECE_BYTES, move |bytes| {

@@ -74,7 +74,7 @@ impl Canvases {
         width.filter(|&width| width > 2.0).unwrap_or_else(platform::window_width)
     }
 
-    /// The size of the diagram on the screen, in pixels; a usual one where it is not to be seen.
+    /// The diagram's size in pixels, or a default if it is not mounted.
     pub(crate) fn size(&self) -> (f32, f32) {
         let canvas = self.diagram.cast::<HtmlCanvasElement>();
         canvas.map_or((1200.0, 400.0), |c| (c.client_width().max(320) as f32, c.client_height().max(160) as f32))

@@ -5,7 +5,6 @@ use crate::ui::app::{App, Msg, PANELS_EVERY_MS};
 use gloo_timers::callback::{Interval, Timeout};
 use yew::html::Scope;
 
-/// Milliseconds between two steps of the play clock in a hidden tab.
 const HIDDEN_EVERY_MS: u32 = 250;
 
 pub(crate) struct Pacing {
@@ -55,7 +54,7 @@ impl Pacing {
         self.panels_ms = ms;
     }
 
-    /// Whether the panels may be drawn now; if they were drawn a moment ago, they will be in a moment.
+    /// Whether the panels may render now. If not, schedules a render.
     pub(crate) fn panels_are_due(&mut self) -> bool {
         let left_ms = PANELS_EVERY_MS - (platform::now_ms() - self.panels_ms);
         if left_ms <= 0.0 {

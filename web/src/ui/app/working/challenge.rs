@@ -1,4 +1,4 @@
-//! The cards “Make it go wrong yourself”: what they open, and what is kept of them.
+//! Executes challenge commands and stores the user's progress.
 
 use super::WorkerRole;
 use crate::model::command::{Command, Tab};
@@ -9,17 +9,14 @@ use crate::platform;
 use crate::ui::app::App;
 use yew::prelude::*;
 
-/// Where the page keeps which cards were solved.
 const STORED_SOLVED: &str = "lightcone.solved";
 
-/// The cards, as they were left at the last visit.
 pub(in crate::ui::app) fn kept_cards() -> ChallengeRef {
     let kept = platform::stored(STORED_SOLVED).map(|text| Challenge::from_text(&text));
     Store::new(kept.unwrap_or_default(), |_| {})
 }
 
 impl App {
-    /// Carries out a wish about the cards.
     pub(in crate::ui::app) fn challenge(&mut self, ctx: &Context<Self>, wish: ChallengeCommand) {
         let deed = {
             let session = self.store.read();
@@ -49,12 +46,11 @@ impl App {
         }
     }
 
-    /// A word of the helper that makes the machine's run small.
     pub(in crate::ui::app) fn hear_shrinker(&mut self, word: Word) {
         self.cards.change(|c| c.hear(word));
     }
 
-    /// Whether the card that was taken is solved by now.
+    /// Pauses and tells the user if the challenge was just solved. Returns whether it was.
     pub(in crate::ui::app) fn watch_card(&mut self) -> bool {
         if !self.cards.read().is_due(&self.store.read()) {
             return false;

@@ -1,4 +1,4 @@
-//! The search for a run that breaks a rule: its helper, and what is opened of it.
+//! Runs the search for a violation in a worker and opens its result.
 
 use super::WorkerRole;
 use crate::model::command::{Command, Tab};
@@ -12,7 +12,6 @@ use lightcone_core::labs;
 use yew::prelude::*;
 
 impl App {
-    /// Carries out a wish about the search.
     pub(in crate::ui::app) fn explore(&mut self, ctx: &Context<Self>, wish: ExploreCommand) {
         let deed = {
             let session = self.store.read();
@@ -41,7 +40,6 @@ impl App {
         }
     }
 
-    /// A word of the helper that searches.
     pub(in crate::ui::app) fn hear_search(&mut self, word: Word) {
         let said = self.explorer.change(|e| e.hear(word, platform::now_ms()));
         if let Some(said) = said {
@@ -49,7 +47,7 @@ impl App {
         }
     }
 
-    /// Opens a bad run at the record that breaks the rule.
+    /// Opens a run at its violation.
     pub(super) fn open_bad(&mut self, ctx: &Context<Self>, bad: &Bad) {
         match labs::parse(&bad.scenario) {
             Ok(scenario) => {

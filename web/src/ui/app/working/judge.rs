@@ -1,4 +1,4 @@
-//! Histories: taken from the run or opened, judged here or by a helper, and what becomes of a click.
+//! Executes the commands of the history panel.
 
 use super::WorkerRole;
 use crate::model::command::{Command, Tab};
@@ -12,16 +12,14 @@ use lightcone_core::views::diagram::{lay_out_history, svg};
 use lightcone_core::views::export::history::Operations;
 use yew::prelude::*;
 
-/// Milliseconds that a search may take before it goes to a helper.
+/// A check that takes longer moves to a worker.
 const AT_ONCE_MS: f64 = 40.0;
 
 impl App {
-    /// The history as it is now.
     pub(in crate::ui::app) fn bench(&self) -> BenchModel {
         self.bench.model()
     }
 
-    /// Carries out a wish about a history.
     pub(in crate::ui::app) fn judge(&mut self, ctx: &Context<Self>, wish: HistoryCommand) {
         let is_another = matches!(wish, HistoryCommand::Run | HistoryCommand::Open(..) | HistoryCommand::Model(_));
         match wish {
@@ -62,7 +60,7 @@ impl App {
         self.judge_here(ctx);
     }
 
-    /// Judges what there is to judge: here as long as that is quick, then in a helper.
+    /// Runs the pending check on the page, or in a worker if it is slow.
     pub(in crate::ui::app) fn judge_here(&mut self, ctx: &Context<Self>) {
         let until = platform::now_ms() + AT_ONCE_MS;
         let job = self.bench.change(|b| b.judge(|| platform::now_ms() >= until));
@@ -75,7 +73,7 @@ impl App {
         }
     }
 
-    /// Chooses an operation; one of the run is shown in the diagram, too.
+    /// Selects an operation, and its event if the history is the open run's.
     fn choose_operation(&mut self, operation: Option<usize>) {
         let records = self.bench.change(|b| b.choose(operation));
         if let Some((call, reply)) = records {
@@ -86,7 +84,6 @@ impl App {
         }
     }
 
-    /// A word of the helper that judges.
     pub(in crate::ui::app) fn hear_judge(&mut self, word: Word) {
         self.bench.change(|b| match word {
             Word::Progress(done, of) => b.going = Some((done, of)),

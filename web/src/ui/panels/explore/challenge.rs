@@ -7,7 +7,6 @@ use crate::ui::words::explained;
 use lightcone_core::labs;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub model: Model,
@@ -15,7 +14,6 @@ pub(super) struct Props {
     pub on: Callback<Command>,
 }
 
-/// The cards of a lab.
 #[component]
 pub(super) fn Cards(props: &Props) -> Html {
     let (s, c) = (props.model.get(), props.challenge.get());
@@ -71,7 +69,7 @@ fn buttons(t: &Taken, on: &Callback<ChallengeCommand>) -> Html {
     }
 }
 
-/// How the card stands, and the hints so far.
+/// The challenge's status and the hints so far.
 fn about(t: &Taken) -> Html {
     let rule = labs::find(t.lab).and_then(|lab| lab.spec().rule(t.switch.rule));
     html! {

@@ -1,4 +1,4 @@
-//! How far a search is, and what it has found.
+//! The progress and result of a search.
 
 use super::press;
 use crate::model::Model;
@@ -10,16 +10,14 @@ use lightcone_core::base::words::grouped;
 use lightcone_core::engine::explore::CONDITION;
 use yew::prelude::*;
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub explorer: Model<Explorer>,
-    /// The name of the lab that it is about, where another one is open.
+    /// The title of the search's lab, if another lab is open.
     pub elsewhere: Option<&'static str>,
     pub on: Callback<ExploreCommand>,
 }
 
-/// The right half of the panel.
 #[component]
 pub(super) fn Result(props: &Props) -> Html {
     let e = props.explorer.get();
@@ -67,7 +65,7 @@ fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
     }
 }
 
-/// Runs tried, coverage, and runs a second.
+/// Runs tried, coverage and runs per second.
 fn counts(tried: u64, of: Option<u64>, coverage: u64, rate: Option<f64>) -> Html {
     let tried = of.map_or_else(|| grouped(tried), |of| format!("{} of {}", grouped(tried), grouped(of)));
     html! {
@@ -79,7 +77,7 @@ fn counts(tried: u64, of: Option<u64>, coverage: u64, rate: Option<f64>) -> Html
     }
 }
 
-/// States seen, events that led to a known one, and states a second.
+/// States seen, revisits and states per second.
 fn states(seen: u64, again: u64, rate: Option<f64>) -> Html {
     html! {
         <dl class="counts">
@@ -149,7 +147,7 @@ fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
     }
 }
 
-/// How large the bad run was, and how large it is now.
+/// The run's size before and after shrinking.
 fn sizes(outcome: &Outcome) -> Html {
     let Some((small, steps)) = &outcome.small else { return html! {} };
     let Some(first) = steps.first() else { return html! {} };
@@ -172,7 +170,7 @@ fn sizes(outcome: &Outcome) -> Html {
     }
 }
 
-/// What each pass of shrinking came to.
+/// The result of each shrinking pass.
 fn passes(steps: &[Step]) -> Html {
     let row = |step: &Step| {
         html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", size(step.acts, step.processes, step.events), many(step.runs, "try", "tries")) }</li> }

@@ -1,18 +1,16 @@
-//! Caches side by side, the bus below them and memory at its other end. Each part is a real table or list, so that what is
-//! seen is also what is read out.
+//! Caches, bus and memory. Each is an HTML table or list, so screen readers can read it.
 
 use super::things::Things;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::frame::{BusPast, BusPicture, BusTurn, CachePicture, CachePlace, CacheSet, MemoryLine};
 use yew::prelude::*;
 
-/// With more caches than this their wires run down beside them.
+/// With more caches, the wires run down beside them.
 const IN_A_ROW: usize = 3;
 
-/// More empty places of a set than this are counted instead of drawn.
+/// More empty ways in a set are counted instead of drawn.
 const EMPTY_MAX: usize = 2;
 
-/// The picture.
 pub(super) fn picture(caches: &[CachePicture], bus: &BusPicture, memory: &[MemoryLine], things: &Things) -> Html {
     html! {
         <div class="scroll machine" tabindex="0" role="region" aria-label="Caches, bus and memory">
@@ -72,12 +70,12 @@ fn cache(cache: &CachePicture, bus: &BusPicture, things: Option<&Things>) -> Htm
     }
 }
 
-/// Which columns there are besides state and line.
+/// The optional columns.
 #[derive(Clone, Copy)]
 struct Columns<'a> {
     ranked: bool,
     valued: bool,
-    /// What the names of lines need, where a line can be chosen.
+    /// `None` if lines cannot be selected.
     things: Option<&'a Things>,
 }
 
@@ -95,14 +93,14 @@ fn set(set: &CacheSet, several: bool, shown: Columns<'_>) -> Html {
     }
 }
 
-/// A line's name, by which it is chosen where that can be.
+/// A line's name, as a button if it can be selected.
 fn name(things: Option<&Things>, name: &str, key: &str, chosen: bool) -> Html {
     things.map_or_else(|| html! { { name } }, |things| things.name(name, key, chosen))
 }
 
 fn place(place: &CachePlace, shown: Columns<'_>) -> Html {
     let (tone, gone) = (format!("tone{}", place.tone), place.state == "I" && place.waits.is_none());
-    // The letter is also a shape: see the style sheet.
+    // The style sheet gives each state a shape.
     let letter = format!("is-{}", place.state);
     let chosen = || classes!(place.chosen.then_some("chosen"));
     let looked_at = shown.things.map_or_else(chosen, |t| t.class(&place.key, place.chosen));
@@ -111,7 +109,7 @@ fn place(place: &CachePlace, shown: Columns<'_>) -> Html {
             <td>
                 <span class={classes!("letter", letter, tone)}>{ &place.state }</span>
                 if let Some(waits) = &place.waits {
-                    // What for stands at the cache's name already.
+                    // The reason is already shown next to the cache's name.
                     <small class="held" title={waits.clone()}>{ waits.split(',').next() }</small>
                 }
             </td>
@@ -154,7 +152,7 @@ fn turn(now: &BusTurn) -> Html {
     }
 }
 
-/// What the bus did last.
+/// The latest bus transactions.
 fn log(log: &[BusPast]) -> Html {
     if log.is_empty() {
         return html! {};

@@ -1,4 +1,4 @@
-//! Nodes and arrows between them, on a circle or a grid: small pictures.
+//! Small directed graphs, laid out on a circle or a grid.
 
 use super::class;
 use super::tables::graph_words;
@@ -8,31 +8,30 @@ use lightcone_core::views::diagram::font::text_width;
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
 
-/// Width of the picture, in its own units.
+/// In SVG units.
 const WIDTH: f32 = 400.0;
 /// Half the height of a node.
 const HALF: f32 = 15.0;
-/// Sizes of its name, and of what stands at nodes and arrows.
+/// Font sizes of names and labels.
 const NAME: f32 = 13.0;
 const SMALL: f32 = 11.5;
 /// Height of a row of a grid.
 const ROW: f32 = 92.0;
-/// How far along its arrow a label stands in a grid: near its beginning, for in the middle arrows cross.
+/// Position of a label along a grid's arrow. Arrows cross in the middle.
 const ALONG: f32 = 0.3;
-/// How far an arrow bends to its right, so that the one that comes back does not lie on it.
+/// Arrows bend to the right, so that opposite ones do not overlap.
 const BEND: f32 = 16.0;
 
-/// Where a node stands.
 #[derive(Clone, Copy)]
 struct Spot {
     at: Point,
     half: Point,
-    /// Whether it has a place in a grid, and whether that is in the grid's lower half.
+    /// Whether the node is on a grid; `low` means in its lower half.
     grid: bool,
     low: bool,
 }
 
-/// The picture, and the same in words.
+/// The graph and its text alternative.
 pub(super) fn graph(title: &str, nodes: &[GraphNode], edges: &[GraphEdge]) -> Html {
     if nodes.is_empty() {
         return html! {};
@@ -98,7 +97,7 @@ fn draw_node(node: &GraphNode, spot: Spot, middle: f32) -> Html {
     }
 }
 
-/// Where the way from the middle of a node towards a point leaves the node.
+/// The point on a node's border in the direction of `towards`.
 fn border(spot: Spot, towards: Point, gap: f32) -> Point {
     let (dx, dy) = (towards.0 - spot.at.0, towards.1 - spot.at.1);
     let whole = (dx * dx + dy * dy).sqrt().max(0.001);
@@ -107,7 +106,7 @@ fn border(spot: Spot, towards: Point, gap: f32) -> Point {
     (spot.at.0 + ux * reach, spot.at.1 + uy * reach)
 }
 
-/// The line of an arrow with its head, and its label.
+/// An arrow and its label.
 fn draw_edge(edge: &GraphEdge, from: Spot, to: Spot, nth: usize) -> (Html, Html) {
     let class = classes!("edge", class(edge.mark));
     if edge.from == edge.to {
@@ -130,13 +129,13 @@ fn draw_edge(edge: &GraphEdge, from: Spot, to: Spot, nth: usize) -> (Html, Html)
     (line, html! { <g {class}>{ text("small", at, SMALL, &edge.label) }</g> })
 }
 
-/// The point of a bent line at a share of its way.
+/// A point on a quadratic Bézier curve.
 fn curve(a: Point, pull: Point, b: Point, t: f32) -> Point {
     let mix = |a: f32, p: f32, b: f32| (1.0 - t) * (1.0 - t) * a + 2.0 * t * (1.0 - t) * p + t * t * b;
     (mix(a.0, pull.0, b.0), mix(a.1, pull.1, b.1))
 }
 
-/// An arrow from a node to itself, above it, or below where it stands low.
+/// A self-loop above the node, or below it in a grid's lower half.
 fn draw_loop(edge: &GraphEdge, spot: Spot, class: Classes) -> (Html, Html) {
     let ((x, y), up) = (spot.at, if spot.low { -1.0 } else { 1.0 });
     let (near, far) = (y - up * spot.half.1, y - up * (spot.half.1 + 24.0));

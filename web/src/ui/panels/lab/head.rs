@@ -1,19 +1,16 @@
-//! A panel's heading with what explains it: there at the first visit, behind a question mark when it was read.
+//! A panel's heading and explanation. After the first visit, the explanation is collapsed.
 
 use crate::platform;
 use crate::ui::words::explained;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Where the page keeps what was read, a title in each line.
+/// Storage key of the titles already seen, one per line.
 const STORED: &str = "lightcone.read";
 
-/// Properties.
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    /// The panel's title.
     pub title: Rc<str>,
-    /// What explains it.
     pub says: Rc<str>,
 }
 
@@ -27,7 +24,7 @@ fn read(title: &str) {
     }
 }
 
-/// The heading: what leads to the panel puts the focus on it.
+/// Focusable, as the target of links to the panel.
 #[component]
 pub(super) fn Head(props: &Props) -> Html {
     let open = use_state(|| !was_read(&props.title));

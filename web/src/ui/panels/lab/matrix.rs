@@ -1,10 +1,9 @@
-//! Rows of cells along an axis: a real table, so that what is seen is also what is read out.
+//! A matrix as an HTML table, so screen readers can read it.
 
 use super::tables::cell_words;
 use lightcone_core::trace::frame::{Look, MatrixCell, MatrixRow, Pin, PinLook};
 use yew::prelude::*;
 
-/// The table of a matrix.
 pub(super) fn matrix(title: &str, columns: &[String], rows: &[MatrixRow]) -> Html {
     let head = |c: &String| html! { <th scope="col">{ c }</th> };
     html! {
@@ -41,7 +40,7 @@ fn row(row: &MatrixRow, columns: usize) -> Html {
     }
 }
 
-/// The marks in front of some columns, each with its share of the cell's width.
+/// The pins inside a cell, positioned by percentage of its width.
 fn within(row: &MatrixRow, column: u16, span: u16) -> Vec<Html> {
     let here = row.pins.iter().filter(|p| (column..column + span).contains(&p.before));
     here.map(|p| pin(p, u32::from(p.before - column) * 100 / u32::from(span))).collect()

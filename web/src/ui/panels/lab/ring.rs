@@ -1,4 +1,4 @@
-//! A circle at points of which somebody stands, and things with places on it: the figure of consistent hashing.
+//! The consistent hashing ring, with its members and keys.
 
 use super::class;
 use super::tables::ring_words;
@@ -7,31 +7,30 @@ use lightcone_core::trace::frame::{RingKey, RingMember, RingMove, RingPlace};
 use lightcone_core::views::diagram::svg::n;
 use yew::prelude::*;
 
-/// Size of the picture, in its own units, and where its middle is.
+/// All lengths are in SVG units.
 const WIDTH: f32 = 560.0;
 const HEIGHT: f32 = 400.0;
 const CENTRE: Point = (WIDTH / 2.0, HEIGHT / 2.0);
-/// The band whose stretches belong to members, the ticks of their points, and the band of what is to move.
+/// Radii of the ownership band, the ticks and the band of pending moves.
 const BAND: (f32, f32) = (118.0, 132.0);
 const TICK: f32 = 137.0;
 const MOVES: f32 = 142.0;
-/// Where keys stand, and where the lines to their names turn.
+/// Radii of the keys and of the bend in their label lines.
 const KEY: f32 = 150.0;
 const TURN: f32 = 164.0;
-/// The outermost way of a key inside the ring, how far the next one is from it, and how many there are before the first
-/// comes again.
+/// The keys' paths inside the ring: outermost radius, spacing and number of tracks.
 const WAY: f32 = 109.0;
 const WAY_STEP: f32 = 4.5;
 const WAYS: usize = 8;
-/// Size of names, and how far apart they stand at least.
+/// Font size and minimum spacing of names.
 const NAME: f32 = 11.5;
 const LINE: f32 = 15.0;
-/// How far apart the members stand in the middle at most (an audience has larger letters), and how high the room for all of them is.
+/// Maximum line spacing of the legend, which allows for a presentation's larger text, and its total height.
 const MEMBER: f32 = 27.0;
 const MEMBERS: f32 = 146.0;
-/// Where names stand, left and right, from the middle.
+/// Distance of the name columns from the centre.
 const COLUMN: f32 = 176.0;
-/// More points than this are a band without ticks.
+/// With more points, ticks are omitted.
 const TICKS_MAX: usize = 640;
 
 /// The angle of a place, clockwise from the top.
@@ -47,7 +46,7 @@ fn xy(p: Point) -> String {
     format!("{} {}", n(p.0), n(p.1))
 }
 
-/// An arc clockwise from a place to another one; a whole circle where they are the same.
+/// A clockwise arc; a full circle if `from == to`.
 fn arc(from: RingPlace, to: RingPlace, radius: f32) -> String {
     let span = to.wrapping_sub(from);
     let r = n(radius);
@@ -60,7 +59,7 @@ fn arc(from: RingPlace, to: RingPlace, radius: f32) -> String {
     format!("M{}A{r} {r} 0 {large} 1 {}", point(from), point(to))
 }
 
-/// The picture, and the same in words.
+/// The ring and its text alternative.
 pub(super) fn ring(title: &str, members: &[RingMember], keys: &[RingKey], moves: &[RingMove]) -> Html {
     if members.is_empty() {
         return html! {};
@@ -79,10 +78,10 @@ pub(super) fn ring(title: &str, members: &[RingMember], keys: &[RingKey], moves:
     }
 }
 
-/// The stretches of the circle in the colours of their members, and a tick for each point.
+/// The ranges in their owners' colours, with a tick per point.
 fn band(members: &[RingMember]) -> Html {
     let mut points: Vec<(RingPlace, usize)> = Vec::new();
-    // Who is only about to come has points, but no stretch yet.
+    // A joining member has points but no range yet.
     for (i, member) in members.iter().enumerate().filter(|(_, m)| m.share_ppm > 0) {
         points.extend(member.points.iter().map(|point| (*point, i)));
     }
@@ -92,7 +91,7 @@ fn band(members: &[RingMember]) -> Html {
     let mut stretches = vec![String::new(); members.len()];
     let mut from = last;
     for (i, (point, member)) in points.iter().enumerate() {
-        // Neighbouring stretches of one member are one.
+        // Merge adjacent ranges of the same member.
         if points.get(i + 1).is_none_or(|(_, next)| next != member) {
             stretches[*member] += &arc(from, *point, middle);
             from = *point;
@@ -114,13 +113,13 @@ fn band(members: &[RingMember]) -> Html {
     html! { <g>{ for members.iter().zip(stretches).map(draw) }</g> }
 }
 
-/// A stretch that is to belong to somebody else.
+/// A range that is changing owner.
 fn stretch(members: &[RingMember], m: &RingMove) -> Html {
     let tone = members.get(usize::from(m.member)).map(|member| format!("tone{}", member.tone));
     html! { <path class={classes!("move", tone)} d={arc(m.from, m.to, MOVES)} /> }
 }
 
-/// The way of a key: from its place on, to the members whom it meets.
+/// A key's path from its position to its members.
 fn way(members: &[RingMember], key: &RingKey, i: usize) -> Html {
     let radius = WAY - WAY_STEP * (i % WAYS) as f32;
     let tone = |member: u16| members.get(usize::from(member)).map(|m| format!("tone{}", m.tone));
@@ -141,7 +140,7 @@ fn way(members: &[RingMember], key: &RingKey, i: usize) -> Html {
     }
 }
 
-/// Names of keys, in a column on either side, each as near to its place as the others let it.
+/// Key names in a column on each side, as close to their keys as possible.
 fn names(members: &[RingMember], keys: &[RingKey]) -> Vec<Html> {
     let mut drawn = Vec::new();
     for right in [true, false] {
@@ -154,7 +153,7 @@ fn names(members: &[RingMember], keys: &[RingKey]) -> Vec<Html> {
     drawn
 }
 
-/// Heights of names: in order, at least a line apart, and within the picture.
+/// The names' y coordinates: in order, without overlap and inside the picture.
 fn heights(keys: &[&RingKey]) -> Vec<f32> {
     let step = LINE.min((HEIGHT - 2.0 * NAME) / keys.len().max(1) as f32);
     let mut heights: Vec<f32> = keys.iter().map(|key| at(angle(key.at), TURN).1).collect();
@@ -189,7 +188,7 @@ fn name(members: &[RingMember], key: &RingKey, right: bool, y: f32) -> Html {
     }
 }
 
-/// A member in the middle of the ring: its colour, name, share and how it stands.
+/// A member's legend entry: colour, name, share and status.
 fn legend(member: &RingMember, i: usize, count: usize) -> Html {
     let apart = MEMBER.min(MEMBERS / count as f32);
     let y = CENTRE.1 + (i as f32 - (count as f32 - 1.0) / 2.0) * apart;

@@ -1,15 +1,13 @@
-//! Pictures in words, for whoever cannot see them.
+//! Text alternatives of the lab's pictures, for screen readers.
 
 use super::class;
 use lightcone_core::trace::frame::{GraphEdge, GraphNode, Mark, MatrixCell, RingKey, RingMember};
 use yew::prelude::*;
 
-/// What a mark means, where it is not seen.
 pub(super) fn mark_word(mark: Mark) -> &'static str {
     class(mark)
 }
 
-/// An arrow in words.
 pub(super) fn edge_words(nodes: &[GraphNode], edge: &GraphEdge) -> String {
     let name = |i: u16| nodes[usize::from(i)].label.as_str();
     let mut words = format!("{} → {}", name(edge.from), name(edge.to));
@@ -20,14 +18,12 @@ pub(super) fn edge_words(nodes: &[GraphNode], edge: &GraphEdge) -> String {
     words
 }
 
-/// A cell in words.
 pub(super) fn cell_words(cell: &MatrixCell) -> String {
     let was = cell.was.as_ref().map(|was| format!("was {was}"));
     let all = [Some(cell.text.clone()), Some(cell.word.clone()), was];
     all.into_iter().flatten().filter(|w| !w.is_empty()).collect::<Vec<_>>().join(", ")
 }
 
-/// All arrows of a graph, and the nodes without any.
 pub(super) fn graph_words(nodes: &[GraphNode], edges: &[GraphEdge]) -> Html {
     let node = |n: &GraphNode| {
         let words = [n.label.as_str(), n.says.as_str(), mark_word(n.mark)];
@@ -41,7 +37,6 @@ pub(super) fn graph_words(nodes: &[GraphNode], edges: &[GraphEdge]) -> Html {
     }
 }
 
-/// Where the keys of a ring belong, and what its members have.
 pub(super) fn ring_words(members: &[RingMember], keys: &[RingKey]) -> Html {
     let member = |m: &RingMember| {
         let share = m.share_ppm / 1_000;

@@ -1,5 +1,4 @@
-//! Things of which one can be chosen to be looked at, such as a line of memory: by a click on its name wherever it stands.
-//! The one that is pointed at is lit up everywhere.
+//! Selectable items such as cache lines. A click shows one on the lanes; hovering highlights it in all panels.
 
 use crate::model::command::Command;
 use lightcone_core::base::json::quote;
@@ -8,22 +7,21 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget};
 use yew::prelude::*;
 
-/// What the names of things need.
+/// The context for rendering items.
 #[derive(Clone)]
 pub(super) struct Things {
-    /// The set-up field that says what is looked at.
+    /// The setup field that names the selected item.
     pub field: Option<&'static str>,
-    /// The one that is pointed at; empty: none.
+    /// The hovered item's key; empty if there is none.
     pub pointed: UseStateHandle<String>,
-    /// Calls back.
     pub on: Callback<Command>,
 }
 
-/// The attribute with a thing's whole name.
+/// The attribute with an item's key.
 const THING: &str = "data-thing";
 
 impl Things {
-    /// A thing's name: a button that chooses it, and lets it go again.
+    /// A button that toggles an item's selection.
     pub(super) fn name(&self, name: &str, key: &str, chosen: bool) -> Html {
         let Some(field) = self.field else { return html! { { name } } };
         let json = quote(if chosen { "" } else { key });
@@ -32,12 +30,11 @@ impl Things {
         html! { <button class="thing" aria-pressed={chosen.to_string()} {title} {onclick}>{ name }</button> }
     }
 
-    /// The class of a thing's row.
     pub(super) fn class(&self, key: &str, chosen: bool) -> Classes {
         classes!((!key.is_empty() && *self.pointed == key).then_some("lit"), chosen.then_some("chosen"))
     }
 
-    /// A panel in which things are pointed at.
+    /// Wraps a panel to track the hovered item.
     pub(super) fn panel(&self, inside: Html) -> Html {
         let point = |e: Option<EventTarget>| {
             let row =
@@ -52,7 +49,7 @@ impl Things {
                 }
             }
         };
-        // Where nothing is under the pointer, what has the focus is pointed at: the page may have moved under a pointer at rest.
+        // Fall back to the focused item, since the page may have scrolled under a resting pointer.
         let pointed_or_focused = move |e: Option<EventTarget>| {
             let under = point(e);
             let focused = || point(crate::platform::document().active_element().map(Into::into));
@@ -75,7 +72,6 @@ impl Things {
         }
     }
 
-    /// A row of a table of things.
     pub(super) fn row(&self, row: &ThingRow) -> Html {
         let cell = |c: &lightcone_core::trace::frame::Cell| html! { <td class={super::class(c.mark)}>{ &c.text }</td> };
         html! {
