@@ -193,7 +193,8 @@ impl Sheet<'_> {
         self.part = Some(Part::Arrow(self.scene.arrows.len()));
         if line.place.in_flight {
             self.put(Shape::Line { from: start, to: line.to, width, dash: line.dash }, ink, alpha);
-            self.put(head(line.from, line.to, r * 1.7), ink, alpha);
+            let length = (line.to.0 - line.from.0).hypot(line.to.1 - line.from.1);
+            self.put(head(line.from, line.to, length.min(r * 1.7)), ink, alpha);
             self.reserve(short_of(line.from, line.to, r * 0.9), r * 1.3);
         } else if line.lost {
             let dash = Some((4.0, 3.0));
