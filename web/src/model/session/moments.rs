@@ -51,10 +51,12 @@ impl Session {
     pub(crate) fn seek_named_moment(&mut self, asked: &str) -> Result<(), String> {
         self.know_moments();
         let all = self.chapters();
-        let number = asked.trim().parse::<usize>().ok().and_then(|n| n.checked_sub(1));
-        let words = asked.trim().to_lowercase();
-        let by_words = |m: &&Moment| !words.is_empty() && m.words.to_lowercase().contains(&words);
-        let Some(found) = number.map_or_else(|| all.iter().find(by_words), |n| all.get(n)) else {
+        let number = asked.trim().parse::<usize>().ok();
+        // A link may name a message with or without its quotes.
+        let plain = |text: &str| text.trim().to_lowercase().replace(['"', '“', '”'], "");
+        let words = plain(asked);
+        let by_words = |m: &&Moment| !words.is_empty() && plain(&m.words).contains(&words);
+        let Some(found) = number.map_or_else(|| all.iter().find(by_words), |n| all.get(n.checked_sub(1)?)) else {
             let first = all.first().map(|m| format!(", the first is “{}”", m.words)).unwrap_or_default();
             let asked: String = asked.chars().take(ASKED_MAX).collect();
             return Err(format!("There is no moment “{asked}”: this run has {}{first}.", all.len()));
@@ -189,5 +191,12 @@ mod tests {
             s.seek_named_moment("leads").expect("a leader is elected");
             assert_eq!(s.shown().map(|id| crate::model::words::words(&s, id)).as_deref(), Some(vote));
         }
+    }
+
+    #[test]
+    fn a_link_may_name_a_message_without_quotes() {
+        let mut s = Session::new(crate::model::session::first_scenario());
+        s.seek_named_moment("P2 receives m1 from P1").expect("it is the first arrival");
+        assert_eq!(s.frame().event.map(|id| s.run().label(id)).as_deref(), Some("m1"));
     }
 }
