@@ -5,7 +5,7 @@ import { clock, start, tab } from '../helpers.ts';
 import { brotliCompressSync, constants } from 'node:zlib';
 
 /** Most that the whole program (wasm, scripts, styles, page) may weigh with all labs, in bytes with brotli: a leash, no goal. Quality 9 takes two seconds where 11, which hosts send, takes thirty; that is an eighth less. */
-const PROGRAM_MAX = 1_780_000;
+const PROGRAM_MAX = 1_850_000;
 const QUICK = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
 
 test('a first visit runs, and everything of the first screen works', { tag: '@phone' }, async ({ page }) => {
