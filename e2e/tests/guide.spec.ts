@@ -232,6 +232,7 @@ test('the moment stays in sight when the diagram becomes narrower', async ({ pag
 });
 
 test('before an audience one key does it all', { tag: '@phone' }, async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   const read = await open(page, 'vector-clocks', 2);
   await button(page, 'Present').click();
   await expect(page.locator('.page.present')).toBeVisible();

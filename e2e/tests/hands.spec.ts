@@ -58,12 +58,12 @@ test('a message that has long arrived answers a click: back to where it was sent
   const send = (await records(page, 'send')).find((r) => r.message === receive.message || r.messages?.some((m) => m.id === receive.message))!;
   const [a, b] = [await place(page, send.id), await place(page, receive.id)];
   await tap(page, { x: a.x * 0.4 + b.x * 0.6, y: a.y * 0.4 + b.y * 0.6 });
-  await expect(page.getByRole('menu')).toContainText('message m1');
+  await expect(page.getByRole('menu')).toContainText('message "m1"');
   await entry(page, 'go back and drop it').click();
   await expect(notice(page)).toContainText(/no longer happens, at [0-9.]+ ms: P2 receives "m1" from P1/, { timeout: 20_000 });
   await expect(clock(page)).toHaveText(`${(receive.at_us / 1000).toFixed(3)} ms`);
   expect((await trace(page)).some((r) => r.kind === 'receive' && r.message === receive.message)).toBe(false);
-  await expect(page.locator('.branch-menu summary')).toContainText('drop message m1');
+  await expect(page.locator('.branch-menu summary')).toContainText('drop message "m1"');
   // The old future is one click away, and one key: below the new one, with the first difference told.
   await notice(page).getByRole('button', { name: 'Show both' }).click();
   await expect(page.locator('.other')).toBeVisible();
@@ -86,8 +86,8 @@ test('keys come to every message too', async ({ page }) => {
   await atEnd(page);
   await page.locator('#diagram').focus();
   const said = page.locator('.stage [role="status"]');
-  for (let i = 0; i < 12 && !((await said.textContent()) ?? '').includes('message m1'); i += 1) await page.keyboard.press('ArrowDown');
-  await expect(said).toContainText('message m1');
+  for (let i = 0; i < 12 && !((await said.textContent()) ?? '').includes('message "m1"'); i += 1) await page.keyboard.press('ArrowDown');
+  await expect(said).toContainText('message "m1"');
   await page.keyboard.press('Enter');
   await expect(entry(page, 'go back and drop it')).toBeFocused();
   await page.keyboard.press('Enter');

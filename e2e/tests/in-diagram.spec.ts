@@ -59,10 +59,10 @@ const ACTIONS: Action[] = [
         touch: all(async (page) => { const { x, y } = await onArrow(page); await page.touchscreen.tap(x, y); }, pickItem(/^go back and drop/)),
         keys: all(keyOn(at('#diagram')), async (page) => {
           const says = page.locator('.card.diagram .sr[role="status"]').first();
-          for (let i = 0; i < 12 && !/^message hello/.test((await says.textContent()) ?? ''); i++) await page.keyboard.press('ArrowDown');
+          for (let i = 0; i < 12 && !/^message "hello"/.test((await says.textContent()) ?? ''); i++) await page.keyboard.press('ArrowDown');
           await page.keyboard.press('Enter');
         }, walkTo(/^go back and drop/)),
-        then: /^drop message hello/,
+        then: /^drop message "hello"/,
       },
       { mouse: click(named('Show both')), touch: tap(named('Show both')), keys: key('b'), then: /main$/ },
     ],

@@ -207,7 +207,7 @@ test('a row of the table chooses its event', { tag: '@phone' }, async ({ page })
   await tab(page, 'events');
   await page.getByRole('button', { name: `Choose event ${event.id}`, exact: true }).click();
   await expect(page.locator('.events tr.chosen')).toHaveCount(1);
-  await expect(page.locator('.events tr.chosen')).toContainText(event.label);
+  await expect(page.locator('.events tr.chosen')).toContainText('"m1" to P2');
   await tab(page, 'inspect');
   await expect(heading(page)).toHaveText('Chosen');
   await expect(page.locator('.inspector .facts')).toContainText(`event ${event.id} ·`);
