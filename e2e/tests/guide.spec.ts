@@ -248,7 +248,7 @@ test('before an audience one key does it all', { tag: '@phone' }, async ({ page 
   await expect(heading(page)).toHaveText(read.steps[3]!.title);
   await page.keyboard.press('PageUp');
   await expect(heading(page)).toHaveText(read.steps[2]!.title);
-  await page.locator('#diagram').locator('..').click({ position: { x: 40, y: 40 } });
+  await page.locator('#diagram').locator('..').click({ position: { x: 140, y: 80 } });
   await expect(heading(page)).toHaveText(read.steps[3]!.title);
   await page.keyboard.press('Escape');
   await expect(page.locator('.page.present')).toHaveCount(0);
