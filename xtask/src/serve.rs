@@ -163,4 +163,10 @@ mod tests {
         let port = listener.local_addr().expect("it has an address").port();
         assert!(!is_free(port));
     }
+
+    #[test]
+    fn newer_versions_of_trunk_are_accepted() {
+        let line = include_str!("../../Trunk.toml").lines().find(|line| line.starts_with("trunk-version"));
+        assert!(line.is_some_and(|line| line.contains(">=") && !line.contains('<')), "{line:?}");
+    }
 }
