@@ -93,7 +93,7 @@ impl<'de: 'a, 'a> Deserialize<'de> for Pairs<'a> {
                 let mut pairs: Vec<(String, &'de RawValue)> = Vec::new();
                 while let Some((key, value)) = map.next_entry::<String, &'de RawValue>()? {
                     if pairs.iter().any(|(k, _)| *k == key) {
-                        return Err(de::Error::custom(format!("the key {} stands there twice", quote(&key))));
+                        return Err(de::Error::custom(format!("the key {} appears twice", quote(&key))));
                     }
                     pairs.push((key, value));
                 }
@@ -132,7 +132,7 @@ impl<'a> Doc<'a> {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         match serde_json::from_str::<&RawValue>(text) {
             Ok(raw) => Ok(Doc { path: "$".into(), raw: raw.get() }),
-            Err(e) => Err(InputError::new("$", format!("this is not JSON: {e}"))),
+            Err(e) => Err(InputError::new("$", format!("this is not valid JSON: {e}"))),
         }
     }
 
@@ -237,7 +237,7 @@ impl<'a> Doc<'a> {
         };
         match scaled {
             Some(Scaled::Whole(n)) if (i128::from(min_us)..=i128::from(max_us)).contains(&n) => Ok(n as u64),
-            Some(Scaled::Finer) => self.expected("milliseconds with at most three decimals"),
+            Some(Scaled::Finer) => self.expected("milliseconds with at most three decimal places"),
             Some(_) => self.expected(&format!("milliseconds {}", range())),
             None => self.expected(&format!("a number of milliseconds {}", range())),
         }
@@ -260,10 +260,10 @@ impl<'a> Doc<'a> {
     pub fn payload(&self) -> Result<Payload, InputError> {
         let (text, depth) = compact(self.raw);
         if depth > PAYLOAD_DEPTH_MAX {
-            return self.error(format!("a value may be nested {PAYLOAD_DEPTH_MAX} deep, this is {depth} deep"));
+            return self.error(format!("this value is nested {depth} levels deep; the limit is {PAYLOAD_DEPTH_MAX}"));
         }
         if text.len() > PAYLOAD_BYTES_MAX {
-            return self.error(format!("a value may have {PAYLOAD_BYTES_MAX} bytes, this has {}", text.len()));
+            return self.error(format!("this value is {} bytes long; the limit is {PAYLOAD_BYTES_MAX}", text.len()));
         }
         Ok(Payload(text.into()))
     }
@@ -409,8 +409,8 @@ impl<'a> Object<'a> {
             Some((_, doc)) => {
                 let known = self.known.join(", ");
                 let hint =
-                    if known.is_empty() { "no key is known here".into() } else { format!("known here: {known}") };
-                doc.error(format!("this key is unknown ({hint})"))
+                    if known.is_empty() { "no keys are allowed here".into() } else { format!("valid keys: {known}") };
+                doc.error(format!("unknown key ({hint})"))
             }
         }
     }
@@ -483,7 +483,7 @@ mod tests {
         let d = doc("{\"a\":1,\"zz\":2}");
         let mut o = d.object().expect("an object");
         assert_eq!(o.need("a").and_then(|d| d.int(0, 9)), Ok(1));
-        assert_eq!(o.finish().expect_err("unknown").to_string(), "$.zz: this key is unknown (known here: a)");
+        assert_eq!(o.finish().expect_err("unknown").to_string(), "$.zz: unknown key (valid keys: a)");
         let twice = doc("{\"a\":1,\"a\":2}").object().err().expect("twice");
         assert!(twice.what.contains("twice"), "{twice}");
     }

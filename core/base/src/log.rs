@@ -108,7 +108,7 @@ impl<T: Clone, const BLOCK: usize> Log<T, BLOCK> {
     #[cold]
     fn needed(&self, position: usize) -> &T {
         let place = self.needed.binary_search_by_key(&position, |(position, _)| *position);
-        place.map_or_else(|_| panic!("item {position} was let go, and is needed again"), |place| &self.needed[place].1)
+        place.map_or_else(|_| panic!("item {position} is needed but was discarded"), |place| &self.needed[place].1)
     }
 
     pub fn get(&self, position: usize) -> Option<&T> {

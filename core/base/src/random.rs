@@ -55,7 +55,7 @@ pub const fn draw(seed: u64, purpose: Purpose, key_a: u32, key_b: u32, count: u6
 /// When `min > max`.
 #[inline]
 pub fn in_range(bits: u64, min: u64, max: u64) -> u64 {
-    assert!(min <= max, "an empty range {min}..={max} has no number to draw");
+    assert!(min <= max, "cannot draw a number from the empty range {min}..={max}");
     let width = u128::from(max - min) + 1;
     min + ((u128::from(bits) * width) >> 64) as u64
 }

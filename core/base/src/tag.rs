@@ -38,7 +38,7 @@ impl Tag {
     }
 
     pub fn as_str(&self) -> &str {
-        str::from_utf8(&self.bytes[..usize::from(self.len)]).expect("it was made of whole letters")
+        str::from_utf8(&self.bytes[..usize::from(self.len)]).expect("a tag ends on a character boundary")
     }
 
     pub const fn is_empty(&self) -> bool {

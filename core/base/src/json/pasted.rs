@@ -24,7 +24,7 @@ pub fn repair(text: &str) -> Result<Decoded, String> {
     if let Some((_, line)) = repair.found.iter().find(|(what, _)| *what == CURLY)
         && let Err(e) = serde_json::from_str::<IgnoredAny>(&repair.out)
     {
-        return Err(format!("line {line} has curly quotes, and with straight quotes this is still not JSON: {e}"));
+        return Err(format!("line {line} has curly quotes, and the JSON is invalid even with straight quotes: {e}"));
     }
     let found: Vec<String> = repair.found.iter().map(|(what, line)| format!("{what} (line {line})")).collect();
     let note = (!found.is_empty()).then(|| format!("this was read as JSON despite {}", found.join(", ")));

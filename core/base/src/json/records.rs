@@ -21,6 +21,6 @@ pub fn records(text: &str) -> Box<dyn Iterator<Item = (usize, Result<&str, Strin
     };
     Box::new(values.map(move |value| match value {
         Ok(raw) => (line_of(raw.get()), Ok(raw.get())),
-        Err(e) => (e.line(), Err(format!("this is not JSON: {e}").replace(&format!(" line {}", e.line()), ""))),
+        Err(e) => (e.line(), Err(format!("this is not valid JSON: {e}").replace(&format!(" line {}", e.line()), ""))),
     }))
 }
