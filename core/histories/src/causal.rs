@@ -34,7 +34,7 @@ enum Outcome {
 pub(super) fn fits(history: &History) -> Result<(), LineError> {
     let other = history.operations.iter().find(|o| !matches!(o.call, Call::Read(_) | Call::Write(_)));
     if let Some(other) = other {
-        let what = format!("causal consistency is about reads and writes, and this is neither: {other}");
+        let what = format!("causal consistency applies only to reads and writes, found {other}");
         return Err(LineError::new(other.invoked.line, what));
     }
     Ok(())
@@ -144,7 +144,7 @@ impl<'a> Prefix<'a> {
             if let Call::Read(value) = &operation.call {
                 let writes = candidates(&operations, operation, value);
                 if writes.is_empty() {
-                    let words = format!("nobody has written what it read: {operation}");
+                    let words = format!("“{operation}” returned a value that was never written");
                     return Err(Contradiction { process: Rc::clone(&operation.process), words, about: Vec::new() });
                 }
                 choices.push((n, writes));
@@ -173,7 +173,7 @@ impl<'a> Prefix<'a> {
         }
         if let Some(n) = (0..self.operations.len()).find(|n| causality.has(*n, *n)) {
             let operation = self.operations[n];
-            let words = format!("it would have happened before itself: {operation}");
+            let words = format!("“{operation}” is part of a causal cycle");
             return Some(Contradiction { process: Rc::clone(&operation.process), words, about: Vec::new() });
         }
         self.processes.iter().find_map(|(process, own)| {
@@ -221,7 +221,7 @@ impl<'a> Prefix<'a> {
     fn words(&self, read: usize, newer: usize) -> String {
         let (read, newer) = (self.operations[read], self.operations[newer]);
         format!(
-            "{read} by {} in line {} must have come after {newer} by {} in line {}",
+            "“{read}” by {} on line {} must have come after “{newer}” by {} on line {}",
             read.process, read.invoked.line, newer.process, newer.invoked.line
         )
     }

@@ -138,18 +138,17 @@ impl Operation {
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key = self.key.as_deref().map(|key| format!(" of {key}")).unwrap_or_default();
         let on = self.key.as_deref().map(|key| format!(" {key}")).unwrap_or_default();
         let token = |token: &Option<u64>| token.map(|t| format!(" (token {t})")).unwrap_or_default();
         match &self.call {
-            Call::Read(value) => write!(f, "read{key} → {value}"),
-            Call::Write(Value::Nil) => write!(f, "delete{key}"),
-            Call::Write(value) => write!(f, "write{key} {value}"),
-            Call::Cas(from, to) => write!(f, "cas{key} {from} → {to}"),
-            Call::Append(text) => write!(f, "append{key} {text:?}"),
+            Call::Read(value) => write!(f, "read{on} → {value}"),
+            Call::Write(Value::Nil) => write!(f, "delete{on}"),
+            Call::Write(value) => write!(f, "write{on} {value}"),
+            Call::Cas(from, to) => write!(f, "cas{on} {from} → {to}"),
+            Call::Append(text) => write!(f, "append{on} {text:?}"),
             Call::Txn(steps) => {
                 let steps: Vec<String> = steps.iter().map(|step| self.step(step).to_string()).collect();
-                write!(f, "txn{key} [{}]", steps.join(", "))
+                write!(f, "txn{on} [{}]", steps.join(", "))
             }
             Call::Enqueue(value) => write!(f, "enqueue{on} {value}"),
             Call::Dequeue(None) => write!(f, "dequeue{on}"),
@@ -159,12 +158,12 @@ impl fmt::Display for Operation {
             Call::Acquire(Mode::Exclusive, t) => write!(f, "acquire{on}{}", token(t)),
             Call::Release(t, _) => write!(f, "release{on}{}", token(t)),
             Call::NotHeld => write!(f, "release{on} → not held"),
-            Call::Expire(t) => write!(f, "{}{} ends without its doing", on.trim_start(), token(t)),
-            Call::Table(held, _) => write!(f, "look at all locks → {} held", held.len()),
-            Call::Increment(Some(value)) => write!(f, "increment{key} → {value}"),
-            Call::Increment(None) => write!(f, "increment{key}"),
-            Call::Counter(value) => write!(f, "read{key} → {value}"),
-            Call::Lost => write!(f, "several increments{key} in one"),
+            Call::Expire(t) => write!(f, "expire{on}{}", token(t)),
+            Call::Table(held, _) => write!(f, "list locks → {} held", held.len()),
+            Call::Increment(Some(value)) => write!(f, "increment{on} → {value}"),
+            Call::Increment(None) => write!(f, "increment{on}"),
+            Call::Counter(value) => write!(f, "read{on} → {value}"),
+            Call::Lost => write!(f, "increment{on} several times"),
         }
     }
 }

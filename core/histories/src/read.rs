@@ -61,8 +61,9 @@ pub fn read(text: &str, model: Model) -> Result<History, LineError> {
     }
 }
 
-const UNKNOWN_NOTATION: &str = "this is no history: expected EDN maps such as {:process 0, :type :invoke, :f :read, :value nil}, \
-    the same in JSON, lines such as \"0 :invoke :read nil\", or the output of lightcone run --history";
+const UNKNOWN_NOTATION: &str = "this is not a history: expected EDN maps such as \
+    {:process 0, :type :invoke, :f :read, :value nil}, their JSON equivalent, lines such as \"0 :invoke :read nil\", \
+    or the output of lightcone run --history";
 /// Bytes at the start of a text in which the keys of a history must appear.
 const KEYS_BYTES: usize = 20_000;
 

@@ -18,8 +18,7 @@ pub fn report(history: &History, judgement: &Judgement) -> String {
 
 /// A short label for charts, without the process.
 pub fn named(operation: &Operation) -> String {
-    let text = operation.to_string();
-    if operation.key.is_some() { text.replacen(" of ", " ", 1) } else { text.trim().to_string() }
+    operation.to_string()
 }
 
 /// A summary of one or two sentences, to show beside the chart of the operations.
@@ -27,22 +26,25 @@ pub fn sentence(history: &History, judgement: &Judgement) -> String {
     let by = |operation: &Operation| format!("“{}” by {}", named(operation), operation.process);
     match (judgement.verdict, judgement.consistency) {
         (Verdict::Unknown, _) => {
-            "So many orders are possible that the search reached its limit: nobody knows whether one of them fits.".into()
+            "The result is unknown: the search reached its limit before it could try every possible order.".into()
         }
         (Verdict::Yes, Consistency::Linearizable) => {
-            "Every answer is right if the operations took effect in the order of the numbers, each between its call and its return."
+            "Every reply is correct if the operations take effect in the numbered order, each between its call and \
+             its return."
                 .into()
         }
         (Verdict::Yes, Consistency::Sequential) => {
-            "Every answer is right in the order of the numbers, which keeps what each client did in its own order.".into()
+            "Every reply is correct in the numbered order, which preserves the order of each client's operations."
+                .into()
         }
-        (Verdict::Yes, Consistency::Causal) => "Nobody has seen an effect without its causes.".into(),
+        (Verdict::Yes, Consistency::Causal) => "No client saw an effect without its causes.".into(),
         (Verdict::Yes, Consistency::TotalQueue) => {
-            "Nothing is lost and nothing is unexpected. The model queue also checks whether the order is linearizable.".into()
+            "No value is lost or unexpected. Use the queue model to check linearizability as well.".into()
         }
         (Verdict::No, consistency) => {
             let Some(broken) = judgement.breaks.first().map(|n| &history.operations[*n]) else {
-                return "No order explains all answers. How far one comes is not known: the search for that reached its limit.".into();
+                return "No order explains every reply. The search for the longest valid prefix reached its limit."
+                    .into();
             };
             let found = judgement.instead.join(", or ");
             match consistency {
@@ -51,11 +53,15 @@ pub fn sentence(history: &History, judgement: &Judgement) -> String {
                         history.operations[**n].returned.is_some_and(|mark| mark.place < broken.invoked.place)
                     };
                     let against = judgement.against.iter().find(before).map(|n| &history.operations[*n]);
-                    let why = against.map(|o| format!(", since {} was over before it began", by(o))).unwrap_or_default();
-                    format!("{} fits nowhere. With the answers of the others it had to find {found}{why}.", by(broken))
+                    let why =
+                        against.map(|o| format!(", since {} finished before it began", by(o))).unwrap_or_default();
+                    format!("{} fits no order. Given the other replies, it should have seen {found}{why}.", by(broken))
                 }
                 Consistency::Sequential => {
-                    format!("No order explains all answers: after all that can be put in order, {} would have found {found}.", by(broken))
+                    format!(
+                        "No order explains every reply: after the longest valid prefix, {} would have seen {found}.",
+                        by(broken)
+                    )
                 }
                 Consistency::Causal => format!("{found}."),
                 Consistency::TotalQueue => format!("The value of {} is {}.", by(broken), anomaly(broken)),
@@ -75,18 +81,19 @@ fn broken(history: &History, judgement: &Judgement) -> String {
         return operations.map(|operation| format!("{}: {}\n", anomaly(operation), in_words(operation))).collect();
     }
     let about = match (&judgement.part, &judgement.process) {
-        (Some(key), _) => format!(" of {key}"),
-        (_, Some(process)) => format!(" as {process} saw them"),
+        (Some(key), _) => format!(" for {key}"),
+        (_, Some(process)) => format!(" as seen by {process}"),
         _ => String::new(),
     };
     if judgement.breaks.is_empty() {
-        return format!("how far one comes{about} is not known: the search for that reached its limit\n");
+        return format!("the longest valid prefix{about} is unknown: the search reached its limit\n");
     }
+    let total = judgement.operations.len();
+    let noun = if total == 1 { "operation" } else { "operations" };
     let mut out = format!(
-        "longest {} prefix{about}: {} of {} operations, in this order\n",
+        "longest {} prefix{about}: {} of {total} {noun}, in this order\n",
         judgement.consistency.verdict(),
         judgement.order.len(),
-        judgement.operations.len()
     );
     for (place, n) in judgement.order.iter().enumerate() {
         out += &format!("  {}. {}\n", place + 1, in_words(&history.operations[*n]));
@@ -112,8 +119,8 @@ pub fn in_words(operation: &Operation) -> String {
 
 fn at(mark: Mark, what: &str) -> String {
     match mark.at_us {
-        Some(us) => format!("{what}in line {} at {} ms", mark.line, lightcone_base::json::millis_text(us)),
-        None => format!("{what}in line {}", mark.line),
+        Some(us) => format!("{what}on line {} at {} ms", mark.line, lightcone_base::json::millis_text(us)),
+        None => format!("{what}on line {}", mark.line),
     }
 }
 
@@ -128,14 +135,14 @@ fn why(history: &History, judgement: &Judgement, operation: &Operation) -> Strin
             };
             let concurrent = judgement.order.iter().filter(others).count();
             let beside = match concurrent {
-                0 => "Nothing that was placed overlaps it".into(),
-                1 => "One operation that was placed overlaps it".into(),
-                n => format!("{n} operations that were placed overlap it"),
+                0 => "it overlaps no operation in the prefix".into(),
+                1 => "it overlaps one operation in the prefix".into(),
+                n => format!("it overlaps {n} operations in the prefix"),
             };
-            format!("why: {beside}, and wherever it stands it would have found: {found}\n")
+            format!("why: {beside}, and in any possible position it would have seen: {found}\n")
         }
         Consistency::Sequential => {
-            format!("why: none of these can come next; the first of them would have found: {found}\n")
+            format!("why: none of these can come next; the first would have seen: {found}\n")
         }
         Consistency::Causal | Consistency::TotalQueue => format!("why: {found}\n"),
     }

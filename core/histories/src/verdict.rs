@@ -31,15 +31,16 @@ impl Consistency {
     pub const fn means(self) -> &'static str {
         match self {
             Consistency::Linearizable => {
-                "Each operation takes effect at one instant between its call and its return, as if there were only one copy."
+                "Each operation takes effect at one instant between its call and its return, as if there were only \
+                 one copy of the data."
             }
             Consistency::Sequential => {
-                "One order of all operations explains every answer, and keeps what each client did in its own order; it need not \
-                 keep to the time on the clock."
+                "A single order of all operations explains every reply and preserves the order of each client's \
+                 operations. It need not match real time."
             }
             Consistency::Causal => {
-                "Who has seen a write has seen all that led to it; writes that know nothing of each other may be seen in another \
-                 order by everybody."
+                "A client that sees a write also sees every write that led to it. Different clients may see \
+                 concurrent writes in different orders."
             }
             Consistency::TotalQueue => {
                 "A total queue may reorder and duplicate values, but must not lose or invent any."

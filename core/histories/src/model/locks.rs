@@ -154,8 +154,8 @@ fn lock_words(name: Option<&str>, lock: &Lock) -> Option<String> {
         .holders
         .iter()
         .map(|h| {
-            let how = if h.mode == Mode::Shared { " shared" } else { "" };
-            let token = h.token.map(|t| format!(" under token {t}")).unwrap_or_default();
+            let how = if h.mode == Mode::Shared { " in shared mode" } else { "" };
+            let token = h.token.map(|t| format!(" with token {t}")).unwrap_or_default();
             format!("{}{how}{token}", h.process)
         })
         .collect();

@@ -69,14 +69,14 @@ impl<'a> Reader<'a> {
         let line = self.line;
         match (self.rest().chars().next(), closing) {
             (None, None) => Ok(None),
-            (None, Some(end)) => Err(LineError::new(line, format!("the text ends before the {end} of its vector"))),
+            (None, Some(end)) => Err(LineError::new(line, format!("the vector is missing its closing {end}"))),
             (next, _) if next == closing => {
                 self.advance(1);
                 self.skip();
                 if self.rest().is_empty() {
                     Ok(None)
                 } else {
-                    Err(LineError::new(self.line, "text follows the end of the vector"))
+                    Err(LineError::new(self.line, "unexpected text after the end of the vector"))
                 }
             }
             _ => match self.datum()? {
@@ -95,7 +95,7 @@ impl<'a> Reader<'a> {
             }
             Err(e) => {
                 let line = self.line + e.line.unwrap_or(1).max(1) - 1;
-                Err(LineError::new(line, format!("this is no EDN: {}", words(&e.code))))
+                Err(LineError::new(line, format!("this is not valid EDN: {}", words(&e.code))))
             }
         }
     }
@@ -103,16 +103,16 @@ impl<'a> Reader<'a> {
 
 fn words(code: &Code) -> String {
     match code {
-        Code::HashMapDuplicateKey => "a key stands twice in a map".into(),
-        Code::SetDuplicateKey => "a value stands twice in a set".into(),
-        Code::InvalidChar => "no such character".into(),
-        Code::InvalidEscape => "no such escape in a string".into(),
-        Code::InvalidKeyword => "no such keyword".into(),
-        Code::InvalidNumber | Code::InvalidRadix(_) => "no such number".into(),
-        Code::InvalidTag => "no such tag".into(),
+        Code::HashMapDuplicateKey => "duplicate key in a map".into(),
+        Code::SetDuplicateKey => "duplicate value in a set".into(),
+        Code::InvalidChar => "invalid character".into(),
+        Code::InvalidEscape => "invalid escape sequence in a string".into(),
+        Code::InvalidKeyword => "invalid keyword".into(),
+        Code::InvalidNumber | Code::InvalidRadix(_) => "invalid number".into(),
+        Code::InvalidTag => "invalid tag".into(),
         Code::UnexpectedEOF => "the text ends in the middle of a value".into(),
-        Code::UnmatchedDelimiter(c) => format!("{c} closes nothing, or something is not closed before it"),
-        _ => "it cannot be read".into(),
+        Code::UnmatchedDelimiter(c) => format!("unmatched {c}, or an unclosed bracket before it"),
+        _ => "syntax error".into(),
     }
 }
 

@@ -38,7 +38,7 @@ impl Event {
         let wrong = |what: String| Err(LineError::new(line, what));
         let Some(process) = datum.get("process") else { return wrong("the key :process is missing".into()) };
         let Some(kind) = datum.get("type").and_then(Datum::word) else {
-            return wrong("the key :type is missing, or is no word".into());
+            return wrong("the key :type is missing or is not a keyword".into());
         };
         let phase = match kind.trim_start_matches(':') {
             "invoke" => Phase::Invoke,
@@ -56,7 +56,7 @@ impl Event {
         let f = match datum.get("f").and_then(Datum::word) {
             Some(f) => f.trim_start_matches(':'),
             None if nemesis => "",
-            None => return wrong("the key :f is missing, or is no word".into()),
+            None => return wrong("the key :f is missing or is not a keyword".into()),
         };
         let key = ["key", "resource", "lock"].iter().find_map(|key| datum.get(key)).and_then(Datum::name);
         Ok(Event {
@@ -111,17 +111,17 @@ impl Event {
             },
             "txn" => self.transaction()?,
             "enqueue" | "enq" if self.value == Datum::Nil => {
-                return self.wrong("nil cannot be enqueued: it stands for an empty queue".into());
+                return self.wrong("nil cannot be enqueued because it denotes an empty queue".into());
             }
             "enqueue" | "enq" => Call::Enqueue(self.value.value()),
             "dequeue" | "deq" | "drain" => Call::Dequeue((self.phase == Phase::Ok).then(|| self.value.value())),
             "acquire" | "lock" => Call::Acquire(self.mode()?, self.token()),
             "release" | "unlock" => Call::Release(self.token(), 0),
             "expire" => Call::Expire(self.token()),
-            other => return self.wrong(format!("there is no operation :{} in any model", shortened(other))),
+            other => return self.wrong(format!("no model supports the operation :{}", shortened(other))),
         };
         if !knows(model, &call) {
-            return self.wrong(format!("the model {} has no operation :{}", model.name(), self.f));
+            return self.wrong(format!("the {} model has no operation :{}", model.name(), self.f));
         }
         Ok(call)
     }
@@ -204,7 +204,7 @@ pub(super) fn assemble(
         }
     }
     if let Some(line) = assembly.open_drains.values().next() {
-        return Err(LineError::new(*line, "this :drain never returned, so it is unknown what the queue held"));
+        return Err(LineError::new(*line, "this :drain never returned, so the queue's contents are unknown"));
     }
     let happened = |slot: Option<Operation>| slot.filter(|o| o.returned.is_some() || !o.call.only_reads());
     let mut operations: Vec<Operation> = assembly.slots.into_iter().filter_map(happened).collect();
@@ -226,7 +226,10 @@ impl Assembly {
     fn call(&mut self, event: Event, invoked: Mark, model: Model) -> Result<(), LineError> {
         if let Some((n, _)) = self.open.get(&event.process) {
             let line = self.slots[*n].as_ref().map_or(0, |o| o.invoked.line);
-            return event.wrong(format!("process {} calls before its call of line {line} has returned", event.process));
+            return event.wrong(format!(
+                "process {} makes a new call before its call on line {line} has returned",
+                event.process
+            ));
         }
         let call = event.call(model)?;
         if event.f == "drain" {
@@ -250,10 +253,10 @@ impl Assembly {
             Some(open) => open,
             // Jepsen's own remarks come as :info without a call.
             None if event.phase == Phase::Info => return Ok(()),
-            None => return event.wrong(format!("process {process} returns, but has not called")),
+            None => return event.wrong(format!("process {process} returns without a matching call")),
         };
         if f != event.f {
-            return event.wrong(format!("process {process} has called :{f} and returns from :{}", shortened(&event.f)));
+            return event.wrong(format!("process {process} called :{f} but returns from :{}", shortened(&event.f)));
         }
         match event.phase {
             Phase::Invoke | Phase::Info => return Ok(()),

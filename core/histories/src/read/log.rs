@@ -57,7 +57,7 @@ fn event(text: &str, line: usize) -> Result<Event, LineError> {
     let (kind, rest) = word(rest);
     let (f, rest) = word(rest);
     if f.is_empty() {
-        return Err(LineError::new(line, "expected an operation such as :read, found the end"));
+        return Err(LineError::new(line, "expected an operation such as :read, found the end of the line"));
     }
     let keyword = |text: &str| Datum::Word(text.trim_start_matches(':').into());
     // The value of a failure or of the nemesis is free text, and an error may follow any value.

@@ -40,14 +40,14 @@ impl<'a> Line<'a> {
     fn word(&self, key: &str) -> Result<&'a str, LineError> {
         match self.all.get(key).and_then(Datum::word) {
             Some(word) => Ok(word),
-            None => self.wrong(format!("the key \"{key}\" is missing, or is no text")),
+            None => self.wrong(format!("the key \"{key}\" is missing or is not a string")),
         }
     }
 
     fn operation(&self) -> Result<u64, LineError> {
         match self.all.get("operation").and_then(Datum::number) {
             Some(number) => Ok(number),
-            None => self.wrong("the key \"operation\" is missing, or is no whole number"),
+            None => self.wrong("the key \"operation\" is missing or is not a whole number"),
         }
     }
 
@@ -68,17 +68,17 @@ pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, Li
         match line.word("type")? {
             "invoke" => {
                 let Some(op) = line.data.get("op").and_then(Datum::word) else {
-                    return line.wrong("data: the key \"op\" is missing, or is no text");
+                    return line.wrong("data: the key \"op\" is missing or is not a string");
                 };
                 if numbers.insert(line.operation()?, halves.len()).is_some() {
-                    return line.wrong("this operation was called before");
+                    return line.wrong("this operation has already been called");
                 }
                 let args = line.data.get("args").unwrap_or(&empty);
                 let process = match line.all.get("session") {
                     // Key-value guarantees hold per session, whereas a lock belongs to its client across sessions.
                     Some(session) if model != Model::Lock => {
                         let Some(session) = session.number() else {
-                            return line.wrong("the key \"session\" is no whole number");
+                            return line.wrong("\"session\" must be a whole number");
                         };
                         format!("{} (session {session})", line.word("process")?).into()
                     }
@@ -88,10 +88,10 @@ pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, Li
             }
             "return" => {
                 let Some(half) = numbers.get(&line.operation()?).map(|n| &mut halves[*n]) else {
-                    return line.wrong("this operation was not called before");
+                    return line.wrong("this operation returns without a matching call");
                 };
                 if half.answer.is_some() {
-                    return line.wrong("this operation has returned before");
+                    return line.wrong("this operation has already returned");
                 }
                 half.answer = Some((mark, line.data));
             }
@@ -136,7 +136,7 @@ fn put_together(halves: &[Half<'_>], mut operations: Vec<Operation>, model: Mode
             continue;
         }
         if model != Model::Lock && half.op == "access" {
-            let what = "access writes without saying what: such a history cannot be judged";
+            let what = "this history cannot be checked because \"access\" does not record the values it writes";
             return Err(LineError::new(half.invoked.line, what));
         }
         let made = match model {
@@ -153,19 +153,20 @@ fn put_together(halves: &[Half<'_>], mut operations: Vec<Operation>, model: Mode
     let is_told = several.is_empty();
     leave_out(&mut operations, several);
     if !is_told && operations.iter().all(|o| o.call == Call::Lost) {
-        let what = "an increment that counts several times is no single operation: ask for each of them alone, and they can be judged";
+        let what = "a repeated increment cannot be checked as one operation; request each increment separately";
         return Err(LineError::new(halves.first().map_or(0, |half| half.invoked.line), what));
     }
     if operations.is_empty() && !left_out.is_empty() {
         let names: Vec<&str> = left_out.into_iter().collect();
-        let what = format!("the model {} has none of the operations here: {}", model.name(), names.join(", "));
+        let what =
+            format!("the {} model supports none of the operations in this history: {}", model.name(), names.join(", "));
         return Err(LineError::new(0, what));
     }
     operations.sort_by_key(|o| o.invoked.place);
-    let said = |op: &&str| format!("{op} is no operation of the model {} and is left out", model.name());
+    let said = |op: &&str| format!("{op} was skipped because the {} model does not support it", model.name());
     let mut notes: Vec<String> = left_out.iter().map(said).collect();
     if !is_told {
-        notes.push("an increment that counts several times is several operations: what was done with the counter meanwhile is not judged".into());
+        notes.push("counter operations that overlap a repeated increment were not checked".into());
     }
     Ok(History { operations, faults: Vec::new(), notes, undrained: true })
 }

@@ -32,7 +32,7 @@ pub(super) fn prepare(text: &str) -> Result<Cow<'_, str>, LineError> {
         }
         if open.len() > 4 * DEPTH_MAX {
             let line = 1 + text[..at].matches('\n').count();
-            return Err(LineError::new(line, format!("this is nested more than {DEPTH_MAX} deep")));
+            return Err(LineError::new(line, format!("this value is nested more than {DEPTH_MAX} levels deep")));
         }
         at += token.len();
     }
