@@ -95,9 +95,9 @@ impl Execution {
                 let name = &self.hosts[event.host as usize];
                 let mut wrong = |what: String| self.impossible.push(Remark::new(event.line, &what));
                 if own == 0 {
-                    wrong(format!("the clock has no entry of {name}, whose event it is"));
+                    wrong(format!("the clock has no entry for its own host, {name}"));
                 } else if own <= last {
-                    wrong(format!("the entry of {name} is {own}, and was {last} before: it must grow with each event"));
+                    wrong(format!("{name}'s own entry goes from {last} to {own}, but must grow with each event"));
                 } else if own > last + 1 {
                     let what = match own - last - 1 {
                         1 => format!("event {} of {name} is missing", last + 1),
@@ -108,7 +108,7 @@ impl Execution {
                 rising &= own > last;
                 if let Some((host, entry)) = before.and_then(|before| shrunk(before, event)) {
                     let of = &self.hosts[host as usize];
-                    wrong(format!("{name} knew of {entry} events of {of}, and knows of fewer now"));
+                    wrong(format!("{name}'s entry for {of} falls below its previous value of {entry}"));
                 }
                 let top = &mut highest[event.host as usize];
                 *top = own.max(*top);
@@ -131,21 +131,21 @@ impl Execution {
                 let of = &self.hosts[host as usize];
                 if entry > highest[host as usize] {
                     let most = highest[host as usize];
-                    let what = format!("the entry of {of} is {entry}, and {of} never had more than {most}");
+                    let what = format!("the entry for {of} is {entry}, but {of}'s own entry never exceeds {most}");
                     found.push(Remark::new(event.line, &what));
                 } else if rising {
                     let list = &lists[host as usize];
                     let last = list.partition_point(|n| self.events[*n as usize].own() <= entry);
                     let source = last.checked_sub(1).map(|at| &self.events[list[at] as usize]);
                     if source.is_some_and(|source| source.own() == entry && source.entry(event.host) >= event.own()) {
-                        let what = format!("it knows of event {entry} of {of}, and that event knows of it");
+                        let what = format!("this event and event {entry} of {of} each claim to follow the other");
                         found.push(Remark::new(event.line, &what));
                         continue;
                     }
                     if let Some((third, least)) = source.and_then(|source| beyond(source, event)) {
                         let third = &self.hosts[third as usize];
                         let what = format!(
-                            "it knows of event {entry} of {of}, which knew of {least} events of {third}, and does not know those"
+                            "this event follows event {entry} of {of}; its entry for {third} must be at least {least}"
                         );
                         found.push(Remark::new(event.line, &what));
                     }

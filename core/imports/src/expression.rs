@@ -25,9 +25,9 @@ impl Regex {
     /// Compiles an expression. Fails if it is invalid or too long.
     pub fn new(source: &str) -> Result<Regex, String> {
         if source.len() > EXPRESSION_BYTES_MAX {
-            return Err(format!("an expression may have {EXPRESSION_BYTES_MAX} bytes, this has {}", source.len()));
+            return Err(format!("this expression is {} bytes long; the limit is {EXPRESSION_BYTES_MAX}", source.len()));
         }
-        let wrong = |e: regress::Error| format!("this is no regular expression: {}", e.to_string().replace('\n', " "));
+        let wrong = |e: regress::Error| format!("invalid regular expression: {}", e.to_string().replace('\n', " "));
         regress::Regex::with_flags(source, "m").map(Regex).map_err(wrong)
     }
 
@@ -85,9 +85,15 @@ impl Expression {
     /// Detects a log's format. If it is unknown, the error suggests an expression.
     pub fn guess(text: &str) -> Result<Expression, String> {
         Form::guess(text).map(Expression::Known).ok_or_else(|| match suggested_expression(text) {
-            Some(source) => format!("the format of this log is ambiguous; if each vector clock follows its host, use --parser '{source}'"),
+            Some(source) => format!(
+                "the format of this log is ambiguous; if each vector clock follows its host, \
+                 use --parser '{source}'"
+            ),
             None if text.trim().is_empty() => "this log is empty".into(),
-            None => format!("no line has a host and a clock such as P1 {{\"P1\":1}}; --parser says how to read this log, for example '{ONE_LINE}'"),
+            None => format!(
+                "no line has a host and a clock such as P1 {{\"P1\":1}}; describe the format with --parser, \
+                 for example '{ONE_LINE}'"
+            ),
         })
     }
 }
@@ -103,7 +109,7 @@ pub fn groups_of(source: &str) -> Result<Vec<String>, String> {
     let has = |group: &str| names.iter().any(|name| name == group);
     let clock = has(CLOCK) || (has(SEND) && has(RECEIVE));
     match GROUPS.iter().find(|group| if **group == CLOCK { !clock } else { !has(group) }) {
-        Some(missing) => Err(format!("the expression lacks the group (?<{missing}>…); it needs host, clock and event")),
+        Some(missing) => Err(format!("the expression has no group (?<{missing}>…); it needs host, clock and event")),
         None => Ok(names),
     }
 }
@@ -137,7 +143,9 @@ mod tests {
         assert!(is_expression(GOVECTOR) && !is_expression("P1 {\"P1\":1}"));
         assert!(is_expression(r"(?<host>\S+) (?<event>(sent (?<send>\d+)|got (?<receive>\d+)|.*))"));
         assert!(Expression::new(r"(?<host>\S+)").expect_err("two are missing").contains("clock"));
-        assert!(Expression::new(r"(?<host>(?<clock>(?<event>").expect_err("open").contains("no regular expression"));
+        assert!(
+            Expression::new(r"(?<host>(?<clock>(?<event>").expect_err("open").contains("invalid regular expression")
+        );
     }
 
     #[test]

@@ -33,8 +33,8 @@ impl Log {
     /// One sentence about the prefixes that were skipped, if there were any.
     pub fn skipped(&self) -> Option<String> {
         self.prefixes.as_ref().map(|(example, count)| match count {
-            1 => format!("skipped the prefix “{example}” in 1 line"),
-            _ => format!("skipped a prefix such as “{example}” in {} lines", grouped(*count as u64)),
+            1 => format!("skipped the prefix “{example}” on 1 line"),
+            _ => format!("skipped a prefix such as “{example}” on {} lines", grouped(*count as u64)),
         })
     }
 

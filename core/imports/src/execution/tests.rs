@@ -102,11 +102,11 @@ fn gaps_are_no_fault_and_faults_have_their_line() {
     assert_eq!(gap.gaps, [Remark::new(3, "events 2 to 3 of a are missing")]);
     for (text, line, words) in [
         ("a {\"a\":1}\nx\na {\"a\":1}\ny\n", 3, "must grow"),
-        ("a {\"a\":1}\nx\nb {\"b\":1,\"a\":2}\ny\n", 3, "never had more than 1"),
-        ("a {\"b\":1}\nx\nb {\"b\":1}\ny\n", 1, "no entry of a"),
-        ("a {\"a\":1,\"c\":1}\nx\n", 1, "names c, of which there is no event"),
-        ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"b\":2}\nz\n", 5, "knows of fewer now"),
-        ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nc {\"c\":1,\"b\":1}\nz\n", 5, "does not know those"),
+        ("a {\"a\":1}\nx\nb {\"b\":1,\"a\":2}\ny\n", 3, "never exceeds 1"),
+        ("a {\"b\":1}\nx\nb {\"b\":1}\ny\n", 1, "no entry for its own host, a"),
+        ("a {\"a\":1,\"c\":1}\nx\n", 1, "mentions c, which has no events"),
+        ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"b\":2}\nz\n", 5, "falls below its previous value"),
+        ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nc {\"c\":1,\"b\":1}\nz\n", 5, "must be at least"),
         ("a {\"a\":1}\nx\na {\"a\":-2}\ny\n", 3, "not a map or list of whole numbers"),
     ] {
         let found = execution(text).impossible;

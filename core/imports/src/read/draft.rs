@@ -61,7 +61,7 @@ impl Draft {
             && self.sent.insert(id.to_string(), n).is_some()
         {
             self.wrong
-                .push(Remark::new(said.line, &format!("message {id} is sent a second time: an id is for one message")));
+                .push(Remark::new(said.line, &format!("message {id} is sent twice, but message ids must be unique")));
         }
         if let Some(id) = said.receive {
             self.received.push((id.to_string(), n));
@@ -151,7 +151,7 @@ impl Draft {
         }
         for (host, line) in strangers {
             let name = &self.names[host as usize];
-            self.wrong.push(Remark::new(line, &format!("the clock names {name}, of which there is no event")));
+            self.wrong.push(Remark::new(line, &format!("the clock mentions {name}, which has no events")));
         }
         let mut lamport = self.lamport;
         if !lamport.is_empty() {
@@ -169,7 +169,7 @@ impl Draft {
             execution.count();
         } else {
             let line = execution.events[0].line;
-            let what = "no event has a clock, or the id of a message that it sends or receives";
+            let what = "no event has a clock or the id of a sent or received message";
             execution = Execution { label: execution.label, impossible: execution.impossible, ..Execution::default() };
             execution.impossible.push(Remark::new(line, what));
         }
@@ -198,12 +198,12 @@ impl Execution {
             let line = self.events[to as usize].line;
             match sent.get(&id) {
                 Some(from) if *from != to => self.messages.push((*from, to)),
-                Some(_) => {
-                    self.impossible.push(Remark::new(line, &format!("message {id} is received in its own sending")))
-                }
+                Some(_) => self
+                    .impossible
+                    .push(Remark::new(line, &format!("message {id} is sent and received by the same event"))),
                 None => self
                     .gaps
-                    .push(Remark::new(line, &format!("message {id} is received, and the log lacks its sending"))),
+                    .push(Remark::new(line, &format!("message {id} is received, but its send is not in the log"))),
             }
         }
         let placed = self.placed();
@@ -212,8 +212,7 @@ impl Execution {
             .partition(|(from, to)| placed[*to as usize].heard.iter().any(|(source, _)| source == from));
         self.messages = kept;
         for (from, to) in early {
-            let what =
-                format!("a message is received that is sent only later, in line {}", self.events[from as usize].line);
+            let what = format!("a message is received before it is sent on line {}", self.events[from as usize].line);
             self.impossible.push(Remark::new(self.events[to as usize].line, &what));
         }
         let mut order: Vec<u32> = (0..placed.len() as u32).collect();
@@ -237,7 +236,7 @@ impl Execution {
             last[host as usize] = clock;
         }
         if entries >= ENTRIES_MAX {
-            let what = "so many hosts know of each other that clocks are not worked out to the end";
+            let what = "the vector clocks are incomplete because too many hosts communicate with each other";
             self.impossible.push(Remark::new(self.events.last().map_or(1, |event| event.line), what));
         }
     }
@@ -252,17 +251,15 @@ impl Execution {
             let before = std::mem::replace(&mut last[event.host as usize], value);
             if value <= before {
                 let host = &self.hosts[event.host as usize];
-                let what =
-                    format!("the clock of {host} is {value}, and was {before} before: it must grow with each event");
+                let what = format!("{host}'s clock goes from {before} to {value}, but must grow with each event");
                 self.impossible.push(Remark::new(event.line, &what));
             }
         }
         for &(from, to) in &self.messages {
             let (sent, received) = (self.lamport[from as usize], self.lamport[to as usize]);
             if received > 0 && received <= sent {
-                let what = format!(
-                    "the clock is {received}, and was {sent} when the message was sent: a receipt has the larger one"
-                );
+                let what =
+                    format!("the clock is {received} on receipt, but must be greater than the send's clock, {sent}");
                 self.impossible.push(Remark::new(self.events[to as usize].line, &what));
             }
         }

@@ -21,7 +21,7 @@ pub(super) fn read(text: &str, first: usize, draft: &mut Draft, skip: &mut dyn F
         let parsed = record.and_then(|record| {
             let (prefix, object) = record.split_at(record.find('{').unwrap_or(0));
             let fields = serde_json::from_str::<Fields<'_>>(object.trim()).inspect(|_| skip(prefix));
-            fields.map_err(|e| format!("this is no JSON object: {e}").replace(" at line 1 column", " at column"))
+            fields.map_err(|e| format!("this is not a JSON object: {e}").replace(" at line 1 column", " at column"))
         });
         let fields = match parsed {
             Ok(fields) => fields,
