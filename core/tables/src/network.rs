@@ -148,7 +148,7 @@ impl LinkChange {
         let fifo = object.take("fifo").map(|d| d.bool()).transpose()?;
         let blocked = if one_link { object.take("blocked").map(|d| d.bool()).transpose()? } else { None };
         let reset = match if one_link { object.take("reset") } else { None } {
-            Some(doc) if !doc.bool()? => return doc.error("only true makes sense here"),
+            Some(doc) if !doc.bool()? => return doc.error("the only valid value is true"),
             reset => reset.is_some(),
         };
         Ok(LinkChange { delay, loss_ppm, duplicate_ppm, fifo, blocked, reset })

@@ -125,7 +125,7 @@ impl Fields {
         if let Some(value) = self.given(name) {
             return value.clone();
         }
-        let param = params.iter().find(|p| p.name == name).unwrap_or_else(|| panic!("no param is called {name}"));
+        let param = params.iter().find(|p| p.name == name).unwrap_or_else(|| panic!("there is no parameter {name}"));
         let default = param.default.unwrap_or_else(|| panic!("{name} must be given"));
         let doc = Doc::parse(default).expect("defaults are JSON");
         param.takes.read(&doc, &[], &[]).expect("defaults are within their range")
@@ -135,7 +135,7 @@ impl Fields {
     pub fn int(&self, params: &'static [Param], name: &str) -> u64 {
         match self.value(params, name) {
             Value::Int(n) => n,
-            _ => panic!("{name} is no number"),
+            _ => panic!("{name} is not a number"),
         }
     }
 
@@ -143,14 +143,14 @@ impl Fields {
     pub fn node(&self, name: &str) -> NodeId {
         match self.given(name) {
             Some(Value::Node(node)) => *node,
-            _ => panic!("{name} is no process"),
+            _ => panic!("{name} is not a process"),
         }
     }
 
     pub fn json(&self, params: &'static [Param], name: &str) -> Payload {
         match self.value(params, name) {
             Value::Json(payload) => payload,
-            _ => panic!("{name} is no payload"),
+            _ => panic!("{name} is not a payload"),
         }
     }
 
@@ -242,21 +242,21 @@ impl<'a> Values<'a> {
     pub fn range_us(&self, name: &str) -> (u64, u64) {
         match self.value(name) {
             Value::Range(min_us, max_us) => (min_us, max_us),
-            other => panic!("{name} is no range, but {other:?}"),
+            other => panic!("{name} is not a range: {other:?}"),
         }
     }
 
     pub fn flag(&self, name: &str) -> bool {
         match self.value(name) {
             Value::Bool(value) => value,
-            other => panic!("{name} is no truth value, but {other:?}"),
+            other => panic!("{name} is not a boolean: {other:?}"),
         }
     }
 
     pub fn text(&self, name: &str) -> String {
         match self.value(name) {
             Value::Text(text) => text,
-            other => panic!("{name} is no text, but {other:?}"),
+            other => panic!("{name} is not a string: {other:?}"),
         }
     }
 
@@ -305,7 +305,7 @@ impl Takes {
             Takes::Text { max_bytes } => {
                 let text = doc.string()?;
                 if text.len() > max_bytes {
-                    return doc.error(format!("at most {max_bytes} bytes, this has {}", text.len()));
+                    return doc.error(format!("this text is {} bytes long; the limit is {max_bytes}", text.len()));
                 }
                 Value::Text(text)
             }
@@ -357,8 +357,8 @@ pub fn read_node(doc: &Doc<'_>, names: &[String], roles: &[&str], allowed: &[&st
     let candidates = || (0..names.len()).filter(|&i| fits(i)).map(|i| names[i].as_str()).collect::<Vec<_>>().join(", ");
     match names.iter().position(|n| *n == name) {
         Some(i) if fits(i) => Ok(i as NodeId),
-        Some(i) => doc.error(format!("{name} is a {}; this takes one of {}", roles[i], candidates())),
-        None => doc.error(format!("there is no process {}; there are {}", quote(&name), candidates())),
+        Some(i) => doc.error(format!("{name} is a {}; expected one of {}", roles[i], candidates())),
+        None => doc.error(format!("there is no process {} (available: {})", quote(&name), candidates())),
     }
 }
 
