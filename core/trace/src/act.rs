@@ -251,9 +251,9 @@ impl Act {
                 format!("partition {}", sides.join(" | "))
             }
             Act::Heal => "heal".into(),
-            Act::Settle => "end all faults".into(),
-            Act::Link { from, to, .. } => format!("change link {} to {}", name(from), name(to)),
-            Act::Network(_) => "change the network".into(),
+            Act::Settle => "clear all faults".into(),
+            Act::Link { from, to, .. } => format!("change link from {} to {}", name(from), name(to)),
+            Act::Network(_) => "change network settings".into(),
             Act::Message { which, surgery } => {
                 let what = match which {
                     Which::Id(id) => format!("message {}", message(*id)),
@@ -266,9 +266,9 @@ impl Act {
                     Surgery::Duplicate => format!("duplicate {what}"),
                 }
             }
-            Act::Timeout { node, timer } => format!("fire {timer} of {}", name(node)),
+            Act::Timeout { node, timer } => format!("expire {}'s {timer} timer", name(node)),
             Act::Timer { node, timer, due_in_us } => {
-                format!("let {timer} of {} run out in {} ms", name(node), millis_text(*due_in_us))
+                format!("expire {}'s {timer} timer in {} ms", name(node), millis_text(*due_in_us))
             }
             Act::Request(request) => format!("{}: {}", name(&request.node), request.words(names)),
             Act::Workload(w) => {

@@ -154,7 +154,7 @@ pub fn as_table(caches: &[CachePicture], memory: &[MemoryLine], bus: &BusPicture
         rows.push(("bus".into(), vec![now.line.clone(), String::new(), String::new(), what]));
     }
     for asked in &bus.queue {
-        let what = format!("{} by {} waits", asked.what, asked.by);
+        let what = format!("{} by {}, waiting", asked.what, asked.by);
         rows.push(("bus".into(), vec![asked.line.clone(), String::new(), String::new(), what]));
     }
     for past in &bus.log {
@@ -163,7 +163,7 @@ pub fn as_table(caches: &[CachePicture], memory: &[MemoryLine], bus: &BusPicture
         rows.push(("bus log".into(), vec![past.line.clone(), String::new(), String::new(), what]));
     }
     for line in memory {
-        let newer = line.newer.as_ref().map_or(String::new(), |cache| format!("{cache} has it newer"));
+        let newer = line.newer.as_ref().map_or(String::new(), |cache| format!("{cache} has a newer value"));
         rows.push(("memory".into(), vec![line.line.clone(), String::new(), line.value.clone(), newer]));
     }
     (vec!["line", "state", "value", "waits"], rows)
