@@ -65,7 +65,7 @@ impl<P: Story> Process<P> {
     }
 }
 
-const ROOM: &str = "a list of bytes has room for more";
+const ROOM: &str = "writing to a Vec cannot fail";
 const FOREIGN: &str = "an interior belongs to the machine that made it";
 
 impl<P: Story> Inner<P> {
@@ -132,7 +132,7 @@ impl<P: Story> Typed<P> {
     #[inline]
     fn taken_in(&mut self, inner: &mut Inner<P>, node: NodeId) -> Outcome {
         let process = &mut inner.processes[usize::from(node)];
-        assert!(process.undone.is_empty(), "a process ends its step before it takes anything in");
+        assert!(process.undone.is_empty(), "a process finishes its step before it handles the next input");
         std::mem::swap(&mut process.undone, &mut self.out.effects);
         if let Some(write) = self.out.input_write.take() {
             P::write(&mut process.durable, write);
@@ -192,7 +192,7 @@ impl<P: Story> Machine for Typed<P> {
         let inner = Inner::of_mut(interior);
         let process = &mut inner.processes[usize::from(node)];
         self.out.now_us = now_us;
-        let state = process.state.as_mut().expect("a process that runs has a state");
+        let state = process.state.as_mut().expect("a running process has a state");
         let input = match input {
             Input::Message { from, message } => {
                 protocol::Input::Message { from, message: self.messages.at(message as usize) }
@@ -228,7 +228,7 @@ impl<P: Story> Machine for Typed<P> {
     fn effect(&mut self, interior: &mut dyn Interior, node: NodeId) -> (What<(), TimerId>, Outcome) {
         let inner = Inner::<P>::of_mut(interior);
         let process = &mut inner.processes[usize::from(node)];
-        let effect = process.undone.pop_front().expect("something is left of the step");
+        let effect = process.undone.pop_front().expect("the step has an effect left");
         if let Some(write) = effect.write {
             P::write(&mut process.durable, write);
         }
