@@ -59,7 +59,7 @@ pub fn read_act(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
     let mut object = doc.object()?;
     let keys = object.keys();
     let [kind] = keys.as_slice() else {
-        return doc.error("an act has one key, such as {\"crash\":{\"node\":…}}");
+        return doc.error("an action must have exactly one key, as in {\"crash\":{\"node\":…}}");
     };
     let inner_doc = object.need(kind)?;
     if kind == "http" {
@@ -101,7 +101,7 @@ pub fn read_act(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
         "workload" => read_workload(&mut inner, cast)?,
         _ => {
             return inner_doc.error(
-                "this act is unknown (known here: crash, restart, pause, resume, partition, heal, link, network, \
+                "unknown action (valid actions: crash, restart, pause, resume, partition, heal, link, network, \
                  message, timeout, timer, request, http, workload, settle)",
             );
         }
@@ -163,7 +163,7 @@ fn read_surgery(inner: &mut Object<'_>, cast: &Cast<'_>) -> Result<Act, InputErr
     for key in ["drop", "duplicate"] {
         if let Some(doc) = inner.take(key) {
             if !doc.bool()? {
-                return doc.error("only true makes sense here");
+                return doc.error("the only valid value is true");
             }
             found.push(if key == "drop" { Surgery::Drop } else { Surgery::Duplicate });
         }
@@ -184,7 +184,7 @@ fn read_timer(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<&'static str, InputError
         None if cast.spec.timers.is_empty() => doc.error("this lab has no timers"),
         None => {
             let names: Vec<&str> = cast.spec.timers.iter().map(|t| t.name).collect();
-            doc.error(format!("there is no timer {}; there are {}", quote(&name), names.join(", ")))
+            doc.error(format!("there is no timer {} (available: {})", quote(&name), names.join(", ")))
         }
     }
 }

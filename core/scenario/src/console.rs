@@ -99,7 +99,7 @@ fn translate(line: &str, cast: &Cast<'_>) -> Result<Translated, InputError> {
     let words = words(line)?;
     let mut writer = Writer { line, places: Vec::new() };
     let Some((first, rest)) = words.split_first() else {
-        return writer.missing("a line begins with a process, a verb such as crash, a method such as GET, or {");
+        return writer.missing("a line must start with a process, a command such as crash, a method such as GET, or {");
     };
     writer.places.push(("$".into(), column(line, start)));
     if first.key.is_none() && cast.names.iter().any(|name| name == first.text) {
@@ -112,8 +112,11 @@ fn translate(line: &str, cast: &Cast<'_>) -> Result<Translated, InputError> {
         None => {
             let verbs: Vec<&str> = VERBS.iter().map(|verb| verb.name).collect();
             let found = quote(&line[first.offset..first.end]);
-            let what =
-                format!("{found} is neither a process ({}) nor a verb ({})", cast.names.join(", "), verbs.join(", "));
+            let what = format!(
+                "{found} is neither a process ({}) nor a command ({})",
+                cast.names.join(", "),
+                verbs.join(", ")
+            );
             writer.error(first, what)
         }
     }
@@ -128,8 +131,10 @@ fn request<'a>(
 ) -> Result<Translated, InputError> {
     let Some((name, values)) = rest.split_first() else {
         let known = operations_at(node.text, cast).map(|o| o.name).collect::<Vec<_>>().join(", ");
-        let known = if known.is_empty() { "it takes none".into() } else { known };
-        return writer.missing(format!("{} is asked for an operation: {known}", node.text));
+        if known.is_empty() {
+            return writer.missing(format!("{} accepts no requests", node.text));
+        }
+        return writer.missing(format!("expected an operation for {}: {known}", node.text));
     };
     writer.note("$.request.node", node);
     writer.note("$.request.op", name);
@@ -174,11 +179,11 @@ fn args<'a>(
         };
         match param {
             Some(param) if given.iter().any(|(p, _)| p.name == param.name) => {
-                return writer.error(word, format!("{} stands there twice", param.name));
+                return writer.error(word, format!("{} is given twice", param.name));
             }
             Some(param) => given.push((param, word)),
             None if word.key.is_some() || operation.args.is_empty() => return writer.error(word, takes),
-            None => return writer.error(word, format!("{takes}; a text with spaces stands in quotes")),
+            None => return writer.error(word, format!("{takes}; put quotes around text that contains spaces")),
         }
     }
     let mut inner = JsonObject::new();
@@ -215,7 +220,7 @@ fn partition<'a>(mut writer: Writer<'a>, verb: &Verb, rest: &[Word<'a>]) -> Resu
     for word in rest {
         let mut offset = word.value_offset;
         if word.key.is_some() {
-            return writer.error(word, format!("names of processes are needed here: {}", verb.usage));
+            return writer.error(word, format!("expected process names, as in: {}", verb.usage));
         }
         for (i, piece) in word.text.split('|').enumerate() {
             if i > 0 {
@@ -231,7 +236,7 @@ fn partition<'a>(mut writer: Writer<'a>, verb: &Verb, rest: &[Word<'a>]) -> Resu
         }
     }
     if groups.iter().any(Vec::is_empty) {
-        return writer.missing(format!("each side needs a process: {}", verb.usage));
+        return writer.missing(format!("each side needs a process, as in: {}", verb.usage));
     }
     let mut inner = JsonObject::new();
     inner.list("groups", groups.iter().map(list));
@@ -258,10 +263,12 @@ fn act<'a>(
     let (by_place, by_key): (Vec<&Word<'a>>, Vec<&Word<'a>>) = rest.iter().partition(|word| word.key.is_none());
     for (i, Slot { key, takes }) in verb.slots.iter().enumerate() {
         let Some(word) = by_place.get(i) else {
-            return writer.missing(format!("something is missing here: {}", usage(verb, cast)));
+            return writer.missing(format!("missing argument; example: {}", usage(verb, cast)));
         };
         match takes {
-            SlotTakes::Word if word.text != *key => return writer.error(word, format!("expected {}", verb.usage)),
+            SlotTakes::Word if word.text != *key => {
+                return writer.error(word, format!("expected \"{key}\", as in: {}", verb.usage));
+            }
             SlotTakes::Word => continue,
             SlotTakes::Number => inner.raw(key, &any_json(word.text)),
             SlotTakes::Node | SlotTakes::Timer | SlotTakes::Operation => inner.raw(key, &text_json(word.text)),
@@ -269,7 +276,7 @@ fn act<'a>(
         writer.note(format!("$.{}.{key}", verb.act), word);
     }
     if let Some(word) = by_place.get(verb.slots.len()) {
-        return writer.error(word, format!("this is one word too many: {}", verb.usage));
+        return writer.error(word, format!("too many arguments; example: {}", verb.usage));
     }
     if let Some((key, value)) = verb.always {
         inner.raw(key, value);
@@ -284,7 +291,7 @@ fn act<'a>(
         let is = |key: &&Key| key.name == name || key.json == name;
         match verb.keys.iter().find(is) {
             Some(key) if seen.contains(&key.name) => {
-                return writer.error(word, format!("{} stands there twice", key.name));
+                return writer.error(word, format!("{} is given twice", key.name));
             }
             Some(key) => {
                 seen.push(key.name);
@@ -292,7 +299,7 @@ fn act<'a>(
                 inner.raw(key.json, &key_json(key.takes, word.text));
             }
             None if operation.is_some_and(|o| o.args.iter().any(|p| p.name == name)) => arguments.push(word.clone()),
-            None => return writer.error(word, format!("there is no {name} here: {}", verb.usage)),
+            None => return writer.error(word, format!("unknown argument {name}; example: {}", verb.usage)),
         }
     }
     if let Some(operation) = operation {

@@ -56,7 +56,8 @@ pub(crate) fn read(doc: &Doc<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
         return read_line(&doc.string()?, &|_| path.clone(), cast);
     }
     if !doc.is_object() {
-        return doc.error("expected a line such as \"GET P1 /\" or an object with method, node, path and perhaps body");
+        return doc
+            .error("expected a line such as \"GET P1 /\" or an object with method, node, path and an optional body");
     }
     let mut object = doc.object()?;
     let mut part = |key| {
@@ -83,7 +84,7 @@ fn read_line(line: &str, place: &dyn Fn(usize) -> String, cast: &Cast<'_>) -> Re
     let body = rest.trim();
     let body_place = format!("{}{}", place(line.len() - rest.trim_start().len()), BODY);
     if target.text.is_empty() && !cast.spec.http.is_empty() {
-        let what = format!("a method, a process and a path are needed here: {}", all_forms(cast.spec));
+        let what = format!("expected a method, a process and a path: {}", all_forms(cast.spec));
         return target.error(what);
     }
     let body = match body {
@@ -102,7 +103,7 @@ const BODY: &str = ".body";
 fn request(asked: Asked<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
     let Asked { method, node, target, body, body_place } = asked;
     if cast.spec.http.is_empty() {
-        return method.error("this lab has no HTTP forms; its operations are asked for by \"request\"");
+        return method.error("this lab has no HTTP forms; use \"request\" instead");
     }
     let (path, query) = target.text.split_once('?').unwrap_or((&target.text, ""));
     let fits = |form: &&HttpForm| form.method == method.text && form.matches(path).is_some();
@@ -111,7 +112,7 @@ fn request(asked: Asked<'_>, cast: &Cast<'_>) -> Result<Act, InputError> {
         return target.error(what);
     };
     let server = named(&quote(&node.text), &node.place, form.at, cast)?;
-    let operation = cast.spec.operation(form.operation).expect("a form asks for an operation of its lab");
+    let operation = cast.spec.operation(form.operation).expect("an HTTP form names an operation of its lab");
     let mut query = Query::read(query, &target.place)?;
     let nothing = Doc::parse("{}")?.at(body_place);
     if let Some(body) = body.as_ref().filter(|_| !form.takes_body()) {
@@ -154,7 +155,7 @@ fn argument(
         return match query.take(key.name) {
             Some(text) => text_value(&text, param, &query.place, cast).map(Some),
             None if key.required => {
-                let what = format!("the key {} is missing in the query: {}", quote(key.name), form.usage());
+                let what = format!("the key {} is missing from the query: {}", quote(key.name), form.usage());
                 Err(InputError::new(query.place.clone(), what))
             }
             None => Ok(None),
@@ -182,7 +183,7 @@ fn performer(
     }
     match cast.roles.iter().position(|r| *r == role) {
         Some(first) => Ok(first as NodeId),
-        None => Err(InputError::new(query.place.clone(), format!("there is no {role} here who could ask for this"))),
+        None => Err(InputError::new(query.place.clone(), format!("there is no {role} to send this request"))),
     }
 }
 
@@ -221,7 +222,7 @@ impl Query {
             let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
             let (key, value) = (decode(key, true, place)?, decode(value, true, place)?);
             if fields.iter().any(|(known, _)| *known == key) {
-                let what = format!("the key {} stands in the query twice", quote(&key));
+                let what = format!("the key {} appears twice in the query", quote(&key));
                 return Err(InputError::new(place, what));
             }
             fields.push((key, value));
@@ -237,9 +238,12 @@ impl Query {
     fn finish(self, form: &HttpForm) -> Result<(), InputError> {
         let Some((key, _)) = self.fields.first() else { return Ok(()) };
         let known: Vec<&str> = form.keys(false).map(|key| key.name).collect();
-        let hint =
-            if known.is_empty() { "no key is known here".into() } else { format!("known here: {}", known.join(", ")) };
-        Err(InputError::new(self.place, format!("the key {} is unknown in the query ({hint})", quote(key))))
+        let hint = if known.is_empty() {
+            "no keys are allowed here".into()
+        } else {
+            format!("valid keys: {}", known.join(", "))
+        };
+        Err(InputError::new(self.place, format!("unknown key {} in the query ({hint})", quote(key))))
     }
 }
 
@@ -247,11 +251,11 @@ impl Query {
 fn decode(text: &str, plus_is_space: bool, place: &str) -> Result<String, InputError> {
     // The library would leave a malformed escape as it is.
     if text.split('%').skip(1).any(|rest| rest.bytes().take_while(u8::is_ascii_hexdigit).count() < 2) {
-        return Err(InputError::new(place, format!("two hex digits follow a %, not so in {text}")));
+        return Err(InputError::new(place, format!("expected two hex digits after each % in {text}")));
     }
     let spaced = if plus_is_space { text.replace('+', " ") } else { text.to_string() };
     let bytes = percent_encoding::percent_decode_str(&spaced).collect();
-    let wrong = |_| InputError::new(place, format!("{text} does not stand for text in UTF-8"));
+    let wrong = |_| InputError::new(place, format!("{text} does not decode to valid UTF-8"));
     String::from_utf8(bytes).map_err(wrong)
 }
 

@@ -93,19 +93,19 @@ impl Scenario {
         let mut object = doc.object()?;
         let format = object.need("format")?;
         if format.string()? != FORMAT {
-            return format.error(format!("this program reads the format {}", quote(FORMAT)));
+            return format.error(format!("unsupported format; expected {}", quote(FORMAT)));
         }
         let lab_doc = object.need("lab")?;
         let id = lab_doc.string()?;
         let Some(lab) = labs.iter().copied().find(|lab| lab.spec().id == id) else {
             let ids: Vec<&str> = labs.iter().map(|lab| lab.spec().id).collect();
-            return lab_doc.error(format!("there is no such lab; there are {}", ids.join(", ")));
+            return lab_doc.error(format!("there is no such lab (available: {})", ids.join(", ")));
         };
         let mut scenario = Scenario::empty(lab);
         if let Some(title) = object.take("title") {
             scenario.title = title.string()?;
             if scenario.title.len() > TITLE_BYTES_MAX {
-                return title.error(format!("a title has at most {TITLE_BYTES_MAX} bytes"));
+                return title.error(format!("the title is longer than {TITLE_BYTES_MAX} bytes"));
             }
         }
         if let Some(seed) = object.take("seed") {
@@ -208,7 +208,7 @@ impl Scenario {
     /// A copy with one set-up field changed. Drops acts that become invalid, and fails if the value is invalid.
     pub fn with_setup_field(&self, field: &str, json: &str) -> Result<Scenario, InputError> {
         if json.trim().is_empty() {
-            return Err(InputError::new(field, "a value is needed"));
+            return Err(InputError::new(field, "a value is required"));
         }
         let value = Doc::parse(json)?.payload()?;
         let spec = self.lab.spec();
@@ -278,9 +278,9 @@ fn read_setup(doc: &Doc<'_>, lab: &'static dyn Lab) -> Result<Setup, InputError>
             let name = item.string()?;
             let known = || lab.spec().switches.iter().map(|s| s.name).collect::<Vec<_>>().join(", ");
             match lab.spec().switches.iter().find(|s| s.name == name) {
-                Some(switch) if broken.contains(&switch.name) => return item.error("this switch stands there twice"),
+                Some(switch) if broken.contains(&switch.name) => return item.error("this switch is listed twice"),
                 Some(switch) => broken.push(switch.name),
-                None => return item.error(format!("there is no switch {}; there are {}", quote(&name), known())),
+                None => return item.error(format!("there is no switch {} (available: {})", quote(&name), known())),
             }
         }
     }
@@ -298,7 +298,7 @@ fn read_acts(doc: &Doc<'_>, scenario: &Scenario) -> Result<Vec<PlannedAct>, Inpu
     let cast = Cast::of(&*machine);
     let items = doc.list()?;
     if items.len() > ACTS_MAX {
-        return doc.error(format!("a scenario has at most {ACTS_MAX} acts, this has {}", items.len()));
+        return doc.error(format!("this scenario has {} actions; the limit is {ACTS_MAX}", items.len()));
     }
     let mut acts = Vec::new();
     for item in items {

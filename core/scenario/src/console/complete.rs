@@ -71,7 +71,7 @@ impl At<'_, '_> {
         if self.current.key.is_none() {
             self.nodes(cast, &[]);
             VERBS.iter().for_each(|verb| self.offer(verb.name, verb.says));
-            cast.spec.http.iter().for_each(|form| self.offer(form.method, "An operation in its HTTP form."));
+            cast.spec.http.iter().for_each(|form| self.offer(form.method, "Sends an HTTP-style request."));
         }
     }
 
@@ -163,7 +163,7 @@ impl At<'_, '_> {
             self.offer(name.as_str(), role);
         }
         if before.last().is_some_and(|word| !word.text.ends_with('|')) {
-            self.offer("|", "The next group.");
+            self.offer("|", "Starts the next group.");
         }
     }
 
@@ -198,7 +198,7 @@ impl At<'_, '_> {
             }
             [_, path] => {
                 for form in forms.iter().filter(|form| !form.body.is_empty() && form.takes_path(path.text)) {
-                    self.offer(body(form, cast), "The body, with the defaults of its arguments.");
+                    self.offer(body(form, cast), "The request body, with default values.");
                 }
             }
             _ => {}

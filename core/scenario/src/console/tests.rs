@@ -118,58 +118,61 @@ fn a_line_becomes_the_request_that_its_json_gives() {
 #[test]
 fn what_is_wrong_is_named_with_its_column() {
     for (line, expected) in [
-        ("", "column 1: a line begins with a process, a verb such as crash, a method such as GET, or {"),
-        ("P9 local", "column 1: \"P9\" is neither a process (P1, P2, P3) nor a verb (crash, restart, pause, resume, "),
+        ("", "column 1: a line must start with a process, a command such as crash, a method such as GET, or {"),
+        (
+            "P9 local",
+            "column 1: \"P9\" is neither a process (P1, P2, P3) nor a command (crash, restart, pause, resume, ",
+        ),
         ("to=P1", "column 1: \"to=P1\" is neither a process"),
-        ("P1", "column 3: P1 is asked for an operation: send, multicast, local"),
+        ("P1", "column 3: expected an operation for P1: send, multicast, local"),
         ("P1 sing", "column 4: this lab has no operation \"sing\"; it has send, multicast, local"),
         ("P1 send", "column 8: the key \"to\" is missing"),
-        ("P1 send P9", "column 9: there is no process \"P9\"; there are P1, P2, P3"),
-        ("P1 send to=P9", "column 12: there is no process \"P9\"; there are P1, P2, P3"),
+        ("P1 send P9", "column 9: there is no process \"P9\" (available: P1, P2, P3)"),
+        ("P1 send to=P9", "column 12: there is no process \"P9\" (available: P1, P2, P3)"),
         ("P1 multicast x [\"P9\"]", "column 16: there is no process P9"),
-        ("P1 send P2 to=P3", "column 12: to stands there twice"),
-        ("P1 send P2 hello you", "column 18: send takes to, message; a text with spaces stands in quotes"),
+        ("P1 send P2 to=P3", "column 12: to is given twice"),
+        ("P1 send P2 hello you", "column 18: send takes to, message; put quotes around text that contains spaces"),
         ("P1 send P2 massage=x", "column 12: send takes to, message"),
         ("P1 local x", "column 10: local takes no arguments"),
-        ("P1 multicast \"x", "column 14: this quotation is not closed"),
-        ("P1 multicast {a:1}", "column 14: this is not JSON: key must be a string"),
+        ("P1 multicast \"x", "column 14: this quote is not closed"),
+        ("P1 multicast {a:1}", "column 14: this is not valid JSON: key must be a string"),
         ("P1 multicast [1", "column 14: this bracket is not closed"),
         ("ü P1", "column 1: \"ü\" is neither"),
-        ("P1 multicast \"ü\"x", "column 17: a space belongs here"),
-        ("crash", "column 6: something is missing here: crash P1"),
-        ("crash P1 P2", "column 10: this is one word too many: crash P1"),
-        ("crash P7", "column 7: there is no process \"P7\"; there are P1, P2, P3"),
-        ("crash node=P1", "column 14: something is missing here: crash P1"),
-        ("heal all", "column 6: this is one word too many: heal"),
-        ("heal x=1", "column 6: there is no x here: heal"),
-        ("partition", "column 10: each side needs a process: partition P1 P2 | P3"),
+        ("P1 multicast \"ü\"x", "column 17: expected a space"),
+        ("crash", "column 6: missing argument; example: crash P1"),
+        ("crash P1 P2", "column 10: too many arguments; example: crash P1"),
+        ("crash P7", "column 7: there is no process \"P7\" (available: P1, P2, P3)"),
+        ("crash node=P1", "column 14: missing argument; example: crash P1"),
+        ("heal all", "column 6: too many arguments; example: heal"),
+        ("heal x=1", "column 6: unknown argument x; example: heal"),
+        ("partition", "column 10: each side needs a process, as in: partition P1 P2 | P3"),
         ("partition P1 |", "column 15: each side needs a process"),
         ("partition P1 | P1", "column 16: P1 is in two groups"),
         ("partition P1|P9", "column 14: there is no process \"P9\""),
         ("drop it", "column 6: expected a whole number from 0 to 4294967294, found \"it\""),
-        ("deliver 17 at 30", "column 12: expected deliver 17 in 30"),
+        ("deliver 17 at 30", "column 12: expected \"in\", as in: deliver 17 in 30"),
         ("deliver 17 in 0", "column 15: expected milliseconds from 0.001"),
         ("timeout P1 election", "column 12: this lab has no timers"),
-        ("link P1 P2 dely=3", "column 12: there is no dely here: link P1 P2 loss=0.1"),
+        ("link P1 P2 dely=3", "column 12: unknown argument dely; example: link P1 P2 loss=0.1"),
         ("link P1 P2 loss=2", "column 17: expected a probability from 0 to 1, found 2"),
-        ("link P1 P2 loss=0 loss=1", "column 19: loss stands there twice"),
+        ("link P1 P2 loss=0 loss=1", "column 19: loss is given twice"),
         ("network delay=20..5", "column 15.uniform[1]: expected milliseconds from 20 to"),
-        ("network blocked=true", "column 9: there is no blocked here"),
+        ("network blocked=true", "column 9: unknown argument blocked"),
         ("workload multicast count=1", "column 27: exactly one of every_ms and rate must be given"),
         ("workload multicast every=1", "column 27: the key \"count\" is missing"),
         ("workload multicast count=1 rate=0", "column 33: expected a whole number from 1 to 1000000, found 0"),
         ("workload multicast count=1 every=1 nodes=P1,P9", "column 42[1]: there is no process \"P9\""),
         ("workload sing count=1 every=1", "column 10: this lab has no operation \"sing\""),
         ("{\"crash\":{\"node\":\"P7\"}}", "column 1.crash.node: there is no process \"P7\""),
-        ("{\"crash\"", "column 1: this is not JSON: "),
+        ("{\"crash\"", "column 1: this is not valid JSON: "),
         ("GET P1 /", "column 1: this lab has no HTTP forms"),
     ] {
         let found = said("vector-clocks", line);
         assert!(found.starts_with(expected), "{line}: {found}");
     }
     let store = |line: &str| said("causal-kv", line);
-    assert_eq!(store("node1 put x 1"), "column 1: node1 is a node; this takes one of client1, client2");
-    assert_eq!(store("node1"), "column 6: node1 is asked for an operation: it takes none");
+    assert_eq!(store("node1 put x 1"), "column 1: node1 is a node; expected one of client1, client2");
+    assert_eq!(store("node1"), "column 6: node1 accepts no requests");
     let ahead = "there is no node \"node9\"; there are node1, node2, node3";
     assert_eq!(store("client1 put vector={\"node9\":1}"), format!("column 20: {ahead}"));
     assert_eq!(

@@ -85,45 +85,45 @@ const fn verb(name: &'static str, usage: &'static str, says: &'static str) -> Ve
 
 /// All verbs, in the order in which they are shown.
 pub static VERBS: [Verb; 15] = [
-    Verb { slots: &NODE, ..verb("crash", "crash P1", "A process loses its memory and stops.") },
-    Verb { slots: &NODE, ..verb("restart", "restart P1", "A crashed process starts from its disk.") },
-    Verb { slots: &NODE, ..verb("pause", "pause P1", "A process stops for a while and forgets nothing.") },
-    Verb { slots: &NODE, ..verb("resume", "resume P1", "A paused process goes on.") },
-    verb("partition", "partition P1 P2 | P3", "The network falls into groups; who is in none is in one of their own."),
-    verb("heal", "heal", "The network is whole again, and no link is blocked."),
+    Verb { slots: &NODE, ..verb("crash", "crash P1", "Crashes a process, which loses its memory.") },
+    Verb { slots: &NODE, ..verb("restart", "restart P1", "Restarts a crashed process from its disk.") },
+    Verb { slots: &NODE, ..verb("pause", "pause P1", "Pauses a process, which keeps its state.") },
+    Verb { slots: &NODE, ..verb("resume", "resume P1", "Resumes a paused process.") },
+    verb("partition", "partition P1 P2 | P3", "Partitions the network. Unlisted processes form one more group."),
+    verb("heal", "heal", "Heals the partition and unblocks all links."),
     Verb {
         slots: &[slot("from", SlotTakes::Node), slot("to", SlotTakes::Node)],
         keys: &LINK,
-        ..verb("link", "link P1 P2 loss=0.1 delay=5..20 duplicate=0 fifo=true blocked=false", "One link changes.")
+        ..verb("link", "link P1 P2 loss=0.1 delay=5..20 duplicate=0 fifo=true blocked=false", "Changes one link.")
     },
     Verb {
         keys: &NETWORK,
         ..verb(
             "network",
             "network loss=0.1 delay=5..20 duplicate=0 fifo=true",
-            "All links without own settings change.",
+            "Changes all links that do not have their own settings.",
         )
     },
     Verb {
         act: "message",
         slots: &MESSAGE,
         always: Some(("drop", "true")),
-        ..verb("drop", "drop 17", "A message under way is taken away.")
+        ..verb("drop", "drop 17", "Drops a message in transit.")
     },
     Verb {
         act: "message",
         slots: &MESSAGE,
         always: Some(("duplicate", "true")),
-        ..verb("duplicate", "duplicate 17", "One more copy of a message travels.")
+        ..verb("duplicate", "duplicate 17", "Duplicates a message in transit.")
     },
     Verb {
         act: "message",
         slots: &[MESSAGE[0], slot("in", SlotTakes::Word), slot("deliver_in_ms", SlotTakes::Number)],
-        ..verb("deliver", "deliver 17 in 30", "A message arrives so many milliseconds from now.")
+        ..verb("deliver", "deliver 17 in 30", "Makes a message arrive after the given number of milliseconds.")
     },
     Verb {
         slots: &[NODE[0], slot("timer", SlotTakes::Timer)],
-        ..verb("timeout", "timeout S1 election", "A timer runs out now.")
+        ..verb("timeout", "timeout S1 election", "Makes a timer expire now.")
     },
     Verb {
         slots: &[
@@ -132,7 +132,7 @@ pub static VERBS: [Verb; 15] = [
             slot("in", SlotTakes::Word),
             slot("due_in_ms", SlotTakes::Number),
         ],
-        ..verb("timer", "timer S1 election in 30", "A running timer runs out so many milliseconds from now.")
+        ..verb("timer", "timer S1 election in 30", "Makes a timer expire after the given number of milliseconds.")
     },
     Verb {
         slots: &[slot("op", SlotTakes::Operation)],
@@ -140,8 +140,8 @@ pub static VERBS: [Verb; 15] = [
         ..verb(
             "workload",
             "workload multicast count=20 every=10 nodes=P1,P2",
-            "Requests are made up: every so many milliseconds, or rate= so many a second.",
+            "Generates load: every= sets the interval in milliseconds, or rate= the requests per second.",
         )
     },
-    verb("settle", "settle", "All faults end; when nothing moves any more, liveness is checked."),
+    verb("settle", "settle", "Clears all faults, runs until idle, then checks liveness."),
 ];

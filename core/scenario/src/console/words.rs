@@ -49,11 +49,11 @@ fn value(line: &str, offset: usize) -> Result<&str, InputError> {
         return Ok(&text[..text.find(char::is_whitespace).unwrap_or(text.len())]);
     }
     let Some(len) = closed(text) else {
-        let what = if text.starts_with('"') { "this quotation" } else { "this bracket" };
+        let what = if text.starts_with('"') { "this quote" } else { "this bracket" };
         return error(offset, format!("{what} is not closed"));
     };
     if text[len..].starts_with(|c: char| !c.is_whitespace()) {
-        return error(offset + len, "a space belongs here".into());
+        return error(offset + len, "expected a space".into());
     }
     match Doc::parse(&text[..len]) {
         Ok(_) => Ok(&text[..len]),

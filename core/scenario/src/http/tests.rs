@@ -112,53 +112,57 @@ fn what_is_wrong_in_a_line_is_named_with_its_column() {
          /write/{{key}} {{\"value\":…}}; GET <server> /metrics"
     );
     for (line, expected) in [
-        ("", format!("column 1: a method, a process and a path are needed here: {forms}")),
-        ("GET S1", format!("column 7: a method, a process and a path are needed here: {forms}")),
+        ("", format!("column 1: expected a method, a process and a path: {forms}")),
+        ("GET S1", format!("column 7: expected a method, a process and a path: {forms}")),
         ("GET S1 /locks", format!("column 8: this lab has no GET /locks; it has {forms}")),
         ("get S1 /metrics", format!("column 8: this lab has no get /metrics; it has {forms}")),
         ("GET S1 /read/", format!("column 8: this lab has no GET /read/; it has {forms}")),
         ("GET S1 metrics", format!("column 8: this lab has no GET metrics; it has {forms}")),
-        ("GET S3 /metrics", "column 5: there is no process \"S3\"; there are S1, S2".into()),
-        ("GET ann /metrics", "column 5: ann is a client; this takes one of S1, S2".into()),
+        ("GET S3 /metrics", "column 5: there is no process \"S3\" (available: S1, S2)".into()),
+        ("GET ann /metrics", "column 5: ann is a client; expected one of S1, S2".into()),
         ("GET S1 /metrics {}", "column 17.body: GET <server> /metrics takes no body".into()),
-        ("GET S1 /metrics?x=1", "column 8: the key \"x\" is unknown in the query (no key is known here)".into()),
+        ("GET S1 /metrics?x=1", "column 8: unknown key \"x\" in the query (no keys are allowed here)".into()),
         (
             "GET S1 /consume?queue=a&Queue=b",
-            "column 8: the key \"Queue\" is unknown in the query (known here: queue, consumer_id)".into(),
+            "column 8: unknown key \"Queue\" in the query (valid keys: queue, consumer_id)".into(),
         ),
-        ("GET S1 /consume?queue=a&queue=b", "column 8: the key \"queue\" stands in the query twice".into()),
+        ("GET S1 /consume?queue=a&queue=b", "column 8: the key \"queue\" appears twice in the query".into()),
         (
             "GET S1 /consume",
-            "column 8: the key \"queue\" is missing in the query: GET <server> /consume?queue=…&consumer_id=…?".into(),
+            "column 8: the key \"queue\" is missing from the query: GET <server> /consume?queue=…&consumer_id=…?"
+                .into(),
         ),
-        ("GET S1 /consume?queue=a&consumer_id=eve", "column 8: there is no process \"eve\"; there are ann, bob".into()),
-        ("GET S1 /read/%4", "column 8: two hex digits follow a %, not so in %4".into()),
-        ("GET S1 /read/%ff", "column 8: %ff does not stand for text in UTF-8".into()),
+        (
+            "GET S1 /consume?queue=a&consumer_id=eve",
+            "column 8: there is no process \"eve\" (available: ann, bob)".into(),
+        ),
+        ("GET S1 /read/%4", "column 8: expected two hex digits after each % in %4".into()),
+        ("GET S1 /read/%ff", "column 8: %ff does not decode to valid UTF-8".into()),
         ("GET S1 /read/k?times=ten", "column 8.times: expected a whole number from 1 to 9, found \"ten\"".into()),
-        ("GET S1 /read/123456789012345678901", "column 8.key: at most 20 bytes, this has 21".into()),
+        ("GET S1 /read/123456789012345678901", "column 8.key: this text is 21 bytes long; the limit is 20".into()),
         ("POST S1 /acquire", "column 17.body: the key \"resource_id\" is missing".into()),
         ("POST S1 /acquire []", "column 18.body: expected an object, found []".into()),
         (
             "POST S1 /acquire {",
-            "column 18.body: this is not JSON: EOF while parsing an object at line 1 column 1".into(),
+            "column 18.body: this is not valid JSON: EOF while parsing an object at line 1 column 1".into(),
         ),
         (
             r#"POST S1 /acquire {"resource_id":"r","client_id":"S1"}"#,
-            "column 18.body.client_id: S1 is a server; this takes one of ann, bob".into(),
+            "column 18.body.client_id: S1 is a server; expected one of ann, bob".into(),
         ),
         (
             r#"POST S1 /acquire {"resource_id":"r","client_id":"client_Z"}"#,
-            "column 18.body.client_id: there is no process \"client_Z\"; there are ann, bob".into(),
+            "column 18.body.client_id: there is no process \"client_Z\" (available: ann, bob)".into(),
         ),
         (
             r#"POST S1 /acquire {"resource_id":"r","lock":"x"}"#,
-            "column 18.body.lock: this key is unknown (known here: resource_id, lock_type, client_id)".into(),
+            "column 18.body.lock: unknown key (valid keys: resource_id, lock_type, client_id)".into(),
         ),
     ] {
         assert_eq!(said(line), expected, "{line}");
     }
     let silent = with_cast(&SILENT, |cast| parse("GET S1 /metrics", cast)).expect_err("no forms");
-    assert_eq!(silent.what, "this lab has no HTTP forms; its operations are asked for by \"request\"");
+    assert_eq!(silent.what, "this lab has no HTTP forms; use \"request\" instead");
 }
 
 #[test]
@@ -179,11 +183,11 @@ fn a_scenario_takes_a_line_or_an_object_and_names_the_path() {
         (r#"{"http":{"method":"GET","node":"S1"}}"#, "$.http: the key \"path\" is missing"),
         (r#"{"http":{"method":"GET","node":"S9","path":"/metrics"}}"#, "$.http.node: there is no process \"S9\""),
         (r#"{"http":{"method":"GET","node":"S1","path":"/x"}}"#, "$.http.path: this lab has no GET /x"),
-        (r#"{"http":{"method":"GET","node":"S1","path":"/metrics","port":1}}"#, "$.http.port: this key is unknown"),
+        (r#"{"http":{"method":"GET","node":"S1","path":"/metrics","port":1}}"#, "$.http.port: unknown key"),
         (r#"{"http":{"method":"GET","node":"S1","path":"/metrics","body":{}}}"#, "$.http.body: GET <server> /metrics"),
         (
             r#"{"http":{"method":"POST","node":"S1","path":"/write/k","body":{"value":1,"x":2}}}"#,
-            "$.http.body.x: this key is unknown",
+            "$.http.body.x: unknown key",
         ),
     ] {
         let found = read(json);
