@@ -98,6 +98,6 @@ impl TraceHash {
     }
 
     fn put<T: BorshSerialize + ?Sized>(&mut self, value: &T) {
-        value.serialize(&mut self.bytes).expect("a list of bytes has room for more");
+        value.serialize(&mut self.bytes).expect("writing to a Vec cannot fail");
     }
 }

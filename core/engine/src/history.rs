@@ -179,11 +179,11 @@ impl History {
         let Some(Detail::Link(note)) = self.detail(record) else { return "link".into() };
         let peer = self.name(note.peer);
         let (event, label) = match note.event {
-            LinkEvent::Resent => ("resent", format!("frame {} to {peer} again", note.n)),
-            LinkEvent::Duplicate => ("duplicate", format!("frame {} from {peer} came again", note.n)),
-            LinkEvent::Early => ("early", format!("frame {} from {peer} came early and waits", note.n)),
-            LinkEvent::Ack => ("ack", format!("acknowledges {} of {peer}", note.n)),
-            LinkEvent::Acked => ("acked", format!("{peer} has everything up to {}", note.n)),
+            LinkEvent::Resent => ("resent", format!("resends frame {} to {peer}", note.n)),
+            LinkEvent::Duplicate => ("duplicate", format!("duplicate frame {} from {peer}", note.n)),
+            LinkEvent::Early => ("early", format!("buffers early frame {} from {peer}", note.n)),
+            LinkEvent::Ack => ("ack", format!("acknowledges frames up to {} from {peer}", note.n)),
+            LinkEvent::Acked => ("acked", format!("{peer} has all frames up to {}", note.n)),
         };
         data.text("event", event).text("peer", peer).int("n", note.n);
         if note.message != NONE {
@@ -291,17 +291,17 @@ impl History {
 
 const fn drop_words(reason: DropReason) -> &'static str {
     match reason {
-        DropReason::Loss => "the link lost it",
-        DropReason::Partition => "it met a partition",
+        DropReason::Loss => "the link is unreliable",
+        DropReason::Partition => "blocked by a partition",
         DropReason::Crashed => "its receiver was down",
-        DropReason::Act => "taken away on purpose",
+        DropReason::Act => "dropped on purpose",
     }
 }
 
 fn drop_label(record: &Record, named: &dyn Fn(MessageId) -> String) -> String {
     let what = match record.message {
         NONE => "a link acknowledgement".into(),
-        id if record.code & LAYER_LINK != 0 => format!("a frame with {}", named(id)),
+        id if record.code & LAYER_LINK != 0 => format!("a frame carrying {}", named(id)),
         id => named(id),
     };
     format!("{what} lost: {}", drop_words(drop_reason(record)))

@@ -149,10 +149,13 @@ impl Run {
         }
         let usable = |w: &&World| w.records < position || (w.records == position && !w.unrecorded_progress);
         let here = self.past.as_ref().filter(usable).map_or(0, |w| w.records);
-        let snapshot =
-            self.snapshots.iter().rposition(|s| s.records <= position).expect("the cursor stays behind the first one");
+        let snapshot = self
+            .snapshots
+            .iter()
+            .rposition(|s| s.records <= position)
+            .expect("the cursor is never before the first snapshot");
         let start = if here > self.snapshots[snapshot].records {
-            self.past.take().expect("it was just looked at")
+            self.past.take().expect("checked above")
         } else {
             self.snapshots[snapshot].clone()
         };
@@ -175,7 +178,7 @@ impl Run {
             // Apply events that write no record, such as an arrival at a paused process.
             let Run { plan, history, .. } = self;
             let moved = world.advance(&mut Stage { plan, history }, at_us);
-            assert!(!moved, "every record until this time is made already");
+            assert!(!moved, "all records up to this time already exist");
             self.past = Some(world);
         }
         complete
@@ -227,7 +230,7 @@ impl Run {
             self.snapshots.retain(|s| s.records < position);
             if !self.head.interrupt(index) {
                 // Replay with the new plan, so that the act precedes any unrecorded progress since the last record.
-                let start = self.snapshots.last().expect("the cursor stays behind the first one").clone();
+                let start = self.snapshots.last().expect("the cursor is never before the first snapshot").clone();
                 self.head = self.replay(start, position);
             }
         }
@@ -312,7 +315,7 @@ impl Run {
         let report = |&(_, id): &(&'static str, RecordId)| {
             let record = self.history.trace.record(id);
             assert!(record.kind == Kind::Violation, "a violation points at its record");
-            let violation = self.history.violation(record).expect("a violation says what it is");
+            let violation = self.history.violation(record).expect("a violation record has details");
             let Violation { rule, explain, events } = violation;
             ViolationReport { id, rule, explain: explain.clone(), events: events.clone() }
         };

@@ -54,16 +54,16 @@ impl Pass {
     /// What it does, in a few words.
     pub const fn says(self) -> &'static str {
         match self {
-            Pass::Start => "as found",
-            Pass::Acts => "acts removed",
-            Pass::Requests => "each request an act",
-            Pass::Messages => "each message's fate an act",
-            Pass::Pairs => "pairs of acts removed",
+            Pass::Start => "original run",
+            Pass::Acts => "actions removed",
+            Pass::Requests => "load split into requests",
+            Pass::Messages => "network randomness turned into actions",
+            Pass::Pairs => "pairs of actions removed",
             Pass::Processes => "processes removed",
-            Pass::Settings => "settings, network and seed made plain",
-            Pass::Times => "times made round and early",
-            Pass::Values => "values made simple",
-            Pass::End => "end made early",
+            Pass::Settings => "settings, network and seed simplified",
+            Pass::Times => "times rounded and moved earlier",
+            Pass::Values => "values simplified",
+            Pass::End => "run shortened",
         }
     }
 }
@@ -256,7 +256,7 @@ impl Shrinker {
         after.acts += usize::from(settle != self.played.settle);
         scenario.title = title(&scenario, self.rule, self.limits.condition.as_ref());
         Small {
-            violation: self.played.violation.clone().expect("only what breaks the rule is kept"),
+            violation: self.played.violation.clone().expect("only failing runs are kept"),
             settle,
             before: self.before,
             after,
@@ -469,12 +469,12 @@ fn title(scenario: &Scenario, rule: &str, condition: Option<&Condition>) -> Stri
     let spec = scenario.lab.spec();
     let broken = match scenario.setup.broken.as_slice() {
         [] => String::new(),
-        switches => format!(" with {} broken", switches.join(", ")),
+        switches => format!(" with {} switched on", switches.join(", ")),
     };
     let says = spec.rule(rule).map_or("", |r| r.says);
     let mut title = match condition {
         Some(condition) => format!("{}{broken}: {}", spec.title, condition.text()),
-        None => format!("{}{broken}: {rule} does not hold ({})", spec.title, says.trim_end_matches('.')),
+        None => format!("{}{broken}: {rule} is violated ({})", spec.title, says.trim_end_matches('.')),
     };
     while title.len() > TITLE_BYTES_MAX {
         title.pop();

@@ -387,7 +387,7 @@ impl World {
         }
         match (event_us, act) {
             (Some(at_us), _) if at_us <= limit_us && act.is_none_or(|(act_us, _)| at_us <= act_us) => {
-                let event = self.queue.take().expect("there is one");
+                let event = self.queue.take().expect("the queue is not empty");
                 self.happen(stage, event);
                 true
             }
@@ -480,7 +480,7 @@ impl World {
         match self.processes[usize::from(node)].status {
             Status::Up => self.take_in(stage, node, intake),
             Status::Paused => self.processes[usize::from(node)].inbox.push_back(intake),
-            Status::Crashed => unreachable!("nothing is offered to a process that is down"),
+            Status::Crashed => unreachable!("a crashed process receives no input"),
         }
     }
 
@@ -514,7 +514,7 @@ impl World {
     fn take_timeout(&mut self, stage: &mut Stage<'_>, node: NodeId, timer: TimerId, order: u64, forced: bool) {
         if !forced {
             let armed = self.processes[usize::from(node)].timers.iter_mut().find(|t| t.timer == timer);
-            let armed = armed.expect("it was armed once");
+            let armed = armed.expect("the timer was set earlier");
             if !armed.live || armed.order != order {
                 // The timer expired during a pause, and an earlier queued input has cancelled or restarted it.
                 return;

@@ -52,7 +52,7 @@ impl Condition {
     pub fn parse(text: &str, spec: &'static LabSpec) -> Result<Condition, InputError> {
         let wrong = |what: String| InputError::new("condition", what);
         if text.len() > TEXT_BYTES_MAX {
-            return Err(wrong(format!("at most {TEXT_BYTES_MAX} bytes")));
+            return Err(wrong(format!("the condition is longer than {TEXT_BYTES_MAX} bytes")));
         }
         let spaced = text.replace('(', " ( ").replace(')', " ) ");
         let words: Vec<&str> = spaced.split_whitespace().collect();
@@ -71,12 +71,13 @@ impl Condition {
     /// Example conditions for a lab, with descriptions. Does not include its rules.
     pub fn ready(spec: &LabSpec) -> Vec<(String, String)> {
         let phases = spec.phases.iter().flat_map(|phases| {
-            let says = |word: &str| (format!("2 {word}"), format!("two processes are “{word}” in one {}", phases.word));
+            let says =
+                |word: &str| (format!("2 {word}"), format!("two processes are “{word}” in the same {}", phases.word));
             phases.stands.iter().chain([&phases.leads]).map(move |word| says(word))
         });
         let others = [
-            ("message over 500 ms", "a message is on its way for over 500 ms"),
-            ("answer over 1000 ms", "a request waits for over a second for its answer"),
+            ("message over 500 ms", "a message is in transit for over 500 ms"),
+            ("answer over 1000 ms", "a request waits over a second for its reply"),
             ("2 down", "two processes are down at once"),
             ("3 lost", "three messages are lost"),
         ];
@@ -89,7 +90,7 @@ impl Condition {
         Some(ViolationReport {
             id,
             rule: CONDITION,
-            explain: format!("Here this holds: {}.", self.text),
+            explain: format!("The condition “{}” is met here.", self.text),
             events: vec![id],
         })
     }
@@ -140,12 +141,12 @@ impl Reader<'_> {
                 return if self.eat("over") {
                     Ok(tree(self.millis()?))
                 } else {
-                    Err(format!("expected \"over\" behind {word:?}"))
+                    Err(format!("expected \"over\" after {word:?}"))
                 };
             }
         }
         let Some((word, rest)) = self.words.split_first() else {
-            return Err("something is missing at the end".into());
+            return Err("the condition is incomplete".into());
         };
         self.words = rest;
         if let Some(rule) = self.spec.rule(word) {
@@ -154,7 +155,7 @@ impl Reader<'_> {
         match word.parse::<u32>() {
             Ok(n @ 1..=1_000) => self.counted(n),
             _ => Err(format!(
-                "there is no condition {word:?}; there are the lab's rules, and such as {}",
+                "unknown condition {word:?}; use one of the lab's rules or a condition such as {}",
                 self.examples()
             )),
         }
@@ -174,7 +175,7 @@ impl Reader<'_> {
                 self.words = &self.words[1..];
                 Ok(Tree::Stand(n, word))
             }
-            None => Err(format!("behind a number stands what is counted, such as in {}", self.examples())),
+            None => Err(format!("a number must be followed by what to count, as in {}", self.examples())),
         }
     }
 
@@ -188,7 +189,7 @@ impl Reader<'_> {
             return Err(format!("expected a time such as 300 ms, at most {MS_MAX} ms"));
         };
         self.words = &self.words[1..];
-        if self.eat("ms") { Ok(ms * 1_000) } else { Err("a time ends with \"ms\"".into()) }
+        if self.eat("ms") { Ok(ms * 1_000) } else { Err("expected \"ms\" after the time".into()) }
     }
 }
 
@@ -307,10 +308,10 @@ mod tests {
     fn what_cannot_be_read_is_said() {
         let spec = labs::find("raft-lock").expect("the lab").spec();
         for (text, words) in [
-            ("", "missing"),
-            ("2", "behind a number"),
+            ("", "incomplete"),
+            ("2", "followed by what to count"),
             ("2 cats", "\"2 candidate\""),
-            ("cats", "no condition \"cats\""),
+            ("cats", "unknown condition \"cats\""),
             ("2 down 3 down", "\"and\" or \"or\""),
             ("(2 down", "\")\" is missing"),
             ("message 500 ms", "\"over\""),

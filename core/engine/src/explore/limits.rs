@@ -34,8 +34,8 @@ impl Fault {
     pub const fn says(self) -> &'static str {
         match self {
             Fault::Crash => "Processes crash and restart.",
-            Fault::Pause => "Processes stand still for a while.",
-            Fault::Partition => "Processes are cut off from one another for a while.",
+            Fault::Pause => "Processes pause and resume.",
+            Fault::Partition => "The network is partitioned for a while.",
             Fault::Loss => "Messages are lost.",
             Fault::Duplication => "Messages arrive twice.",
             Fault::Delay => "Messages take longer than usual.",

@@ -78,16 +78,16 @@ pub struct Seen {
 impl Seen {
     /// What was covered and what was not, in words.
     pub fn covers(&self, whole: bool, depth: usize) -> String {
-        let states = grouped(self.states);
+        let states = format!("{} {}", grouped(self.states), if self.states == 1 { "state" } else { "states" });
         let all = if whole {
-            format!("Every order was tried: {states} states.")
+            format!("Every order was tried: {states}.")
         } else if self.cut > 0 {
-            format!("{states} states were seen; orders of more than {depth} events were not tried to their end.")
+            format!("Explored {states}; orders were cut off at depth {depth}.")
         } else {
-            format!("{states} states were seen; there are more.")
+            format!("Explored {states}; more remain.")
         };
         format!(
-            "{all} Not tried: timers that run out while messages are under way, and faults that were not asked for."
+            "{all} Not covered: timers that expire while messages are in transit, and faults that were not selected."
         )
     }
 }
@@ -140,7 +140,7 @@ impl Orders {
         let base = single(scenario);
         if base.acts.len() > ACTS_MAX {
             let n = base.acts.len();
-            return Err(format!("all orders can be tried of at most {ACTS_MAX} acts, and this run has {n}"));
+            return Err(format!("a search of all orders supports at most {ACTS_MAX} actions, but this run has {n}"));
         }
         let machine = base.machine();
         let n = machine.names().len() as NodeId;
@@ -218,7 +218,7 @@ impl Orders {
 
     /// The history hashes of the processes after `event`.
     fn after(&self, event: Event) -> Vec<u64> {
-        let place = self.places.last().expect("an event has a place");
+        let place = self.places.last().expect("the search stack is not empty");
         let mut pasts = place.pasts.clone();
         let mut one = |node: NodeId, what: u64| {
             let past = &mut pasts[usize::from(node)];
@@ -240,10 +240,10 @@ impl Orders {
 
     /// Applies an event, checks the new state and pushes it onto the stack.
     fn visit(&mut self, event: Event, pasts: Vec<u64>, last: bool) -> Next {
-        let Place { world, done, faults, .. } = self.places.last_mut().expect("an event has a place");
+        let Place { world, done, faults, .. } = self.places.last_mut().expect("the search stack is not empty");
         let (mut done, mut faults) = (*done, *faults);
         let world = if last { world.take() } else { world.clone() };
-        let mut world = world.expect("only the last event takes it over");
+        let mut world = world.expect("only the last event consumes the state");
         world.cut(&mut self.history);
         self.born.truncate(world.sent() as usize);
         let Orders { plan, history, base, acts, .. } = self;

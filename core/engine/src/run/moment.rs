@@ -19,7 +19,7 @@ fn last_rows(sheet: Sheet) -> Panel {
     let left_out = rows.len().saturating_sub(ROWS_MAX);
     let says = match left_out {
         0 => says,
-        n => format!("{says} The last {ROWS_MAX} of {}.", n + ROWS_MAX),
+        n => format!("{says} Showing the last {ROWS_MAX} of {} rows.", n + ROWS_MAX),
     };
     let row = |cells: Vec<String>| {
         let mut cells = cells.into_iter();

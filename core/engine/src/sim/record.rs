@@ -80,7 +80,7 @@ impl World {
         if id == stage.history.trace.len() {
             stage.history.trace.records.push(record);
         } else {
-            assert!(*stage.history.trace.record(id) == record, "a replay must write record {id} again as it was");
+            assert!(*stage.history.trace.record(id) == record, "the replay of record {id} differs from the original");
         }
         self.records += 1;
         id

@@ -111,7 +111,7 @@ impl World {
             for (_, _, broken) in &mut findings {
                 let known = &broken.explain;
                 broken.explain = format!(
-                    "{seconds} s after the last fault something still moves, so this may not be the end. {known}"
+                    "The system is still active {seconds} s after the last fault, so this may yet change. {known}"
                 );
             }
         }

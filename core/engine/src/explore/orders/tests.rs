@@ -117,5 +117,5 @@ fn a_run_without_acts_gets_a_few_requests_and_nothing_breaks() {
 fn too_many_acts_are_refused() {
     let acts: Vec<String> = (0..=ACTS_MAX as u32).map(|i| request(i, "P1", "local", "")).collect();
     let wrong = Orders::new(&scenario("vector-clocks", "", &acts.join(",")), Limits::default(), DEPTH).err();
-    assert!(wrong.is_some_and(|what| what.contains("at most 64 acts")));
+    assert!(wrong.is_some_and(|what| what.contains("at most 64 actions")));
 }
