@@ -33,7 +33,7 @@ pub fn read(source: &str) -> Result<Glossary, Wrong> {
         if let Some(heading) = line.strip_prefix("## ") {
             group = Some(heading.trim());
         } else if let Some(item) = line.strip_prefix("- ") {
-            let Some(group) = group else { return wrong(number, "an entry stands under a heading ##") };
+            let Some(group) = group else { return wrong(number, "an entry must be under a heading (##)") };
             let more = lines[at..].iter().take_while(|l| l.starts_with("  ")).count();
             let rest = lines[at..at + more].iter().map(|l| format!(" {}", l.trim()));
             let item: String = std::iter::once(item.to_string()).chain(rest).collect();
@@ -42,15 +42,19 @@ pub fn read(source: &str) -> Result<Glossary, Wrong> {
             glossary.entries.push(entry);
             at += more;
         } else if group.is_some() && !line.trim().is_empty() {
-            return wrong(number, "under a heading there are entries alone: - **term** (also: …; labs: …): …");
+            return wrong(number, "only entries may follow a heading: - **term** (also: …; labs: …): …");
         }
     }
-    if glossary.entries.is_empty() { wrong(lines.len().max(1), "there is no entry") } else { Ok(glossary) }
+    if glossary.entries.is_empty() {
+        wrong(lines.len().max(1), "there is no entry in the glossary")
+    } else {
+        Ok(glossary)
+    }
 }
 
 /// Parses `**term** (also: a, b; labs: x, y): One sentence.` The parentheses are optional.
 fn entry(item: &str, group: &str) -> Result<Entry, String> {
-    const FORM: &str = "an entry is - **term** (also: …; labs: …): One sentence.";
+    const FORM: &str = "an entry is written as - **term** (also: …; labs: …): One sentence.";
     let (term, rest) = item.strip_prefix("**").and_then(|rest| rest.split_once("**")).ok_or(FORM)?;
     let (mut also, mut of) = (Vec::new(), Vec::new());
     let text = if let Some(rest) = rest.strip_prefix(" (") {
@@ -61,7 +65,7 @@ fn entry(item: &str, group: &str) -> Result<Entry, String> {
             match key {
                 "also" if also.is_empty() && of.is_empty() => also = values,
                 "labs" if of.is_empty() => of = values,
-                _ => return Err(format!("in parentheses there is also: … and then labs: …, not {key}")),
+                _ => return Err(format!("the parentheses may contain also: … followed by labs: …, not {key}")),
             }
         }
         text
@@ -71,10 +75,10 @@ fn entry(item: &str, group: &str) -> Result<Entry, String> {
     if let Some(empty) =
         std::iter::once(term).chain(also.iter().map(String::as_str)).find(|s| s.trim() != *s || s.is_empty())
     {
-        return Err(format!("a spelling has no spaces around it and is not empty: “{empty}”"));
+        return Err(format!("a term must not be empty or have surrounding spaces: “{empty}”"));
     }
     if let Some(id) = of.iter().find(|id| labs::find(id).is_none()) {
-        return Err(format!("there is no lab {id}; there are {}", labs::ids().join(", ")));
+        return Err(format!("there is no lab {id} (available: {})", labs::ids().join(", ")));
     }
     is_sentence(text.trim())?;
     Ok(Entry { term: term.into(), also, labs: of, text: text.trim().into(), group: group.into() })
@@ -84,10 +88,10 @@ fn entry(item: &str, group: &str) -> Result<Entry, String> {
 fn is_sentence(text: &str) -> Result<(), String> {
     let words = text.split_whitespace().count();
     if words > WORDS_MAX {
-        return Err(format!("{words} words are too many, {WORDS_MAX} are enough"));
+        return Err(format!("the definition has {words} words; the limit is {WORDS_MAX}"));
     }
     if let Some(mark) = text.chars().find(|c| MARKS.contains(c)) {
-        return Err(format!("the text is plain, without {mark}"));
+        return Err(format!("the definition must be plain text, without {mark}"));
     }
     // A full stop before a capital counts as the end of a sentence, so avoid "et al." there.
     let ends: Vec<usize> = text.match_indices(['.', '?', '!']).map(|(i, _)| i + 1).collect();
@@ -96,8 +100,8 @@ fn is_sentence(text: &str) -> Result<(), String> {
         rest.next() == Some(' ') && rest.next().is_some_and(char::is_uppercase)
     });
     match (inside, ends.last() == Some(&text.len())) {
-        (true, _) => Err("one sentence is enough".into()),
-        (false, false) => Err("a sentence ends with a dot".into()),
+        (true, _) => Err("the definition must be one sentence".into()),
+        (false, false) => Err("the definition must end with a full stop".into()),
         (false, true) => Ok(()),
     }
 }
@@ -107,13 +111,13 @@ fn is_new(glossary: &Glossary, entry: &Entry) -> Result<(), String> {
     let mut own: Vec<&str> = Vec::new();
     for spelling in entry.spellings() {
         if own.contains(&spelling) {
-            return Err(format!("{spelling} stands there twice"));
+            return Err(format!("{spelling} is listed twice"));
         }
         own.push(spelling);
         for lab in labs::ids().into_iter().filter(|lab| entry.is_of(lab)) {
             let mut others = glossary.entries.iter().filter(|other| other.is_of(lab));
             if let Some(other) = others.find(|other| other.spellings().any(|s| s == spelling)) {
-                return Err(format!("in {lab}, {spelling} is explained already, as {}", other.term));
+                return Err(format!("in {lab}, {spelling} is already defined under {}", other.term));
             }
         }
     }

@@ -101,7 +101,7 @@ impl Draft {
                 let end = lines[at..].iter().position(|l| l.trim_end() == "```");
                 let Some(end) = end else { return wrong(number, "this block is not closed") };
                 let Some(step) = draft.steps.last_mut() else {
-                    return wrong(number, "a block belongs to a step, which begins with a heading ##");
+                    return wrong(number, "a block must be inside a step, which starts with a ## heading");
                 };
                 step.fence((word, number, lines[at..at + end].to_vec()))?;
                 // Replace the block with blank lines to keep line numbers correct.
@@ -117,7 +117,7 @@ impl Draft {
         }
         draft.close(&mut text)?;
         if draft.steps.is_empty() {
-            wrong(lines.len().max(1), "there is no step: a heading that begins with ##")
+            wrong(lines.len().max(1), "there is no step; start one with a ## heading")
         } else {
             Ok(draft)
         }
@@ -126,19 +126,19 @@ impl Draft {
     /// Parses the front matter and returns the index of the line after it.
     fn read_head(&mut self, lines: &[&str]) -> Result<usize, Wrong> {
         if lines.first() != Some(&"---") {
-            return wrong(1, "a guide begins with --- and a title");
+            return wrong(1, "a guide must begin with --- and a title");
         }
         let Some(end) = lines[1..].iter().position(|l| *l == "---") else {
-            return wrong(1, "the head is not closed by ---");
+            return wrong(1, "the front matter is not closed with ---");
         };
         for (i, line) in lines[1..=end].iter().enumerate() {
             match line.split_once(": ") {
                 Some((key @ ("title" | "says"), value)) => self.head.push((key.into(), value.trim().into())),
-                _ => return wrong(i + 2, "the head has lines title: … and says: …"),
+                _ => return wrong(i + 2, "expected title: … or says: … in the front matter"),
             }
         }
         if self.head.len() != 2 || self.head[0].0 == self.head[1].0 {
-            return wrong(1, "the head has one title and one says");
+            return wrong(1, "the front matter needs exactly one title: line and one says: line");
         }
         Ok(end + 2)
     }
@@ -193,7 +193,7 @@ impl DraftStep {
             }
             "ask" if self.ask.is_none() => self.ask = Some(ask(line, &lines)?),
             "check" if self.check.is_none() => self.check = Some(check(line, &lines)?),
-            _ => return wrong(line, format!("a step has one block {word}")),
+            _ => return wrong(line, format!("a step may have only one {word} block")),
         }
         Ok(())
     }
@@ -231,7 +231,12 @@ fn ask(first: usize, lines: &[&str]) -> Result<JsonObject, Wrong> {
                 o.text(&key, &value);
             }
             "choices" => drop(o.list(&key, value.split('|').map(|c| quote(c.trim())))),
-            _ => return wrong(line, format!("an ask has question, answer, choices, right and wrong, not {key}")),
+            _ => {
+                return wrong(
+                    line,
+                    format!("an ask block takes question, answer, choices, right and wrong, not {key}"),
+                );
+            }
         }
         seen.push(key);
     }
@@ -256,7 +261,7 @@ fn check(first: usize, lines: &[&str]) -> Result<JsonObject, Wrong> {
                 Move::parse(&value).or_else(|what| wrong(line, what))?;
                 show.push(quote(&value));
             }
-            _ => return wrong(line, format!("a check has until, hint, done and show, not {key}")),
+            _ => return wrong(line, format!("a check block takes until, hint, done and show, not {key}")),
         }
         seen.push(key);
     }
@@ -272,7 +277,7 @@ fn need(line: usize, seen: &[String], keys: &[&str]) -> Result<(), Wrong> {
             return wrong(line, format!("the line {key}: … is missing"));
         }
         if count > 1 && *key != "show" {
-            return wrong(line, format!("{key} stands there twice"));
+            return wrong(line, format!("{key} appears twice"));
         }
     }
     Ok(())

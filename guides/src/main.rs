@@ -23,7 +23,7 @@ fn main() -> ExitCode {
 }
 
 fn write_all(to: &Path) -> Result<(), String> {
-    let wrong = |e: std::io::Error| format!("cannot write into {}: {e}", to.display());
+    let wrong = |e: std::io::Error| format!("cannot write to {}: {e}", to.display());
     std::fs::create_dir_all(to).map_err(wrong)?;
     for (id, path) in lightcone_guides::files()? {
         let json = lightcone_guides::build(&id, &path)?;

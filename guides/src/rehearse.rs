@@ -26,15 +26,15 @@ struct Stage {
 pub fn rehearse(name: &str, guide: &Guide) -> Result<Vec<Option<Answer>>, (usize, String)> {
     let mut stage = Stage { lab: labs::find(name), run: None, chosen: [None, None] };
     if guide.steps.iter().filter(|s| s.ask.is_some()).count() < ASKS_MIN {
-        return Err((0, format!("a guide asks at least {ASKS_MIN} questions")));
+        return Err((0, format!("a guide must ask at least {ASKS_MIN} questions")));
     }
     if !guide.steps[0].loads() {
-        return Err((0, "the first step opens a scenario: load …".into()));
+        return Err((0, "the first step must open a scenario with load …".into()));
     }
     let mut answers = Vec::new();
     for (i, step) in guide.steps.iter().enumerate() {
         if i > 0 && guide.steps[i - 1].check.is_some() && !step.loads() {
-            return Err((i, "behind a step in which the person acts, the next one opens a scenario".into()));
+            return Err((i, "a step that follows a check must open a scenario".into()));
         }
         answers.push(stage.step(step).map_err(|what| (i, what))?);
     }
@@ -44,7 +44,7 @@ pub fn rehearse(name: &str, guide: &Guide) -> Result<Vec<Option<Answer>>, (usize
 impl Stage {
     fn step(&mut self, step: &Step) -> Result<Option<Answer>, String> {
         if let Some(late) = step.moves.iter().skip(1).find(|m| matches!(m, Move::Load(_))) {
-            return Err(format!("a step opens one scenario, before anything else: {late:?}"));
+            return Err(format!("a step may open only one scenario, and must do so first: {late:?}"));
         }
         self.chosen = [None, None];
         for one in &step.moves {
@@ -66,10 +66,10 @@ impl Stage {
     fn play(&mut self, one: &Move) -> Result<(), String> {
         if let Move::Load(which) = one {
             let (lab, id) = match (one.elsewhere(), self.lab) {
-                (Some(_), Some(_)) => return Err("a guide stays in its lab".into()),
+                (Some(_), Some(_)) => return Err("a guide may only load scenarios from its own lab".into()),
                 (Some((lab, id)), None) => (labs::find(lab).ok_or_else(|| format!("there is no lab {lab}"))?, id),
                 (None, Some(lab)) => (lab, which.as_str()),
-                (None, None) => return Err("a tour names the lab of each scenario: load LAB/SCENARIO".into()),
+                (None, None) => return Err("a tour must name the lab of each scenario: load LAB/SCENARIO".into()),
             };
             let builtin = lab.spec().scenario(id);
             let json = match builtin {
@@ -79,7 +79,7 @@ impl Stage {
             };
             let scenario = labs::parse(&json).map_err(|e| e.to_string())?;
             if scenario.lab.spec().id != lab.spec().id {
-                return Err("a guide stays in its lab".into());
+                return Err("this scenario belongs to a different lab".into());
             }
             let mut run = Run::new(scenario);
             run.seek_time(0, u32::MAX);
@@ -94,10 +94,7 @@ impl Stage {
             let mut index = lightcone_core::views::diagram::Index::default();
             index.update(&all);
             if !index.kinds().contains(&kind.as_str()) {
-                return Err(format!(
-                    "there are no messages of the sort {kind}; there are {}",
-                    index.kinds().join(", ")
-                ));
+                return Err(format!("there is no message kind {kind} (available: {})", index.kinds().join(", ")));
             }
         }
         if let Move::Choose(a, b) = one {
@@ -107,10 +104,10 @@ impl Stage {
             let panels = self.run()?.panels();
             let known: Vec<&str> = iter::once(CLUSTER).chain(panels.iter().map(Panel::title)).collect();
             if let Some(title) = titles.iter().find(|title| !known.contains(&title.as_str())) {
-                return Err(format!("there is no view {title}; there are {}", known.join(", ")));
+                return Err(format!("there is no panel {title} (available: {})", known.join(", ")));
             }
         }
-        let run = self.run.as_mut().expect("it is open");
+        let run = self.run.as_mut().expect("a scenario is open");
         match one {
             Move::Seek(place) | Move::Play(place) => seek(run, place, &all)?,
             Move::Act(line) => {
@@ -125,7 +122,7 @@ impl Stage {
 
     fn check(&mut self, check: &lightcone_core::views::guide::Check) -> Result<(), String> {
         if check.until.holds(self.run()?, self.chosen) {
-            return Err("what the person is to do is done already when the step begins".into());
+            return Err("the check is already satisfied when the step begins".into());
         }
         for one in &check.show {
             self.play(one)?;
@@ -133,7 +130,7 @@ impl Stage {
         // The effect may only show later in the run.
         let all = whole(self.run()?);
         if !check.until.holds(&all, self.chosen) {
-            return Err(format!("what is shown does not do what is waited for: {:?}", check.until));
+            return Err(format!("the show: lines do not satisfy the check: {:?}", check.until));
         }
         Ok(())
     }
@@ -145,11 +142,11 @@ impl Stage {
         if ask.answer.is_clock() {
             let event = ask.answer.events()[0].need(&all)?;
             if event < run.position() {
-                return Err("a clock is asked for before its event: seek before …".into());
+                return Err("a question about a clock must come before its event; use seek before …".into());
             }
         }
         if !answer.is_right(&answer.given()) {
-            return Err("the right answer is not taken for right".into());
+            return Err("the correct answer is not accepted".into());
         }
         for slip in &ask.slips {
             let texts = slip.texts();
@@ -161,10 +158,10 @@ impl Stage {
                 Answer::Text(_) => !slip.given.is_empty(),
             };
             if !possible {
-                return Err(format!("nobody can answer “{}”: {answer:?}", slip.given));
+                return Err(format!("“{}” is not a possible answer: {answer:?}", slip.given));
             }
             if slip.fits(&answer.given()) || answer.is_right(&texts) {
-                return Err(format!("“{}” is right, not wrong", slip.given));
+                return Err(format!("“{}” is listed as wrong but is correct", slip.given));
             }
         }
         Ok(answer)

@@ -45,8 +45,8 @@ fn allowed(event: Event<'_>, line: usize) -> Result<Event<'_>, Wrong> {
         | Event::Code(_)
         | Event::SoftBreak
         | Event::HardBreak => event,
-        Event::Html(_) | Event::InlineHtml(_) => return wrong(line, "a guide holds no HTML"),
-        _ => return wrong(line, "a guide holds paragraphs, lists, emphasis, code and links, nothing else"),
+        Event::Html(_) | Event::InlineHtml(_) => return wrong(line, "a guide must not contain HTML"),
+        _ => return wrong(line, "a guide may contain paragraphs, lists, emphasis, code and links, but nothing else"),
     })
 }
 
@@ -59,7 +59,7 @@ fn link<'a>(to: &str, line: usize) -> Result<CowStr<'a>, Wrong> {
         Some(("panel", panel)) if PANELS.contains(&panel) => ("data-panel", panel),
         _ => {
             let panels = PANELS.join(", ");
-            return wrong(line, format!("a link is <event:receive P2 #1> or panel: and one of {panels}, not {to}"));
+            return wrong(line, format!("a link is either <event:receive P2 #1> or panel:NAME ({panels}), not {to}"));
         }
     };
     let value = value.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
