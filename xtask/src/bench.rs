@@ -9,7 +9,7 @@ use std::process::ExitCode;
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.first() {
-        return Err(Failure::Usage(format!("bench does not know `{arg}`")));
+        return Err(Failure::Usage(format!("unknown argument `{arg}` for bench")));
     }
     run_command(&mut cargo(root, &["bench", "-p", "lightcone-core"]))?;
     let config = "playwright.bench.config.ts";

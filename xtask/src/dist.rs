@@ -30,13 +30,13 @@ const LEVEL: &str = "-Oz";
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.first() {
-        return Err(Failure::Usage(format!("dist does not know `{arg}`")));
+        return Err(Failure::Usage(format!("unknown argument `{arg}` for dist")));
     }
     let site = root.join("dist");
     build(root, Kind::Release, &site)?;
     check_paths(&site)?;
     sizes::compress(root, &site)?;
-    println!("The site is in dist: copy it to any folder of any static web server.");
+    println!("The site is in dist/. Copy it to any folder on a static web server.");
     Ok(ExitCode::SUCCESS)
 }
 
@@ -93,7 +93,7 @@ fn rust_flags(root: &Path) -> Option<OsString> {
 /// Shrinks a wasm file if wasm-opt is available.
 fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
     let Some(mut wasm_opt) = wasm_opt(root)? else {
-        println!("The site is larger than it need be: there is no wasm-opt on PATH, and no Node to get it with.");
+        println!("The site is larger than necessary: wasm-opt is not on PATH, and installing it requires Node.");
         return Ok(());
     };
     let smaller = wasm.with_extension("wasm.tmp");
@@ -117,7 +117,7 @@ fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
     let inside = Path::new("node_modules").join("binaryen").join("bin").join("wasm-opt");
     let script = install::cache_folder()?.join(&name).join(&inside);
     if !script.is_file() {
-        println!("wasm-opt is missing: putting the npm package binaryen into the cache.");
+        println!("wasm-opt is missing: installing the npm package binaryen in the cache.");
         let package = format!("binaryen@{}", BINARYEN.0);
         install::install(&name, |to| {
             let args = ["install", "--no-audit", "--no-fund", "--no-save", &package];
@@ -142,7 +142,7 @@ fn check_paths(site: &Path) -> Result<(), String> {
     let page =
         std::fs::read_to_string(site.join("index.html")).map_err(|e| format!("cannot read dist/index.html: {e}"))?;
     match absolute_path(&page) {
-        Some(found) => Err(format!("dist/index.html names an absolute path: {found}")),
+        Some(found) => Err(format!("dist/index.html contains an absolute path: {found}")),
         None => Ok(()),
     }
 }

@@ -4,7 +4,7 @@
 //! they use next to no libraries so that the first of them starts after a few seconds.
 #![allow(
     clippy::disallowed_types,
-    reason = "the ban on clocks keeps the simulator deterministic; chores report how long they took"
+    reason = "the ban on clocks keeps the simulator deterministic; build tasks report how long they took"
 )]
 
 mod bench;
@@ -26,23 +26,23 @@ use std::process::ExitCode;
 const HELP: &str = "\
 cargo xtask <command>
 
-  serve   Build the page, serve it on 127.0.0.1 and build it again when a file changes
+  serve   Build the page, serve it on 127.0.0.1 and rebuild it when a file changes
             --open        open it in the browser
             --port N      port to use instead of 8080 (the next free one if it is busy)
             --release     the optimised page that `dist` makes (builds more slowly)
-  test    Run every check; the last line counts them
+  test    Run every check; the last line gives the totals
             --quick             about five minutes: fmt, clippy and rust with fewer random cases
             --full              all random cases, ten times over
-            --without-browser   leave the browser tests out
+            --without-browser   skip the browser tests
             [stage...]          only these: fmt clippy rust tools wasm browser
-            [-- arguments]      handed to Playwright
-  dist    Make the optimised static site in dist/, with relative paths
-  bench   Measure the simulator, and the page where it has measurements
+            [-- arguments]      passed to Playwright
+  dist    Build the optimised static site in dist/, with relative paths
+  bench   Run the benchmarks for the simulator and the page
   new-lab NAME
           Create and register the lab core/labs/NAME, as a copy of the example
 
-Tools that are missing (wasm-bindgen, wasm-opt) are put once into the user's cache folder;
-the variable LIGHTCONE_TOOLS names another folder. LIGHTCONE_CHROMIUM names the browser for tests.
+Missing tools (wasm-bindgen, wasm-opt) are installed in the user's cache folder;
+set LIGHTCONE_TOOLS to use another folder. LIGHTCONE_CHROMIUM selects the browser for tests.
 ";
 
 /// The project's folder: the parent of this crate's.
@@ -56,7 +56,7 @@ fn project_root() -> PathBuf {
 fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
     let Some((name, rest)) = args.split_first() else {
         print!("{HELP}");
-        return Err(Failure::Usage("name a command".into()));
+        return Err(Failure::Usage("missing command".into()));
     };
     if name == "help" || args.iter().take_while(|a| *a != "--").any(|a| a == "--help" || a == "-h") {
         print!("{HELP}");
@@ -70,7 +70,7 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         "bench" => bench::run(&root, rest),
         "new-lab" => new_lab::run(&root, rest),
         other => {
-            Err(Failure::Usage(format!("there is no command `{other}`: choose serve, test, dist, bench or new-lab")))
+            Err(Failure::Usage(format!("unknown command `{other}`: expected serve, test, dist, bench or new-lab")))
         }
     }
 }

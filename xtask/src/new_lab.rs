@@ -17,7 +17,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
         written.map_err(|e| format!("cannot write {file}: {e}"))?;
     }
     run_command(&mut cargo(root, &["fmt", "-p", "lightcone-labs", "-p", &format!("lightcone-{name}")]))?;
-    println!("Created core/labs/{name}, a token ring to change into your protocol. See docs/adding-a-lab.md.");
+    println!("Created core/labs/{name} with a token ring as a starting point. See docs/adding-a-lab.md.");
     println!("Test it:  cargo test -p lightcone-{name}\nRun it:   cargo run -p lightcone -- run {name}/crash");
     Ok(ExitCode::SUCCESS)
 }
@@ -30,7 +30,7 @@ fn plan(root: &Path, name: &str) -> Result<Vec<(String, String)>, String> {
     };
     let is_word = |word: &str| !word.is_empty() && word.bytes().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
     if !name.starts_with(|c: char| c.is_ascii_lowercase()) || !name.split('-').all(is_word) {
-        return Err(format!("`{name}` is not a lab's name: start with a letter, and use a-z, 0-9 and single hyphens"));
+        return Err(format!("invalid lab name `{name}`: start with a letter, and use a-z, 0-9 and single hyphens"));
     }
     let (folder, package, module) = (format!("core/labs/{name}"), format!("lightcone-{name}"), name.replace('-', "_"));
     if root.join(&folder).exists() || read("Cargo.lock".as_ref())?.contains(&format!("name = \"{package}\"")) {

@@ -73,7 +73,7 @@ impl Packer<'_> {
                 Ok(format!("<link rel=\"icon\" href=\"./{}\" type=\"{kind}\">", named(site, &source, &bytes()?)?))
             }
             "rust" => self.program(link, site),
-            other => Err(format!("index.html: rel=\"{other}\" is not known to the chores")),
+            other => Err(format!("index.html: xtask does not support rel=\"{other}\"")),
         }
     }
 
@@ -95,7 +95,7 @@ impl Packer<'_> {
         let bindgen = std::thread::scope(|scope| {
             let bindgen = scope.spawn(self.bindgen);
             run(&mut build)?;
-            bindgen.join().map_err(|_| "wasm-bindgen could not be looked for")?
+            bindgen.join().map_err(|_| "the wasm-bindgen lookup panicked")?
         })?;
         let built = std::env::var_os("CARGO_TARGET_DIR").map_or(self.root.join("target"), PathBuf::from);
         let wasm = built.join(target).join(profile).join(format!("{bin}.wasm"));
@@ -143,7 +143,7 @@ impl<'a> Link<'a> {
 fn replace_links(text: &str, mut part: impl FnMut(&Link<'_>) -> Result<String, String>) -> Result<String, String> {
     let (mut page, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once(MARK) {
-        let (inside, behind) = after.split_once('>').ok_or("index.html: a link with data-trunk does not end")?;
+        let (inside, behind) = after.split_once('>').ok_or("index.html: a link with data-trunk is not closed")?;
         // `name="value" name="value"`: every second piece between quotes is a value.
         let mut pieces = inside.split('"');
         let mut attributes = BTreeMap::new();

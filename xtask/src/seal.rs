@@ -30,14 +30,14 @@ pub(crate) fn seal(site: &Path) -> Result<(), String> {
     let file = site.join("index.html");
     let page = std::fs::read_to_string(&file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
     if page.contains(START) {
-        return Err(format!("{} is sealed already", site.display()));
+        return Err(format!("{} is already sealed", site.display()));
     }
     let page = page.replacen("</body>", &format!("{START}\n</body>"), 1);
     let policy = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n", policy(&page));
-    let at = page.find(BEFORE).ok_or("index.html names no viewport")?;
+    let at = page.find(BEFORE).ok_or("index.html has no viewport tag")?;
     std::fs::write(&file, format!("{}{policy}{}", &page[..at], &page[at..]))
         .and_then(|()| std::fs::write(site.join(LIST), list(site)?))
-        .map_err(|e| format!("cannot write into {}: {e}", site.display()))
+        .map_err(|e| format!("cannot write to {}: {e}", site.display()))
 }
 
 /// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because positions and colours are

@@ -42,7 +42,7 @@ fn parse(args: &[String]) -> Result<Options, String> {
                 let port = value.and_then(|v| v.parse().ok()).filter(|port| *port > 0);
                 options.port = port.ok_or("--port needs a number from 1 to 65535")?;
             }
-            _ => return Err(format!("serve does not know `{arg}`")),
+            _ => return Err(format!("unknown argument `{arg}` for serve")),
         }
     }
     Ok(options)
@@ -58,17 +58,17 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     dist::build(root, kind, &site)?;
     let port = (options.port..=options.port.saturating_add(TRIES))
         .find(|port| is_free(*port))
-        .ok_or_else(|| format!("port {} and the {TRIES} after it are busy", options.port))?;
+        .ok_or_else(|| format!("port {} and the next {TRIES} ports are in use", options.port))?;
     if port != options.port {
-        println!("Port {} is busy: taking {port}.", options.port);
+        println!("Port {} is in use; using {port} instead.", options.port);
     }
     let listener =
-        TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|e| format!("cannot serve at {port}: {e}"))?;
+        TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|e| format!("cannot listen on port {port}: {e}"))?;
     let builds = Arc::new(Builds::default());
     let (shared, folder) = (Arc::clone(&builds), site.clone());
     std::thread::spawn(move || host::answer(&listener, &folder, &shared));
     let address = format!("http://127.0.0.1:{port}/");
-    println!("Lightcone is at {address} and is built again when a file changes; Ctrl-C ends it.");
+    println!("Lightcone is at {address} and is rebuilt when a file changes. Press Ctrl-C to stop.");
     if options.open {
         open(root, &address);
     }
@@ -80,9 +80,9 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             match dist::build(root, kind, &site) {
                 Ok(()) => {
                     builds.count();
-                    println!("The page is new: {address}");
+                    println!("Rebuilt the page: {address}");
                 }
-                Err(e) => println!("{e}; the page stays as it was"),
+                Err(e) => println!("{e}; still serving the previous build"),
             }
         }
     }
@@ -117,7 +117,7 @@ fn open(root: &Path, address: &str) {
     if opener.status().is_ok_and(|status| status.success()) {
         return;
     }
-    println!("No browser could be opened: open {address} yourself.");
+    println!("Could not start a browser. Open {address} manually.");
 }
 
 fn is_free(port: u16) -> bool {

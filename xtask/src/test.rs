@@ -70,12 +70,12 @@ fn parse(args: &[String]) -> Result<Options, String> {
             "--" => options.playwright = args.by_ref().cloned().collect(),
             name => match STAGES.iter().find(|(_, known)| *known == name) {
                 Some((stage, _)) => options.stages.push(*stage),
-                None => return Err(format!("test does not know `{name}`")),
+                None => return Err(format!("unknown argument `{name}` for test")),
             },
         }
     }
     if quick && options.cases.is_some() {
-        return Err("--quick and --full exclude each other".into());
+        return Err("--quick and --full cannot be used together".into());
     }
     if quick {
         options.cases = Some("20");
@@ -102,13 +102,13 @@ impl Ahead {
         let file = File::create(&log).ok()?;
         let mut build = command(root, std::env::current_exe().ok()?, &["test", Stage::Wasm.name()]);
         let work = build.stdout(file.try_clone().ok()?).stderr(file).spawn().ok()?;
-        println!("The page is built meanwhile.");
+        println!("Building the page in the background.");
         Some(Ahead { work, log })
     }
 
     /// Waits for it, and prints what it has printed.
     fn end(mut self, count: &mut Count) -> Result<(), String> {
-        let status = self.work.wait().map_err(|e| format!("the page: {e}"))?;
+        let status = self.work.wait().map_err(|e| format!("cannot build the page: {e}"))?;
         let text = std::fs::read(&self.log).map_err(|e| format!("{}: {e}", self.log.display()))?;
         let text = String::from_utf8_lossy(&text);
         println!("{}", text.trim_end());
@@ -159,7 +159,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
         all.push(Done { stage: *stage, count, error, time: start.elapsed() });
     }
     if readers.is_some_and(|thread| thread.join().is_err()) {
-        println!("The readers of figures could not be installed.");
+        println!("Could not install the tools that check exported figures.");
     }
     Ok(summary(root, &all, &options))
 }
@@ -179,10 +179,10 @@ fn summary(root: &Path, all: &[Done], options: &Options) -> ExitCode {
         }
     }
     if total.skipped > 0 && data(root).is_none() {
-        println!("Tests of public data were left out: {DATA} names no folder, and none is beside the project.");
+        println!("Skipped the tests on public data: no data folder was found in {DATA} or next to the project.");
     }
     if options.without_browser && options.stages.contains(&Stage::Browser) {
-        println!("The browser tests were left out (--without-browser).");
+        println!("Skipped the browser tests (--without-browser).");
     }
     println!("{total}");
     if total.failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
@@ -285,7 +285,7 @@ impl Suite<'_> {
         count.passed += 1;
         self.page = Some(true);
         let Some(trunk) = tools::trunk() else {
-            println!("There is no trunk on PATH: whether it builds the same page was not tested.");
+            println!("Skipped the comparison with trunk's build: trunk is not on PATH.");
             count.skipped += 1;
             return Ok(());
         };
@@ -298,7 +298,7 @@ impl Suite<'_> {
             count.passed += 1;
             Ok(())
         } else {
-            Err(format!("trunk and the chores build different pages: {missing:?}"))
+            Err(format!("trunk and xtask build different pages: {missing:?}"))
         }
     }
 
@@ -309,7 +309,7 @@ impl Suite<'_> {
         }
         match self.page {
             Some(true) => {}
-            Some(false) => return Err("not run, since the page was not built".into()),
+            Some(false) => return Err("not run because the page failed to build".into()),
             // Asked for alone: an old page must not be what is tested.
             None => self.wasm(&mut Count::default())?,
         }
@@ -322,7 +322,7 @@ impl Suite<'_> {
             return Ok(());
         }
         let browser = browser::find(self.root)?;
-        println!("The browser is {}.", browser.display());
+        println!("Using the browser at {}.", browser.display());
         browser::other_engines(self.root);
         let folder = node::packages(self.root)?;
         let site = self.site()?;

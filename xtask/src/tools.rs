@@ -39,7 +39,7 @@ pub(crate) fn component(root: &Path, subcommand: &str, component: &str) -> Resul
 /// Finds or builds the wasm-bindgen program that exactly matches the library's version.
 pub(crate) fn wasm_bindgen(root: &Path) -> Result<PathBuf, String> {
     let lock = std::fs::read_to_string(root.join("Cargo.lock")).map_err(|e| format!("cannot read Cargo.lock: {e}"))?;
-    let version = locked_version(&lock, "wasm-bindgen").ok_or("Cargo.lock names no version of wasm-bindgen")?;
+    let version = locked_version(&lock, "wasm-bindgen").ok_or("wasm-bindgen is not listed in Cargo.lock")?;
     let fits = |program: &Path| {
         let printed = output(&mut command(root, program, &["--version"]));
         printed.is_some_and(|text| version_in(&text) == version_in(version))
@@ -53,9 +53,7 @@ pub(crate) fn wasm_bindgen(root: &Path) -> Result<PathBuf, String> {
     if fits(&program) {
         return Ok(program);
     }
-    println!(
-        "wasm-bindgen {version} is missing. Building it once takes about a minute; later runs find it in the cache."
-    );
+    println!("wasm-bindgen {version} is missing. Building it takes about a minute; later runs use the cached copy.");
     let program = install::install(&name, |to| build_bindgen(root, to))?.join(inside);
     if fits(&program) {
         Ok(program)

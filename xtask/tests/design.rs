@@ -73,7 +73,7 @@ fn inks_of_the_diagram_stand_out_from_the_paper() {
         for (ink, least) in &all {
             let has = contrast(theme.hex(*ink), theme.hex(Ink::Paper));
             if has < *least {
-                low.push(format!("{name}: {ink:?} has {has:.2}, needs {least}"));
+                low.push(format!("{name}: {ink:?} has contrast {has:.2}, needs {least}"));
             }
         }
     }
@@ -102,7 +102,7 @@ fn whatever_is_written_in_a_diagram_is_written_in_an_ink_for_text() {
     for ink in inks {
         for (name, theme) in THEMES {
             let has = contrast(theme.hex(ink), theme.hex(Ink::Paper));
-            assert!(has >= TEXT, "{name}: something is written in {ink:?}, which has {has:.2}");
+            assert!(has >= TEXT, "{name}: text in {ink:?} has a contrast of only {has:.2}");
         }
     }
 }
@@ -126,7 +126,7 @@ fn colours_of_the_page_stand_out_from_what_they_stand_on() {
         let mut check = |front: &str, back: &str, least: f64| {
             let has = contrast(&colours[front], &colours[back]);
             if has < least {
-                low.push(format!("{theme}: {front} on {back} has {has:.2}, needs {least}"));
+                low.push(format!("{theme}: {front} on {back} has contrast {has:.2}, needs {least}"));
             }
         };
         for (front, backs) in ON {
@@ -212,7 +212,7 @@ fn no_two_tones_come_too_close_and_the_document_names_the_nearest() {
         }
     }
     assert!(close.is_empty(), "tones that cannot be told apart:\n{}", close.join("\n"));
-    assert!(missing.is_empty(), "docs/design-checks.md is to say\n{}", missing.join("\n"));
+    assert!(missing.is_empty(), "docs/design-checks.md must contain\n{}", missing.join("\n"));
 }
 
 #[test]

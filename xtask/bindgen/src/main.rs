@@ -28,7 +28,7 @@ fn run() -> Result<(), String> {
             ("--out-dir", value) if !value.is_empty() => folder = Some(value.to_string()),
             ("--out-name", value) if !value.is_empty() => name = Some(value.to_string()),
             _ if !arg.starts_with('-') && file.is_none() => file = Some(arg),
-            _ => return Err(format!("this small build does not know `{arg}`: install wasm-bindgen-cli {VERSION} for it")),
+            _ => return Err(format!("this minimal build does not support `{arg}`: install wasm-bindgen-cli {VERSION}")),
         }
     }
     let (Some(file), Some(folder), Some(name)) = (file, folder, name) else {

@@ -76,7 +76,7 @@ fn talk(stream: &TcpStream, site: &Path, builds: &Builds) -> std::io::Result<()>
                 )
             }
             Some((kind, body)) => ("200 OK", kind, body),
-            None => ("404 Not Found", "text/plain", b"There is no such file.".to_vec()),
+            None => ("404 Not Found", "text/plain", b"File not found.".to_vec()),
         }
     };
     let head = format!(

@@ -30,14 +30,14 @@ pub(crate) fn find(root: &Path) -> Result<PathBuf, String> {
         return if named.is_file() {
             Ok(named)
         } else {
-            Err(format!("LIGHTCONE_CHROMIUM names {}, which is no file", named.display()))
+            Err(format!("LIGHTCONE_CHROMIUM points to {}, which is not a file", named.display()))
         };
     }
     let shell = on_path(SHELL).or_else(|| from_apt(root, SHELL));
     let found =
         shell.or_else(|| installed(&vars)).or_else(|| playwrights_own(&vars)).or_else(|| from_apt(root, "chromium"));
     found.ok_or_else(|| {
-        "found no browser: install Chromium, Chrome or Edge, name one in \
+        "no browser found: install Chromium, Chrome or Edge, set \
              LIGHTCONE_CHROMIUM, or test with --without-browser"
             .to_string()
     })

@@ -40,5 +40,5 @@ pub(crate) fn missing(root: &Path, why: &str, programs: &[(&str, &[&str])]) {
 
 /// Installs the readers that are missing.
 pub(crate) fn readers(root: &Path) {
-    missing(root, "Installing what the tests read figures with, while the compiler works.", &READERS);
+    missing(root, "Installing the tools that check exported figures.", &READERS);
 }

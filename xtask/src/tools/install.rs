@@ -9,7 +9,7 @@ const STALE: Duration = Duration::from_secs(24 * 60 * 60);
 /// The folder that holds the tools: LIGHTCONE_TOOLS, else `lightcone` in the user's cache folder.
 pub(crate) fn cache_folder() -> Result<PathBuf, String> {
     cache_folder_from(std::env::consts::OS, |name| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from))
-        .ok_or_else(|| "found no folder for tools: set LIGHTCONE_TOOLS to one".to_string())
+        .ok_or_else(|| "cannot find a cache folder for tools: set LIGHTCONE_TOOLS".to_string())
 }
 
 fn cache_folder_from(os: &str, var: impl Fn(&str) -> Option<PathBuf>) -> Option<PathBuf> {

@@ -17,7 +17,7 @@ fn nothing_outside_the_labs_knows_a_lab() {
             // In histories, "queue" is the data type and not the lab of the same name.
             for id in ids.iter().filter(|id| **id != "queue" || !name.starts_with("core/histories/")) {
                 if line.contains(&format!("\"{id}\"")) {
-                    found.push(format!("{name}:{number} speaks of {id}"));
+                    found.push(format!("{name}:{number} mentions {id}"));
                 }
             }
         }

@@ -23,7 +23,7 @@ fn files_are_short_enough_to_read() {
             long.push(format!("{name} has {lines} lines, more than {FILE_LINES_MAX}"));
         }
     }
-    assert!(long.is_empty(), "a longer one says why in a line with \"style:\"\n{}", long.join("\n"));
+    assert!(long.is_empty(), "split these files, or justify them in a \"style:\" comment\n{}", long.join("\n"));
 }
 
 /// The name and line count of each component in a file.
@@ -64,7 +64,7 @@ fn components_are_small_or_say_why_not() {
             }
         }
     }
-    assert!(large.is_empty(), "a larger one says why in a line with \"large component:\"\n{}", large.join("\n"));
+    assert!(large.is_empty(), "split these, or justify them in a \"large component:\" comment\n{}", large.join("\n"));
 }
 
 #[test]
