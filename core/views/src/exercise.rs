@@ -211,7 +211,7 @@ impl Exercise {
         let asked = ask_for(kind, run, &mut given, &mut dice);
         if asked.is_empty() {
             let kind = kind.name();
-            return Err(format!("the beginning of this run has nothing to ask for in an exercise about {kind}"));
+            return Err(format!("the start of this run is not suitable for questions of kind {kind}"));
         }
         // Turns form a table, so keep all of them in order.
         let mut questions = if by_turns { asked } else { pick(asked, kind, &mut dice) };
@@ -288,15 +288,13 @@ impl Exercise {
 /// Checks that a run meets the assumptions of a protocol-specific exercise.
 fn rules_hold(run: &Run, own: &OwnExercise) -> Result<(), String> {
     if !run.scenario().setup.broken.is_empty() {
-        return Err(
-            "in this run a rule of the protocol is switched off, so its rules do not lead to the answers".into()
-        );
+        return Err("the exercise assumes the correct protocol, but this run has a switch turned on".into());
     }
     if let Some(field) = given::unfit(run.scenario(), own) {
-        return Err(format!("the set-up field {field} of this run is not as the rules of the exercise need it"));
+        return Err(format!("the exercise needs a different value for the setting {field}"));
     }
     if given::begins_elsewhere(run) {
-        return Err("in this run the clocks do not begin with zeros, as the rules of the exercise say".into());
+        return Err("the exercise assumes that all clocks start at zero, but in this run they do not".into());
     }
     Ok(())
 }
@@ -330,7 +328,7 @@ fn has(spec: &LabSpec, kind: ExerciseKind) -> Result<(), String> {
     if kinds.contains(&kind.name()) {
         return Ok(());
     }
-    Err(format!("the lab {} has no exercises of the kind {}; it has {}", spec.id, kind.name(), kinds.join(", ")))
+    Err(format!("the {} lab has no exercises of kind {}; expected one of {}", spec.id, kind.name(), kinds.join(", ")))
 }
 
 /// Picks and shuffles questions, balancing the different kinds of answer.

@@ -116,7 +116,7 @@ impl Guide {
         let steps = o.need("steps")?.list()?.iter().map(step).collect::<Result<Vec<_>, _>>()?;
         o.finish()?;
         if steps.is_empty() {
-            return doc.error("a guide has at least one step");
+            return doc.error("a guide needs at least one step");
         }
         Ok(Guide { title, says, steps })
     }

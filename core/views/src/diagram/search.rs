@@ -102,14 +102,14 @@ fn kind(value: &str, index: &Index) -> Result<Term, String> {
         return Ok(Term::Kind(found, of_messages));
     }
     let names: Vec<&str> = kinds.iter().map(|k| k.1).chain(sorts.iter().map(|s| s.1)).collect();
-    Err(format!("kind: “{value}” is none of {}.", names.join(", ")))
+    Err(format!("kind: “{value}” is not one of {}.", names.join(", ")))
 }
 
 fn node(value: &str, run: &Run) -> Result<Term, String> {
     let names: Vec<(NodeId, &str)> = run.names().iter().enumerate().map(|(i, n)| (i as NodeId, n.as_str())).collect();
     let found = named(&names, value);
     if found.is_empty() {
-        return Err(format!("node: “{value}” is none of {}.", run.names().join(", ")));
+        return Err(format!("node: “{value}” is not one of {}.", run.names().join(", ")));
     }
     Ok(Term::Node(found))
 }

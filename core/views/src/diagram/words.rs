@@ -23,12 +23,12 @@ pub fn event(run: &Run, id: RecordId) -> String {
             format!("{name} receives {label} from {from}")
         }
         Kind::Local => format!("{name}: {label}"),
-        Kind::Request => format!("{name} is asked: {label}"),
+        Kind::Request => format!("{name} gets a request: {label}"),
         Kind::Boot => format!("{name} starts"),
         Kind::Crash => format!("{name} crashes"),
-        Kind::Restart => format!("{name} restarts from its disk"),
+        Kind::Restart => format!("{name} restarts from disk"),
         Kind::Pause => format!("{name} is paused"),
-        Kind::Resume => format!("{name} goes on"),
+        Kind::Resume => format!("{name} resumes"),
         _ => format!("{name}: {label}"),
     }
 }
@@ -52,14 +52,12 @@ pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
     let by_clocks = clock::compare(&trace.vector(ra)?, &trace.vector(rb)?);
     let (first, second) = if a < b { ("a", "b") } else { ("b", "a") };
     let misleading = |which: &str| {
-        format!(
-            "No chain of messages leads from one to the other. The clocks cannot show this, because {which} the clock."
-        )
+        format!("No causal path connects the two events. The clocks cannot show this, because {which} the clock.")
     };
     Some(match (relation(trace, a, b)?, by_clocks) {
         (Relation::Equal, _) => "a and b are the same event.".into(),
         (Relation::Concurrent, Relation::Concurrent) => {
-            "Neither knew of the other: each has a component in which it is ahead.".into()
+            "Neither event knows about the other: each clock is larger in at least one component.".into()
         }
         (Relation::Concurrent, Relation::Equal) => misleading("neither event increments"),
         (Relation::Concurrent, Relation::Before) => misleading("a does not increment"),
@@ -92,14 +90,14 @@ pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
 pub fn arrow_lines(run: &Run, arrow: &ArrowPlace) -> Vec<String> {
     let at = |id: RecordId| millis_text(run.trace().record(id).at_us);
     let what = match arrow.message {
-        NONE => "acknowledgement of the link layer".into(),
-        id if arrow.link => format!("frame of the link layer: {}", message(run, id)),
+        NONE => "link-layer acknowledgement".into(),
+        id if arrow.link => format!("link-layer frame: {}", message(run, id)),
         id => message(run, id),
     };
     let copy = if arrow.copy > 1 { format!(", copy {}", arrow.copy) } else { String::new() };
     let sent = format!("sent at {} ms", at(arrow.origin));
     let end = match arrow.end {
-        None => "under way".into(),
+        None => "in transit".into(),
         Some(id) if run.trace().record(id).kind == Kind::Drop => format!("lost at {} ms", at(id)),
         Some(id) => format!("received at {} ms", at(id)),
     };

@@ -28,7 +28,8 @@ pub(super) fn clocks(trace: &Trace, given: &Given) -> Vec<Question> {
     let ask = |id: &RecordId| {
         let (name, clock) = (given.ids.get(id)?, trace.vector(trace.record(*id))?);
         let parts: Vec<String> = clock.iter().map(u32::to_string).collect();
-        let text = format!("Which vector clock has {name}?");
+        let process = &given.lanes[usize::from(trace.record(*id).node)].process;
+        let text = format!("What is {process}'s vector clock at event {name}?");
         Some(question(vec![name.clone()], text, vec![format!("({})", parts.join(", "))]))
     };
     let knows_others = |id: &&RecordId| {
@@ -58,7 +59,7 @@ pub(super) fn relations(trace: &Trace, given: &Given) -> Vec<Question> {
                 Some(Relation::Equal) | None => continue,
             };
             if let (Some(a), Some(b)) = (given.ids.get(&a), given.ids.get(&b)) {
-                let text = format!("How do {a} and {b} stand to each other: →, ← or ∥?");
+                let text = format!("How are {a} and {b} related: →, ← or ∥?");
                 asked.push(question(vec![a.clone(), b.clone()], text, vec![answer.to_string()]));
             }
         }
@@ -95,7 +96,7 @@ pub(super) fn orders(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Quest
         if asked.iter().any(|known| sorted.iter().all(|name| known.about.contains(name))) {
             continue;
         }
-        let text = format!("Put {} into an order that respects happened-before.", listed(&about));
+        let text = format!("Put {} in an order that respects happened-before.", listed(&about));
         let in_words = |order: &Vec<RecordId>| order.iter().map(name).collect::<Vec<_>>().join(", ");
         let mut accept: Vec<String> = accepted.iter().map(in_words).collect();
         accept.sort();
@@ -157,9 +158,9 @@ pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Questio
         // Event 0 means that the cut contains no event of that process.
         let (none, some): (Vec<String>, Vec<String>) = about.iter().cloned().partition(|event| event.ends_with(".0"));
         let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
-        let none = if none.is_empty() { String::new() } else { format!(", and none of {},", listed(&none)) };
+        let none = if none.is_empty() { String::new() } else { format!(" (with no events from {})", listed(&none)) };
         let text = format!(
-            "Is the cut with all events up to {}{none} consistent? If not, name a message that breaks it.",
+            "Is the cut that ends at {}{none} consistent? If not, name a message that makes it inconsistent.",
             listed(&some)
         );
         asked.push(question(about, text, accept));
@@ -197,7 +198,7 @@ pub(super) fn waiting(run: &Run, given: &Given) -> Vec<Question> {
         let list: Vec<&str> = waits.into_iter().map(String::as_str).collect();
         let accept = if list.is_empty() { "none".into() } else { list.join(", ") };
         let (name, process) = (given.ids.get(&event)?, &run.names()[usize::from(node)]);
-        let text = format!("Which multicasts wait at {process} right after {name}?");
+        let text = format!("Which multicasts is {process} holding back right after {name}?");
         Some(question(vec![name.clone()], text, vec![accept]))
     };
     given.chosen.iter().filter_map(ask).collect()
@@ -228,7 +229,7 @@ pub(super) fn states(run: &Run, given: &Given) -> Vec<Question> {
         let node = trace.record(event).node;
         let state = state_before(trace, node, end_of_step(trace, event)?).filter(|band| is_role(run, band))?.text();
         let (name, process) = (given.ids.get(&event)?, &run.names()[usize::from(node)]);
-        let text = format!("What is {process} right after {name}, and in which {}?", phase(run));
+        let text = format!("What are {process}'s role and {} right after {name}?", phase(run));
         Some(question(vec![name.clone()], text, vec![state]))
     };
     given.chosen.iter().filter_map(ask).collect()
@@ -249,7 +250,7 @@ pub(super) fn states_by_turns(run: &Run, given: &Given, nodes: &[NodeId]) -> Vec
         // There is only one cache line, so the question need not name it.
         let states: Option<Vec<&str>> = nodes.iter().map(|node| Some(state_before(trace, *node, end)?.word)).collect();
         let name = given.ids.get(event)?;
-        let text = format!("In which state is the line in {} after {name}?", listed(&names));
+        let text = format!("What is the state of the line in {} after {name}?", listed(&names));
         Some(question(vec![name.clone()], text, vec![states?.join(", ")]))
     };
     given.chosen.iter().enumerate().filter_map(ask).collect()

@@ -70,7 +70,7 @@ impl Exercise {
     pub fn title(&self) -> &'static str {
         match self.kind {
             ExerciseKind::Clocks => "Vector clocks",
-            ExerciseKind::Order => "Orders that respect happened-before",
+            ExerciseKind::Order => "Ordering events by happened-before",
             ExerciseKind::Relation => "Happened before, or concurrent?",
             ExerciseKind::Cut => "Consistent cuts",
             ExerciseKind::HoldBack => "The hold-back queue",
@@ -85,40 +85,40 @@ impl Exercise {
         let rules = self.scenario.lab.spec().exercises.own(self.kind).map_or("", |own| own.rules);
         match self.kind {
             ExerciseKind::Clocks => format!(
-                "Each process has a vector clock that begins with zeros and counts every event. Its components stand in the order \
-                 {}. Write down the clock right after each numbered event.",
+                "Each process has a vector clock that starts at zero and counts every event. The components are in \
+                 the order {}. Write down the clock right after each numbered event.",
                 names.join(", ")
             ),
-            ExerciseKind::Order => "Put the events of each question into an order in which none stands before an event that \
-                                    happened before it. Where several orders are right, one is enough."
+            ExerciseKind::Order => "List the events in each question in an order that respects happened-before. If \
+                                    several orders are correct, give any one of them."
                 .into(),
-            ExerciseKind::Relation => "An arrow says that the event on its left happened before the one on its right. If neither \
-                                       happened before the other, they are concurrent."
+            ExerciseKind::Relation => "Decide how each pair of events is related. a → b means that a happened before \
+                                       b. If neither happened before the other, they are concurrent."
                 .into(),
-            ExerciseKind::Cut => "Each cut holds the events of a process up to the one that is named, and none of a process that is \
-                                  not named. Is it consistent? If not, name a message that it has the receipt of, but not the \
-                                  sending."
+            ExerciseKind::Cut => "Each cut contains each process's events up to and including the one listed, and \
+                                  none from unlisted processes. Is the cut consistent? If not, name a message that is \
+                                  received inside the cut but sent outside it."
                 .into(),
             ExerciseKind::HoldBack => {
-                format!("{rules} Which multicasts wait at the process right after each numbered event?")
+                format!("{rules} Which multicasts is the process holding back right after each numbered event?")
             }
             ExerciseKind::States if self.is_by_turns() => {
-                format!("{rules} In which state is the line in each cache after each access?")
+                format!("{rules} What is the state of the line in each cache after each access?")
             }
-            ExerciseKind::States => format!("{rules} Write down role and term right after each numbered event."),
+            ExerciseKind::States => format!("{rules} Write down the role and term right after each numbered event."),
         }
     }
 
     /// A hint on the format of an answer.
     pub fn hint(&self) -> &'static str {
         match self.kind {
-            ExerciseKind::Clocks => "such as (1, 0, 2)",
-            ExerciseKind::Order => "with commas between them",
+            ExerciseKind::Clocks => "e.g. (1, 0, 2)",
+            ExerciseKind::Order => "separated by commas",
             ExerciseKind::Relation => "",
-            ExerciseKind::Cut => "consistent, or m3",
-            ExerciseKind::HoldBack => "such as a, c; or none",
-            ExerciseKind::States if self.is_by_turns() => "such as M, I, I",
-            ExerciseKind::States => "such as follower 1",
+            ExerciseKind::Cut => "consistent, or e.g. m3",
+            ExerciseKind::HoldBack => "e.g. a, c (or none)",
+            ExerciseKind::States if self.is_by_turns() => "e.g. M, I, I",
+            ExerciseKind::States => "e.g. follower 1",
         }
     }
 
@@ -182,10 +182,10 @@ impl Exercise {
         let mut notes = Vec::new();
         let open = |lost: bool| self.messages.iter().any(|m| m.received.is_empty() && m.lost == lost);
         if open(true) {
-            notes.push("An arrow that ends in a cross is a message that is lost.");
+            notes.push("An arrow that ends in a cross is a lost message.");
         }
         if open(false) {
-            notes.push("An arrow that breaks off is a message that arrives after the end of the picture.");
+            notes.push("An arrow that stops short is a message still in transit at the end of the figure.");
         }
         notes.join(" ")
     }

@@ -112,7 +112,7 @@ impl Operations {
             let words = match kind {
                 Kind::Crash => format!("{name} down"),
                 Kind::Pause => format!("{name} paused"),
-                _ => "network cut".into(),
+                _ => "partition".into(),
             };
             self.faults.push(Fault { words, from: place, to: None });
         }

@@ -29,7 +29,7 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
                 let f = &told.flights[*flight];
                 if f.end == End::UnderWay {
                     body += &format!(
-                        "    {}--){}: {} ({}, under way)\n",
+                        "    {}--){}: {} ({}, in transit)\n",
                         id(f.from),
                         id(f.to),
                         escape(&f.label),
@@ -45,19 +45,19 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
                     End::Lost(why) => ("-x", format!(", lost: {why}")),
                     _ => ("->>", String::new()),
                 };
-                let earlier = if told.is_sent_in_it(*flight) { "" } else { ", sent before" };
+                let earlier = if told.is_sent_in_it(*flight) { "" } else { ", sent earlier" };
                 let (from, to, label) = (id(f.from), id(f.to), escape(&f.label));
                 body += &format!("    {from}{arrow}{to}: {label} ({}{lost}{earlier})\n", f.times());
             }
         }
     }
     let mut head = format!("%% Lightcone, {}, seed {}\n", scenario.lab.spec().id, scenario.seed);
-    head += "%% Mermaid cannot slant an arrow: each stands where its message ends, and says from when to when it was under way.\n\
-             %% Where its sender did something else meanwhile, a note says where it was sent. Arrows of messages that overtake\n\
-             %% each other do not cross, distances are no times, and clocks are left out.\n";
+    head += "%% Mermaid cannot slant arrows, so each is drawn where its message ends, with its start and end times.\n\
+             %% If the sender did something else in between, a note marks the send. Arrows of reordered messages\n\
+             %% do not cross, distances do not represent time, and clocks are omitted.\n";
     if body.len() > TEXT_MAX {
         head += &format!(
-            "%% This is longer than the {TEXT_MAX} characters that Mermaid draws by itself: set maxTextSize, or choose less.\n"
+            "%% This exceeds Mermaid's default limit of {TEXT_MAX} characters: raise maxTextSize or export less.\n"
         );
     }
     head + &body

@@ -29,10 +29,10 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let scenario = run.scenario();
     let mut out = String::from("@startuml\n");
     out += &format!("' Lightcone, {}, seed {}\n", scenario.lab.spec().id, scenario.seed);
-    out += "' Slanted arrows, ->(n), need PlantUML 1.2022.6: in an older one they are level. A slant says that a message takes\n\
-            ' time, not how long: what comes next stands below its lower end, so arrows of messages that overtake each other do\n\
-            ' not cross. Where the receiver did something else before, a note says where the message arrives. Lost messages end\n\
-            ' in a cross, which cannot be slanted. Clocks are left out.\n";
+    out += "' Slanted arrows, ->(n), need PlantUML 1.2022.6; older versions draw them level. A slant shows that a\n\
+            ' message takes time, but not how long. The next event is drawn below the arrowhead, so arrows of\n\
+            ' reordered messages do not cross. If the receiver did something else first, a note marks the arrival.\n\
+            ' Lost messages end in a cross and cannot be slanted. Clocks are omitted.\n";
     out += SLANT_FUNCTION;
     out += "hide footbox\n";
     if !scenario.title.is_empty() {
@@ -76,9 +76,9 @@ fn arrow(told: &Sequence, flight: usize) -> String {
     let slant = (SLANT_PX + SLANT_ROW_PX * told.rows_between(flight)).min(SLANT_PX_MAX);
     let (line, more) = match f.end {
         End::Received if told.is_sent_in_it(flight) => (format!("->$falls({slant})"), String::new()),
-        End::Received => ("->".into(), " (sent before)".into()),
+        End::Received => ("->".into(), " (sent earlier)".into()),
         End::Lost(why) => ("->x".into(), format!(" (lost: {why})")),
-        End::UnderWay => (format!("-->>$falls({slant})"), " (under way)".into()),
+        End::UnderWay => (format!("-->>$falls({slant})"), " (in transit)".into()),
     };
     format!("{} {line} {} : {}{more}\n", id(f.from), id(f.to), escape(&f.label))
 }

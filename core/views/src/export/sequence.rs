@@ -175,7 +175,7 @@ impl Flight {
     /// The time in transit: `12–17.5 ms`.
     pub(super) fn times(&self) -> String {
         let sent = millis_text(self.sent_us);
-        self.ended_us.map_or(format!("from {sent} ms"), |ended| format!("{sent}–{} ms", millis_text(ended)))
+        self.ended_us.map_or(format!("sent at {sent} ms"), |ended| format!("{sent}–{} ms", millis_text(ended)))
     }
 }
 

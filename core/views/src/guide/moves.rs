@@ -73,7 +73,7 @@ impl Move {
     pub fn parse(line: &str) -> Result<Move, String> {
         let (word, rest) = line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), ""));
         let rest = rest.trim();
-        let needed = || if rest.is_empty() { Err(format!("something is missing behind {word}")) } else { Ok(rest) };
+        let needed = || if rest.is_empty() { Err(format!("{word} needs an argument")) } else { Ok(rest) };
         Ok(match word {
             "load" => Move::Load(needed()?.to_string()),
             "act" => Move::Act(needed()?.to_string()),
@@ -86,7 +86,7 @@ impl Move {
                 let mut events = EventRef::list(&tokens(needed()?)?)?.into_iter();
                 match (events.next(), events.next(), events.next()) {
                     (Some(a), b, None) => Move::Choose(a, b),
-                    _ => return Err("choose takes one event or two, with a comma between them".into()),
+                    _ => return Err("choose takes one event, or two separated by a comma".into()),
                 }
             }
             "labels" => Move::Labels(labels(rest)?),
@@ -100,7 +100,7 @@ impl Move {
             "fit" => Move::Fit,
             _ => {
                 let known = "load, act, seek, play, ring, point, view, choose, labels, axis, hide, show, fit";
-                return Err(format!("{word} is nothing that a step can do; there are {known}"));
+                return Err(format!("unknown step command {word}; expected one of {known}"));
             }
         })
     }
@@ -128,7 +128,7 @@ impl Move {
 
 fn panel(word: &str) -> Result<&'static str, String> {
     let known = PANELS.into_iter().find(|p| *p == word);
-    known.ok_or_else(|| format!("there is no {word} to point at; there are {}", PANELS.join(", ")))
+    known.ok_or_else(|| format!("there is no panel {word} to point at; expected one of {}", PANELS.join(", ")))
 }
 
 fn labels(word: &str) -> Result<ClockLabels, String> {

@@ -47,7 +47,7 @@ pub enum Answer {
 
 /// The choices of a relation question.
 const RELATIONS: [&str; 3] =
-    ["a → b: a happened before b", "b → a: b happened before a", "a ∥ b: neither knew of the other"];
+    ["a → b: a happened before b", "b → a: b happened before a", "a ∥ b: a and b are concurrent"];
 
 impl Query {
     /// Parses a query such as `clock receive P2 #1`.
@@ -65,7 +65,7 @@ impl Query {
             "exists" => Query::Exists(one()?),
             "relation" => match <[EventRef; 2]>::try_from(EventRef::list(&tokens(rest)?)?) {
                 Ok([a, b]) => Query::Relation(a, b),
-                Err(_) => return Err("relation takes two events, with a comma between them".into()),
+                Err(_) => return Err("relation takes two events separated by a comma".into()),
             },
             "value" => {
                 let (path, event) = rest.split_once(" of ").ok_or("expected value PATH of EVENT")?;
@@ -80,7 +80,7 @@ impl Query {
             }
             _ => {
                 let known = "clock, stamp, lamport, relation, label, order, node, count, exists, value, field";
-                return Err(format!("{word} is nothing that a run can be asked; there are {known}"));
+                return Err(format!("unknown query {word}; expected one of {known}"));
             }
         })
     }
@@ -103,7 +103,7 @@ impl Query {
     /// Computes the answer from a complete run.
     pub fn answer(&self, whole: &Run, choices: &[String]) -> Result<Answer, String> {
         let trace = whole.trace();
-        let stamp = |id: RecordId| whole.observed(id).ok_or("this event has no stamp");
+        let stamp = |id: RecordId| whole.observed(id).ok_or("this event has no timestamp");
         let text = match self {
             Query::Clock(e) => {
                 let id = e.need(whole)?;
@@ -113,12 +113,13 @@ impl Query {
             Query::Stamp(e) => return Ok(numbers(whole, stamp(e.need(whole)?)?)),
             Query::Lamport(e) => return Ok(Answer::Number(trace.record(e.need(whole)?).lamport.into())),
             Query::Relation(a, b) => {
-                let found = relation(trace, a.need(whole)?, b.need(whole)?).ok_or("one of them has no stamp")?;
+                let found =
+                    relation(trace, a.need(whole)?, b.need(whole)?).ok_or("one of the events has no timestamp")?;
                 let right = match found {
                     Relation::Before => 0,
                     Relation::After => 1,
                     Relation::Concurrent => 2,
-                    Relation::Equal => return Err("both are the same event".into()),
+                    Relation::Equal => return Err("relation needs two different events".into()),
                 };
                 return Ok(Answer::Choice(RELATIONS.map(String::from).to_vec(), right));
             }
@@ -128,13 +129,13 @@ impl Query {
                 apart.sort();
                 apart.dedup();
                 let fits = labels.len() > 1 && apart.len() == labels.len();
-                let wrong = || "order needs two labels or more, all different".to_string();
+                let wrong = || "order needs two or more labels, all different".to_string();
                 return fits.then_some(Answer::Order(labels)).ok_or_else(wrong);
             }
             Query::Node(e) => {
                 let node = trace.record(e.need(whole)?).node;
                 if node == NO_NODE {
-                    return Err("this event happens at no process".into());
+                    return Err("this event does not belong to a process".into());
                 }
                 let processes = whole.scenario().processes();
                 let right = &processes[usize::from(node)];
@@ -204,10 +205,11 @@ fn field(whole: &Run, id: RecordId, node: &str, name: &str) -> Result<String, St
     let mut then = whole.fork();
     then.seek(id + 1);
     let frame = then.frame();
-    let process = frame.processes.iter().find(|p| p.name == node).ok_or_else(|| format!("there is no {node}"))?;
+    let process =
+        frame.processes.iter().find(|p| p.name == node).ok_or_else(|| format!("there is no process {node}"))?;
     let names = || process.fields.iter().map(|f| f.name.as_str()).collect::<Vec<_>>().join(", ");
     let found = process.fields.iter().find(|f| f.name == name);
-    found.map(|f| f.value.clone()).ok_or_else(|| format!("{node} shows no {name}; it shows {}", names()))
+    found.map(|f| f.value.clone()).ok_or_else(|| format!("{node} has no field {name}; expected one of {}", names()))
 }
 
 impl Answer {

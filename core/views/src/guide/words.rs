@@ -18,7 +18,7 @@ pub(super) fn tokens(line: &str) -> Result<Vec<Token>, String> {
     let mut rest = line.trim_start();
     while !rest.is_empty() {
         let len = if rest.starts_with('"') {
-            let len = quotation(rest).ok_or_else(|| format!("the quotation {rest} is not closed"))?;
+            let len = quotation(rest).ok_or_else(|| format!("missing closing quote in {rest}"))?;
             let text = Doc::parse(&rest[..len]).and_then(|doc| doc.string()).map_err(|e| e.what)?;
             found.push(Token::Text(text));
             len
@@ -91,7 +91,7 @@ impl EventRef {
     /// Parses exactly one reference.
     pub fn parse(line: &str) -> Result<EventRef, String> {
         let list = Self::list(&tokens(line)?)?;
-        let [one] = <[EventRef; 1]>::try_from(list).map_err(|_| format!("one event is needed here: {line}"))?;
+        let [one] = <[EventRef; 1]>::try_from(list).map_err(|_| format!("expected exactly one event: {line}"))?;
         Ok(one)
     }
 
@@ -102,11 +102,12 @@ impl EventRef {
 
     fn from_tokens(tokens: &[Token]) -> Result<EventRef, String> {
         let Some((Token::Word(kind), rest)) = tokens.split_first() else {
-            return Err("an event is needed here, such as receive P2 #1".into());
+            return Err("expected an event, such as receive P2 #1".into());
         };
         let kinds = || Kind::ALL.map(Kind::name).join(", ");
         let kind = Kind::ALL.into_iter().find(|k| k.name() == kind);
-        let kind = kind.ok_or_else(|| format!("{} is no kind of event; there are {}", show(&tokens[0]), kinds()))?;
+        let kind =
+            kind.ok_or_else(|| format!("unknown event kind {}; expected one of {}", show(&tokens[0]), kinds()))?;
         let mut event = EventRef { kind, node: None, from: None, text: None, nth: Nth::Number(1) };
         let mut rest = rest.iter();
         while let Some(token) = rest.next() {
@@ -115,14 +116,14 @@ impl EventRef {
                 Token::Word(word) if word == "last" => event.nth = Nth::Last,
                 Token::Word(word) if word == "from" => match rest.next() {
                     Some(Token::Word(node)) => event.from = Some(node.clone()),
-                    _ => return Err("behind from stands a process".into()),
+                    _ => return Err("expected a process after “from”".into()),
                 },
                 Token::Word(word) if word.starts_with('#') => {
                     let n = word[1..].parse().ok().filter(|n| *n > 0);
-                    event.nth = Nth::Number(n.ok_or_else(|| format!("{word} is no number counted from #1"))?);
+                    event.nth = Nth::Number(n.ok_or_else(|| format!("expected #1 or higher, found {word}"))?);
                 }
                 Token::Word(word) if event.node.is_none() => event.node = Some(word.clone()),
-                other => return Err(format!("{} does not belong to an event", show(other))),
+                other => return Err(format!("unexpected {} in an event description", show(other))),
             }
         }
         Ok(event)

@@ -41,14 +41,14 @@ impl Only {
     pub fn request(run: &Run, id: RecordId) -> Result<Only, String> {
         let trace = run.trace();
         if id >= trace.len() {
-            return Err(format!("there is no event {id}; the run has {}", trace.len()));
+            return Err(format!("there is no event {id}; the run has {} events", trace.len()));
         }
         let mut first = id;
         while trace.record(first).kind != Kind::Request && trace.record(first).cause != NONE {
             first = trace.record(first).cause;
         }
         if trace.record(first).kind != Kind::Request {
-            return Err(format!("event {id} is no request, and came of none"));
+            return Err(format!("event {id} is neither a request nor caused by one"));
         }
         let mut comes = vec![false; trace.len() as usize];
         comes[first as usize] = true;
@@ -78,7 +78,7 @@ impl Only {
         let mut about: Vec<bool> =
             all.clone().map(|id| trace.record(id).kind != Kind::Boot && run.line(id).contains(&quoted)).collect();
         if !about.contains(&true) {
-            return Err(format!("nothing in this run is about {quoted}"));
+            return Err(format!("no event in this run mentions {quoted}"));
         }
         // Add direct effects and their receipts, since a reply need not mention the key.
         let effect = |id: &RecordId| {

@@ -72,7 +72,7 @@ impl Follower {
                 Kind::Send => "message",
                 Kind::Receive => "arrival",
                 Kind::Deliver => "delivery",
-                Kind::Reply => "answer",
+                Kind::Reply => "reply",
                 _ => return,
             };
             self.first(id, noun);
@@ -140,7 +140,7 @@ impl What {
             }
             What::Says(node, band) => format!("{}: {}", run.names()[usize::from(node)], band.text()),
             What::Decided(phase, spec) if phase.leader.is_some() => phase.text(&spec, run.names()),
-            What::Decided(phase, spec) => format!("{} {}: nobody wins", spec.word, phase.number),
+            What::Decided(phase, spec) => format!("{} {}: no winner", spec.word, phase.number),
         }
     }
 }

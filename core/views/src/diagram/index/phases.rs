@@ -19,7 +19,7 @@ impl Phase {
     pub fn text(&self, spec: &Phases, names: &[String]) -> String {
         match self.leader {
             Some(leader) => format!("{} {}, {} leads", spec.word, self.number, names[usize::from(leader)]),
-            None => format!("{} {}, nobody leads", spec.word, self.number),
+            None => format!("{} {}, no leader", spec.word, self.number),
         }
     }
 }

@@ -139,8 +139,8 @@ impl HistoryMap {
                 let key = judgement.part.as_deref().unwrap_or("no key");
                 let verdict = match judgement.verdict {
                     Verdict::Yes => "",
-                    Verdict::No => " does not fit",
-                    Verdict::Unknown => " is unknown",
+                    Verdict::No => " fails the check",
+                    Verdict::Unknown => " is undecided",
                 };
                 map.names.push((y, format!("{key}{verdict}"), true));
                 y += KEY_PX;

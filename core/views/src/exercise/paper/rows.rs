@@ -93,7 +93,7 @@ fn row(exercise: &Exercise, question: &Question) -> Row {
             let fits = answer == "consistent";
             let message = blank(48.0, if fits { "" } else { answer });
             let fields =
-                vec![Field::Tick(fits, "consistent".into()), Field::Tick(!fits, "not, because of".into()), message];
+                vec![Field::Tick(fits, "consistent".into()), Field::Tick(!fits, "no, because of".into()), message];
             Row { head: named.join(", "), fields, also: others() }
         }
         ExerciseKind::HoldBack => Row { head: process(), fields: vec![blank(190.0, answer)], also: String::new() },

@@ -18,7 +18,7 @@ pub fn words(run: &Run, link: Option<&str>) -> String {
     let scenario = run.scenario();
     let lab = scenario.lab.spec().title;
     // The title alone would suggest the unmodified built-in scenario.
-    let changed = if scenario.is_changed() { ", changed" } else { "" };
+    let changed = if scenario.is_changed() { ", modified" } else { "" };
     let title = if scenario.title.is_empty() { String::new() } else { format!(" {}{changed}.", scenario.title) };
     let link = link.map(|link| format!(" {link}")).unwrap_or_default();
     format!("{lab}.{title} Seed {}.{link}", scenario.seed)

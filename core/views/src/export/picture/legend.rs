@@ -18,21 +18,21 @@ const APART: f32 = 11.0;
 const BEHIND: f32 = 16.0;
 
 /// Entries that follow those in `KINDS`.
-const ROUTINE: &str = "routine, such as heartbeats";
-const VOTE: &str = "a vote given";
-const REFUSED: &str = "a vote refused";
-const BROKEN: &str = "breaks the rule";
+const ROUTINE: &str = "routine messages";
+const VOTE: &str = "vote granted";
+const REFUSED: &str = "vote refused";
+const BROKEN: &str = "violates the rule";
 
 /// Event kinds in legend order.
 const KINDS: [(Kind, &str); 12] = [
-    (Kind::Request, "asked from outside"),
-    (Kind::Reply, "answer"),
+    (Kind::Request, "request"),
+    (Kind::Reply, "reply"),
     (Kind::Local, "local event"),
     (Kind::Send, "send"),
     (Kind::Receive, "receive"),
     (Kind::Deliver, "delivery"),
-    (Kind::Timeout, "a timer runs out"),
-    (Kind::State, "the state changes"),
+    (Kind::Timeout, "timer expires"),
+    (Kind::State, "state change"),
     (Kind::Persist, "written to disk"),
     (Kind::Crash, "crash"),
     (Kind::Restart, "restart"),

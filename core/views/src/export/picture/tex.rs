@@ -18,12 +18,12 @@ const MACROS: &str = r"
 \DeclareFontShape{OT1}{lightcone}{b}{n}{<->cmssbx10}{}
 \DeclareFontShape{OML}{cmm}{m}{it}{<->cmmi10}{}
 \DeclareFontShape{OMS}{cmsy}{m}{n}{<->cmsy10}{}
-% A text that would be wider than its room is pressed together.
+% Condenses text that is wider than the available space.
 \newcommand\lcfit[2]{\sbox0{#2}\ifdim\wd0>#1bp\relax\resizebox{#1bp}{\height}{\usebox0}\else\usebox0\fi}
-% [options]{place}{m or b}{size}{room}{text}
+% [options]{position}{m or b}{size}{width}{text}
 \newcommand\lctext[6][]{\node[inner sep=0pt,outer sep=0pt,anchor=base west,#1] at (#2)
   {\fontsize{#4bp}{#4bp}\usefont{OT1}{lightcone}{#3}{n}\lcfit{#5}{#6}};}
-% The same with the paper around its letters, where the engine can do that.
+% Adds an outline in the background colour, if the engine supports it.
 \newcommand\lchalo[6][]{\lctext[#1]{#2}{#3}{#4}{#5}{\rlap{\color{lcpaper}\lcstroke{#6}}#6}}
 \ifdefined\pdfliteral
   \newcommand\lcstroke[1]{\pdfliteral direct{1 Tr \lchalowidth\space w 1 j 1 J}#1\pdfliteral direct{0 Tr}}
@@ -32,7 +32,7 @@ const MACROS: &str = r"
 \else
   \newcommand\lcstroke[1]{}
 \fi\fi
-% A character that the fonts of OT1 do not have, by its number in Unicode.
+% Prints the Unicode code point of a character that the OT1 fonts lack.
 \newcommand\lcunknown[1]{{\fontsize{5bp}{5bp}\selectfont U+#1}}
 ";
 
@@ -41,8 +41,8 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
     let (w, h) = (n(scene.width * by), n(scene.height * by));
     let mut out = format!("% {}\n", one_line(title));
-    out += "% Drawn by Lightcone. pdflatex makes one page that is as large as the picture; to put it into a text of yours, copy the\n\
-            % lines between the rulers into its preamble, and the tikzpicture to where it belongs.\n\
+    out += "% Drawn by Lightcone. pdflatex produces one page the size of the figure. To use it in a document, copy\n\
+            % everything between the dashed lines into the preamble, and the tikzpicture into the body.\n\
             \\documentclass{article}\n\\usepackage{tikz}\n\\pagestyle{empty}\n";
     let _ = writeln!(out, "\\setlength\\paperwidth{{{w}bp}}\\setlength\\paperheight{{{h}bp}}");
     out += "\\ifdefined\\pdfpagewidth\\pdfpagewidth=\\paperwidth\\pdfpageheight=\\paperheight\\fi\n\

@@ -48,7 +48,7 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let pen = Pen { by, theme, origin: (0.0, 0.0) };
     let paper = pen.ink(Ink::Paper, 1.0);
     let mut out = format!("// {}\n", one_line(title));
-    out += "// Drawn by Lightcone. To put it into a text of yours, take everything but the lines that set the page.\n";
+    out += "// Drawn by Lightcone. To use it in a document, copy everything except the lines that set up the page.\n";
     let _ = writeln!(out, "#set document(title: {})", quote(title));
     let _ = writeln!(out, "#set page(width: {w}pt, height: {h}pt, margin: 0pt, fill: {paper})");
     // Missing fonts are not an error: Typst uses the next one in the list.
