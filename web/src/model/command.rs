@@ -61,7 +61,7 @@ pub(crate) enum Tab {
 impl Tab {
     /// All tabs in display order, with id and title.
     pub(crate) const ALL: [(Tab, &'static str, &'static str); 12] = [
-        (Tab::Act, "act", "Act"),
+        (Tab::Act, "act", "Actions"),
         (Tab::Network, "network", "Network"),
         (Tab::Rules, "rules", "Rules"),
         (Tab::Lab, "lab", "Clocks"),
@@ -69,7 +69,7 @@ impl Tab {
         (Tab::Events, "events", "Events"),
         (Tab::Metrics, "metrics", "Metrics"),
         (Tab::Branches, "branches", "Branches"),
-        (Tab::Acts, "acts", "Act list"),
+        (Tab::Acts, "acts", "Action list"),
         (Tab::Explore, "explore", "Explore"),
         (Tab::History, "history", "History"),
         (Tab::Memory, "memory", "Memory trace"),

@@ -16,13 +16,13 @@ pub(crate) enum Slot {
 impl Slot {
     /// All slots with storage id and title.
     pub(crate) const ALL: [(Slot, &'static str, &'static str); 7] = [
-        (Slot::Act, "act", "Act"),
+        (Slot::Act, "act", "Actions"),
         (Slot::Network, "network", "Network"),
         (Slot::Faults, "faults", "Faults"),
-        (Slot::Setup, "setup", "Set-up"),
+        (Slot::Setup, "setup", "Settings"),
         (Slot::Inspect, "inspect", "Inspector"),
         (Slot::Rules, "rules", "Rules"),
-        (Slot::Below, "below", "Views below the diagram"),
+        (Slot::Below, "below", "Panels below the diagram"),
     ];
 
     pub(crate) fn id(self) -> &'static str {

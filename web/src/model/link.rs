@@ -89,7 +89,7 @@ impl Link {
     pub(crate) fn read(text: &str) -> Link {
         let count = text.chars().count();
         if count > READ_CHARS_MAX {
-            let what = format!("It has {count} characters, and a link has at most {READ_CHARS_MAX}.");
+            let what = format!("It has {count} characters, but the limit is {READ_CHARS_MAX}.");
             return Link { asked: Asked::Nothing(None, what), fields: Vec::new(), remark: None };
         }
         let (whole, mut remark) = body(text);
@@ -112,7 +112,7 @@ impl Link {
             );
         }
         if self.value("v").is_some() {
-            let what = damage.unwrap_or("It holds no scenario.");
+            let what = damage.unwrap_or("It contains no scenario.");
             return Asked::Nothing(self.value("lab"), what.into());
         }
         if let Some(lab) = self.value("lab") {
@@ -125,9 +125,9 @@ impl Link {
             return Asked::Guide(guide);
         }
         let what = match text {
-            "s=stored" => "The run was too long for a link, and this browser has not kept it.".into(),
-            _ if text.starts_with("s=") => "It breaks off in the midst of a character.".into(),
-            _ => format!("It holds no scenario: “{}” says nothing here.", quoted(text)),
+            "s=stored" => "The run was too long for a link and is not saved in this browser.".into(),
+            _ if text.starts_with("s=") => "It is cut off in the middle of a character.".into(),
+            _ => format!("It contains no scenario: “{}” is not recognised.", quoted(text)),
         };
         Asked::Nothing(None, what)
     }
@@ -157,21 +157,22 @@ fn body(text: &str) -> (&str, Option<String>) {
     match version.parse::<u32>() {
         Ok(VERSION) => {}
         Ok(n) if n > VERSION => {
-            let what = format!("It was made by a newer Lightcone (version {n} of links; this one reads {VERSION}).");
+            let what =
+                format!("It was made by a newer Lightcone (link version {n}; this page reads version {VERSION}).");
             return (text, Some(what));
         }
-        _ => return (text, Some(format!("“{}” is no version of links.", quoted(version)))),
+        _ => return (text, Some(format!("“{}” is not a valid link version.", quoted(version)))),
     }
     let Some(at) = text.find("&k=") else {
-        return (text, Some("It is not whole: its end is missing.".into()));
+        return (text, Some("It is incomplete: the end is missing.".into()));
     };
     let (whole, end) = (&text[..at], &text[at + 3..]);
     let check = check(whole);
     match end.strip_prefix(check.as_str()) {
         Some("") => (whole, None),
-        Some(_) => (whole, Some("Something stands behind its end, and was left out.".into())),
+        Some(_) => (whole, Some("Extra text at the end was ignored.".into())),
         None if check.starts_with(end) => (whole, Some("Its last characters are missing.".into())),
-        None => (whole, Some("It is not as it was made: a part of it was changed or is missing.".into())),
+        None => (whole, Some("Part of it has been changed or is missing.".into())),
     }
 }
 

@@ -217,7 +217,7 @@ impl Desk {
             }
             LogCommand::Read => return self.read_as_typed(),
             LogCommand::Found(asked, matches) => self.found(&asked, matches),
-            LogCommand::Stop => self.ask.stop("It was stopped.".into()),
+            LogCommand::Stop => self.ask.stop("Parsing was stopped.".into()),
             LogCommand::Whole { enabled: whole } => self.whole = whole,
             LogCommand::Against(other) => self.compare(other),
             LogCommand::Part => self.show_part(),
@@ -359,8 +359,8 @@ impl Desk {
         if self.ask.open {
             let first = self.log.executions.iter().find_map(|execution| execution.impossible.first());
             self.ask.trouble = Some(match first {
-                Some(remark) => format!("No event was found. Line {}: {}.", remark.line, remark.what),
-                None => "No event was found.".into(),
+                Some(remark) => format!("No events found. Line {}: {}.", remark.line, remark.what),
+                None => "No events found.".into(),
             });
         }
         self.show(0);
@@ -445,10 +445,10 @@ impl Desk {
 /// Whether a cut is inconsistent, and an explanation.
 pub(crate) fn cut_words(execution: &Execution, report: &LogCutReport) -> (bool, String) {
     if execution.clocks == Clocks::Lamport {
-        return (false, "Lamport clocks alone do not say which messages cross the line.".into());
+        return (false, "Lamport clocks alone cannot show which messages cross the cut.".into());
     }
     let Some(&(from, to)) = report.backwards.first() else {
-        return (false, "✓ Consistent: whatever is known inside happened inside.".into());
+        return (false, "✓ Consistent: no event inside the cut depends on one outside it.".into());
     };
     let said = |n: u32| {
         let event = &execution.events[n as usize];
@@ -456,10 +456,17 @@ pub(crate) fn cut_words(execution: &Execution, report: &LogCutReport) -> (bool, 
     };
     let more = match report.backwards.len() - 1 {
         0 => String::new(),
-        1 => " So does 1 more message.".into(),
-        n => format!(" So do {n} more messages."),
+        1 => " 1 more message crosses the cut backwards.".into(),
+        n => format!(" {n} more messages cross the cut backwards."),
     };
-    (true, format!("✕ Not consistent: {}, inside, knows of {}, outside.{more}", said(to), said(from)))
+    (
+        true,
+        format!(
+            "✕ Not consistent: {} is inside the cut but depends on {}, which is outside.{more}",
+            said(to),
+            said(from)
+        ),
+    )
 }
 
 /// A message with a capital letter and a full stop.

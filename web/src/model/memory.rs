@@ -264,15 +264,15 @@ impl Desk {
         let of = files.iter().take(count).map(|(.., bytes)| bytes).sum();
         let mut files = files.into_iter().take(count);
         let Some((_, name, bytes)) = files.next() else { return self.ticket };
-        self.begin(format!("{count} files, a processor each"));
+        self.begin(format!("{count} files, one per processor"));
         (self.reading, self.ends) = (name, bytes);
         self.stage = Stage::Reading { done: 0.0, of };
         self.next = files.collect();
         self.parts = vec![Accesses::default()];
         self.reader = self.reader_of(0);
         if left_out > 0 {
-            self.trouble =
-                Some(format!("There are at most {PROCESSORS_MAX} processors: {left_out} files are left out."));
+            let skipped = if left_out == 1 { "1 file was".into() } else { format!("{left_out} files were") };
+            self.trouble = Some(format!("The limit is {PROCESSORS_MAX} processors, so {skipped} skipped."));
         }
         self.ticket
     }
@@ -312,7 +312,7 @@ impl Desk {
             }
             Ok(false) => {
                 self.trouble = Some(format!(
-                    "{} is longer: these are its first {} accesses.",
+                    "{} is too long, so only its first {} accesses were loaded.",
                     self.reading,
                     grouped(ACCESSES_MAX as u64)
                 ));
@@ -337,7 +337,7 @@ impl Desk {
         (0..longest).flat_map(turn).for_each(|access| room &= accesses.push(access));
         if !room {
             let most = grouped(ACCESSES_MAX as u64);
-            self.trouble = Some(format!("Together they are longer: these are their first {most} accesses."));
+            self.trouble = Some(format!("The files are too long, so only the first {most} accesses were loaded."));
         }
     }
 
@@ -350,9 +350,9 @@ impl Desk {
     /// Describes what remains of a partly read trace.
     fn kept(&self) -> String {
         match self.accesses.len() {
-            0 => "Nothing came before it.".into(),
-            1 => "The one access before it is kept.".into(),
-            n => format!("The {} accesses before it are kept.", grouped(n as u64)),
+            0 => "No accesses were loaded.".into(),
+            1 => "The access before that line was loaded.".into(),
+            n => format!("The {} accesses before that line were loaded.", grouped(n as u64)),
         }
     }
 
@@ -442,14 +442,14 @@ impl Desk {
             Stage::Reading { .. } => {
                 self.end_reading();
                 let all = self.accesses.len();
-                self.trouble =
-                    Some(format!("Stopped while it was read: these are its first {} accesses.", grouped(all as u64)));
+                let noun = if all == 1 { "access" } else { "accesses" };
+                self.trouble = Some(format!("Stopped loading after {} {noun}.", grouped(all as u64)));
             }
             Stage::Running => {
                 let (run, all) = (self.study.as_ref().map_or(0, Study::len), self.accesses.len());
                 self.end();
                 self.trouble =
-                    Some(format!("Stopped: {} of {} accesses were run.", grouped(run as u64), grouped(all as u64)));
+                    Some(format!("Stopped after {} of {} accesses.", grouped(run as u64), grouped(all as u64)));
             }
         }
     }
@@ -504,7 +504,7 @@ fn shape_of(how: &str) -> Option<Shape> {
 fn pattern_name(mix: &Mix) -> String {
     let name =
         lightcone_core::coherence::Pattern::ALL.iter().find(|(p, ..)| *p == mix.pattern).map_or("", |(_, n, _)| n);
-    format!("Made up: {name}")
+    format!("Generated: {name}")
 }
 
 #[cfg(test)]

@@ -94,7 +94,11 @@ pub(crate) struct Step {
 
 impl Bad {
     pub(crate) fn says(&self) -> String {
-        if self.rule == CONDITION { self.explain.clone() } else { format!("{} breaks. {}", self.rule, self.explain) }
+        if self.rule == CONDITION {
+            self.explain.clone()
+        } else {
+            format!("{} is violated. {}", self.rule, self.explain)
+        }
     }
 
     /// Runs a scenario to its end; `None` if no rule breaks.
@@ -145,11 +149,11 @@ impl Job {
     /// The label of the progress bar.
     pub(crate) fn says(&self) -> &'static str {
         match self {
-            Job::Explore { .. } => "Looking for a run that breaks a rule",
-            Job::Shrink { .. } => "Making a bad run small",
+            Job::Explore { .. } => "Searching for a failing run",
+            Job::Shrink { .. } => "Minimising the failing run",
             Job::Records { form: Form::JsonLines, .. } => "Writing the trace",
             Job::Records { .. } => "Writing the file",
-            Job::Judge { .. } => "Looking for an order",
+            Job::Judge { .. } => "Checking the history",
         }
     }
 }

@@ -14,7 +14,7 @@ pub(crate) fn kept_object<'a>(text: &'a str, wanted: &str) -> Result<Object<'a>,
     let mut o = Doc::parse(text)?.object()?;
     let format = o.need("format")?;
     if format.string()? != wanted {
-        return format.error("this was kept by another version of the page");
+        return format.error("this was saved by a different version of Lightcone");
     }
     Ok(o)
 }
@@ -93,7 +93,7 @@ fn read_branches(doc: &Doc<'_>) -> Result<Vec<Branch>, InputError> {
         let parent = o.take("parent").map(|p| p.int(0, NUMBER_MAX)).transpose()?.map(|p| p as u32);
         let knows = |id| branches.iter().any(|b| b.id == id);
         if knows(id) || parent.is_some_and(|p| !knows(p)) {
-            return item.error("a branch comes once, and after the one that it left");
+            return item.error("each branch must appear once, after its parent");
         }
         branches.push(Branch {
             id,

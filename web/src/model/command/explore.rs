@@ -13,8 +13,8 @@ pub(crate) enum Source {
 impl Source {
     pub(crate) const ALL: [(Source, &'static str); 3] = [
         (Source::Random, "random requests and faults"),
-        (Source::Seeds, "the open run with other seeds"),
-        (Source::Orders, "every order of the open run’s messages"),
+        (Source::Seeds, "the current run with other seeds"),
+        (Source::Orders, "all message orders of the current run"),
     ];
 }
 

@@ -7,12 +7,12 @@ use lightcone_core::trace::frame::Status;
 /// Why a process with this status cannot take an action; `None` if it can.
 pub(crate) fn why_not(status: Status, wish: &str) -> Option<&'static str> {
     match (wish, status) {
-        ("crash", Status::Crashed) => Some("It is down already."),
-        ("restart", Status::Up | Status::Paused) => Some("It is not down."),
-        ("pause", Status::Paused) => Some("It is paused already."),
-        ("pause" | "resume", Status::Crashed) => Some("It is down."),
-        ("resume", Status::Up) => Some("It is not paused."),
-        ("request", Status::Crashed) => Some("It is down: restart it first."),
+        ("crash", Status::Crashed) => Some("This process is already down."),
+        ("restart", Status::Up | Status::Paused) => Some("This process is not down."),
+        ("pause", Status::Paused) => Some("This process is already paused."),
+        ("pause" | "resume", Status::Crashed) => Some("This process is down."),
+        ("resume", Status::Up) => Some("This process is not paused."),
+        ("request", Status::Crashed) => Some("This process is down. Restart it first."),
         _ => None,
     }
 }
@@ -21,8 +21,8 @@ pub(crate) fn why_not(status: Status, wish: &str) -> Option<&'static str> {
 pub(crate) fn step_lane(lanes: &[NodeId], node: NodeId, forward: bool) -> (ViewCommand, Option<&'static str>) {
     let here = lanes.iter().position(|lane| *lane == node).unwrap_or(0);
     let why_not = match forward {
-        true if here + 1 >= lanes.len() => Some("It is the last lane."),
-        false if here == 0 => Some("It is the first lane."),
+        true if here + 1 >= lanes.len() => Some("This is already the last lane."),
+        false if here == 0 => Some("This is already the first lane."),
         _ => None,
     };
     (ViewCommand::Lane(node, if forward { here + 1 } else { here.saturating_sub(1) }), why_not)

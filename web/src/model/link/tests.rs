@@ -28,15 +28,15 @@ fn what_is_wrong_with_a_link_is_said_and_the_rest_is_read() {
         (matches!(link.asked, Asked::Run(_)), link.remark.unwrap_or_default())
     };
     assert_eq!(said(&whole[..whole.len() - 1]), (true, "Its last characters are missing.".into()));
-    assert_eq!(said(&whole[..whole.len() - 12]), (true, "It is not whole: its end is missing.".into()));
-    assert_eq!(said(&format!("{whole}http://x/#{whole}")).1, "Something stands behind its end, and was left out.");
+    assert_eq!(said(&whole[..whole.len() - 12]), (true, "It is incomplete: the end is missing.".into()));
+    assert_eq!(said(&format!("{whole}http://x/#{whole}")).1, "Extra text at the end was ignored.");
     let changed = whole.replace("t=175000", "t=17500");
-    assert_eq!(said(&changed), (true, "It is not as it was made: a part of it was changed or is missing.".into()));
+    assert_eq!(said(&changed), (true, "Part of it has been changed or is missing.".into()));
     let newer = said(&whole.replace("v=2", "v=3"));
-    assert_eq!(newer, (true, "It was made by a newer Lightcone (version 3 of links; this one reads 2).".into()));
+    assert_eq!(newer, (true, "It was made by a newer Lightcone (link version 3; this page reads version 2).".into()));
     // Truncated inside the scenario: the lab is still readable.
     let cut = Link::read(&whole[..60]);
-    assert_eq!(cut.asked, Asked::Nothing(Some("mesi".into()), "It is not whole: its end is missing.".into()));
+    assert_eq!(cut.asked, Asked::Nothing(Some("mesi".into()), "It is incomplete: the end is missing.".into()));
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn names_and_links_of_the_first_version_are_read() {
         assert!(what.ends_with('.') && !what.contains('\n'), "{what}");
     }
     let Asked::Nothing(None, what) = asked(&"x".repeat(2_000_000)) else { panic!("it was read") };
-    assert_eq!(what, "It has 2000000 characters, and a link has at most 64000.");
+    assert_eq!(what, "It has 2000000 characters, but the limit is 64000.");
 }
 
 #[test]

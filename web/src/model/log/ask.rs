@@ -14,7 +14,7 @@ pub(crate) const USUAL: [(&str, &str, &str); 5] = [
     ("Clock, then event", GOVECTOR, "P1 {\"P1\":1}\nstarted"),
     ("Event, then clock", EVENT_FIRST, "started\nP1 {\"P1\":1}"),
     ("One line", ONE_LINE, "P1 {\"P1\":1} started"),
-    ("Clock in the midst", IN_THE_MIDST, "12:00 INFO [P1] {\"P1\":1} started"),
+    ("Clock in the middle", IN_THE_MIDST, "12:00 INFO [P1] {\"P1\":1} started"),
     ("Messages with ids", r"^(?<host>\S+) (?<event>(?:sent (?<send>\S+)|got (?<receive>\S+)|).*)$", "P1 sent m1 to P2"),
 ];
 

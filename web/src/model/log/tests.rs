@@ -54,7 +54,7 @@ fn an_unknown_form_asks_for_an_expression_and_tries_it() {
     let whole = desk.carry_out(LogCommand::Read).expect("something to find");
     assert!(whole.whole && desk.ask.working);
     desk.carry_out(LogCommand::Found(Box::new(whole.clone()), Err("it was stopped".into())));
-    assert_eq!(desk.ask.trouble.as_deref(), Some("It was stopped."));
+    assert_eq!(desk.ask.trouble.as_deref(), Some("Parsing was stopped."));
     desk.carry_out(LogCommand::Found(Box::new(whole), Ok(matches)));
     assert!(!desk.ask.open && desk.execution().is_some_and(|e| &*e.events[1].text == "down"));
 }
@@ -142,7 +142,7 @@ fn a_line_over_the_lanes_says_whether_it_is_a_state_that_can_have_been() {
     assert!(says(&desk).is_some_and(|(torn, what)| !torn && what.starts_with("✓ Consistent")));
     assert_eq!(desk.scene(false).handles.len(), 2);
     desk.carry_out(LogCommand::Cross(0, 0.0));
-    let torn = "✕ Not consistent: “receives” at b, inside, knows of “sends” at a, outside.";
+    let torn = "✕ Not consistent: “receives” at b is inside the cut but depends on “sends” at a, which is outside.";
     assert_eq!(says(&desk), Some((true, torn.into())));
     desk.carry_out(LogCommand::Story { folded: true });
     assert_eq!(says(&desk), Some((true, torn.into())), "it means the same however much is folded");

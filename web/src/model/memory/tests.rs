@@ -84,7 +84,7 @@ fn stopping_keeps_what_is_there() {
     desk.carry_out(&MemoryCommand::Stop);
     let run = desk.study.as_ref().map(Study::len);
     assert!(run.is_some_and(|n| n > 0 && n < 100_000) && !desk.is_busy(), "{run:?}");
-    assert!(desk.trouble.clone().is_some_and(|t| t.contains("of 100,000 accesses were run")));
+    assert!(desk.trouble.clone().is_some_and(|t| t.contains("of 100,000 accesses.")));
     assert!(desk.step.is_some(), "one can look at it");
     let text = mix(1_000).accesses().text();
     let ticket = desk.open("u.txt".into(), text.len() as f64);
@@ -107,7 +107,7 @@ fn files_of_one_processor_each_take_turns() {
     assert_eq!(desk.take(ticket, Some(files[1].as_bytes())), Wants::Nothing);
     while desk.work(never) {}
     assert_eq!(desk.accesses.text(), "0 r 0\n1 r 8\n0 w 4\n1 w 8\n0 w 0\n1 r 40\n1 r 80\n");
-    assert_eq!((desk.name.as_str(), desk.trouble.clone()), ("2 files, a processor each", None));
+    assert_eq!((desk.name.as_str(), desk.trouble.clone()), ("2 files, one per processor", None));
     // An error names its file; earlier accesses are kept.
     let ticket = desk.open_all(vec![told(0), (FileId(7), "bad".into(), 8.0)]);
     assert_eq!(desk.take(ticket, Some(files[0].as_bytes())), Wants::Next(FileId(7)));

@@ -27,10 +27,7 @@ pub(crate) fn read_millis(text: &str) -> Result<u64, InputError> {
     let read = Doc::parse(text.trim()).and_then(|doc| doc.millis(0, TIME_US_MAX));
     read.map_err(|_| {
         let max = millis_text(TIME_US_MAX);
-        InputError::new(
-            "time",
-            format!("a number of milliseconds from 0 to {max} is needed, with at most three decimals"),
-        )
+        InputError::new("time", format!("expected milliseconds from 0 to {max} with at most three decimals"))
     })
 }
 
@@ -122,7 +119,8 @@ impl Session {
     fn planned(&self, index: usize) -> Result<(PlannedAct, u64, String), InputError> {
         let acts = &self.run.scenario().acts;
         let planned = acts.get(index).cloned();
-        let planned = planned.ok_or_else(|| InputError::new("acts", format!("there are only {}", acts.len())))?;
+        let planned = planned
+            .ok_or_else(|| InputError::new("acts", format!("there is no such action; the run has {}", acts.len())))?;
         let at_us = self.time_of(planned.when).unwrap_or(u64::MAX);
         let words = self.act_words(&planned.act);
         Ok((planned, at_us, words))
@@ -185,7 +183,7 @@ impl Session {
         if self.run.scenario().acts.len() < ACTS_MAX {
             return Ok(());
         }
-        Err(InputError::new("acts", format!("a scenario has at most {ACTS_MAX}: delete one first")))
+        Err(InputError::new("acts", format!("a scenario can have at most {ACTS_MAX} actions; delete one first")))
     }
 }
 

@@ -24,7 +24,7 @@ const STEPS_ACTS_MAX: usize = 200_000;
 const LINKED_AT_ONCE: u32 = 200_000;
 
 /// Label of the undo step for a guide's changes.
-const GUIDE: &str = "what the guide did";
+const GUIDE: &str = "the guide's changes";
 
 /// An undo step.
 #[derive(Clone)]
@@ -231,7 +231,7 @@ impl Session {
     /// Creates an unchanged branch at the cursor.
     pub(crate) fn copy_branch(&mut self) {
         let name = self.tree.plain_name();
-        self.remember(format!("make {name}"));
+        self.remember(format!("create {name}"));
         self.fork(&name);
     }
 
@@ -315,7 +315,7 @@ impl Session {
     pub(crate) fn with_seed(&self, text: &str) -> Result<Session, InputError> {
         let seed = Doc::parse(text.trim()).and_then(|doc| doc.int(0, u64::MAX));
         let seed =
-            seed.map_err(|_| InputError::new("seed", format!("a whole number from 0 to {} is needed", u64::MAX)))?;
+            seed.map_err(|_| InputError::new("seed", format!("expected a whole number from 0 to {}", u64::MAX)))?;
         let mut scenario = self.run.scenario().clone();
         scenario.seed = seed;
         Ok(self.again(scenario))

@@ -33,7 +33,7 @@ impl Session {
         let name = match beside {
             Beside::Sound => {
                 scenario.setup.broken.clear();
-                "with all rules".to_string()
+                "correct protocol".to_string()
             }
             Beside::Switch(name) => {
                 let with = if scenario.setup.turn(name) { "with" } else { "without" };
@@ -45,7 +45,7 @@ impl Session {
                 scenario.title.clone()
             }
         };
-        self.remember(format!("put “{name}” beside it"));
+        self.remember(format!("compare with “{name}”"));
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         let id = self.tree.beside(&name, scenario);
         self.compare_with(Some(id));

@@ -91,14 +91,18 @@ impl Futures<'_> {
     fn comes(&self, id: RecordId) -> Consequence {
         let what = words_in(self.with, id);
         let at_us = self.with.trace().record(id).at_us;
-        let words = format!("What comes of it, at {} ms: {what}.", millis_text(at_us));
+        let words = format!("Result at {} ms: {what}.", millis_text(at_us));
         Consequence { at_us, record: Some(id), words, plays: false }
     }
 
     fn gone(&self, id: RecordId) -> Consequence {
-        let what = words_in(self.without, id);
-        let at_us = self.without.trace().record(id).at_us;
-        let words = format!("What no longer happens, at {} ms: {what}.", millis_text(at_us));
+        let record = self.without.trace().record(id);
+        let what = match record.kind {
+            Kind::Timeout => format!("{}'s {}", self.without.names()[usize::from(record.node)], self.without.label(id)),
+            _ => words_in(self.without, id),
+        };
+        let at_us = record.at_us;
+        let words = format!("No longer happens: {what} at {} ms.", millis_text(at_us / 100 * 100));
         Consequence { at_us, record: None, words, plays: false }
     }
 }
@@ -164,7 +168,7 @@ mod tests {
         s.act_at_sending(message, Surgery::Drop);
         let words = play(&mut s).expect("something comes of it");
         assert_eq!(s.playback.view_us as u64, due_us);
-        assert!(words.starts_with("What no longer happens"), "{words}");
+        assert!(words.starts_with("No longer happens"), "{words}");
         assert!(s.tree().current().name.contains(&s.run().message_label(message)), "{}", s.tree().current().name);
 
         let mut s = known(20_000.0);

@@ -103,8 +103,7 @@ impl Session {
         let wrong = LOOKS.iter().zip(fits).filter(|(_, fits)| !fits);
         let wrong: Vec<String> =
             wrong.map(|((key, _), _)| format!("“{key}={}”", value(key).unwrap_or_default())).collect();
-        (!wrong.is_empty())
-            .then(|| format!("The link says {}, which makes no sense here; the rest is as it says.", wrong.join(", ")))
+        (!wrong.is_empty()).then(|| format!("Part of the link is invalid and was ignored: {}.", wrong.join(", ")))
     }
 
     fn set_labels(&mut self, value: Option<&str>) -> bool {
@@ -263,10 +262,7 @@ mod tests {
         let nonsense = [("l", "x"), ("a", "y"), ("w", "5,1"), ("p", "99"), ("h", ""), ("f", "0")];
         let rest = kept[6..].to_vec();
         let said = other.set_kept(&[pairs(&nonsense), rest].concat()).expect("a sentence");
-        assert_eq!(
-            said,
-            "The link says “l=x”, “a=y”, “p=99”, “w=5,1”, which makes no sense here; the rest is as it says."
-        );
+        assert_eq!(said, "Part of the link is invalid and was ignored: “l=x”, “a=y”, “p=99”, “w=5,1”.");
         assert_eq!(other.kept(), kept);
         for wide in ["9223372036854775807,1", "-9223372036854775808,9223372036854775807", "1", "a,b"] {
             other.set_kept(&pairs(&[("w", wide)]));

@@ -282,14 +282,14 @@ pub(crate) fn message_words(s: &Session, id: MessageId) -> String {
 /// Says whether the cut is consistent.
 pub(crate) fn verdict(s: &Session, cut: &CutTool) -> String {
     let Some(&(first, _)) = cut.report.backwards.first() else {
-        return "Consistent: whatever is received inside was sent inside.".into();
+        return "Consistent: every message received inside the cut was also sent inside it.".into();
     };
     let more = match cut.report.backwards.len() - 1 {
         0 => String::new(),
-        1 => " So is 1 more.".into(),
-        n => format!(" So are {n} more."),
+        1 => " So is 1 other message.".into(),
+        n => format!(" So are {n} other messages."),
     };
-    format!("Not consistent: {} is received inside, but sent outside.{more}", message_words(s, first))
+    format!("Not consistent: {} is received inside the cut but sent outside it.{more}", message_words(s, first))
 }
 
 /// Describes the selected lane's last event inside the cut.
@@ -300,7 +300,7 @@ pub(crate) fn chosen_words(s: &Session, cut: &CutTool) -> Option<String> {
     let last = (0..bound.min(trace.len())).rev().find(|&id| trace.record(id).node == cut.chosen && !s.is_hidden(id));
     Some(match last {
         Some(id) => format!("{name} up to event {id}: {}", s.run.quoted_label(id)),
-        None => format!("{name}: nothing inside"),
+        None => format!("{name}: no events inside the cut"),
     })
 }
 

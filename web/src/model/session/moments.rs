@@ -12,6 +12,14 @@ use lightcone_core::views::diagram::Moment;
 const ASKED_MAX: usize = 40;
 /// Records simulated per look-ahead, so that a long run does not block the page.
 const KNOWN_MAX: u32 = 50_000;
+/// Current and former wording of moments. Existing links may name a moment by its former wording.
+const FORMER_WORDING: [(&str, &str); 5] = [
+    ("first reply", "first answer"),
+    ("no winner", "nobody wins"),
+    ("gets a request", "is asked"),
+    ("restarts from disk", "restarts from its disk"),
+    ("resumes", "goes on"),
+];
 
 impl Session {
     /// The built-in scenario's scripted steps, if any.
@@ -55,9 +63,11 @@ impl Session {
         // A link may name a message with or without its quotes.
         let plain = |text: &str| text.trim().to_lowercase().replace(['"', '“', '”'], "");
         let words = plain(asked);
-        let by_words = |m: &&Moment| !words.is_empty() && plain(&m.words).contains(&words);
+        let former = |text: &str| FORMER_WORDING.iter().fold(plain(text), |text, (new, old)| text.replace(new, old));
+        let by_words =
+            |m: &&Moment| !words.is_empty() && (plain(&m.words).contains(&words) || former(&m.words).contains(&words));
         let Some(found) = number.map_or_else(|| all.iter().find(by_words), |n| all.get(n.checked_sub(1)?)) else {
-            let first = all.first().map(|m| format!(", the first is “{}”", m.words)).unwrap_or_default();
+            let first = all.first().map(|m| format!(", starting with “{}”", m.words)).unwrap_or_default();
             let asked: String = asked.chars().take(ASKED_MAX).collect();
             return Err(format!("There is no moment “{asked}”: this run has {}{first}.", all.len()));
         };
@@ -154,7 +164,7 @@ mod tests {
             words.push(one);
         }
         let said = words.join("; ");
-        for part in ["first timer", "leads", "crash", "first answer"] {
+        for part in ["first timer", "leads", "crash", "first reply"] {
             assert!(said.contains(part), "{said}");
         }
     }
@@ -164,6 +174,7 @@ mod tests {
         let lab = labs::find("raft-lock").expect("it is there");
         let builtin = lab.spec().scenario("leader-crash").expect("it is there");
         let mut s = Session::new(labs::parse(&builtin.json()).expect("it is fine"));
+        s.seek_named_moment("first answer").expect("the former wording still works");
         s.seek_named_moment("Crash").expect("there is a crash");
         let crash = s.playback.view_us;
         let place = s.chapters().iter().position(|m| m.at_us == crash as u64).expect("it is a moment");
@@ -173,7 +184,7 @@ mod tests {
         assert_eq!(s.playback.view_us, crash);
         for wrong in ["0", "1000", "", "nothing of the kind", "-1", "99999999999999999999"] {
             let e = s.seek_named_moment(wrong).expect_err(wrong);
-            assert!(e.contains("There is no moment") && e.contains("the first is"), "{e}");
+            assert!(e.contains("There is no moment") && e.contains("starting with"), "{e}");
             assert_eq!(s.playback.view_us, crash, "nothing is lost");
         }
     }

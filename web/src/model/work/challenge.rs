@@ -182,19 +182,19 @@ impl Challenge {
     /// Replays the user's actions without the rule.
     fn without(&mut self, session: &Session) -> Deed {
         let Some(taken) = self.taken.as_mut().filter(|t| t.holds && *session.tree().origin == t.start) else {
-            return Deed::Say("This is another run: begin the card anew.");
+            return Deed::Say("A different run is open. Restart the challenge.");
         };
         let mut scenario = session.run().scenario().clone();
         if scenario.acts.is_empty() {
-            return Deed::Say("Do something first: as it is, nothing happens that could go wrong.");
+            return Deed::Say("Add an action first. Nothing can go wrong in this run yet.");
         }
         if session.run().is_violated() {
-            return Deed::Say("A rule breaks in this run as it is.");
+            return Deed::Say("This run already violates a rule.");
         }
         scenario.setup.broken.push(taken.switch.name);
-        scenario.title = format!("The same without the rule: {}", taken.switch.name);
+        scenario.title = format!("Same run with the switch on: {}", taken.switch.name);
         let Some(bad) = Bad::of(scenario) else {
-            return Deed::Say("Without the rule the same run goes well, too. Try something that makes the difference.");
+            return Deed::Say("This run passes even with the switch on. Try an action that exposes the mistake.");
         };
         taken.broke = Some((bad.rule.clone(), bad.acts as usize));
         let card = card(taken.lab, taken.switch.name, true);
@@ -260,7 +260,7 @@ impl Challenge {
         let name = taken.switch.name;
         let card = card(taken.lab, name, false);
         self.keep(card);
-        Some(format!("Done: {name} went wrong by what you did. {rule} is broken."))
+        Some(format!("Solved! Your actions exposed the mistake: {rule} is violated."))
     }
 }
 

@@ -14,6 +14,8 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::LabSpec;
 use std::rc::Rc;
 
+const ALREADY_RUNNING: &str = "A search is already running.";
+
 /// An effect for the page to perform.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Deed {
@@ -209,7 +211,7 @@ impl Explorer {
 
     fn start(&mut self, session: &Session) -> Deed {
         if self.is_going() {
-            return Deed::Refuse("A search goes on already.".into());
+            return Deed::Refuse(ALREADY_RUNNING.into());
         }
         let open = session.run().scenario();
         let limits = match self.limits(session) {
@@ -221,13 +223,13 @@ impl Explorer {
             let (setup, seed) = (open.setup.clone(), open.seed);
             scenario = Scenario { setup, seed, ..Scenario::empty(open.lab) };
         } else if open.acts.is_empty() {
-            let why = "Nothing is done to the open run, so there is nothing to try again: choose random runs.";
+            let why = "The current run has no actions to replay. Select “random requests and faults” instead.";
             return Deed::Refuse(why.into());
         }
         scenario.setup.broken = self.broken(session);
         let orders = self.source == Source::Orders;
         let runs = if orders { 0 } else { self.runs };
-        let sought = if limits.condition.is_some() { "meets the condition" } else { "breaks a rule that is watched" };
+        let sought = if limits.condition.is_some() { "meets the condition" } else { "violates a selected rule" };
         self.state = State::Going(Box::new(Going { runs, orders, sought, ..Going::default() }));
         self.lab = Some(session.lab().spec());
         Deed::Begin(Box::new(Job::Explore { scenario, runs, limits }))
@@ -239,7 +241,7 @@ impl Explorer {
         let (faults, most) = (self.faults.clone(), self.most);
         if !self.condition.trim().is_empty() {
             if self.source == Source::Orders {
-                return Err("Every order is tried for rules alone: leave the condition empty.".into());
+                return Err("A search of all message orders can only check rules. Leave the condition empty.".into());
             }
             let condition = Some(Condition::parse(&self.condition, spec).map_err(|e| e.to_string())?);
             return Ok(Limits { faults, most, watched: Vec::new(), condition });
@@ -247,7 +249,7 @@ impl Explorer {
         let mut watched: Vec<&'static str> = spec.rules.iter().map(|r| r.name).collect();
         watched.retain(|rule| self.watches(session, rule));
         if watched.is_empty() {
-            return Err("Choose at least one rule to watch.".into());
+            return Err("Select at least one rule to check.".into());
         }
         if watched.len() == spec.rules.len() {
             watched.clear();
@@ -257,7 +259,7 @@ impl Explorer {
 
     fn shrink(&mut self, session: &Session) -> Deed {
         if self.is_going() {
-            return Deed::Refuse("A search goes on already.".into());
+            return Deed::Refuse(ALREADY_RUNNING.into());
         }
         self.state = State::Going(Box::default());
         self.lab = Some(session.lab().spec());
@@ -285,13 +287,13 @@ impl Explorer {
             }
             Word::Shrinking(step) => going.step = Some(step),
             Word::Small(bad, steps) => {
-                let said = format!("The search has found a run. {}", bad.says());
+                let said = format!("The search found a run. {}", bad.says());
                 self.end(false, Some((bad, steps)), None);
                 return Some(said);
             }
             Word::Nothing(runs, coverage) => {
                 going.count(runs, coverage, now_ms);
-                let said = format!("None of {runs} runs {}.", going.sought);
+                let said = format!("No run {} ({runs} tried).", going.sought);
                 self.end(false, None, None);
                 return Some(said);
             }
@@ -301,11 +303,11 @@ impl Explorer {
                 if let State::Over(outcome) = &mut self.state {
                     outcome.covered = Some(says.clone());
                 }
-                return Some(format!("No rule that is watched breaks. {says}"));
+                return Some(format!("No selected rule is violated. {says}"));
             }
             Word::Error(what) => {
                 self.end(false, None, Some(what.clone()));
-                return Some(format!("This could not be done. {what}"));
+                return Some(format!("The search failed. {what}"));
             }
             Word::Progress(..) | Word::Text(_) => {}
         }

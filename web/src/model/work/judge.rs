@@ -112,7 +112,7 @@ impl Bench {
             }
             // Line numbers mean nothing for a run.
             Err(e) if self.file.is_none() => {
-                self.trouble = Some(format!("This run has no history that can be judged: {}.", e.what))
+                self.trouble = Some(format!("This run's history cannot be checked: {}.", e.what))
             }
             Err(e) => self.trouble = Some(format!("{e}.")),
         }

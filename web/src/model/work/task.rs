@@ -59,7 +59,7 @@ impl Task {
             State::Begun(scenario, limits) => match Shrinker::keeping(&scenario, limits, BUDGET) {
                 Some(shrinker) => shrunk(Box::new(shrinker)),
                 None => {
-                    (State::Done, Word::Error("This run breaks no rule, so there is nothing to make small.".into()))
+                    (State::Done, Word::Error("This run violates no rule, so there is nothing to minimise.".into()))
                 }
             },
             State::Shrinking(mut shrinker) => {
@@ -213,6 +213,6 @@ fn write(mut run: Box<Run>, known: u32, form: Form, chosen: Chosen) -> (State, W
         return (State::Writing { run, known, form, chosen }, Word::Progress(u64::from(now), u64::from(known)));
     }
     let text = form.of_records(&run, &chosen.ids(&run));
-    let word = text.map_or_else(|| Word::Error(format!("{} is not written from records", form.title())), Word::Text);
+    let word = text.map_or_else(|| Word::Error(format!("records cannot be exported as {}", form.title())), Word::Text);
     (State::Done, word)
 }

@@ -77,7 +77,7 @@ impl Job {
             }
             WireJob::Shrink { scenario } => Job::Shrink { scenario: labs::parse(&scenario)? },
             WireJob::Records { scenario, known, form, chosen } => {
-                let form = Form::of_ending(&form).ok_or("there is no such form")?;
+                let form = Form::of_ending(&form).ok_or("there is no such format")?;
                 Job::Records { scenario: labs::parse(&scenario)?, known, form, chosen }
             }
             WireJob::Judge { text, model } => {

@@ -43,7 +43,7 @@ fn a_rule_is_needed_where_the_same_run_goes_wrong_without_it() {
     };
     session.act(act("\"local\""));
     assert!(
-        matches!(challenge.wish(ChallengeCommand::Without, &session), Deed::Say(what) if what.contains("goes well"))
+        matches!(challenge.wish(ChallengeCommand::Without, &session), Deed::Say(what) if what.contains("passes even"))
     );
     session.act(act("\"send\",\"args\":{\"to\":\"P2\",\"message\":\"a\"}"));
     session.seek_time(1e6);

@@ -35,13 +35,13 @@ fn a_search_starts_finds_makes_small_and_opens_at_the_violation() {
     assert_eq!(explorer.broken(&session), ["no-acks"]);
     let job = begun(&mut explorer, &session);
     assert!(explorer.is_going());
-    assert_eq!(explorer.wish(ExploreCommand::Start, &session), Deed::Refuse("A search goes on already.".into()));
+    assert_eq!(explorer.wish(ExploreCommand::Start, &session), Deed::Refuse("A search is already running.".into()));
     let said = work(&mut explorer, &job);
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     let (small, steps) = outcome.small.clone().expect("it was made small");
     let whole = outcome.whole.clone().expect("one was found");
     assert!(
-        said.starts_with(&format!("The search has found a run. {}", small.rule))
+        said.starts_with(&format!("The search found a run. {}", small.rule))
             && outcome.tried > 0
             && outcome.coverage > 0
             && !steps.is_empty()
@@ -104,7 +104,7 @@ fn what_cannot_be_searched_is_refused_with_a_sentence() {
     }
     assert_eq!(
         explorer.wish(ExploreCommand::Start, &session),
-        Deed::Refuse("Choose at least one rule to watch.".into())
+        Deed::Refuse("Select at least one rule to check.".into())
     );
     explorer.wish(ExploreCommand::Watch(session.lab().spec().rules[0].name), &session);
     explorer.wish(ExploreCommand::Source(Source::Seeds), &session);
@@ -117,7 +117,7 @@ fn what_cannot_be_searched_is_refused_with_a_sentence() {
 fn a_run_that_is_made_small_must_break_a_rule() {
     let (mut explorer, session) = (Explorer::default(), session("vector-clocks", &[]));
     let Deed::Begin(job) = explorer.wish(ExploreCommand::Shrink, &session) else { panic!("it begins") };
-    assert!(work(&mut explorer, &job).starts_with("This could not be done."));
+    assert!(work(&mut explorer, &job).starts_with("The search failed."));
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     assert!(outcome.error.is_some() && outcome.small.is_none());
 }

@@ -40,8 +40,7 @@ impl Trial {
         let Some(consistency) = self.model.consistencies().get(self.found.len()).copied() else { return false };
         match self.going.take() {
             None if consistency == Consistency::Causal && self.model == Model::Lock => {
-                self.found
-                    .push(Finding::Misfit("Causal consistency is about reads and writes, and locks have none".into()));
+                self.found.push(Finding::Misfit("Causal consistency applies to reads and writes, not to locks".into()));
             }
             None => match Judging::new(&self.history, self.model, consistency, LIMITS) {
                 Ok(judging) => self.going = Some(judging),
