@@ -86,10 +86,10 @@ pub(crate) fn builtin(name: &str) -> Result<Option<&'static Builtin>, Failure> {
     };
     spec.scenario(id).map(Some).ok_or_else(|| {
         let problem = if id.is_empty() {
-            format!("{lab} is a lab; choose one of its scenarios")
+            format!("{lab} is a lab; select one of its scenarios")
         } else {
             let hint = did_you_mean(id, spec.scenarios.iter().map(|builtin| builtin.id));
-            format!("{name}: the lab {lab} has no such scenario{hint}")
+            format!("{name}: the {lab} lab has no such scenario{hint}")
         };
         Failure::Incomplete(problem, scenario_list(spec))
     })

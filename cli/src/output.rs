@@ -123,7 +123,7 @@ pub(crate) fn check_outputs(
     for path in files {
         let resolved = resolve(path);
         if used.contains(&resolved) && is_replaceable(&resolved) {
-            return Err(wrong(path, "this file is in use already, and would be written over"));
+            return Err(wrong(path, "this file is already an input or output and would be overwritten"));
         }
         used.push(resolved);
     }

@@ -32,14 +32,14 @@ pub(crate) fn png(scene: &Scene, svg: &str, scale: f32) -> Result<Vec<u8>, Failu
 }
 
 pub(crate) fn unwritable(why: &dyn std::fmt::Display) -> Failure {
-    unusable(format!("the picture cannot be written: {why}"))
+    unusable(format!("cannot write the figure: {why}"))
 }
 
 /// Writes a PDF, with a warning if the font lacks a character.
 pub(crate) fn pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
     if let Some(letter) = pdf::lacks(scene, REGULAR) {
         warn(format!(
-            "the PDF's typeface has no {letter:?} and perhaps others, which are boxes: .svg and .png have them"
+            "characters missing from the PDF font, such as {letter:?}, appear as boxes; use .svg or .png instead"
         ));
     }
     pdf::write(scene, theme, title, FACES)
@@ -68,14 +68,13 @@ pub(crate) fn fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
 pub(crate) fn paint(svg: &str, fonts: &Arc<usvg::fontdb::Database>, scale: f32) -> Result<tiny_skia::Pixmap, Failure> {
     let options =
         usvg::Options { fontdb: Arc::clone(fonts), font_family: "Lightcone Sans".into(), ..usvg::Options::default() };
-    let tree =
-        usvg::Tree::from_str(svg, &options).map_err(|e| unusable(format!("the picture cannot be painted: {e}")))?;
+    let tree = usvg::Tree::from_str(svg, &options).map_err(|e| unusable(format!("cannot render the figure: {e}")))?;
     let (w, h) = (tree.size().width() * scale, tree.size().height() * scale);
     if w > SIDE_PX_MAX || h > SIDE_PX_MAX {
-        return Err(unusable(format!("a PNG has at most {SIDE_PX_MAX} pixels a side, this would be {w} by {h}")));
+        return Err(unusable(format!("the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side")));
     }
-    let mut pixmap =
-        tiny_skia::Pixmap::new(w.ceil() as u32, h.ceil() as u32).ok_or_else(|| unusable("the picture has no size"))?;
+    let mut pixmap = tiny_skia::Pixmap::new(w.ceil() as u32, h.ceil() as u32)
+        .ok_or_else(|| unusable("the figure has zero width or height"))?;
     // Stretch to whole pixels, or the last row and column would be partly transparent.
     let fill = (pixmap.width() as f32 / tree.size().width(), pixmap.height() as f32 / tree.size().height());
     resvg::render(&tree, tiny_skia::Transform::from_scale(fill.0, fill.1), &mut pixmap.as_mut());
@@ -109,7 +108,7 @@ pub(crate) fn form_of(out: &Path, chosen: Option<Form>, allowed: &[Form]) -> Res
     let by_extension = out.extension().and_then(|ending| Form::of_ending(&ending.to_string_lossy()));
     chosen.or(by_extension).filter(|form| allowed.contains(form)).ok_or_else(|| {
         let endings: Vec<String> = allowed.iter().map(|form| format!(".{}", form.ending())).collect();
-        unusable(format!("{}: the ending must be one of {}", out.display(), endings.join(" ")))
+        unusable(format!("{}: the file extension must be one of {}", out.display(), endings.join(" ")))
     })
 }
 

@@ -73,7 +73,7 @@ pub(crate) fn count(max: u64) -> impl TypedValueParser<Value = u64> {
 
 fn describe_range(min: u64, max: u64) -> String {
     if max == u64::MAX {
-        format!("a whole number from {min} onwards")
+        format!("a whole number of at least {min}")
     } else {
         format!("a whole number from {min} to {max}")
     }

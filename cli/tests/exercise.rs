@@ -38,10 +38,10 @@ fn what_makes_no_sense_is_refused_in_a_sentence() {
     for (args, words) in [
         (&["--json"] as &[&str], "needs a lab"),
         (&["mesi"], "needs -o FILE"),
-        (&["mesi", "-o", "sheet.csv"], "the ending must be one of .svg"),
-        (&["mesi", "--kind", "hold-back", "--json"], "has no exercises of the kind hold-back"),
-        (&["paxos", "--json"], "there is no lab \"paxos\"; there are vector-clocks"),
-        (&["mesi", "--run", "vector-clocks/textbook", "--json"], "is of the lab vector-clocks"),
+        (&["mesi", "-o", "sheet.csv"], "the file extension must be one of .svg"),
+        (&["mesi", "--kind", "hold-back", "--json"], "has no exercises of kind hold-back"),
+        (&["paxos", "--json"], "there is no lab \"paxos\"; expected one of vector-clocks"),
+        (&["mesi", "--run", "vector-clocks/textbook", "--json"], "is a scenario for vector-clocks"),
         (&["mesi", "--kind", "poems", "--json"], "expected one of clocks, order"),
         (&["mesi", "--level", "4", "--json"], "expected one of 1, 2, 3"),
         (&["mesi", "--seed", "-1", "--json"], "expected a whole number"),
@@ -88,5 +88,5 @@ fn a_class_gets_a_page_for_each_in_one_file() {
     let pdf = std::fs::read(path).expect("it is there");
     assert!(String::from_utf8_lossy(&pdf).contains("/Count 30"));
     let refused = lightcone(&["exercise", "vector-clocks", "--sheets", "30", "-o", "class.svg"]);
-    assert!(complaint(&refused).contains("several sheets go into one PDF"), "{}", complaint(&refused));
+    assert!(complaint(&refused).contains("only a PDF can hold several sheets"), "{}", complaint(&refused));
 }

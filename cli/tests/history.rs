@@ -65,7 +65,7 @@ fn too_few_states_make_it_unknown() {
     let path = history_of("raft-lock/deadlock-two");
     let output = lightcone(&["history", &path, "--model", "lock", "--states", "1"]);
     assert_eq!((said(&output).as_str(), output.status.code()), ("unknown\n", Some(2)));
-    assert!(complaint(&output).contains("--states N allows more"));
+    assert!(complaint(&output).contains("raise it with --states N"));
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn what_is_wrong_is_said_in_a_sentence() {
         (&["history", &broken], "line 2: process 0 has called :read"),
         (
             &["history", "causal-kv/concurrent", "--model", "kv", "-o", "chart.bmp"],
-            "the ending must be one of .svg .png",
+            "the file extension must be one of .svg .png",
         ),
         (&["history", &broken, "--model", "stack"], "expected one of register, cas-register, kv, lock"),
         (&["history", &broken, "--model", "register"], "line 2: process 0 has called :read"),
@@ -101,7 +101,7 @@ fn a_history_is_drawn_in_every_form() {
         let path = file(&format!("chart.{ending}"), "");
         let output = lightcone(&["history", "raft-lock/broken-reads", "-o", &path]);
         assert_eq!(output.status.code(), Some(1), "{}", complaint(&output));
-        assert!(complaint(&output).contains("the model lock"), "{}", complaint(&output));
+        assert!(complaint(&output).contains("the lock model"), "{}", complaint(&output));
         let bytes = std::fs::read(&path).expect("it was written");
         let head: String = bytes.iter().take(400).map(|byte| char::from(*byte)).collect();
         assert!(head.contains(begins), "{ending}: {head}");
@@ -128,7 +128,7 @@ fn no_command_writes_over_what_it_reads() {
         let path = file(&format!("apart-{name}"), text);
         let output = lightcone(&[call, &[&path, "-o", &path]].concat());
         assert_eq!(output.status.code(), Some(2), "{call:?}");
-        assert!(complaint(&output).contains("in use already"), "{call:?}: {}", complaint(&output));
+        assert!(complaint(&output).contains("already an input or output"), "{call:?}: {}", complaint(&output));
         assert_eq!(std::fs::read_to_string(&path).expect("it is there"), text, "{call:?}");
     }
 }

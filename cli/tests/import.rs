@@ -101,9 +101,9 @@ fn a_log_is_drawn_with_the_messages_that_its_clocks_prove() {
         assert!(bytes.starts_with(start) && bytes.len() > 500, "{ending}: {} bytes", bytes.len());
     }
     for (args, words) in [
-        (["--execution", "3", "-o", &svg], "has 2 executions"),
-        (["--execution", "0", "-o", &svg], "from 1 on"),
-        (["--execution", "1", "-o", "drawn.mmd"], "the ending must be one of .svg .png .pdf .tex .typ"),
+        (["--execution", "3", "-o", &svg], "has only 2 executions"),
+        (["--execution", "0", "-o", &svg], "of at least 1"),
+        (["--execution", "1", "-o", "drawn.mmd"], "the file extension must be one of .svg .png .pdf .tex .typ"),
     ] {
         let output = lightcone(&[&["import", &log, "--delimiter", "^--$"][..], &args].concat());
         assert!(output.status.code() == Some(2) && complaint(&output).contains(words), "{}", complaint(&output));

@@ -107,12 +107,8 @@ fn what_is_wrong_has_its_line_and_status_two() {
         ([&small("-")[..], &["--write", "through", "--protocol", "moesi"]].concat(), "", "--write: with write-through"),
         ([&small("-")[..], &["--protocol", "mesif", "--supplier", "memory"]].concat(), "", "--supplier: in MESIF"),
         ([&small("-")[..], &["--table", "no/such/file"]].concat(), "0 r 0\n", "no/such/file"),
-        (
-            [&["a", "b"][..], &small("c")].concat(),
-            "",
-            "3 files are one for each processor, and --cpus says that there are 2",
-        ),
-        ([&["-"][..], &small("-")].concat(), "", "standard input can be one of the files only"),
+        ([&["a", "b"][..], &small("c")].concat(), "", "3 files were given, one per processor, but --cpus is 2"),
+        ([&["-"][..], &small("-")].concat(), "", "only one file can be - (standard input)"),
     ] {
         let output = traced(&args, trace.as_bytes());
         assert_eq!(output.status.code(), Some(2), "{args:?} {trace}");

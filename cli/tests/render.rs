@@ -92,9 +92,9 @@ fn a_figure_has_the_size_of_a_column_a_page_or_a_slide() {
     for (option, value, words) in [
         ("--preset", "poster", "column, page, slide"),
         ("--story-of", "999", "there is no event"),
-        ("--story-of", "request 0", "event 0 is no request"),
-        ("--story-of", "key nowhere", "nothing in this run is about"),
-        ("--story-of", "everything", "expected an event's number"),
+        ("--story-of", "request 0", "event 0 is neither a request"),
+        ("--story-of", "key nowhere", "no event in this run mentions"),
+        ("--story-of", "everything", "expected an event number"),
     ] {
         refused(&[&textbook[..], &[option, value]].concat(), words);
     }
@@ -141,7 +141,7 @@ fn what_is_wrong_is_said_in_a_sentence() {
     let out = file("x.svg");
     let out = out.to_str().expect("a path");
     refused(&["render", "vector-clocks/textbook"], "needs -o FILE");
-    refused(&["render", "vector-clocks/textbook", "-o", "x.bmp"], "the ending must be");
+    refused(&["render", "vector-clocks/textbook", "-o", "x.bmp"], "the file extension must be");
     refused(&["render", "vector-clocks/textbook", "-o", out, "--theme", "pink"], "one of light, dark, print");
     refused(&["render", "vector-clocks/textbook", "-o", out, "--from-ms", "9", "--to-ms", "9"], "must be before");
     refused(&["render", "vector-clocks/textbook", "-o", out, "--from-ms", "9999"], "the run ends at");
@@ -165,5 +165,5 @@ fn a_picture_plays_as_an_svg_and_as_a_png_with_many_pictures() {
     let control = pieces.iter().find(|(name, _)| name == "acTL").expect("it plays");
     assert_eq!(control.1[..4], 25u32.to_be_bytes(), "twelve pictures a second, and the last one");
     assert_eq!(pieces.iter().filter(|(name, _)| name == "fcTL").count(), 25);
-    refused(&["render", "vector-clocks/textbook", "-o", "x.pdf", "--play", "6"], "a .pdf does not play");
+    refused(&["render", "vector-clocks/textbook", "-o", "x.pdf", "--play", "6"], "can be animated, not .pdf");
 }

@@ -21,9 +21,9 @@ const SHEETS_MAX: u64 = 1_000;
 #[derive(clap::Args)]
 #[command(after_help = "Example:\n  lightcone exercise vector-clocks --kind cut -o sheet.pdf --answers key.pdf")]
 pub(crate) struct Options {
-    /// Ask about a random run of this lab
+    /// Base the questions on a random run of this lab
     lab: Option<String>,
-    /// Ask about the start of this scenario instead
+    /// Use the start of this scenario instead
     #[arg(long = "run", value_name = "SCENARIO", value_hint = clap::ValueHint::FilePath)]
     file: Option<String>,
     /// Question type
@@ -32,7 +32,7 @@ pub(crate) struct Options {
     /// 1: 8 events, messages in order; 2: 14 events, reordering; 3: 22 events, losses
     #[arg(long, default_value = "1", value_parser = one_of(["1", "2", "3"], Level::ALL), hide_possible_values = true)]
     level: Level,
-    /// The same seed gives the same exercise
+    /// Random seed; the same seed gives the same exercise
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = number(0, u64::MAX))]
     seed: u64,
     /// Put N sheets with consecutive seeds into one PDF
@@ -62,7 +62,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let stream = check_outputs(&options.file, &sheets)?;
     for out in sheets.iter().flatten() {
         if options.format.of(out)? != Form::Pdf && options.count > 1 {
-            return Err(unusable(format!("{}: several sheets go into one PDF, other forms have one", out.display())));
+            return Err(unusable(format!("{}: only a PDF can hold several sheets", out.display())));
         }
     }
     let seeds = options.seed..=options.seed.saturating_add(options.count - 1);
@@ -95,7 +95,7 @@ fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
         find(name).ok_or_else(|| {
             let ids: Vec<&str> = LABS.iter().map(|lab| lab.spec().id).collect();
             unusable(format!(
-                "there is no lab {name:?}; there are {}{}",
+                "there is no lab {name:?}; expected one of {}{}",
                 ids.join(", "),
                 did_you_mean(name, ids.iter().copied())
             ))
@@ -110,7 +110,7 @@ fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let scenario = scenario(file)?;
     if let Some(lab) = lab.filter(|lab| lab.spec().id != scenario.lab.spec().id) {
         let (found, asked) = (scenario.lab.spec().id, lab.spec().id);
-        return Err(unusable(format!("--run: {file} is of the lab {found}, and {asked} was asked for")));
+        return Err(unusable(format!("--run: {file} is a scenario for {found}, not {asked}")));
     }
     Exercise::of(&run(scenario), kind, level, seed).map_err(|what| unusable(format!("{file}: {what}")))
 }

@@ -26,7 +26,7 @@ const HOURS_MAX: u64 = 10_000;
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-A scenario without acts gets random requests and faults.
+A scenario without actions gets random requests and faults.
 
 Examples:
   lightcone explore my.lightcone.json --runs 1000 -o bad.lightcone.json
@@ -52,7 +52,7 @@ pub(crate) struct Options {
     /// Use purely random faults, without learning from earlier runs
     #[arg(long, help_heading = "Strategy")]
     plain: bool,
-    /// Try every order of messages and requests; a scenario without acts gets four random requests per run
+    /// Try every order of messages and requests; a scenario without actions gets four random requests per run
     #[arg(long, help_heading = "Strategy")]
     systematic: bool,
     /// Maximum number of events per order; implies --systematic [default: 60]
@@ -117,7 +117,7 @@ fn duration() -> impl TypedValueParser<Value = Duration> {
 }
 
 fn shard() -> impl TypedValueParser<Value = (u64, u64)> {
-    expecting(format!("K/N with K from 1 to N, at most {SHARDS_MAX}"), |text| {
+    expecting(format!("K/N with K from 1 to N and N at most {SHARDS_MAX}"), |text| {
         let (k, n) = text.split_once('/')?;
         let (k, n) = (k.parse().ok()?, n.parse().ok()?);
         (n <= SHARDS_MAX && (1..=n).contains(&k)).then_some((k, n))

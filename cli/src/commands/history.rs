@@ -33,7 +33,7 @@ pub(crate) struct Options {
     /// A history from Jepsen, Porcupine or `run --history`, a built-in scenario as LAB/ID, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
     file: String,
-    /// The object that the operations act on [default: the one that fits]
+    /// The data type that the operations act on [default: detected]
     #[arg(long, value_parser = one_of(Model::ALL.map(Model::name), Model::ALL))]
     model: Option<Model>,
     /// The guarantee to check
@@ -59,12 +59,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let limits = Limits { states: options.states as usize, ..Limits::default() };
     let (model, history) = history(name, options.model)?;
     if options.consistency == Consistency::Causal && model == Model::Lock {
-        return Err(unusable(
-            "--consistency: causal consistency is about reads and writes, and the model lock has none",
-        ));
+        return Err(unusable("--consistency: causal consistency applies to reads and writes, not to locks"));
     }
     if options.consistency != Consistency::Linearizable && model == Model::TotalQueue {
-        return Err(unusable("--consistency: the model total-queue checks no order; use --model queue"));
+        return Err(unusable("--consistency: the total-queue model does not check ordering; use --model queue"));
     }
     warn_about(name, &history.notes);
     let wrong = |e: LineError| unusable(format!("{name}: --consistency: {e}"));
@@ -82,7 +80,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         Verdict::Yes => Ok(()),
         Verdict::No => Err(Failure::Violated),
         Verdict::Unknown => Err(unusable(format!(
-            "{name}: after {} states neither an order nor its absence was found; --states N allows more",
+            "{name}: no verdict within the state limit of {}; raise it with --states N",
             limits.states
         ))),
     }
@@ -94,8 +92,7 @@ fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure
         let run = run(scenario(name)?);
         let lab = run.scenario().lab;
         if !lab.capabilities().history {
-            let what = "what its processes ask for makes no history that could be judged";
-            return Err(unusable(format!("{name}: the lab {}: {what}", lab.spec().id)));
+            return Err(unusable(format!("{name}: the {} lab has no operation history to check", lab.spec().id)));
         }
         let operations = Operations::of(&run, run.trace().len());
         (operations.text, operations.faults)
@@ -107,7 +104,7 @@ fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure
         Some(model) => (model, read(&text, model).map_err(wrong)?),
         None => {
             let (found, history) = guess(&text).map_err(wrong)?;
-            warn(format!("{name}: read as a history of the model {}; --model names another one", found.name()));
+            warn(format!("{name}: detected the {} model; use --model to override it", found.name()));
             (found, history)
         }
     };
@@ -123,8 +120,7 @@ fn draw(history: &History, judgements: &[Judgement], out: &Path, options: &Optio
     let worst = &judgements[0];
     let verdict = report(history, worst);
     let verdict = verdict.lines().next().unwrap_or_default();
-    let cut =
-        if left_out == 0 { String::new() } else { format!(" {left_out} more operations are not in this picture.") };
+    let cut = if left_out == 0 { String::new() } else { format!(" Operations not shown: {left_out}.") };
     add_caption(&mut scene, &format!("{}: {verdict}. {}{cut}", file_name(name), sentence(history, worst)));
     let title = format!("{}: {verdict}", file_name(name));
     picture::save(out, form, &scene, theme, &title, || svg::write_history(&scene, history, theme, &title))

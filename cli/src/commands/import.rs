@@ -44,7 +44,7 @@ pub(crate) struct Options {
     /// Which execution to draw
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = number(1, usize::MAX as u64))]
     execution: u64,
-    /// The story axis folds stretches without messages
+    /// Axis type; story collapses periods without messages
     #[arg(long, default_value = "logical", value_parser = one_of(["logical", "story"], [Axis::Logical, Axis::Story]))]
     axis: Axis,
     /// Colour theme
@@ -64,7 +64,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     warn_about(name, log.skipped());
     if let Some((line, count)) = log.left_over {
-        warn(format!("{name}: line {line}: {} no event", belong(count)));
+        warn(format!("{name}: line {line}: {} not part of any event", lines_are(count)));
     }
     for (n, execution) in log.executions.iter().enumerate() {
         tell(name, n + 1, log.executions.len(), execution);
@@ -72,7 +72,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if let Some(out) = &options.output {
         let count = log.executions.len();
         let chosen = log.executions.get(options.execution as usize - 1).ok_or_else(|| {
-            unusable(format!("--execution: {name} has {count} executions, and {} was asked for", options.execution))
+            let noun = if count == 1 { "execution" } else { "executions" };
+            unusable(format!("--execution: {name} has only {count} {noun}, not {}", options.execution))
         })?;
         draw(chosen, name, out, options)?;
     }
@@ -91,11 +92,11 @@ fn draw(execution: &Execution, name: &str, out: &Path, options: &Options) -> Res
     })
 }
 
-fn belong(count: usize) -> String {
+fn lines_are(count: usize) -> String {
     match count {
-        1 => "this line belongs to".into(),
-        2 => "this and 1 more line belong to".into(),
-        _ => format!("this and {} more lines belong to", count - 1),
+        1 => "this line is".into(),
+        2 => "this line and 1 other are".into(),
+        _ => format!("this line and {} others are", count - 1),
     }
 }
 
@@ -105,7 +106,7 @@ fn in_time<T>(work: impl FnOnce() -> T) -> T {
     thread::spawn(move || {
         if waits.recv_timeout(PATIENCE) == Err(RecvTimeoutError::Timeout) {
             let seconds = PATIENCE.as_secs();
-            warn(format!("no end after {seconds} s. An expression such as (a+)+ tries the same ways again and again."));
+            warn(format!("parsing timed out after {seconds} s; check for nested repetition such as (a+)+"));
             process::exit(2);
         }
     });
@@ -171,11 +172,11 @@ fn tell(name: &str, number: usize, of: usize, execution: &Execution) {
     };
     match execution.clocks {
         Clocks::Vector => {}
-        Clocks::Messages => warn(format!(
-            "{name}: {which}no vector clocks: the order follows from the messages that have ids, and from no other"
-        )),
+        Clocks::Messages => {
+            warn(format!("{name}: {which}no vector clocks, so the order is inferred only from messages with ids"))
+        }
         Clocks::Lamport => warn(format!(
-            "{name}: {which}Lamport clocks alone: of {} pairs of events they do not say whether one happened before the other",
+            "{name}: {which}Lamport clocks alone leave happened-before undecided for {} of the event pairs",
             execution.pairs().open
         )),
     }

@@ -41,7 +41,7 @@ fn describe(spec: &LabSpec, text: &mut String) {
     }
     for s in spec.switches {
         let _ =
-            writeln!(text, "  break {:<22} {} (offends {}; see {}/{})", s.name, s.says, s.rule, spec.id, s.scenario);
+            writeln!(text, "  break {:<22} {} (violates {}; see {}/{})", s.name, s.says, s.rule, spec.id, s.scenario);
     }
     for b in spec.scenarios {
         let _ = writeln!(text, "  scenario {:<19} {}", format!("{}/{}", spec.id, b.id), b.watch);

@@ -53,7 +53,7 @@ pub(crate) struct Options {
     /// Write policy
     #[arg(long, value_name = "POLICY", default_value = WRITES[0], value_parser = one_of(WRITES, WRITES))]
     write: &'static str,
-    /// Who supplies a clean line that another cache holds
+    /// Where a clean line comes from if another cache holds it
     #[arg(long, default_value = SUPPLIERS[0], value_parser = one_of(SUPPLIERS, SUPPLIERS))]
     supplier: &'static str,
     /// Read addresses as decimal numbers
@@ -71,11 +71,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let rules = rules_of(if options.msi { "msi" } else { options.protocol }, options.write, options.supplier)
         .map_err(|(which, what)| unusable(format!("{}: {what}", ["--protocol", "--write", "--supplier"][which])))?;
     if files.len() > cpus {
-        let told = format!("{} files are one for each processor, and --cpus says that there are {cpus}", files.len());
+        let told = format!("{} files were given, one per processor, but --cpus is {cpus}", files.len());
         return Err(unusable(told));
     }
     if files.iter().filter(|file| file.as_os_str() == "-").count() > 1 {
-        return Err(unusable("standard input can be one of the files only"));
+        return Err(unusable("only one file can be - (standard input)"));
     }
     let stream = check_outputs(files, &[options.table.as_ref()])?;
     let mut caches = Caches { system: System::new(cpus, geometry, rules), table: None, served: 0 };
@@ -88,7 +88,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             let mut source = Source::open(file, reader)?;
             while source.more(|access| caches.serve(access))? {}
             if cpus > 1 && source.trace.is_of_one() {
-                warn_about(&source.name, ["the lines name no processor, so all accesses belong to processor 0"]);
+                warn_about(&source.name, ["the trace has no cpu column, so all accesses belong to processor 0"]);
             }
         }
         files => take_turns(files, reader, &mut caches)?,

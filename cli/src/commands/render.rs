@@ -54,13 +54,13 @@ pub(crate) struct Options {
     /// Show only an event's causes (333), a request's effects ('request 12') or one key ('key x')
     #[arg(long, value_name = "WHAT", help_heading = "Range")]
     story_of: Option<String>,
-    /// Clocks beside the events [default: the lab's choice]
+    /// Clocks to show beside the events [default: depends on the lab]
     #[arg(long, value_parser = one_of(["none", "lamport", "vector", "both", "own"], LABELS), help_heading = "Appearance")]
     labels: Option<ClockLabels>,
     /// Colour theme
     #[arg(long, default_value = "light", value_parser = theme(), help_heading = "Appearance")]
     theme: Theme,
-    /// The story axis compresses idle time [default: time, or the lab's choice with --preset]
+    /// Axis type; story compresses idle time [default: time, or the lab's default with --preset]
     #[arg(long, help_heading = "Appearance")]
     #[arg(value_parser = one_of(["time", "logical", "story"], [Axis::Time, Axis::Logical, Axis::Story]))]
     axis: Option<Axis>,
@@ -91,11 +91,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     check_outputs([name], &[Some(out)])?;
     let form = picture::form_of(out, options.format, &Form::ALL)?;
     if options.play.is_some() && !matches!(form, Form::Svg | Form::Png) {
-        return Err(unusable(format!("--play: a .{} does not play, a .svg or a .png does", form.ending())));
+        return Err(unusable(format!("--play: only .svg and .png can be animated, not .{}", form.ending())));
     }
     if options.preset.is_some() && (options.orientation == Orientation::Down || options.width.is_some()) {
         let option = if options.width.is_some() { "--width" } else { "--orientation down" };
-        return Err(unusable(format!("{option}: a preset has its own size, with time to the right")));
+        return Err(unusable(format!("{option}: cannot be used with --preset, which sets the size and orientation")));
     }
     let run = run(scenario(name)?);
     let index = match &options.story_of {
@@ -153,8 +153,7 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
     }
     if is_dense(run, index, &view) {
         warn(
-            "there are too many events for a mark each, so the lanes show how many there are; --from-ms and \
-             --to-ms draw a part",
+            "there are too many events to draw, so the lanes show their density; use --from-ms and --to-ms to zoom in",
         );
     }
     let mut scene = lay_out(run, index, &view, &run.frame());
@@ -173,13 +172,13 @@ fn only(run: &Run, what: &str) -> Result<Only, String> {
     let event = |text: &str| {
         let id = text.trim().parse::<u32>();
         let known = id.ok().filter(|&id| id < run.trace().len());
-        known.ok_or_else(|| format!("there is no event {:?}; the run has {}", text.trim(), run.trace().len()))
+        known.ok_or_else(|| format!("there is no event {:?}; the run has {} events", text.trim(), run.trace().len()))
     };
     match what.trim().split_once(' ') {
         Some(("request", id)) => Only::request(run, event(id)?),
         Some(("key", key)) => Only::key(run, key.trim()),
         None if what.trim().parse::<u32>().is_ok() => Ok(Only::past_of(run, &[event(what)?])),
-        _ => Err(format!("expected an event's number, \"request ID\" or \"key K\", found {what:?}")),
+        _ => Err(format!("expected an event number, \"request ID\" or \"key K\", found {what:?}")),
     }
 }
 

@@ -86,7 +86,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         write_file(path, history::write(&run).as_bytes())?;
     }
     if let Some(path) = &options.table {
-        let missing = || unusable(format!("--table: the lab {} has no table", run.scenario().lab.spec().id));
+        let missing = || unusable(format!("--table: the {} lab has no table", run.scenario().lab.spec().id));
         write_file(path, run.sheet().ok_or_else(missing)?.csv().as_bytes())?;
     }
     print_result(&run, &tally, options, stream)?;
@@ -124,7 +124,7 @@ fn play(run: &mut Run, options: &Options) -> Result<Tally, Failure> {
     }
     played?;
     if run.position() >= RECORDS_MAX {
-        warn(format!("a run has at most {RECORDS_MAX} records, so this one ends at {} ms", run.now_us() / 1_000));
+        warn(format!("the run reached the limit of {RECORDS_MAX} records and stopped at {} ms", run.now_us() / 1_000));
     }
     if options.settle && !run.settle() {
         warn(format!("the run is still not idle at {} ms, long after the last fault", run.now_us() / 1_000));

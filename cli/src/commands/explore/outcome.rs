@@ -62,7 +62,7 @@ impl Outcome {
             write_file(path, scenario.to_json().as_bytes())?;
             if *settle || !is_stdout(path) {
                 let settle = if *settle { " --settle" } else { "" };
-                say(format!("lightcone run{settle} {} shows it again", shell_word(&path.to_string_lossy())));
+                say(format!("To reproduce: lightcone run{settle} {}", shell_word(&path.to_string_lossy())));
             }
         }
         Err(Failure::Violated)

@@ -120,20 +120,20 @@ fn read_state(text: &str, whole: Whole<'_>, shard: (u64, u64)) -> Result<(Search
     let mut object = doc.object()?;
     let format = object.need("format")?;
     if format.string()? != STATE {
-        return format.error(format!("this program reads the format {}", quote(STATE)));
+        return format.error(format!("expected the format {}", quote(STATE)));
     }
     let scenario = object.need("scenario")?;
     if labs::parse(scenario.payload()?.json())? != *whole.base {
-        return scenario.error("this is the state of a search through another scenario");
+        return scenario.error("this state file is from a search of another scenario");
     }
     let limits = object.need("limits")?;
     if limits.payload()?.json() != whole.limits() {
-        return limits.error("this is the state of a search that looks for something else, or allows other faults");
+        return limits.error("this state file is from a search with different rules, conditions or faults");
     }
     let of = object.need("shard")?;
     let numbers = of.list()?.iter().map(|n| n.int(1, u64::MAX)).collect::<Result<Vec<u64>, InputError>>()?;
     if numbers != [shard.0, shard.1] {
-        return of.error("this is the state of another shard");
+        return of.error("this state file is from another shard");
     }
     let (next, tried) = (object.need("next")?.int(0, u64::MAX / 2)?, object.need("tried")?.int(0, u64::MAX / 2)?);
     let seen = read_features(&object.need("features")?)?;
@@ -152,13 +152,16 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
     for path in paths {
         let text = input::text(path)?;
         if !known.insert(text.clone()) {
-            return Err(wrong(path, "this report is there already: its runs would count twice"));
+            return Err(wrong(path, "this report was given more than once, so its runs would count twice"));
         }
         let part = read_report(&text).map_err(|e| wrong(path, e))?;
         runs = runs.saturating_add(part.runs);
         seen.add(&part.seen);
         if searched.as_ref().is_some_and(|s| *s != part.searched) {
-            return Err(wrong(path, "this is the report of another search: its scenario or its limits differ"));
+            return Err(wrong(
+                path,
+                "this report is from another search with a different scenario or different limits",
+            ));
         }
         searched = Some(part.searched);
         if let Some(bad) = part.bad
@@ -194,7 +197,7 @@ fn read_report(text: &str) -> Result<Part, InputError> {
     let mut object = doc.object()?;
     let format = object.need("format")?;
     if format.string()? != REPORT {
-        return format.error(format!("this program reads the format {}", quote(REPORT)));
+        return format.error(format!("expected the format {}", quote(REPORT)));
     }
     let runs = object.need("runs")?.int(0, u64::MAX / 2)?;
     let seen = read_features(&object.need("features")?)?;

@@ -31,10 +31,10 @@ struct Tried {
 pub(super) fn explore(options: &Options, whole: Whole<'_>, depth: usize, stream: ResultStream) -> Result<(), Failure> {
     let Whole { base, limits } = whole;
     if limits.condition.is_some() {
-        return Err(unusable("--systematic watches rules: a condition is looked for in random runs alone"));
+        return Err(unusable("--systematic only checks rules and cannot be used with --condition"));
     }
     if options.shard.is_some() || options.resume.is_some() {
-        return Err(unusable("--systematic tries all orders of a run in one go: it has no --shard and no --resume"));
+        return Err(unusable("--systematic cannot be used with --shard or --resume"));
     }
     let mut clock = Clock::start(options)?;
     let save_report = |path: Option<&Path>, tried: &Tried, rate: f64, outcome: &Outcome| {

@@ -57,7 +57,7 @@ fn names<T>(
     text.split(',').map(|name| read(name.trim())).collect::<Result<_, _>>().map_err(|name| {
         let all: Vec<&str> = all.into_iter().collect();
         unusable(format!(
-            "{option}: there is no {what} {name:?}; there are {}{}",
+            "{option}: there is no {what} {name:?}; expected one of {}{}",
             all.join(", "),
             did_you_mean(&name, all.iter().copied())
         ))
