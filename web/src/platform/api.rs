@@ -73,9 +73,8 @@ impl Api {
 fn add_moves(api: &Api) {
     api.changes("seek", |session, event| {
         let id = event.as_f64().filter(|n| n.fract() == 0.0 && (-1.0..=f64::from(RECORDS_MAX)).contains(n));
-        let id = id.ok_or_else(|| {
-            error(&format!("seek takes the id of an event up to {RECORDS_MAX}, or -1 for the beginning"))
-        })?;
+        let id =
+            id.ok_or_else(|| error(&format!("seek takes an event id up to {RECORDS_MAX}, or -1 for the start")))?;
         if id < 0.0 {
             session.seek_time(0.0)
         } else {
@@ -88,14 +87,14 @@ fn add_moves(api: &Api) {
             nothing if nothing.is_undefined() || nothing.is_null() => session.run().scenario().until_us as f64,
             ms => {
                 ms.as_f64().map(|ms| (ms * 1000.0).round()).filter(|us| *us <= TIME_US_MAX as f64).ok_or_else(|| {
-                    error(&format!("run takes a time in milliseconds up to {}, or nothing", millis_text(TIME_US_MAX)))
+                    error(&format!("run takes an optional time in milliseconds, up to {}", millis_text(TIME_US_MAX)))
                 })?
             }
         };
         if !session.run_until(until_us) {
             let (records, at) = (session.run().trace().len(), millis_text(session.run().now_us()));
             return Err(error(&format!(
-                "the run stands still at {at} ms: it has {records} records, the most of a page"
+                "the run stopped at {at} ms: it reached the page's limit of {records} records"
             )));
         }
         Ok(())

@@ -35,7 +35,7 @@ impl Helper {
             told(Word::read(&e.data().as_string().unwrap_or_default()));
         });
         let failed = Closure::<dyn FnMut(JsValue)>::new(move |_: JsValue| {
-            on(Word::Error("the helper in the background could not be started".into()));
+            on(Word::Error("the background worker could not be started".into()));
         });
         worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
         worker.set_onerror(Some(failed.as_ref().unchecked_ref()));

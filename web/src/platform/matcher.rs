@@ -30,7 +30,7 @@ impl Matcher {
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |e: MessageEvent| told(matches(&e.data())));
         let told = on.clone();
         let failed = Closure::<dyn FnMut(JsValue)>::new(move |_: JsValue| {
-            told(Err("the helper for expressions could not be started".into()));
+            told(Err("the regular expression worker could not be started".into()));
         });
         worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
         worker.set_onerror(Some(failed.as_ref().unchecked_ref()));
@@ -38,8 +38,7 @@ impl Matcher {
         let limit_ms = asked.limit_ms();
         let limit = Timeout::new(limit_ms, move || {
             let seconds = limit_ms / 1_000;
-            let what =
-                format!("it was stopped after {seconds} seconds: this expression tries too many ways to read a line");
+            let what = format!("matching was stopped after {seconds} seconds: the expression backtracks too much");
             on(Err(what));
         });
         Some(Matcher { worker, _heard: heard, _failed: failed, _limit: limit })

@@ -27,7 +27,7 @@ pub(crate) fn document() -> web_sys::Document {
 
 /// The app's mount point. The failure panel is outside it.
 pub(crate) fn root() -> web_sys::Element {
-    document().get_element_by_id("app").expect("index.html has a place for the page")
+    document().get_element_by_id("app").expect("index.html has an #app element")
 }
 
 /// Milliseconds since the page was opened.

@@ -53,7 +53,7 @@ const PANELS_EVERY_MS: f64 = 90.0;
 /// Time per frame for searching.
 const SEARCH_MS: f64 = 4.0;
 /// Offered when a run is too long for a link or for the page.
-const SAVE_FILE: (&str, Command) = ("Save the file", Command::Export(Form::Scenario));
+const SAVE_FILE: (&str, Command) = ("Save file", Command::Export(Form::Scenario));
 
 pub(crate) struct App {
     store: Rc<Store>,
@@ -224,7 +224,7 @@ impl Component for App {
         html! {
             <ContextProvider<Glossed> context={glossed}>
             <div class={self.page_class()} data-tab={self.tabs.small.id()} data-beside={self.tabs.left.id()} data-middle={(!self.alone).then(|| self.tabs.middle.id())} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
-                <button class="skip sr" onclick={|_: MouseEvent| platform::focus("#diagram")}>{ "To the diagram" }</button>
+                <button class="skip sr" onclick={|_: MouseEvent| platform::focus("#diagram")}>{ "Skip to the diagram" }</button>
                 <Spoken model={model.clone()} on={on.clone()} />
                 <Header model={model.clone()} dark={self.theme == Theme::Dark} layout={self.layout.clone()} guide={self.guidance.player.is_some()} on={on.clone()} />
                 { self.left_view(&model, &on) }
@@ -388,7 +388,7 @@ impl App {
         };
         let came = self.store.change(Session::take_consequence);
         if let Some(v) = newest {
-            self.notices.error(format!("Stopped: {} is broken. {}", v.rule, v.explain));
+            self.notices.error(format!("Stopped: {} is violated. {}", v.rule, v.explain));
         } else if let Some(came) = came {
             self.notices.info(came);
             self.offer_old_future();

@@ -129,8 +129,9 @@ impl App {
         let lost = self.write_address() == Kept::Nowhere && !self.mode.is_embedded();
         let told = std::mem::replace(&mut self.address.told_lost, lost);
         if lost && !told {
-            self.notices
-                .error("This browser has no room to keep so long a run: a reload loses it. Save it as a file.".into());
+            self.notices.error(
+                "This run is too long for browser storage and will be lost on reload. Save it as a file.".into(),
+            );
             self.notices.offer(SAVE_FILE);
         }
         lost && !told
@@ -212,7 +213,7 @@ fn linked() -> Option<Linked> {
             None => {
                 let known = crate::model::guide::names().collect::<Vec<_>>().join(", ");
                 Err(format!(
-                    "The link cannot be opened: there is no guide “{}”. There are: {known}.",
+                    "The link cannot be opened: there is no guide “{}”. Available guides: {known}.",
                     link::quoted(asked)
                 ))
             }
@@ -228,7 +229,7 @@ fn plain(builtin: &Builtin) -> Result<Session, String> {
 fn in_its_place(lab: Option<&str>, what: &str) -> Linked {
     match lab.and_then(labs::find) {
         Some(lab) => {
-            let instead = format!("{what} Its lab, {}, is open instead.", lab.spec().title);
+            let instead = format!("{what} Opened the {} lab instead.", lab.spec().title);
             plain(&lab.spec().scenarios[0]).map(|session| (session, Some(instead)))
         }
         None => Err(what.to_string()),
@@ -239,12 +240,16 @@ fn in_its_place(lab: Option<&str>, what: &str) -> Linked {
 fn builtin(lab: &str, id: Option<&str>, link: &Link) -> Linked {
     let Some(spec) = labs::find(lab).map(|lab| lab.spec()) else {
         let known = labs::LABS.iter().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
-        return Err(format!("The link cannot be opened: there is no lab “{}”. There are: {known}.", link::quoted(lab)));
+        return Err(format!(
+            "The link cannot be opened: there is no lab “{}”. Available labs: {known}.",
+            link::quoted(lab)
+        ));
     };
     let Some(builtin) = id.map_or(spec.scenarios.first(), |id| spec.scenario(id)) else {
         let known = spec.scenarios.iter().map(|builtin| builtin.id).collect::<Vec<_>>().join(", ");
         let id = link::quoted(id.unwrap_or_default());
-        let what = format!("The link cannot be opened: there is no scenario “{id}” in {lab}. There are: {known}.");
+        let what =
+            format!("The link cannot be opened: there is no scenario “{id}” in {lab}. Available scenarios: {known}.");
         return in_its_place(Some(lab), &what);
     };
     let mut session = plain(builtin)?;

@@ -27,7 +27,7 @@ impl App {
                 let back = wish == BranchCommand::Undo;
                 if let Some(what) = self.store.change(|s| s.travel(back)) {
                     self.uncover_diagram();
-                    self.notices.info(format!("{}: {what}.", if back { "Taken back" } else { "Done again" }));
+                    self.notices.info(format!("{}: {what}.", if back { "Undone" } else { "Redone" }));
                 }
                 self.pacing.restart_clock();
                 Ok(())
@@ -43,7 +43,7 @@ impl App {
             BranchCommand::OldFuture
                 if self.store.read().compare().is_none() && self.store.read().other_future().is_none() =>
             {
-                self.notices.info("There is one future so far. Act in the past, and the old one stays.".into());
+                self.notices.info("There is only one branch. Act at an earlier time to create another.".into());
                 Ok(())
             }
             wish => self.store.change(|s| in_tree(s, wish)),
@@ -59,7 +59,7 @@ impl App {
             let s = self.store.read();
             let branch = s.tree().current();
             let old = branch.parent.and_then(|p| s.tree().find(p)).filter(|_| branch.id != before);
-            old.map(|old| format!("A new branch, “{}”: what came after stays in “{}”.", branch.name, old.name))
+            old.map(|old| format!("Created branch “{}”. The original run is kept as “{}”.", branch.name, old.name))
         };
         match text {
             Some(text) => {
@@ -156,7 +156,7 @@ fn in_tree(s: &mut Session, wish: BranchCommand) -> Result<(), lightcone_core::b
         BranchCommand::Remove(index) => return s.remove_act(index),
         BranchCommand::Add(millis, json) => return s.add_act(&millis, &json),
         BranchCommand::Undo | BranchCommand::Redo | BranchCommand::Seed(_) => {
-            unreachable!("these concern more than the tree")
+            unreachable!("these commands affect more than the branch tree")
         }
     }
     Ok(())

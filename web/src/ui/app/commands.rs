@@ -76,7 +76,7 @@ impl App {
         let down = {
             let s = self.store.read();
             let why = why_not(s.status(usize::from(from)), "request");
-            why.map(|why| format!("Nothing can be asked of {} there. {why}", s.run().names()[usize::from(from)]))
+            why.map(|why| format!("{} cannot take a request at that time. {why}", s.run().names()[usize::from(from)]))
         };
         if let Some(down) = down {
             if let Some(before_us) = before_us {
@@ -90,10 +90,10 @@ impl App {
                 let text = {
                     let s = self.store.read();
                     let name = |node: NodeId| &s.run().names()[usize::from(node)];
-                    let nothing = format!("Nothing that {} can be asked for now leads to {}", name(from), name(to));
+                    let nothing = format!("No request makes {} send a message to {} right now", name(from), name(to));
                     let instead = ask::of(&s, from).first().and_then(|offer| ask::heard_by(&s, from, &offer.act));
                     match instead.filter(|first| *first != to) {
-                        Some(first) => format!("{nothing}: it turns to {}.", name(first)),
+                        Some(first) => format!("{nothing}: it would contact {} instead.", name(first)),
                         None => format!("{nothing}."),
                     }
                 };
@@ -122,7 +122,7 @@ impl App {
             Command::Moment { forward } => {
                 let words = self.store.change(|s| s.seek_moment(forward));
                 let none =
-                    if forward { "No moment of this run is later." } else { "No moment of this run is earlier." };
+                    if forward { "This run has no later key moment." } else { "This run has no earlier key moment." };
                 self.notices.info(words.unwrap_or_else(|| none.into()));
             }
             Command::Election(id) => {
@@ -170,13 +170,13 @@ impl App {
 
     fn copy_link(&mut self, ctx: &Context<Self>) {
         if self.write_address() != Kept::InLink {
-            self.notices.info("This run is too long for a link: save it as a file and send that.".into());
+            self.notices.info("This run is too long for a link. Save it and share the file instead.".into());
             self.notices.offer(SAVE_FILE);
             return;
         }
         let link = ctx.link().clone();
         platform::copy(&platform::address(), move |worked| {
-            let text = if worked { "The link is on the clipboard." } else { "Copy the link from the address bar." };
+            let text = if worked { "Copied the link to the clipboard." } else { "Copy the link from the address bar." };
             link.send_message(Msg::Notice { text: text.into(), is_error: false });
         });
     }

@@ -92,7 +92,7 @@ impl App {
             link.send_message(match text {
                 Some(text) => Msg::Do(Command::Guide(GuideCommand::Fetched { name, text, step, restored })),
                 None => Msg::Notice {
-                    text: "The guide cannot be loaded; the site may have been copied incompletely.".into(),
+                    text: "The guide could not be loaded. Some of the site's files may be missing.".into(),
                     is_error: true,
                 },
             });
@@ -152,7 +152,7 @@ impl App {
         };
         self.pacing.restart_clock();
         if let Err(what) = done {
-            self.notices.error(format!("The guide cannot go on: {what}."));
+            self.notices.error(format!("The guide cannot continue: {what}."));
         }
     }
 

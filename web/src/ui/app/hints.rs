@@ -9,25 +9,22 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+const GO_BACK: &str = "Drag the time slider to the left and try something else. The original run is kept.";
+
 const HINTS: [Hint; 3] = [
     Hint {
         class: "at-message",
-        title: "A message on its way.",
+        title: "Message in transit.",
         mouse: "Drag its arrowhead to change when it arrives, or click it for options.",
         touch: "Drag its arrowhead to change when it arrives, or tap it for options.",
     },
     Hint {
         class: "at-lane",
         title: "Break something.",
-        mouse: "Click a process's name, then choose “crash” from its menu.",
-        touch: "Tap a process's name, then choose “crash” from its menu.",
+        mouse: "Click a process's name, then select “crash” from its menu.",
+        touch: "Tap a process's name, then select “crash” from its menu.",
     },
-    Hint {
-        class: "at-time",
-        title: "Go back.",
-        mouse: "Drag the time line to the left, and do something else there: both futures stay.",
-        touch: "Drag the time line to the left, and do something else there: both futures stay.",
-    },
+    Hint { class: "at-time", title: "Go back in time.", mouse: GO_BACK, touch: GO_BACK },
 ];
 /// Bit mask of all hints.
 const ALL: u8 = (1 << HINTS.len()) - 1;
@@ -99,7 +96,7 @@ impl App {
                 <p>
                     <b>{ hint.title }</b>{ " " }<span class="for-mouse">{ hint.mouse }</span><span class="for-touch">{ hint.touch }</span>
                 </p>
-                <button class="plain" aria-label="No hints" onclick={on.reform(|_| Command::NoHints)}>{ "×" }</button>
+                <button class="plain" aria-label="Hide hints" onclick={on.reform(|_| Command::NoHints)}>{ "×" }</button>
             </div>
         }
     }

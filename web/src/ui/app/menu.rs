@@ -56,7 +56,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
         Target::Node(node) => node_entries(&s, node, props.menu),
         Target::Message(id, copy) => message_entries(&s, id, copy),
         Target::Offers(arrow) => offer_entries(&s, arrow),
-        Target::Link(..) => ("Settings of a link".to_string(), Vec::new()),
+        Target::Link(..) => ("Link settings".to_string(), Vec::new()),
     };
     // Show the time, since a user who clicks a lane's past might expect to act there.
     let is_node = matches!(props.menu.target, Target::Node(_));
@@ -141,9 +141,9 @@ fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
     }
     if entries.len() == before && !s.lab().spec().timers.is_empty() {
         let wish = Command::Menu(None);
-        entries.push(Entry { text: "fire a timer".into(), wish, why_not: Some("None is running here.") });
+        entries.push(Entry { text: "fire a timer".into(), wish, why_not: Some("No timer is running.") });
     }
-    let text = if s.look().collapsed.contains(&node) { "open this lane" } else { "collapse this lane" };
+    let text = if s.look().collapsed.contains(&node) { "expand this lane" } else { "collapse this lane" };
     entries.push(Entry { text: text.into(), wish: Command::Look(look::ViewCommand::Fold(node)), why_not: None });
     let down = s.look().orientation == Orientation::Down;
     let lanes = s.look().lanes(s.run().names().len());
@@ -155,7 +155,7 @@ fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
     let count = s.frame().processes.len() as u16;
     let link = Menu { target: Target::Link(node, (node + 1) % count.max(1)), at: menu.at };
     let alone = (count < 2).then_some("There is no other process.");
-    entries.push(Entry { text: "settings of a link…".into(), wish: Command::Menu(Some(link)), why_not: alone });
+    entries.push(Entry { text: "link settings…".into(), wish: Command::Menu(Some(link)), why_not: alone });
     (name.clone(), entries)
 }
 
@@ -165,7 +165,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<Entry>) {
     if flight.is_none() && id < s.run().trace().message_count() {
         return arrived_entries(s, id);
     }
-    let gone = flight.is_none().then_some("It is not under way any more.");
+    let gone = flight.is_none().then_some("It is no longer in transit.");
     // Name the copy only if there are several.
     let which = if flights().count() > 1 { Which::Copy(id, copy) } else { Which::Id(id) };
     let entry = |text: String, surgery| Entry::act(text, Act::Message { which, surgery }, gone);
@@ -192,7 +192,7 @@ fn arrived_entries(s: &Session, id: u32) -> (String, Vec<Entry>) {
     }
     entries.push(entry("go back and duplicate it".into(), Surgery::Duplicate));
     let wish = Command::SeekEvent(message.send);
-    entries.push(Entry { text: "go to where it was sent".into(), wish, why_not: None });
+    entries.push(Entry { text: "go to its send event".into(), wish, why_not: None });
     (format!("message {}", s.run().quoted_message_label(id)), entries)
 }
 

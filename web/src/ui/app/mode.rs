@@ -70,7 +70,7 @@ impl App {
             self.store.change(Session::wait_at_start);
         } else if let Some(list) = platform::query("embed") {
             let found = parts(&list).unwrap_or_else(|name| {
-                let text = format!("There is no part “{name}” to embed; there are diagram, {}.", PARTS.join(", "));
+                let text = format!("Cannot embed “{name}”: the available parts are diagram, {}.", PARTS.join(", "));
                 ctx.link().send_message(Msg::Notice { text, is_error: true });
                 vec!["transport"]
             });
@@ -97,10 +97,9 @@ impl App {
                     s.seek_far(at_us as f64);
                 });
             }
-            Err(e) => ctx.link().send_message(Msg::Notice {
-                text: format!("The frame asks for a moment that is none. {e}"),
-                is_error: true,
-            }),
+            Err(e) => ctx
+                .link()
+                .send_message(Msg::Notice { text: format!("The embed's start time is invalid. {e}"), is_error: true }),
         }
     }
 
@@ -158,13 +157,13 @@ impl App {
         }
         if self.mode == Mode::Present {
             let onclick = on.reform(|_: MouseEvent| Command::Guide(GuideCommand::Present { enabled: false }));
-            return html! { <button class="present-end" {onclick} aria-label="Leave the presentation">{ "×" }</button> };
+            return html! { <button class="present-end" {onclick} aria-label="Exit presentation">{ "×" }</button> };
         }
         if !self.mode.is_embedded() {
             return html! {};
         }
         html! {
-            <nav class="embed-foot" aria-label="The whole page">
+            <nav class="embed-foot" aria-label="Full page">
                 <a href="./" target="_blank" rel="noopener" onclick={|e: MouseEvent| platform::aim_link(&e)}>{ "open in Lightcone" }</a>
             </nav>
         }

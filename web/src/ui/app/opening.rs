@@ -22,7 +22,7 @@ use yew::prelude::*;
 const STORED_LINES: &str = "lightcone.console";
 
 /// The notice's button after a run was replaced.
-const BACK_TO_IT: (&str, Command) = ("Back to it", Command::Tree(branches::BranchCommand::Undo));
+const UNDO: (&str, Command) = ("Undo", Command::Tree(branches::BranchCommand::Undo));
 
 /// The console history of earlier visits.
 pub(super) fn kept_lines() -> LogRef {
@@ -99,15 +99,16 @@ impl App {
             Command::Leave(wish) => self.leave(ctx, wish),
             Command::Exercise(wish) => self.ask_exercise(ctx, wish),
             Command::Alone => self.stand_alone(),
-            _ => unreachable!("the others are carried out with the session at hand"),
+            _ => unreachable!("the other commands apply to the current session"),
         }
     }
 
     /// Restarts the run with a changed setup.
     fn begin_again(&mut self, next: Session, what: String) {
         self.open(next, what);
-        self.notices.info("That holds from the first moment, so the run began again. The one before is kept.".into());
-        self.notices.offer(BACK_TO_IT);
+        self.notices
+            .info("This setting applies from the start, so the run was restarted. Your previous run is saved.".into());
+        self.notices.offer(UNDO);
     }
 
     /// Triggers the lab's situation with index `place`.
@@ -138,11 +139,11 @@ impl App {
                 let own = self.store.read().scenario().builtin().is_none();
                 self.open_in_new_entry(next, what);
                 if own {
-                    self.notices.info("The run that was open is kept: one step back opens it again.".into());
-                    self.notices.offer(BACK_TO_IT);
+                    self.notices.info("Your previous run is saved. Press Undo to return to it.".into());
+                    self.notices.offer(UNDO);
                 }
             }
-            Err(e) => self.notices.error(format!("This cannot be opened. {e}")),
+            Err(e) => self.notices.error(format!("The scenario cannot be opened. {e}")),
         }
     }
 }

@@ -81,10 +81,10 @@ impl App {
                 <button class="side-tab" data-side={tab.id()} role="tab" aria-selected={(tab == self.tabs.left).to_string()} {onclick}>{ name }</button>
             }
         };
-        let tabs = [(Tab::Act, "Act"), (Tab::Network, "Network, faults"), (Tab::Rules, "Rules")];
+        let tabs = [(Tab::Act, "Actions"), (Tab::Network, "Network, faults"), (Tab::Rules, "Rules")];
         html! {
-            <aside class="left" key={model.get().lab().spec().id} aria-label="Act, network and faults">
-                <div class="side-tabs" role="tablist" aria-label="What to do">{ for tabs.into_iter().map(tab) }</div>
+            <aside class="left" key={model.get().lab().spec().id} aria-label="Actions, network and faults">
+                <div class="side-tabs" role="tablist" aria-label="Controls">{ for tabs.into_iter().map(tab) }</div>
                 <div class="tabbed" data-for="act">
                     { slot(Slot::Act, html! { <ActPanel model={model.clone()} on={on.clone()} /> }) }
                 </div>
@@ -141,7 +141,7 @@ impl App {
             <aside class="right" aria-label="Inspector and rules">
                 { self.guide_view(model, on) }
                 <div class="tabbed" data-for="inspect">
-                    <button class="plain let-go" aria-label="Let go of what is chosen" onclick={on.reform(|_| Command::Choose(None))}>{ "×" }</button>
+                    <button class="plain let-go" aria-label="Clear selection" onclick={on.reform(|_| Command::Choose(None))}>{ "×" }</button>
                     { self.slot(Slot::Inspect, html! { <Inspector model={model.clone()} on={on.clone()} /> }, on) }
                     { self.slot(Slot::Rules, html! { <Rules model={model.clone()} on={on.clone()} /> }, on) }
                 </div>
@@ -190,9 +190,9 @@ impl App {
             }
         };
         html! {
-            <div class="group stages" role="group" aria-label="Room for these views">
-                { button(Stage::Views, "Swap with the diagram", "These views and the diagram change places (v)", "M5 13V3M2 6l3-3 3 3M11 3v10M8 10l3 3 3-3") }
-                { button(Stage::Whole, "Whole window", "These views take the whole window (w)", "M2 6V2h4M10 2h4v4M14 10v4h-4M6 14H2v-4") }
+            <div class="group stages" role="group" aria-label="Panel layout">
+                { button(Stage::Views, "Swap with the diagram", "Swap diagram and panels (v)", "M5 13V3M2 6l3-3 3 3M11 3v10M8 10l3 3 3-3") }
+                { button(Stage::Whole, "Maximise panels", "Fill the window with these panels (w)", "M2 6V2h4M10 2h4v4M14 10v4h-4M6 14H2v-4") }
             </div>
         }
     }

@@ -16,7 +16,7 @@ use crate::platform::{self, Helper, Matcher};
 use lightcone_core::base::words::grouped;
 use yew::prelude::*;
 
-const NO_WORKERS: &str = "This browser has no workers, in which this work could be done.";
+const NO_WORKERS: &str = "This task needs web workers, which this browser lacks.";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WorkerRole {
@@ -106,7 +106,7 @@ impl App {
             }
             Word::Error(what) => {
                 self.workers.export = None;
-                self.notices.error(format!("This could not be done. {what}"));
+                self.notices.error(format!("The task failed. {what}"));
             }
             // Only searches send other messages.
             _ => {}
@@ -125,7 +125,7 @@ impl App {
             Ahead::Full => {
                 let records = grouped(u64::from(RECORDS_MAX));
                 let what = format!(
-                    "The run stands still: it has {records} records, which is as many as a page can hold. Save it as a file; the command line takes it further."
+                    "The run stopped at the page's limit of {records} records. Save it as a file to continue on the command line."
                 );
                 self.notices.error(what);
                 self.notices.offer(SAVE_FILE);
@@ -140,7 +140,7 @@ impl App {
     pub(super) fn working_view(&self, on: &Callback<Command>) -> Html {
         if let Some((goal, now)) = self.store.read().ahead() {
             let far = format!("{} ms", grouped(now as u64 / 1000));
-            return progress("Running ahead", now as u64, goal as u64, far, on);
+            return progress("Simulating", now as u64, goal as u64, far, on);
         }
         let Some(w) = &self.workers.export else { return html! {} };
         let far = if w.of > 0 { format!("{} of {}", w.done, w.of) } else { String::new() };

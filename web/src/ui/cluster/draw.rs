@@ -262,9 +262,9 @@ pub(super) fn delay_words(json: &str) -> String {
 fn link_words(link: &LinkFrame) -> String {
     let percent = |ppm: u32| format!("{} %", n(ppm as f32 / 10_000.0));
     let mut words: Vec<String> = link.delay.iter().map(|d| delay_words(d)).collect();
-    words.extend(link.loss_ppm.map(|ppm| format!("{} lost", percent(ppm))));
-    words.extend(link.duplicate_ppm.map(|ppm| format!("{} twice", percent(ppm))));
-    words.extend(link.fifo.map(|fifo| if fifo { "in order" } else { "any order" }.to_string()));
+    words.extend(link.loss_ppm.map(|ppm| format!("{} loss", percent(ppm))));
+    words.extend(link.duplicate_ppm.map(|ppm| format!("{} duplicated", percent(ppm))));
+    words.extend(link.fifo.map(|fifo| if fifo { "FIFO" } else { "unordered" }.to_string()));
     words.join(", ")
 }
 
@@ -281,9 +281,9 @@ pub(super) fn network_words(s: &Session) -> String {
             names.iter().zip(groups).filter(|(_, of)| *of == g).map(|(name, _)| name.as_str()).collect()
         };
         let sides: Vec<String> = numbers.iter().map(|g| members(g).join(" ")).collect();
-        words.push(format!("The network is cut: {}.", sides.join(" | ")));
+        words.push(format!("The network is partitioned: {}.", sides.join(" | ")));
     }
-    words.extend(network.blocked.iter().map(|&(a, b)| format!("Nothing gets from {} to {}.", name(a), name(b))));
+    words.extend(network.blocked.iter().map(|&(a, b)| format!("The link from {} to {} is blocked.", name(a), name(b))));
     words.extend(network.links.iter().map(|l| format!("From {} to {}: {}.", name(l.from), name(l.to), link_words(l))));
     words.join(" ")
 }

@@ -173,12 +173,12 @@ impl Form<'_> {
     fn delay(&self) -> Html {
         let typed = &**self.typed;
         let says = match typed.model.as_str() {
-            "uniform" => "from, to",
-            "exponential" => "least, mean",
+            "uniform" => "min, max",
+            "exponential" => "min, mean",
             _ => "",
         };
         let options = [
-            ("", format!("network’s: {}", delay_words(&self.network.delay))),
+            ("", format!("default: {}", delay_words(&self.network.delay))),
             ("constant", "constant".into()),
             ("uniform", "uniform".into()),
             ("exponential", "exponential".into()),
@@ -191,7 +191,7 @@ impl Form<'_> {
                 if !typed.model.is_empty() {
                     <div class="row with-unit"><span>{ says }</span>
                         <span class="pair">
-                            if !says.is_empty() { { self.field("Shortest delay", &typed.low, LOW_MS.into(), |t, v| t.low = v) } }
+                            if !says.is_empty() { { self.field("Minimum delay", &typed.low, LOW_MS.into(), |t, v| t.low = v) } }
                             { self.field("Delay", &typed.high, HIGH_MS.into(), |t, v| t.high = v) }
                         </span>
                         <span>{ "ms" }</span>
@@ -204,7 +204,7 @@ impl Form<'_> {
     fn rest(&self) -> Html {
         let (typed, network) = (&**self.typed, self.network);
         let order = if network.fifo { "FIFO" } else { "unordered" };
-        let orders = [("", format!("network’s: {order}")), ("false", "unordered".into()), ("true", "FIFO".into())];
+        let orders = [("", format!("default: {order}")), ("false", "unordered".into()), ("true", "FIFO".into())];
         let onchange = self.change(|typed, e: Event| typed.blocked = is_checked(&e));
         let percents = |name: &'static str, text: &'static str, value: &str, ppm: u32, set: fn(&mut Typed, String)| {
             html! {
@@ -216,7 +216,7 @@ impl Form<'_> {
                 { percents("Loss", "loss", &typed.loss, network.loss_ppm, |t, v| t.loss = v) }
                 { percents("Duplication", "duplication", &typed.twice, network.duplicate_ppm, |t, v| t.twice = v) }
                 <label class="row"><span>{ "order" }</span>{ self.choice("Order", &typed.order, &orders, |t, v| t.order = v) }</label>
-                <label class="switch"><input type="checkbox" checked={typed.blocked} {onchange} />{ "blocked: nothing gets through" }</label>
+                <label class="switch"><input type="checkbox" checked={typed.blocked} {onchange} />{ "block this link" }</label>
             </>
         }
     }
@@ -238,13 +238,17 @@ pub(crate) fn LinkForm(props: &Props) -> Html {
     let plain = Typed { link: typed.link, ..Typed::default() }.json(names);
     let reset = props.on.reform(move |_: MouseEvent| Command::Written(plain.clone()));
     let differs = own(network, typed.link).is_some() || network.blocked.contains(&typed.link);
-    let why = if differs { "Forget what was set for this link alone" } else { "Nothing was set for this link alone." };
+    let why = if differs {
+        "Use the network's settings for this link"
+    } else {
+        "This link already uses the network's settings."
+    };
     html! {
         <form onsubmit={apply}>
             { form.end("From", "from", true) }{ form.end("To", "to", false) }{ form.delay() }{ form.rest() }
             <div class="group wrap">
                 <button type="submit" class="primary">{ "apply" }</button>
-                <button type="button" onclick={reset} disabled={!differs} title={why}>{ "as in the network" }</button>
+                <button type="button" onclick={reset} disabled={!differs} title={why}>{ "reset link" }</button>
             </div>
         </form>
     }

@@ -105,7 +105,8 @@ pub(super) fn key(s: &Session) -> Html {
 pub(super) fn words(p: &ProcessFrame) -> String {
     let mut words = String::new();
     if let Some(timer) = p.timers.iter().min_by_key(|t| t.due_us).filter(|_| p.status != Status::Crashed) {
-        words += &format!(", {} timer until {} ms", timer.name, lightcone_core::base::json::millis_text(timer.due_us));
+        words +=
+            &format!(", {} timer expires at {} ms", timer.name, lightcone_core::base::json::millis_text(timer.due_us));
     }
     for badge in &p.badges {
         words += &format!(", {}: {}", badge.says, badge.sign.name());

@@ -70,25 +70,25 @@ pub(crate) fn Partitions(props: &Props) -> Html {
     };
     let alone = (count < 2).then_some("There is only one process.");
     let (few, most) = (cut_off(&roles, x, true), cut_off(&roles, x, false));
-    let three = few.is_empty().then_some("A minority needs three processes of a kind.");
+    let three = few.is_empty().then_some("A minority needs at least three processes of the same kind.");
     let halves: Vec<usize> = (0..count.div_ceil(2)).collect();
     let network = &s.frame().network;
-    let whole = (network.groups.is_none() && network.blocked.is_empty()).then_some("Nothing is cut.");
-    let closed = network.blocked.contains(&(x as u16, y as u16)).then_some("This way is blocked already.");
+    let whole = (network.groups.is_none() && network.blocked.is_empty()).then_some("The network is not partitioned.");
+    let closed = network.blocked.contains(&(x as u16, y as u16)).then_some("This direction is already blocked.");
     html! {
         <div role="group" aria-label="Partitions">
-            <label class="row"><span>{ "cut around" }</span>{ chooser("Cut around", names, x, &who) }</label>
-            <label class="row"><span>{ "one way to" }</span>{ chooser("One way to", names, y, &to) }</label>
+            <label class="row"><span>{ "Isolate" }</span>{ chooser("Isolate", names, x, &who) }</label>
+            <label class="row"><span>{ "Block one direction to" }</span>{ chooser("Block one direction to", names, y, &to) }</label>
             <div class="group wrap">
-                { act(on, format!("isolate {name}"), format!("Cut {name} off from all others"), away(&[x]), alone) }
-                { act(on, "minority".into(), format!("{name} with a minority of its kind on one side"), away(&few), three) }
-                { act(on, "majority".into(), format!("{name} with a majority of its kind on one side"), away(&most), three) }
-                { act(on, "split".into(), "Cut the network into two halves".into(), away(&halves), alone) }
-                { act(on, "one way".into(), format!("Nothing gets from {name} to {} any more; the other way is open", names[y]),
+                { act(on, format!("isolate {name}"), format!("Isolate {name} from all other processes"), away(&[x]), alone) }
+                { act(on, "minority".into(), format!("Partition the network with {name} on the minority side"), away(&few), three) }
+                { act(on, "majority".into(), format!("Partition the network with {name} on the majority side"), away(&most), three) }
+                { act(on, "split".into(), "Partition the network into two halves".into(), away(&halves), alone) }
+                { act(on, "one way".into(), format!("Block messages from {name} to {}; the other direction stays open", names[y]),
                     one_way(x, y), alone.or(closed)) }
             </div>
             <ByHand model={props.model.clone()} on={on.clone()} />
-            { act(on, "heal".into(), "Make the network whole again".into(), Act::Heal, whole) }
+            { act(on, "heal".into(), "Heal the partition".into(), Act::Heal, whole) }
         </div>
     }
 }
@@ -123,7 +123,7 @@ fn ByHand(props: &Props) -> Html {
             </label>
         }
     };
-    let one = groups.iter().all(|g| *g == groups[0]).then_some("All are in one group.");
+    let one = groups.iter().all(|g| *g == groups[0]).then_some("All processes are in the same group.");
     let act = partition(&groups);
     let onclick = {
         let (chosen, on) = (chosen.clone(), props.on.clone());
@@ -134,10 +134,10 @@ fn ByHand(props: &Props) -> Html {
     };
     html! {
         <details class="fold groups">
-            <summary>{ "groups by hand" }</summary>
+            <summary>{ "Custom partition" }</summary>
             { for names.iter().enumerate().map(row) }
-            <button class="go" {onclick} disabled={one.is_some()} title={one.unwrap_or("Cut the network into these groups")}>
-                { "Cut into these groups" }
+            <button class="go" {onclick} disabled={one.is_some()} title={one.unwrap_or("Partition the network into these groups")}>
+                { "Apply partition" }
             </button>
         </details>
     }

@@ -147,7 +147,7 @@ impl Component for Cluster {
             <div class="panel cluster">
                 { self.head(ctx, &s) }
                 <svg ref={self.svg.clone()} id="cluster" class={classes!(self.cutting.then_some("cutting"))} height={n(self.size.1)}
-                    role="group" aria-label="Processes and messages under way" tabindex="-1"
+                    role="group" aria-label="Processes and messages in transit" tabindex="-1"
                     onpointerdown={link.callback(Msg::Down)} onpointermove={link.callback(Msg::Move)}
                     onpointerup={link.callback(Msg::Up)} onpointercancel={link.callback(Msg::Up)}
                     onclick={link.callback(Msg::Click)} oncontextmenu={link.callback(|e: MouseEvent| { e.prevent_default(); Msg::Context(e) })}>
@@ -215,14 +215,14 @@ impl Cluster {
             <div class="cluster-head">
                 <h2>{ "Cluster" }</h2>
                 <button aria-pressed={self.cutting.to_string()} disabled={alone} onclick={link.callback(|_| Msg::Cutting)}
-                    title={if alone { "There is only one process." } else { "Then draw a line between the processes (or draw with Shift)" }}>
-                    { "cut apart" }
+                    title={if alone { "There is only one process." } else { "Click, then draw a line between the processes (or Shift-drag)" }}>
+                    { "Partition network" }
                 </button>
-                if cut { <button onclick={heal} title="Make the network whole again">{ "heal" }</button> }
+                if cut { <button onclick={heal} title="Heal the partition">{ "Heal" }</button> }
                 <button onclick={link.callback(Msg::Link)} disabled={alone} aria-haspopup="dialog"
-                    title={if alone { "There is only one process." } else { "Delay, loss, order of one link" }}>{ "link…" }</button>
+                    title={if alone { "There is only one process." } else { "Set the delay, loss and ordering of one link" }}>{ "Link settings…" }</button>
                 if !self.put.is_empty() {
-                    <button onclick={link.callback(|_| Msg::Ring)} title="Every process back to its place">{ "tidy up" }</button>
+                    <button onclick={link.callback(|_| Msg::Ring)} title="Move every process back to its default position">{ "Tidy up" }</button>
                 }
                 <SaveView title="Cluster" />
             </div>
@@ -233,8 +233,8 @@ impl Cluster {
         let more = visible(s).count().saturating_sub(SHOWN_MAX);
         let hint = match (self.note, self.cutting) {
             (Some(note), _) => note,
-            (_, true) => "Draw a line: what stands on either side falls apart.",
-            _ => "Drag a process; click it, a message or a line.",
+            (_, true) => "Draw a line between the processes to partition the network.",
+            _ => "Drag a process to move it. Click a process, message or link for options.",
         };
         let picture = Picture { s, spots: &[], size: self.size, measure: Measure::of(1) };
         html! {
@@ -242,7 +242,7 @@ impl Cluster {
                 <p class="legend">{ picture.legend() }{ signs::key(s) }</p>
                 <p class="says" role="status">
                     { hint }
-                    if more > 0 { <b>{ format!(" +{more} more messages") }</b> }
+                    if more > 0 { <b>{ format!(" +{more} more in transit") }</b> }
                 </p>
                 <p class="sr">{ network_words(s) }</p>
             </>
@@ -361,7 +361,7 @@ impl Cluster {
             .map(|(i, spot)| 2 * before(i) + usize::from(is_left(spot.at, a, b)))
             .collect();
         if groups.iter().all(|&g| groups.iter().filter(|&&o| o / 2 == g / 2).all(|&o| o == g)) {
-            self.note = Some("This line leaves no process on its other side: nothing was cut.");
+            self.note = Some("No partition was created: all processes are on the same side of the line.");
             return;
         }
         drop(s);

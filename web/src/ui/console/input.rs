@@ -11,7 +11,7 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 /// Commands that the page handles itself.
-const OWN_WORDS: [(&str, &str); 2] = [("help", "What there is to type."), ("clear", "The lines above go away.")];
+const OWN_WORDS: [(&str, &str); 2] = [("help", "Lists the commands."), ("clear", "Clears the console.")];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -100,7 +100,7 @@ impl Component for Console {
         html! {
             <section class={classes!("console", props.open.then_some("open"))} aria-label="Console">
                 if !log.entries.is_empty() {
-                    <div class="lines" role="log" aria-label="Lines and what came of them" tabindex="0" ref={self.foot.clone()}>
+                    <div class="lines" role="log" aria-label="Console output" tabindex="0" ref={self.foot.clone()}>
                         <ol>{ for log.entries.iter().map(|e| shown::entry(&s, e)) }</ol>
                     </div>
                 }
@@ -109,7 +109,7 @@ impl Component for Console {
                     <input type="text" ref={self.input.clone()} role="combobox" aria-label="Command line"
                         aria-autocomplete="list" aria-expanded={expanded.to_string()} aria-controls="console-list"
                         aria-activedescendant={active} autocomplete="off" autocapitalize="off" spellcheck="false"
-                        placeholder={format!("{} …   help   (Tab completes, ↑ brings lines back)", example(&s))}
+                        placeholder={format!("{} … help (Tab to complete, ↑ for history)", example(&s))}
                         oninput={link.callback(|_| Msg::Typed)} onkeydown={link.callback(move |e| heard(e, expanded))}
                         onblur={link.callback(|_| Msg::Left)} />
                     <button class="plain shut-console" aria-label="Close the console" title="Close the console (Esc)"

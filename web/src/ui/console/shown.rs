@@ -14,7 +14,7 @@ pub(super) fn entry(s: &Session, entry: &Entry) -> Html {
         Came::Refused(what) => ("refused", html! { { what } }),
         Came::Quiet => ("done", html! { { "done" } }),
         Came::Help => ("done", help(s)),
-        Came::Done(id, known) if !is_there(s, *id, *known) => ("gone", html! { { "not in this run any more" } }),
+        Came::Done(id, known) if !is_there(s, *id, *known) => ("gone", html! { { "no longer in this run" } }),
         Came::Done(id, _) => match reply_to(s, *id) {
             Some(reply) => ("reply", html! { { format!("{} — {}", words(s, *id), words(s, reply)) } }),
             None => ("done", html! { { words(s, *id) } }),
@@ -72,7 +72,7 @@ fn help(s: &Session) -> Html {
             { for spec.operations.iter().map(operation) }
             { for spec.http.iter().map(form) }
             { for VERBS.iter().map(|v| row(v.usage.into(), v.says)) }
-            { row("clear".into(), "These lines go away.") }
+            { row("clear".into(), "Clears the console.") }
         </dl>
     }
 }

@@ -18,8 +18,8 @@ pub(crate) fn BranchMenu(props: &Props) -> Html {
         });
         let pressed = (id == current.id).to_string();
         let since = match branch.parent {
-            Some(_) => format!("forked at {} ms", millis_text(branch.at_us)),
-            None => "from the beginning".into(),
+            Some(_) => format!("branched at {} ms", millis_text(branch.at_us)),
+            None => "from the start".into(),
         };
         let style = format!("padding-left:{}px", 9 + 12 * depth.min(6));
         html! { <button aria-pressed={pressed} {style} {onclick}><b>{ &branch.name }</b><span>{ since }</span></button> }
@@ -30,7 +30,7 @@ pub(crate) fn BranchMenu(props: &Props) -> Html {
     });
     html! {
         <div class="foot-menu branch-menu">
-            <Drop name="The branch that is shown ([ and ] change to the next one)" text={current.name.clone()}>
+            <Drop name="Current branch (press [ or ] to change)" text={current.name.clone()}>
                 { for s.tree().rows().into_iter().map(item) }
                 <button class="all" onclick={all}><b>{ "All branches…" }</b><span>{ "rename, compare, delete" }</span></button>
             </Drop>

@@ -42,7 +42,7 @@ pub(crate) fn Exercises(props: &Props) -> Html {
         <dialog class="dialog leaving exercise" aria-label="Exercise" ref={place} {onclose}>
             <button class="plain close" onclick={wish(ExerciseCommand::Close)} aria-label="Close">{ "×" }</button>
             <h2>{ (*exercise).as_ref().map_or("Exercise", |made| made.title()) }</h2>
-            <details open={!props.linked}><summary>{ "Which exercise" }</summary>{ chooser(props) }</details>
+            <details open={!props.linked}><summary>{ "Options" }</summary>{ chooser(props) }</details>
             { match &*exercise {
                 Err(what) => html! { <p class="wrong" role="alert">{ what }</p> },
                 Ok(made) => html! { <>
@@ -50,10 +50,10 @@ pub(crate) fn Exercises(props: &Props) -> Html {
                     <Sketch exercise={Rc::clone(made)} theme={props.theme} />
                     <Questions key={choice.text()} exercise={Rc::clone(made)} />
                     <div class="group wrap does">
-                        <button onclick={wish(ExerciseCommand::Print(choice))}>{ "Print the sheet" }</button>
-                        <button onclick={wish(ExerciseCommand::Save { choice, with_answers: false })}>{ "Save the sheet" }</button>
-                        if !props.linked { <button onclick={wish(ExerciseCommand::Save { choice, with_answers: true })}>{ "Save the answers" }</button> }
-                        <button onclick={wish(ExerciseCommand::CopyLink(choice))}>{ "Copy a link" }</button>
+                        <button onclick={wish(ExerciseCommand::Print(choice))}>{ "Print sheet" }</button>
+                        <button onclick={wish(ExerciseCommand::Save { choice, with_answers: false })}>{ "Save sheet" }</button>
+                        if !props.linked { <button onclick={wish(ExerciseCommand::Save { choice, with_answers: true })}>{ "Save answers" }</button> }
+                        <button onclick={wish(ExerciseCommand::CopyLink(choice))}>{ "Copy link" }</button>
                     </div>
                 </> },
             } }
@@ -76,12 +76,12 @@ fn chooser(props: &Props) -> Html {
         })
     };
     html! { <>
-        <div class="row"><span>{ "Asks for" }</span>{ segmented("Asks for", &kinds, now.kind, take.reform(move |kind| Choice { kind, ..now })) }</div>
+        <div class="row"><span>{ "Question type" }</span>{ segmented("Question type", &kinds, now.kind, take.reform(move |kind| Choice { kind, ..now })) }</div>
         <div class="row"><span>{ "Level" }</span>{ segmented("Level", &LEVELS, now.level, take.reform(move |level| Choice { level, ..now })) }</div>
         <div class="row"><span>{ "Sheet" }</span><div class="ticks">
             <input type="number" min="0" aria-label="Sheet" value={now.seed.to_string()} oninput={on_number} />
             <label class="switch"><input type="checkbox" checked={now.own}
-                onchange={take.reform(move |e: Event| Choice { own: is_checked(&e), ..now })} />{ "about the run that is open" }</label>
+                onchange={take.reform(move |e: Event| Choice { own: is_checked(&e), ..now })} />{ "Use the current run" }</label>
         </div></div>
     </> }
 }
@@ -157,8 +157,8 @@ fn Questions(props: &QuestionsProps) -> Html {
         html! {
             <li>
                 { field(exercise, question, &asked(question, i), text, answer(i)) }
-                if given.marked { <b class={if fits { "tick" } else { "cross" }}>{ if fits { "right" } else { "not right" } }</b> }
-                if given.shown && !fits { { " " }<span>{ format!("It is {}.", question.accept.join(" or ")) }</span> }
+                if given.marked { <b class={if fits { "tick" } else { "cross" }}>{ if fits { "correct" } else { "incorrect" } }</b> }
+                if given.shown && !fits { { " " }<span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span> }
             </li>
         }
     });
@@ -166,16 +166,16 @@ fn Questions(props: &QuestionsProps) -> Html {
         <form class="ask" onsubmit={submit}>
             <ol>{ for questions }</ol>
             <button class="primary" type="submit">{ "Check" }</button>{ " " }
-            <button type="button" onclick={show}>{ "Show the answers" }</button>
-            <p role="status">if given.marked { { format!("{right} of {} are right.", exercise.questions.len()) } }</p>
+            <button type="button" onclick={show}>{ "Show answers" }</button>
+            <p role="status">if given.marked { { format!("{right} of {} correct.", exercise.questions.len()) } }</p>
         </form>
     }
 }
 
-/// A question's text. For a single event, adds the number that marks it in the picture.
+/// A question's text. A single event is named by the number that marks it in the figure.
 fn asked(question: &Question, place: usize) -> String {
     match (question.about.as_slice(), CIRCLED.chars().nth(place)) {
-        ([event], Some(sign)) => question.text.replacen(event, &format!("{event}, at {sign}"), 1),
+        ([event], Some(sign)) => question.text.replacen(event, &sign.to_string(), 1),
         _ => question.text.clone(),
     }
 }

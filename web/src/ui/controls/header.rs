@@ -35,12 +35,12 @@ pub(crate) fn Header(props: &Props) -> Html {
             { guide_button(s.lab().spec().id, props.guide, on) }
             <div class="actions">
                 <UndoButtons model={props.model.clone()} on={on.clone()} />
-                <button class="share" onclick={on.reform(|_| Command::CopyLink)} title="Copy a link that holds this whole run">{ "Share" }</button>
+                <button class="share" onclick={on.reform(|_| Command::CopyLink)} title="Copy a link to this run">{ "Share" }</button>
                 <ExportMenu model={props.model.clone()} dark={props.dark} on={on.clone()} />
                 { panels_menu(&props.layout, on) }
-                <button class="icon" onclick={on.reform(|_| Command::Theme)} title="Light or dark (t)"
+                <button class="icon" onclick={on.reform(|_| Command::Theme)} title="Toggle light or dark theme (t)"
                     aria-label={if props.dark { "Light theme" } else { "Dark theme" }}>{ if props.dark { "☀" } else { "☾" } }</button>
-                <button class="icon" onclick={on.reform(|_| Command::Help { open: true })} aria-label="Keys and help" title="Keys and help (?)">{ "?" }</button>
+                <button class="icon" onclick={on.reform(|_| Command::Help { open: true })} aria-label="Help and shortcuts" title="Help and shortcuts (?)">{ "?" }</button>
             </div>
         </header>
     }
@@ -56,7 +56,7 @@ fn guide_button(lab: &str, open: bool, on: &Callback<Command>) -> Html {
         on.reform(move |_: MouseEvent| Command::Guide(if open { GuideCommand::Leave } else { GuideCommand::Open }));
     html! {
         <button class={classes!("to-guide", new.then_some("primary"))} aria-pressed={open.to_string()} {onclick}
-            title="A guide through this lab, beside the diagram">if new { <span class="long">{ "Take the guide" }</span><span class="short" aria-hidden="true">{ "Guide" }</span> } else { { "Guide" } }</button>
+            title="Open a step-by-step guide to this lab">if new { <span class="long">{ "Start the guide" }</span><span class="short" aria-hidden="true">{ "Guide" }</span> } else { { "Guide" } }</button>
     }
 }
 
@@ -98,7 +98,7 @@ fn Choosers(props: &ModelProps) -> Html {
                 if s.builtin_id().is_none() { { choice("", true, s.title()) } }
                 { for spec.scenarios.iter().zip(titles.iter()).map(|(b, title)| choice(b.id, s.builtin_id() == Some(b.id), title)) }
             </select>
-            <button onclick={props.on.reform(|_| Command::Reset)} title="Open this scenario again from its beginning">{ "Reset" }</button>
+            <button onclick={props.on.reform(|_| Command::Reset)} title="Reset this scenario to its start">{ "Reset" }</button>
         </div>
     }
 }
@@ -149,28 +149,28 @@ fn ExportMenu(props: &MenuProps) -> Html {
     });
     html! {
         <Drop text="File">
-                <button onclick={leave}><b>{ "Export…" }</b><span>{ "PDF, LaTeX, Typst, Mermaid, CSV and more; any part, size and colours; or to the clipboard" }</span></button>
-                <button onclick={exercise}><b>{ "Exercise…" }</b><span>{ "questions about a run: answer them here, or print, save and share them" }</span></button>
-                { item(Form::Figure, "Figure", "for a report: what the run is about, as wide as a page, with a legend") }
-                { item(Form::Svg, "SVG", "the diagram as seen; opens here again") }
+                <button onclick={leave}><b>{ "Export…" }</b><span>{ "save or copy as PDF, LaTeX, Typst, Mermaid, CSV and more, with a choice of range, size and colours" }</span></button>
+                <button onclick={exercise}><b>{ "Exercise…" }</b><span>{ "questions about a run to answer here, print, save or share" }</span></button>
+                { item(Form::Figure, "Figure", "the run's highlights at page width, with a legend, for a report") }
+                { item(Form::Svg, "SVG", "the visible diagram; can be reopened here") }
                 { item(Form::PrintSvg, "SVG for print", "black on white") }
-                { item(Form::Png, "PNG", "the diagram as seen, at twice the size") }
+                { item(Form::Png, "PNG", "the visible diagram at double resolution") }
                 { item(Form::Scenario, "Scenario", "the whole run as a file") }
-                { item(Form::Trace, "Trace", "every event so far, one JSON object a line") }
-                { item(Form::Metrics, "Metrics", "the numbers of the charts, as CSV") }
-                if has_table { { item(Form::Table, "Table", "each access until here, as CSV") } }
+                { item(Form::Trace, "Trace", "every event so far, one JSON object per line") }
+                { item(Form::Metrics, "Metrics", "the chart data as CSV") }
+                if has_table { { item(Form::Table, "Table", "every access so far, as CSV") } }
                 { embeds(&props.on) }
                 <label class="file">
-                    <b>{ "Open…" }</b><span>{ "a log or a history of your own program, a scenario, an exported SVG or a memory trace" }</span>
+                    <b>{ "Open…" }</b><span>{ "a log or history from your own program, a scenario, an exported SVG or a memory trace" }</span>
                     <input type="file" multiple=true onchange={on_file} />
                 </label>
                 <a class="file" href="guides/logs.html" target="_blank" rel="noopener">
-                    <b>{ "Own logs" }</b><span>{ "ten lines that make your program print one, in five languages" }</span>
+                    <b>{ "Log your own program" }</b><span>{ "snippets for five languages" }</span>
                 </a>
-                { beside(Command::CopyLink, "Share", "copy a link that holds this whole run") }
-                { beside(Command::Theme, theme, "for the whole page") }
-                { beside(Command::Help { open: true }, "Help", "keys and help") }
-                { beside(Command::Reset, "Reset", "this scenario again from its beginning") }
+                { beside(Command::CopyLink, "Share", "copy a link to this run") }
+                { beside(Command::Theme, theme, "change the page's colours") }
+                { beside(Command::Help { open: true }, "Help", "quick start, shortcuts and glossary") }
+                { beside(Command::Reset, "Reset", "reset this scenario to its start") }
         </Drop>
     }
 }
@@ -185,8 +185,8 @@ fn embeds(on: &Callback<Command>) -> Html {
         html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
     };
     html! { <>
-        { item(Line::Frame, "<iframe>", "copy a line that shows this run in a page of yours") }
-        { item(Line::Element, "<lightcone-run>", "the same as an element that tells your page where the run is") }
+        { item(Line::Frame, "<iframe>", "copy the HTML to embed this run in your page") }
+        { item(Line::Element, "<lightcone-run>", "embed it as a custom element that sends events to your page") }
     </> }
 }
 
@@ -199,9 +199,9 @@ fn panels_menu(layout: &Layout, on: &Callback<Command>) -> Html {
     };
     html! {
         <span class="panels-menu">
-            <Drop name="Which panels are open" text="Panels">
+            <Drop name="Show or hide panels" text="Panels">
                 { for Slot::ALL.iter().map(row) }
-                <button onclick={on.reform(|_| Command::UsualLayout)}>{ "as at first" }</button>
+                <button onclick={on.reform(|_| Command::UsualLayout)}>{ "Reset layout" }</button>
             </Drop>
         </span>
     }

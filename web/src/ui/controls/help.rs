@@ -15,44 +15,42 @@ pub(crate) struct Props {
 }
 
 const KEYS: [(&str, &str); 29] = [
-    ("space", "play or pause"),
-    (", .", "one event back or forward"),
-    ("← →", "back or forward in time"),
-    ("Home End", "to the beginning or the end"),
+    ("Space", "play or pause"),
+    (", .", "step one event back or forward"),
+    ("← →", "move back or forward in time"),
+    ("Home End", "go to the start or the end"),
     (
-        "Page keys",
-        "to the moment before or after: a fault, a leader, the first timer, delivery and answer, a step of what is told",
+        "PgUp PgDn",
+        "go to the previous or next key moment: a fault, new leader, scenario step, or first timeout, delivery or reply",
     ),
-    ("1 to 9", "one of the lab's situations, where it has any"),
-    ("< >", "slower or faster"),
-    ("n p", "choose the next or previous event; with shift, a second one besides it"),
-    ("Esc", "let go of what was chosen, close what is open"),
+    ("1 to 9", "trigger one of the lab's situations, if it has any"),
+    ("< >", "play slower or faster"),
+    ("n p", "select the next or previous event; with Shift, select a second event"),
+    ("Esc", "clear the selection, close dialogs"),
     ("+ − 0", "zoom in, zoom out, show everything"),
-    ("f", "follow now again"),
-    ("/", "search; Enter and Shift+Enter go from hit to hit"),
-    ("r", "told as a story: heartbeats and other routine, or only their rhythm"),
-    ("o", "opens the break of the axis nearest to now, or closes it"),
-    ("v", "the views and the diagram change places"),
-    ("w", "the views take the whole window"),
-    ("c", "a cut: drag it, or move the chosen lane's handle with the arrows; Tab goes to the next lane"),
-    ("b", "after an act in the past: the future that was left, below the one that is shown"),
-    ("Ctrl Z", "undo; with shift, or Ctrl Y: redo"),
-    ("[ ]", "the branch above or below in the tree"),
-    ("d", "the diagram alone, for a screenshot; d or Esc brings the rest back"),
-    ("t", "light or dark"),
-    ("` :", "the console: type what to do"),
-    ("wheel", "zoom; with shift, move sideways"),
-    (
-        "right click",
-        "on a process, a lane or a message under way: what can be done to it; on a screen to touch, press long",
-    ),
-    ("↑ ↓ Enter", "in the diagram: from lane to lane and message to message, and what can be done to it"),
-    ("Alt ↑ ↓", "move the lane that the arrows are at"),
+    ("f", "follow the current time"),
+    ("/", "search; Enter and Shift+Enter go to the next and previous match"),
+    ("r", "show or hide routine messages such as heartbeats"),
+    ("o", "expand or collapse the nearest gap in the time axis"),
+    ("v", "swap diagram and panels"),
+    ("w", "maximise the panels"),
+    ("c", "draw a cut; drag it, or move the selected lane's handle with the arrow keys; Tab selects the next lane"),
+    ("b", "after acting at an earlier time, compare the new branch with the original run"),
+    ("Ctrl Z", "undo; Ctrl Shift Z or Ctrl Y to redo"),
+    ("[ ]", "go to the previous or next branch"),
+    ("d", "show only the diagram, for a screenshot; d or Esc brings back the panels"),
+    ("t", "toggle light or dark theme"),
+    ("` :", "open the console"),
+    ("wheel", "zoom; with Shift, scroll sideways"),
+    ("right-click", "open the menu of a process, lane or message in transit; on a touch screen, press and hold"),
+    ("↑ ↓ Enter", "in the diagram, move between lanes and messages; Enter opens the menu"),
+    ("Alt ↑ ↓", "move the focused lane"),
     (
         "drag",
-        "a message's head: it arrives then; a lane's name: it stands there; a process of the cluster: it stands there; with shift: cut",
+        "drag an arrowhead to change when the message arrives; drag a lane's name to reorder the lanes; in the \
+         cluster, drag a process to move it, or Shift-drag to partition the network",
     ),
-    ("?", "this list"),
+    ("?", "show this help"),
 ];
 
 /// The legend: symbol, meaning and record kinds.
@@ -60,16 +58,16 @@ pub(crate) const MARKS: [(&str, &str, &[Kind]); 13] = [
     ("◉", "local event", &[Kind::Local]),
     ("●", "send", &[Kind::Send]),
     ("○", "receive", &[Kind::Receive]),
-    ("⚐", "request from outside", &[Kind::Request]),
+    ("⚐", "external request", &[Kind::Request]),
     ("◆", "delivery", &[Kind::Deliver]),
-    ("⚑", "answer to a request", &[Kind::Reply]),
-    ("◷", "a timer runs out", &[Kind::Timeout]),
-    ("□", "the state changes", &[Kind::State]),
-    ("■", "something is written to disk", &[Kind::Persist]),
-    ("✕", "crash, or where a message was lost", &[Kind::Crash, Kind::Drop]),
+    ("⚑", "reply to a request", &[Kind::Reply]),
+    ("◷", "timer expires", &[Kind::Timeout]),
+    ("□", "state change", &[Kind::State]),
+    ("■", "write to disk", &[Kind::Persist]),
+    ("✕", "crash or lost message", &[Kind::Crash, Kind::Drop]),
     ("↻", "restart", &[Kind::Restart]),
-    ("▬", "hatched: paused, or cut off by a partition", &[Kind::Pause, Kind::Partition]),
-    ("- -", "dashed: lost, or a second copy", &[Kind::Drop]),
+    ("▬", "hatched: paused or partitioned", &[Kind::Pause, Kind::Partition]),
+    ("- -", "dashed: lost or duplicate message", &[Kind::Drop]),
 ];
 
 #[component]
@@ -88,28 +86,28 @@ pub(crate) fn Help(props: &Props) -> Html {
     let close = props.on.reform(|_: MouseEvent| Command::Help { open: false });
     html! {
         <div class="veil dim" onclick={close.clone()}>
-            <div class="dialog" role="dialog" aria-modal="true" aria-label="Keys and help" tabindex="-1" ref={place}
+            <div class="dialog" role="dialog" aria-modal="true" aria-label="Help and shortcuts" tabindex="-1" ref={place}
                 onkeydown={|e: KeyboardEvent| if e.key() == "Tab" { e.prevent_default() }}
                 onclick={|e: MouseEvent| e.stop_propagation()}>
                 <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
-                <h2>{ "Three sentences" }</h2>
+                <h2>{ "Quick start" }</h2>
                 <ol class="first">
-                    <li>{ "Play, or drag the time at the foot: every message, every clock and every process is shown as it was then." }</li>
-                    <li>{ "Click an event to see its light cone, what may have caused it and what it may affect; click a second one, and the page says \
-                           how the two stand." }</li>
+                    <li>{ "Press Play, or drag the time slider at the bottom, to see every message, clock and process at any point in the run." }</li>
+                    <li>{ "Click an event to see its light cone: its possible causes and effects. Click a second event, and \
+                           the page shows how they are related." }</li>
                     <li>{ "Break something: click a message or the name of a process to open its menu, then drop the message or crash the \
                            process. The original run is kept as a branch." }</li>
                 </ol>
-                <nav class="parts" aria-label="Parts of the help">
-                    if !words.is_empty() { { to(".dialog .of-words", "Words") } }{ to(".dialog .of-keys", "Keys") }{ to(".dialog .of-marks", "Marks") }
+                <nav class="parts" aria-label="Help sections">
+                    if !words.is_empty() { { to(".dialog .of-words", "Glossary") } }{ to(".dialog .of-keys", "Shortcuts") }{ to(".dialog .of-marks", "Symbols") }
                 </nav>
                 <div class="columns">
-                    <div><h3 class="of-keys">{ "Keys" }</h3><dl>{ for KEYS.iter().map(row) }</dl></div>
-                    <div><h3 class="of-marks">{ "Marks" }</h3><dl>{ for MARKS.iter().map(|(mark, text, _)| row(&(*mark, *text))) }</dl>
-                        <h3>{ "On the time line" }</h3>{ key() }</div>
+                    <div><h3 class="of-keys">{ "Shortcuts" }</h3><dl>{ for KEYS.iter().map(row) }</dl></div>
+                    <div><h3 class="of-marks">{ "Symbols" }</h3><dl>{ for MARKS.iter().map(|(mark, text, _)| row(&(*mark, *text))) }</dl>
+                        <h3>{ "On the time slider" }</h3>{ key() }</div>
                 </div>
                 if !words.is_empty() {
-                    <h3 class="of-words">{ "Words of this lab" }</h3>
+                    <h3 class="of-words">{ "Glossary for this lab" }</h3>
                     <dl class="glossary">{ for words }</dl>
                 }
             </div>

@@ -7,6 +7,7 @@ use crate::model::command::export::{Choice, ExportCommand, What};
 use crate::model::session::{Session, read_millis};
 use crate::model::work::picture::{CAPTION_LINK_CHARS, caption_link, picture, records};
 use crate::platform::{self, paint};
+use crate::ui::words::many;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
 use lightcone_core::views::diagram::Preset;
@@ -26,7 +27,7 @@ const TEXT_LINES: usize = 40;
 const PICTURES: [Form; 5] = [Form::Svg, Form::Png, Form::Pdf, Form::Tex, Form::Typst];
 const TEXTS: [Form; 5] = [Form::Mermaid, Form::PlantUml, Form::Shiviz, Form::Csv, Form::JsonLines];
 const SIZES: [(Option<Preset>, &str); 4] = [
-    (None, "As on the screen"),
+    (None, "As on screen"),
     (Some(Preset::Column), "Column, 85 mm"),
     (Some(Preset::Page), "Page, 170 mm"),
     (Some(Preset::Slide), "Slide, 16:9"),
@@ -48,17 +49,17 @@ pub(crate) struct Props {
 fn says(form: Form) -> &'static str {
     match form {
         Form::Svg => {
-            "A picture whose text stays text. The scenario is inside: drop the file on the page and it opens again."
+            "Vector image with selectable text. It contains the scenario: drop the file on this page to reopen the run."
         }
-        Form::Png => "A picture in pixels.",
-        Form::Pdf => "A page as large as the picture, with its typeface inside. Text can be searched and copied.",
-        Form::Tex => "A document for LaTeX that draws with TikZ, in the fonts of your paper.",
-        Form::Typst => "A document for Typst.",
-        Form::Mermaid => "A sequence diagram for Mermaid: in Markdown files, wikis and chats.",
-        Form::PlantUml => "A sequence diagram for PlantUML.",
-        Form::Shiviz => "A log with vector clocks for ShiViz.",
-        Form::Csv => "A table: a row for each event.",
-        Form::JsonLines => "The trace: a JSON object for each event, one a line.",
+        Form::Png => "Bitmap image.",
+        Form::Pdf => "One page, cropped to the figure, with embedded fonts and searchable text.",
+        Form::Tex => "LaTeX document that draws the figure with TikZ, using your paper's fonts.",
+        Form::Typst => "Typst document.",
+        Form::Mermaid => "Mermaid sequence diagram for Markdown files, wikis and chats.",
+        Form::PlantUml => "PlantUML sequence diagram.",
+        Form::Shiviz => "Log with vector clocks for ShiViz.",
+        Form::Csv => "Table with one row per event.",
+        Form::JsonLines => "Trace with one event per line, as JSON.",
     }
 }
 
@@ -84,7 +85,7 @@ pub(crate) fn Leaving(props: &Props) -> Html {
         <dialog class="dialog leaving" aria-label="Export" ref={place} {onclose}>
             <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
             <h2>{ "Export" }</h2>
-            { picks(PICTURES, "Pictures") }{ picks(TEXTS, "Texts for other programs") }
+            { picks(PICTURES, "Image formats") }{ picks(TEXTS, "Text formats") }
             <p class="says">{ says(now.form) }</p>
             { whats(&s, now, &update) }
             if now.is_picture() { { looks(&s, now, &update) } }
@@ -113,15 +114,15 @@ pub(super) fn use_modal(place: NodeRef) {
 /// Controls for the part of the run to export.
 fn whats(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
     // Only events simulated so far can be exported.
-    let all = if s.at_end() || s.in_the_past() { "The whole run" } else { "All so far" };
+    let all = if s.at_end() || s.in_the_past() { "Whole run" } else { "Everything so far" };
     let mut whats = vec![
-        (What::Seen, "As seen"),
-        (What::Telling, "What it is about"),
+        (What::Seen, "Visible part"),
+        (What::Telling, "Highlights"),
         (What::Whole, all),
-        (What::Stretch, "A stretch"),
+        (What::Stretch, "Time range"),
     ];
     if s.chosen()[0].is_some() {
-        whats.push((What::Past, "The past of what is chosen"));
+        whats.push((What::Past, "Causes of the selected event"));
     }
     let edge = |name: &'static str, us: u64, put: fn(Choice, u64) -> Choice| {
         let update = update.clone();
@@ -137,7 +138,7 @@ fn whats(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
         }
     };
     html! { <>
-        <div class="row"><span>{ "Of the run" }</span>{ segmented("Of the run", &whats, now.what, update.reform(move |what| Choice { what, ..now })) }</div>
+        <div class="row"><span>{ "Range" }</span>{ segmented("Range", &whats, now.what, update.reform(move |what| Choice { what, ..now })) }</div>
         if now.what == What::Stretch {
             <div class="pair">
                 { edge("From", now.stretch_us.0, |c, us| Choice { stretch_us: (us, c.stretch_us.1), ..c }) }
@@ -162,14 +163,14 @@ fn looks(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
     html! { <>
         <div class="row"><span>{ "Size" }</span>{ segmented("Size", &SIZES, now.size, update.reform(move |size| Choice { size, ..now })) }</div>
         <div class="row"><span>{ "Colours" }</span>{ segmented("Colours", &THEMES, now.theme, update.reform(move |theme| Choice { theme, ..now })) }</div>
-        <div class="row"><span>{ "Pixels" }</span>{ segmented("Pixels", &SCALES, now.scale, update.reform(move |scale| Choice { scale, ..now })) }</div>
+        <div class="row"><span>{ "Resolution" }</span>{ segmented("Resolution", &SCALES, now.scale, update.reform(move |scale| Choice { scale, ..now })) }</div>
         <div class="row"><span>{ "Caption" }</span><div class="ticks">
             { tick("lab, title and seed", now.caption, None, |c, caption| Choice { caption, ..c }) }
-            if now.caption { { tick("and the link", now.link, too_long, |c, link| Choice { link, ..c }) } }
+            if now.caption { { tick("include link", now.link, too_long, |c, link| Choice { link, ..c }) } }
         </div></div>
         if now.form == Form::Svg {
             <div class="row"><span>{ "Motion" }</span><div class="ticks">
-                { tick("it plays: messages run along their arrows", now.plays, None, |c, plays| Choice { plays, ..c }) }
+                { tick("Animated", now.plays, None, |c, plays| Choice { plays, ..c }) }
             </div></div>
         }
     </> }
@@ -181,13 +182,13 @@ fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
         html! { <button {class} {onclick} disabled={why_not.is_some()} title={why_not}>{ text }</button> }
     };
     let backwards = now.what == What::Stretch && now.stretch_us.0 >= now.stretch_us.1;
-    let why_not = backwards.then_some("The stretch must end after it begins.");
+    let why_not = backwards.then_some("The range must end after it starts.");
     let long = !now.is_picture() && records(s, &now).len() > TEXT_RECORDS_MAX;
-    let no_text = why_not.or_else(|| long.then_some("This is too long for the clipboard: save it as a file."));
+    let no_text = why_not.or_else(|| long.then_some("This text is too long for the clipboard. Save it as a file."));
     html! {
         <div class="group wrap does">
-            { button("primary", "Save the file", ExportCommand::Save(now), why_not) }
-            if now.is_picture() { { button("", "Copy as a picture", ExportCommand::CopyPicture(now), why_not) } }
+            { button("primary", "Save file", ExportCommand::Save(now), why_not) }
+            if now.is_picture() { { button("", "Copy as image", ExportCommand::CopyPicture(now), why_not) } }
             if now.is_text() { { button("", "Copy as text", ExportCommand::CopyText(now), no_text) } }
             if backwards { <span class="wrong" role="alert">{ why_not }</span> }
         </div>
@@ -227,7 +228,7 @@ fn Preview(props: &PreviewProps) -> Html {
     if let Some(size) = size {
         return html! {
             <figure class="preview">
-                <canvas ref={canvas} style={format!("width:{wide}px")} role="img" aria-label="The picture as it will be"></canvas>
+                <canvas ref={canvas} style={format!("width:{wide}px")} role="img" aria-label="Export preview"></canvas>
                 <figcaption>{ size }</figcaption>
             </figure>
         };
@@ -235,7 +236,7 @@ fn Preview(props: &PreviewProps) -> Html {
     let chosen = records(&s, &choice);
     let count = grouped(u64::from(chosen.len()));
     if chosen.len() > TEXT_RECORDS_MAX {
-        return html! { <p class="says">{ format!("{count} events are looked through; the file is written in the background.") }</p> };
+        return html! { <p class="says">{ format!("The range has {count} events, so the file will be written in the background.") }</p> };
     }
     let text = choice.form.of_records(s.run(), &chosen.ids(s.run())).unwrap_or_default();
     let lines: Vec<&str> = text.lines().take(TEXT_LINES).collect();
@@ -243,7 +244,7 @@ fn Preview(props: &PreviewProps) -> Html {
     html! {
         <figure class="preview">
             <pre class="scroll" tabindex="0">{ lines.join("\n") }</pre>
-            if more > 0 { <figcaption>{ format!("and {} more lines", grouped(more as u64)) }</figcaption> }
+            if more > 0 { <figcaption>{ format!("and {}", many(more as u64, "more line", "more lines")) }</figcaption> }
         </figure>
     }
 }
@@ -251,9 +252,9 @@ fn Preview(props: &PreviewProps) -> Html {
 fn size_words(scene: &Scene, choice: &Choice) -> String {
     let pixels = |length: f32| (length * f32::from(choice.scale)).round() as u64;
     match (choice.form, scene.millimetres) {
-        (Form::Png, _) => format!("{} by {} pixels", grouped(pixels(scene.width)), grouped(pixels(scene.height))),
-        (_, Some(mm)) => format!("{mm:.0} by {:.0} mm", mm * scene.height / scene.width),
-        (_, None) => format!("{:.0} by {:.0} pixels of the screen", scene.width, scene.height),
+        (Form::Png, _) => format!("{} × {} px", grouped(pixels(scene.width)), grouped(pixels(scene.height))),
+        (_, Some(mm)) => format!("{mm:.0} × {:.0} mm", mm * scene.height / scene.width),
+        (_, None) => format!("{:.0} × {:.0} px", scene.width, scene.height),
     }
 }
 

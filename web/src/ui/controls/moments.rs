@@ -33,7 +33,7 @@ pub(crate) fn MomentsMenu(props: &Props) -> Html {
     let onclick = props.on.reform(|_| Command::KnowMoments);
     html! {
         <div class="foot-menu moments-menu" {onclick}>
-            <Drop name="Moments of this run: crashes, timers, leaders, first answers (Page Down goes to the next one)" text="Moments">
+            <Drop name="Key moments in this run: crashes, timeouts, new leaders, first replies (Page Down goes to the next)" text="Moments">
                 { go(false, "Previous moment", "Page Up") }
                 { go(true, "Next moment", "Page Down") }
                 { for all.iter().enumerate().map(item) }

@@ -37,9 +37,9 @@ pub(crate) fn SaveView(props: &Props) -> Html {
     };
     html! {
         <span class="save-view">
-            <Drop name={format!("Save this view: {}", props.title)} text={if *failed { "not saved" } else { "save" }}>
-                { item("SVG", false, "this view; text stays text") }
-                { item("PNG", true, "this view, at twice the size") }
+            <Drop name={format!("Save panel: {}", props.title)} text={if *failed { "not saved" } else { "save" }}>
+                { item("SVG", false, "vector image with selectable text") }
+                { item("PNG", true, "bitmap image at double resolution") }
             </Drop>
         </span>
     }

@@ -29,16 +29,21 @@ struct Sort {
 }
 
 const SORTS: [Sort; 5] = [
-    Sort { name: "your act", class: "act", d: "M0 16-3.5 10h7z", kinds: &[Kind::Request, Kind::Act, Kind::Network] },
-    Sort { name: "pause or cut", class: "cut", d: "M-1.2 1h2.4v14h-2.4z", kinds: &[Kind::Pause, Kind::Partition] },
+    Sort { name: "your action", class: "act", d: "M0 16-3.5 10h7z", kinds: &[Kind::Request, Kind::Act, Kind::Network] },
     Sort {
-        name: "back again",
+        name: "pause or partition",
+        class: "cut",
+        d: "M-1.2 1h2.4v14h-2.4z",
+        kinds: &[Kind::Pause, Kind::Partition],
+    },
+    Sort {
+        name: "restart, resume or heal",
         class: "back",
         d: "M0 8m-4 0a4 4 0 1 0 8 0a4 4 0 1 0-8 0",
         kinds: &[Kind::Restart, Kind::Resume, Kind::Heal],
     },
     Sort { name: "crash", class: "crash", d: "M-3.5 4.5l7 7m0-7l-7 7", kinds: &[Kind::Crash] },
-    Sort { name: "broken rule", class: "violation", d: "M-5 0h10L0 8zM-1 6h2v10h-2z", kinds: &[Kind::Violation] },
+    Sort { name: "violation", class: "violation", d: "M-5 0h10L0 8zM-1 6h2v10h-2z", kinds: &[Kind::Violation] },
 ];
 
 /// The marks of each kind with their times, and the periods of crashes and partitions.

@@ -66,7 +66,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     let (class, name, way) = match edge {
         Edge::Left => ("left-edge", "Width of the left column", "vertical"),
         Edge::Right => ("right-edge", "Width of the right column", "vertical"),
-        Edge::Below => ("below-edge", "Height of the views below the diagram", "horizontal"),
+        Edge::Below => ("below-edge", "Height of the panels below the diagram", "horizontal"),
     };
     let range = edge.range();
     html! {

@@ -17,14 +17,14 @@ pub(crate) fn Transport(props: &Props) -> Html {
     let total = s.run().trace().len();
     html! {
         <footer class={classes!("transport", (!s.index().phases().is_empty()).then_some("taped"))} aria-label="Time">
-            <div class="group" role="group" aria-label="Play">
-                <button class="icon" onclick={on.reform(|_| Command::Edge { end: false })} aria-label="To the beginning" title="To the beginning (Home)">{ icon("M5 4v12M16 4 8 10l8 6z") }</button>
+            <div class="group" role="group" aria-label="Playback">
+                <button class="icon" onclick={on.reform(|_| Command::Edge { end: false })} aria-label="Go to start" title="Go to start (Home)">{ icon("M5 4v12M16 4 8 10l8 6z") }</button>
                 <button class="icon" onclick={on.reform(|_| Command::Step { forward: false })} disabled={at_start} aria-label="One event back" title="One event back (,)">{ icon("M14 4 6 10l8 6z") }</button>
                 <button class="play" onclick={on.reform(|_| Command::Play)} aria-label={play} title={format!("{play} (space)")}>
                     { icon(if s.is_playing() { "M6 4v12M14 4v12" } else { "M6 3.5 16 10 6 16.5z" }) }
                 </button>
                 <button class="icon" onclick={on.reform(|_| Command::Step { forward: true })} aria-label="One event forward" title="One event forward (.)">{ icon("M6 4l8 6-8 6z") }</button>
-                <button class="icon" onclick={on.reform(|_| Command::Edge { end: true })} aria-label="To the end" title="To the end (End)">{ icon("M15 4v12M4 4l8 6-8 6z") }</button>
+                <button class="icon" onclick={on.reform(|_| Command::Edge { end: true })} aria-label="Go to end" title="Go to end (End)">{ icon("M15 4v12M4 4l8 6-8 6z") }</button>
             </div>
             <div class="group speed" role="group" aria-label="Speed">
                 <button onclick={on.reform(|_| Command::Speed { faster: false })} disabled={s.speed() == 0} aria-label="Slower" title="Slower (<)">{ "−" }</button>

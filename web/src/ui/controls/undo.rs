@@ -23,7 +23,7 @@ pub(crate) fn UndoButtons(props: &Props) -> Html {
         "Undo",
         "Ctrl+Z",
         s.history().last(),
-        "There is nothing that could be taken back since the page was opened.",
+        "Nothing to undo.",
         "M8 5 4 9l4 4M4 9h8a4 4 0 0 1 0 8H9",
     );
     let forward = button(
@@ -31,7 +31,7 @@ pub(crate) fn UndoButtons(props: &Props) -> Html {
         "Redo",
         "Ctrl+Shift+Z",
         s.history().next(),
-        "Nothing was taken back that could be done again.",
+        "Nothing to redo.",
         "M12 5l4 4-4 4M16 9H8a4 4 0 0 0 0 8h3",
     );
     html! { <div class="group undo" role="group" aria-label="Undo and redo">{ back }{ forward }</div> }

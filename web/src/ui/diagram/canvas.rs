@@ -13,6 +13,7 @@ use crate::model::Model;
 use crate::model::command::{Command, Menu, Target};
 use crate::model::look::ViewCommand;
 use crate::model::session::Session;
+use crate::ui::words::many;
 use gloo_timers::callback::Timeout;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::Orientation;
@@ -129,9 +130,9 @@ impl Component for Diagram {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let session = ctx.props().model.get();
         let label = format!(
-            "Space-time diagram: {} processes, {} events so far, at {} milliseconds. The event table says the same in words.",
-            session.frame().processes.len(),
-            session.frame().position,
+            "Space-time diagram: {}, {} so far, at {} milliseconds. The event table has the same information as text.",
+            many(session.frame().processes.len() as u64, "process", "processes"),
+            many(session.frame().position, "event", "events"),
             lightcone_core::base::json::millis_text(session.view_us() as u64),
         );
         let link = ctx.link();
@@ -186,9 +187,9 @@ fn name_tip(props: &Props, e: &PointerEvent, at: Point) {
     let tip = name.map_or(String::new(), |name| {
         let s = props.model.get();
         let what = match (folds(&s, props, name.node, at), s.look().collapsed.contains(&name.node)) {
-            (true, true) => "to open this lane",
+            (true, true) => "to expand this lane",
             (true, false) => "to collapse this lane",
-            (false, _) => "for what can be done to it",
+            (false, _) => "for options",
         };
         format!("{}: click {what}, drag to move it", s.run().names()[usize::from(name.node)])
     });
@@ -527,7 +528,7 @@ impl Diagram {
             let (left, top) = ((x - size / 2.0).round(), (y - size / 2.0).round());
             let style = format!("left:{left}px;top:{top}px;width:{size}px;height:{size}px");
             html! {
-                <div class="hand" {style} aria-hidden="true" title="Drag to another lane to send; click for what can be done here"
+                <div class="hand" {style} aria-hidden="true" title="Drag to another lane to send a message, or click for options"
                     onpointerdown={link.callback(Msg::Down)} onpointermove={link.callback(Msg::Move)}
                     onpointerup={link.callback(Msg::Up)} onpointercancel={link.callback(Msg::Up)}
                     onwheel={wheeled(link)} oncontextmenu={asked(link)} />

@@ -86,14 +86,14 @@ pub(crate) fn CutBar(props: &Props) -> Html {
             <p role="status"><b>{ if consistent { "✓ " } else { "✕ " } }{ verdict(&s, cut) }</b>
                 if let Some(words) = chosen_words(&s, cut) { <span>{ words }</span> }</p>
             if flying.is_empty() {
-                <span class="flying">{ "nothing in flight" }</span>
+                <span class="flying">{ "nothing in transit" }</span>
             } else {
-                <Drop name="Messages in flight over the cut" text={format!("{} in flight", flying.len())}>
+                <Drop name="Messages in transit across the cut" text={format!("{} in transit", flying.len())}>
                     <ul>{ for flying.iter().take(LISTED_MAX).map(|id| html! { <li>{ message_words(&s, *id) }</li> }) }
                     if flying.len() > LISTED_MAX { <li>{ format!("and {} more", flying.len() - LISTED_MAX) }</li> }</ul>
                 </Drop>
             }
-            <button class="plain" onclick={close} aria-label="No cut any more" title="No cut any more (c)">{ "×" }</button>
+            <button class="plain" onclick={close} aria-label="Remove cut" title="Remove cut (c)">{ "×" }</button>
         </div>
     }
 }

@@ -87,7 +87,7 @@ impl Component for Overview {
             axis => millis_text(s.index().us_at(axis, s.run().trace(), units) as u64),
         };
         let unit = if s.axis() == Axis::Logical { "steps" } else { "milliseconds" };
-        let text = format!("{} to {} of {} {unit} in sight", words(from), words(to), words(s.end_units()));
+        let text = format!("Showing {} to {} of {} {unit}", words(from), words(to), words(s.end_units()));
         let link = ctx.link();
         let on = &ctx.props().on;
         html! {

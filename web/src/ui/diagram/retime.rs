@@ -161,9 +161,9 @@ fn arrival(s: &Session, head: &Head) -> &'static str {
     });
     let is_down = flight.is_some_and(|f| s.status(usize::from(f.to)) == Status::Crashed);
     if is_cut {
-        "meets a cut"
+        "is blocked"
     } else if is_down {
-        "finds nobody"
+        "reaches a crashed process"
     } else {
         "arrives"
     }

@@ -6,7 +6,7 @@ use crate::ui::controls::{Props, input_value};
 use crate::ui::words::Glossed;
 use yew::prelude::*;
 
-const HINT: &str = "Words of a label, kind:drop, node:P2, message:7 (/)";
+const HINT: &str = "Search by label text, kind:drop, node:P2 or message:7 (/)";
 
 #[component]
 pub(super) fn SearchField(props: &Props) -> Html {
@@ -32,7 +32,7 @@ pub(super) fn SearchField(props: &Props) -> Html {
     html! {
         <div class="search" role="search">
             <input id="search" type="text" value={text} placeholder="Search /" autocomplete="off" spellcheck="false"
-                aria-label="Search the events" title={HINT} {oninput} {onkeydown} />
+                aria-label="Search events" title={HINT} {oninput} {onkeydown} />
             if let Some(finder) = finder {
                 <div class="found">
                     <div>{ found(finder, s.run().trace().len(), on) }</div>
@@ -51,9 +51,9 @@ fn found(finder: &Finder, records: u32, on: &Callback<Command>) -> Html {
         (None, Some(place)) => format!("{place} of {hits}"),
         (None, None) if finder.is_working() && hits == 0 => "…".into(),
         (None, None) => match hits {
-            0 => "no hits".into(),
-            1 => "1 hit".into(),
-            n => format!("{n} hits"),
+            0 => "no matches".into(),
+            1 => "1 match".into(),
+            n => format!("{n} matches"),
         },
     };
     let go = |forward: bool, name: &'static str, sign: &'static str| {
@@ -68,7 +68,7 @@ fn found(finder: &Finder, records: u32, on: &Callback<Command>) -> Html {
                     { format!("{} % · stop", u64::from(finder.search.seen()) * 100 / u64::from(records)) }
                 </button>
             }
-            <span class="group">{ go(false, "Previous hit (Shift+Enter)", "‹") }{ go(true, "Next hit (Enter)", "›") }</span>
+            <span class="group">{ go(false, "Previous match (Shift+Enter)", "‹") }{ go(true, "Next match (Enter)", "›") }</span>
         </>
     }
 }

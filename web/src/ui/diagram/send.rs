@@ -112,7 +112,7 @@ pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
     let name = |node: NodeId| s.run().names().get(usize::from(node)).map_or("", String::as_str);
     let to = goal(scene, line);
     let end = to.map_or(line.at, |to| scene.along((scene.along(line.at).0, scene.lanes[usize::from(to)])));
-    let when = line.at_us.map(|us| format!(", from {} ms on", millis_text(us as u64))).unwrap_or_default();
+    let when = line.at_us.map(|us| format!(", sent at {} ms", millis_text(us as u64))).unwrap_or_default();
     let says = match to {
         Some(to) => {
             // Name the request if only one fits; otherwise a menu follows.

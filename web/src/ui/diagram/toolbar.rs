@@ -18,13 +18,13 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
     let cutting = s.look().cut.is_some();
     html! {
         <div class="toolbar">
-            <h2 class="sr">{ "Space-time" }</h2>
+            <h2 class="sr">{ "Space-time diagram" }</h2>
             { watch(&s, on) }
             <SearchField model={props.model.clone()} on={on.clone()} />
             { view_menu(&s, on) }
             { routine(&s, on) }
             <button class="toggle" aria-pressed={cutting.to_string()} onclick={on.reform(|_| Command::Cut)}
-                title="A line over the lanes: is it consistent, what is in flight over it? (c)">{ "draw a cut" }</button>
+                title="Draw a cut across the lanes to see whether it is consistent and which messages cross it (c)">{ "draw a cut" }</button>
             { clocks(&s, on) }
             <div class="group" role="group" aria-label="Zoom">
                 <button onclick={on.reform(|_| Command::ZoomHere(1.25))} aria-label="Zoom out" title="Zoom out (-)">{ "−" }</button>
@@ -32,7 +32,7 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
                 <button onclick={on.reform(|_| Command::Fit)} title="Show everything (0)">{ "fit" }</button>
             </div>
             if !s.follows() {
-                <button class="follow" onclick={on.reform(|_| Command::Follow)} title="Follow now again (f)">{ "→ now" }</button>
+                <button class="follow" onclick={on.reform(|_| Command::Follow)} title="Follow the current time (f)">{ "→ now" }</button>
             }
         </div>
     }
@@ -43,7 +43,7 @@ fn clocks(s: &Session, on: &Callback<Command>) -> Html {
     let own = s.lab().spec().own_clock.map(|name| (ClockLabels::Own, name));
     let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "vector"), (ClockLabels::Both, "both")];
     let labels: Vec<_> = [(ClockLabels::None, "none")].into_iter().chain(own).chain(stamps).collect();
-    segmented("Clocks at the events", &labels, s.labels(), on.reform(Command::Labels))
+    segmented("Clock labels", &labels, s.labels(), on.reform(Command::Labels))
 }
 
 /// The toggle for routine messages on the story axis.
@@ -53,7 +53,7 @@ fn routine(s: &Session, on: &Callback<Command>) -> Html {
     }
     html! {
         <button class="toggle routine" aria-pressed={(!s.folds()).to_string()} onclick={on.reform(|_| Command::Look(ViewCommand::Routine))}
-            title="Heartbeats, keep-alives and their answers: as messages, or as strokes on the lanes (r)">{ "routine" }</button>
+            title="Show or hide routine messages such as heartbeats (r)">{ "routine" }</button>
     }
 }
 
@@ -65,9 +65,9 @@ fn watch(s: &Session, on: &Callback<Command>) -> Html {
             if !broken.is_empty() {
                 <strong class="broken">{ format!("Broken on purpose: {}", broken.join(", ")) }</strong>
                 <button class="link beside" onclick={on.reform(|_| Command::Tree(branches::BranchCommand::Beside(branches::Beside::Sound)))}
-                    title="The same run with all rules, beside this one">{ "compare with all rules" }</button>
+                    title="Compare with the same run with all switches off">{ "compare with correct run" }</button>
             }
-            <span>{ s.builtin().map_or("A scenario of your own.", |b| b.watch) }</span>
+            <span>{ s.builtin().map_or("Custom scenario.", |b| b.watch) }</span>
         </p>
     }
 }
@@ -90,20 +90,20 @@ fn view_menu(s: &Session, on: &Callback<Command>) -> Html {
     html! {
         <Drop name="Clocks, axis, direction, messages and lanes" {text}>
             <div class="small-only">
-                <b>{ "Clocks at the events" }</b>
+                <b>{ "Clock labels" }</b>
                 { clocks(s, on) }
                 { routine(s, on) }
             </div>
             <b>{ "Axis" }</b>
             { segmented("Axis", &axes, s.axis(), on.reform(Command::Axis)) }
-            <b>{ "Time runs" }</b>
-            { segmented("Time runs", &ways, s.look().orientation, on.reform(|way| Command::Look(ViewCommand::Turn(way)))) }
+            <b>{ "Time direction" }</b>
+            { segmented("Time direction", &ways, s.look().orientation, on.reform(|way| Command::Look(ViewCommand::Turn(way)))) }
             if kinds.len() > 1 {
-                <b>{ "Shown messages" }</b>
-                <div class="switches" role="group" aria-label="Shown messages">{ for kinds.iter().map(kind) }</div>
+                <b>{ "Visible messages" }</b>
+                <div class="switches" role="group" aria-label="Visible messages">{ for kinds.iter().map(kind) }</div>
             }
-            <b>{ "Open lanes" }</b>
-            <div class="switches" role="group" aria-label="Open lanes">{ for s.run().names().iter().enumerate().map(lane) }</div>
+            <b>{ "Expanded lanes" }</b>
+            <div class="switches" role="group" aria-label="Expanded lanes">{ for s.run().names().iter().enumerate().map(lane) }</div>
         </Drop>
     }
 }

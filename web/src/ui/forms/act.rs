@@ -52,7 +52,7 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
         <>
         <Situations model={props.model.clone()} on={props.on.clone()} />
         <section class="card act">
-            <h2>{ "Act" }</h2>
+            <h2>{ "Actions" }</h2>
             <div class="segmented wide" role="group" aria-label="Operation">
                 { for spec.operations.iter().enumerate().map(|(i, o)| html! {
                     <button aria-pressed={(o.name == operation.name).to_string()} title={o.says} onclick={pick(i)}>{ o.name }</button>
@@ -69,8 +69,8 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
             </button>
             if let Some(why) = refuse { <p class="why">{ format!("{}: {why}", names[at]) }</p> }
             <FaultBar model={props.model.clone()} on={props.on.clone()} />
-            <button class="link to-console" onclick={props.on.reform(|_| Command::Console { open: true })} title="A line with completion (`)">
-                { "type it in the console" }
+            <button class="link to-console" onclick={props.on.reform(|_| Command::Console { open: true })} title="Type commands, with completion (`)">
+                { "Open console" }
             </button>
             <Many model={props.model.clone()} {operation} on={props.on.clone()} />
         </section>
@@ -100,7 +100,7 @@ fn Many(props: &ManyProps) -> Html {
     let (model, on) = (props.model.clone(), props.on.clone());
     html! {
         <details class="fold">
-            <summary {onclick}>{ "many at once" }</summary>
+            <summary {onclick}>{ "Generate load" }</summary>
             if *wanted { <LoadForm {model} operation={props.operation} {on} /> }
         </details>
     }

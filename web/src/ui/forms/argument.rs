@@ -9,7 +9,7 @@ use yew::prelude::*;
 pub(super) type Values = BTreeMap<&'static str, String>;
 
 /// Label of the option for a random value.
-const MADE_UP: &str = "made up";
+const RANDOM: &str = "random";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -40,7 +40,7 @@ pub(crate) fn Argument(props: &Props) -> Html {
     let field = match words {
         Some(words) => html! {
             <select aria-label={p.name} onchange={props.on.reform(|e: Event| value_of(&e))}>
-                if props.open { { choice("", props.value.is_empty(), MADE_UP) } }
+                if props.open { { choice("", props.value.is_empty(), RANDOM) } }
                 { for words.iter().map(|w| choice(w.to_string(), props.value == *w, *w)) }
             </select>
         },
@@ -58,7 +58,7 @@ fn typed_field(props: &Props) -> Html {
     html! {
         <>
             <input type="text" aria-label={p.name} value={props.value.clone()} title={p.says} list={listed.then(|| id.clone())}
-                autocomplete="off" placeholder={if none { "none" } else if props.open { MADE_UP } else { "" }}
+                autocomplete="off" placeholder={if none { "none" } else if props.open { RANDOM } else { "" }}
                 oninput={props.on.reform(|e: InputEvent| input_value(&e))} />
             if listed {
                 <datalist {id}>{ for props.offers.iter().map(|name| html! { <option value={name.clone()} /> }) }</datalist>

@@ -17,7 +17,7 @@ pub(crate) fn Breaks(props: &Props) -> Html {
         html! {
             <li>
                 <label class="switch"><input type="checkbox" checked={broken.contains(&sw.name)} {onchange} /><span>{ sw.name }</span></label>
-                <button class="link" aria-label={format!("see {} break", sw.name)} title="A run in which it shows" {onclick}>{ "see it" }</button>
+                <button class="link" aria-label={format!("Show an example of {}", sw.name)} title="Open a run in which this mistake causes a violation" {onclick}>{ "example" }</button>
                 <p>{ explained(sw.says) }</p>
             </li>
         }

@@ -37,7 +37,7 @@ pub(crate) fn FaultBar(props: &Props) -> Html {
     let on_choice = Callback::from(move |e: Event| chosen.set(value_of(&e).parse().unwrap_or(0)));
     html! {
         <div class="fault-bar">
-            <select aria-label="Who fails" onchange={on_choice}>
+            <select aria-label="Fault target" onchange={on_choice}>
                 { for names.iter().enumerate().map(|(i, name)| choice(i.to_string(), i == at, process_text(name, s.status(i)))) }
             </select>
             { buttons(&s, at, &props.on) }
@@ -72,8 +72,8 @@ pub(crate) fn Faults(props: &Props) -> Html {
             <h2>{ "Faults" }</h2>
             <ul tabindex="0" aria-label="Processes">{ for s.run().names().iter().enumerate().map(row) }</ul>
             <button class="wide" onclick={props.on.reform(|_| Command::Settle)}
-                title="Links heal and lose nothing, everyone restarts and resumes, requests stop, and what must hold in the end is checked">
-                { "end all faults and settle" }
+                title="Heals the network, stops message loss and new requests, restarts or resumes every process, then checks liveness">
+                { "Clear all faults and run until idle" }
             </button>
         </section>
     }

@@ -132,10 +132,10 @@ pub(crate) fn LoadForm(props: &ManyProps) -> Html {
         let body = group(spec, operation, g, &s, &processes, &change(place));
         html! {
             <fieldset class="many">
-                <legend>{ if several { format!("group {}", place + 1) } else { "who is asked for what".into() } }</legend>
+                <legend>{ if several { format!("group {}", place + 1) } else { "requests".into() } }</legend>
                 { body }
                 if several {
-                    <button class="link" onclick={one_less(place)}>{ format!("without group {}", place + 1) }</button>
+                    <button class="link" onclick={one_less(place)}>{ format!("remove group {}", place + 1) }</button>
                 }
             </fieldset>
         }
@@ -145,11 +145,11 @@ pub(crate) fn LoadForm(props: &ManyProps) -> Html {
             { named(spec, &draft, &s, &processes, &set, &props.on) }
             { for draft.groups.iter().enumerate().map(one) }
             if draft.groups.len() < GROUPS_MAX {
-                <button class="link" onclick={one_more} title="Others that ask for something else at the same time">{ "one more group" }</button>
+                <button class="link" onclick={one_more} title="Add processes that make different requests at the same time">{ "add group" }</button>
             }
             <div class="pair">
-                <button class="primary" onclick={start(true)} title="As fast as it goes, until all are answered">{ "Run to its end" }</button>
-                <button onclick={start(false)} title="Start it and watch">{ "Start" }</button>
+                <button class="primary" onclick={start(true)} title="Run at full speed until every request has a reply">{ "Run to the end" }</button>
+                <button onclick={start(false)} title="Start the load and watch it run">{ "Start" }</button>
             </div>
         </div>
     }
@@ -185,8 +185,8 @@ fn named(
             if let Some(load) = chosen { <p class="says">{ load.says }</p> }
             if let Some((field, value)) = missing {
                 <p class="needs">
-                    { format!("It needs the set-up {field} {value}. ") }
-                    <button class="link" onclick={on.reform(move |_: MouseEvent| Command::Setup(field, value.into()))}>{ "Set it and start again" }</button>
+                    { format!("This load needs {field} set to {value}. ") }
+                    <button class="link" onclick={on.reform(move |_: MouseEvent| Command::Setup(field, value.into()))}>{ "Apply and restart" }</button>
                 </p>
             }
         </>
@@ -236,8 +236,8 @@ fn group(
     html! {
         <>
             if spec.operations.len() > 1 {
-                <label class="row"><span>{ "ask for" }</span>
-                    <select aria-label="ask for" onchange={on_operation}>
+                <label class="row"><span>{ "operation" }</span>
+                    <select aria-label="operation" onchange={on_operation}>
                         { for spec.operations.iter().enumerate().map(|(i, o)| choice(i.to_string(), o.name == operation.name, o.name)) }
                     </select>
                 </label>

@@ -5,6 +5,7 @@ use crate::model::load::{Load, LoadCommand, Stage};
 use crate::model::session::Session;
 use crate::model::words::listed_metrics;
 use crate::ui::controls::Props;
+use crate::ui::words::many;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
 use lightcone_core::trace::frame::{Cell, Panel};
@@ -26,14 +27,14 @@ pub(crate) fn LoadCard(props: &Props) -> Html {
                 if running {
                     <button onclick={wish(LoadCommand::Stop)}>{ "Stop" }</button>
                 } else if load.stage == Stage::Stopped && load.left() > 0 {
-                    <button onclick={wish(LoadCommand::GoOn)}>{ "Go on" }</button>
+                    <button onclick={wish(LoadCommand::GoOn)}>{ "Continue" }</button>
                 }
             </div>
             <p class="count">{ far(load) }</p>
             <p role="status" class="ended">{ if running { String::new() } else { ended(load, &s) } }</p>
             if !running {
                 { numbers(load, &s) }
-                <button class="link" onclick={props.on.reform(|_| Command::Tab(Tab::Metrics))}>{ "Charts over time" }</button>
+                <button class="link" onclick={props.on.reform(|_| Command::Tab(Tab::Metrics))}>{ "Show charts" }</button>
             }
         </section>
     }
@@ -43,7 +44,7 @@ pub(crate) fn LoadCard(props: &Props) -> Html {
 fn far(load: &Load) -> String {
     let (c, of) = (&load.count, grouped(load.of()));
     if !load.has_answers() {
-        return format!("{} of {of} asked", grouped(c.asked));
+        return format!("{} of {of} sent", grouped(c.asked));
     }
     let mut text = format!("{} of {of} answered", grouped(c.answered));
     for (n, what) in [(c.refused, "refused"), (c.lost, "lost in a crash")] {
@@ -59,16 +60,15 @@ fn ended(load: &Load, s: &Session) -> String {
     let left = load.left();
     match load.stage {
         _ if left > 0 && s.frame().position < s.run().trace().len() => {
-            format!("This is an earlier moment: {} were not answered yet.", grouped(left))
+            format!("You are viewing an earlier time, with {} still unanswered.", many(left, "request", "requests"))
         }
-        Stage::Stopped if left > 0 => "It stands still here; what has happened stays.".into(),
-        _ if left == 0 && load.count.refused + load.count.lost == 0 => "All are answered.".into(),
+        Stage::Stopped if left > 0 => "Stopped. The results so far are kept.".into(),
+        _ if left == 0 && load.count.refused + load.count.lost == 0 => "All requests were answered.".into(),
         _ if left == 0 => {
-            "All are done: a process that is down refuses what it is asked for, and forgets what it had to answer."
-                .into()
+            "Finished. A crashed process refuses new requests and loses those it had not yet answered.".into()
         }
-        _ if !load.has_answers() => "All were asked for; nobody answers these requests.".into(),
-        _ => format!("Nothing more comes: {} wait for an answer in vain.", grouped(left)),
+        _ if !load.has_answers() => "All requests were sent. This kind of request has no reply.".into(),
+        _ => format!("The load ended with {} still unanswered.", many(left, "request", "requests")),
     }
 }
 
@@ -81,11 +81,11 @@ fn numbers(load: &Load, s: &Session) -> Html {
     let row = |(name, value): (String, String)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
     let lasted_us = load.lasted_us();
     let a_second = (load.count.answered * 1_000_000).checked_div(lasted_us);
-    let mut own = vec![("virtual time".to_string(), span_text(lasted_us))];
-    own.extend(a_second.map(|n| ("answered a simulated second".to_string(), grouped(n))));
+    let mut own = vec![("simulated time".to_string(), span_text(lasted_us))];
+    own.extend(a_second.map(|n| ("replies per simulated second".to_string(), grouped(n))));
     if let Some((median, most)) = load.took_us() {
-        own.push(("answer after, median".into(), span_text(median)));
-        own.push(("answer after, 95 %".into(), span_text(most)));
+        own.push(("median latency".into(), span_text(median)));
+        own.push(("95th percentile latency".into(), span_text(most)));
     }
     let metrics = listed_metrics(s.run());
     let loads = s.lab().spec().loads;
@@ -97,13 +97,13 @@ fn numbers(load: &Load, s: &Session) -> Html {
         <>
             <dl>{ for own.into_iter().map(row) }</dl>
             if !loads.metrics.is_empty() {
-                <h3>{ "The whole run" }</h3>
+                <h3>{ "Whole run" }</h3>
                 <dl>{ for first.map(text).map(row) }</dl>
             }
             { counters(s) }
             if !rest.is_empty() {
                 <details class="fold">
-                    <summary>{ if loads.metrics.is_empty() { "numbers of the whole run" } else { "all other numbers" } }</summary>
+                    <summary>{ if loads.metrics.is_empty() { "metrics for the whole run" } else { "other metrics" } }</summary>
                     <dl>{ for rest.into_iter().map(text).map(row) }</dl>
                 </details>
             }
@@ -123,7 +123,7 @@ fn counters(s: &Session) -> Html {
         html! { <tr><th scope="row">{ head }</th>{ for cells.iter().map(|c| html! { <td>{ &c.text }</td> }) }</tr> }
     };
     html! {
-        <div class="scroll" tabindex="0" role="region" aria-label={format!("{title} of the load test")}>
+        <div class="scroll" tabindex="0" role="region" aria-label={format!("Load test: {title}")}>
             <table class="matrix">
                 <thead><tr><td></td>{ for columns.iter().map(|c| html! { <th scope="col">{ c }</th> }) }</tr></thead>
                 <tbody>{ for rows.iter().map(row) }</tbody>

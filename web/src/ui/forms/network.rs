@@ -115,7 +115,7 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
     let on_fifo = props.on.reform(move |fifo: bool| change(LinkChange { fifo: Some(fifo), ..LinkChange::default() }));
     let high_name = match model {
         Model::Constant => "delay",
-        Model::Uniform => "longest",
+        Model::Uniform => "maximum",
         Model::Exponential => "mean",
     };
     let steps = DELAYS_US.len() - 1;
@@ -124,7 +124,7 @@ pub(crate) fn NetworkPanel(props: &Props) -> Html {
             <h2>{ "Network" }</h2>
             { segmented("Delay model", &models, model, on_model) }
             if model != Model::Constant {
-                <Slider name="shortest" max={steps} value={nearest(low)} text={exact(low)} on={on_low} />
+                <Slider name="minimum" max={steps} value={nearest(low)} text={exact(low)} on={on_low} />
             }
             <Slider name={high_name} max={steps} value={nearest(high)} text={exact(high)} on={on_high} />
             <Slider name="loss" max={100} value={(network.loss_ppm / 10_000) as usize} text={percent.clone()} on={on_loss} />

@@ -14,11 +14,11 @@ pub(crate) fn Seed(props: &Props) -> Html {
     let another =
         props.on.reform(move |_: MouseEvent| Command::Tree(BranchCommand::Seed(seed.wrapping_add(1).to_string())));
     html! {
-        <div class="row seed" title="All that is drawn by chance follows from it: the same seed, the same run.">
+        <div class="row seed" title="The seed determines every random choice: the same seed gives the same run.">
             <span>{ "seed" }</span>
             <span class="pair">
                 <Typed name="seed" inputmode="numeric" value={seed.to_string()} {on} />
-                <button onclick={another} title="The same once more with other chances">{ "another seed" }</button>
+                <button onclick={another} title="Rerun this scenario with different random choices">{ "new seed" }</button>
             </span>
         </div>
     }

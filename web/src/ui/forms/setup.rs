@@ -20,7 +20,7 @@ pub(crate) fn SetupPanel(props: &Props) -> Html {
     let (shows, others): (Vec<_>, Vec<_>) = spec.setup.iter().partition(|p| spec.shows == Some(p.name));
     html! {
         <section class="card setup">
-            <h2>{ "Set-up" }</h2>
+            <h2>{ "Settings" }</h2>
             { for shows.into_iter().chain(others).map(field) }
             <Seed model={props.model.clone()} on={props.on.clone()} />
         </section>

@@ -26,7 +26,7 @@ pub(crate) fn Situations(props: &Props) -> Html {
         let onclick = props.on.reform(move |_: MouseEvent| Command::Situation(place));
         let key = (place < KEYS).then(|| (place + 1).to_string());
         let title = match (&situation.how, &key) {
-            (How::Cannot(why), _) => format!("Not now: {why}"),
+            (How::Cannot(why), _) => format!("Not available now: {why}"),
             (_, Some(key)) => format!("{} (key {key})", situation.says),
             _ => situation.says.to_string(),
         };
@@ -54,7 +54,7 @@ fn steps(moments: &[&'static Step], view_us: f64, on: &Callback<Command>) -> Htm
         html! { <button {onclick} title={moment.says} aria-pressed={(reached == Some(place)).to_string()}>{ moment.name }</button> }
     };
     let says = reached.map_or_else(
-        || "Take it step by step: Page Down leads to the next one.".into(),
+        || "Press Page Down to go to the next step.".into(),
         |place| {
             let Step { at_us, says, .. } = moments[place];
             // The description may no longer hold, so give its time.

@@ -56,9 +56,9 @@ pub(crate) fn Question(props: &Props) -> Html {
 fn verdict(progress: &Progress, answer: &Answer) -> Html {
     match progress.verdict {
         Verdict::Open => html! {},
-        Verdict::Wrong => html! { <b class="cross">{ format!("Not {}.", progress.given.join(", ")) }</b> },
-        Verdict::Right => html! { <b class="tick">{ format!("Right: {}.", answer.text()) }</b> },
-        Verdict::Shown => html! { <b>{ format!("It is {}.", answer.text()) }</b> },
+        Verdict::Wrong => html! { <b class="cross">{ format!("No, it is not {}.", progress.given.join(", ")) }</b> },
+        Verdict::Right => html! { <b class="tick">{ format!("Correct: {}.", answer.text()) }</b> },
+        Verdict::Shown => html! { <b>{ format!("The answer is {}.", answer.text()) }</b> },
     }
 }
 
@@ -126,6 +126,6 @@ fn order(right: &[String], values: &[String], over: bool, typed: &UseStateHandle
         html! { <button type="button" aria-pressed={place.is_some().to_string()} disabled={over} {onclick}>{ number }{ text }</button> }
     };
     html! {
-        <div class="choices" role="group" aria-label="Choose in order, first to last">{ for options.iter().map(option) }</div>
+        <div class="choices" role="group" aria-label="Select in order, first to last">{ for options.iter().map(option) }</div>
     }
 }

@@ -49,11 +49,11 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
             <div class="guide-head">
                 <span>{ format!("{} · step {} of {count}", player.guide.title, at + 1) }</span>
                 if !props.present && player.name != TOUR {
-                    <button class="link" onclick={wish.reform(|_| GuideCommand::Tour)} title="One guide through all labs, in twelve stops">{ "Tour" }</button>
+                    <button class="link" onclick={wish.reform(|_| GuideCommand::Tour)} title="Take a twelve-step tour of all the labs">{ "Tour" }</button>
                 }
                 if !props.present {
-                    <button class="link" onclick={wish.reform(|_| GuideCommand::Present { enabled: true })} title="Large type and one key, for a projector">{ "Present" }</button>
-                    <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Leave the guide" title="Leave the guide">{ "×" }</button>
+                    <button class="link" onclick={wish.reform(|_| GuideCommand::Present { enabled: true })} title="Present on a projector, with large text and one-key navigation">{ "Present" }</button>
+                    <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
                 }
             </div>
             <div class="bar" role="progressbar" aria-label="Progress" aria-valuemin="0" aria-valuemax={count.to_string()} aria-valuenow={(at + 1).to_string()}>
@@ -67,7 +67,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
             if let Some(check) = &step.check { { task(&s, &player, check, &wish) } }
             if player.is_left_alone(&s) {
                 <div class="alone" role="status">
-                    <span>{ "You have taken over." }</span>
+                    <span>{ "You are exploring on your own." }</span>
                     <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
                 </div>
             }
@@ -90,10 +90,10 @@ fn elsewhere(player: &Player, lab: &str, wish: &Callback<GuideCommand>) -> Html 
         <section class="card guide elsewhere" aria-label="Guide">
             <div class="guide-head">
                 <span>{ &player.guide.title }</span>
-                <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Leave the guide" title="Leave the guide">{ "×" }</button>
+                <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
             </div>
             <div class="alone" role="status">
-                <span>{ "You have taken over." }</span>
+                <span>{ "You are exploring on your own." }</span>
                 <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
                 if !own { <button onclick={wish.reform(|_| GuideCommand::Open)}>{ format!("Guide to {lab}") }</button> }
             </div>
@@ -132,7 +132,7 @@ fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<GuideComman
                 { html(&check.hint) }
                 <div class="group wrap">
                     <button onclick={wish.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
-                    <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Start this step again" }</button>
+                    <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Restart this step" }</button>
                 </div>
             }
         </div>

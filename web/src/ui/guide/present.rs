@@ -23,7 +23,7 @@ pub(crate) fn Presented(props: &Props) -> Html {
     });
     let share = s.view_us() / s.end_us().max(1.0);
     html! {
-        <section class="guide" tabindex="0" aria-label="What happens" aria-live="polite">
+        <section class="guide" tabindex="0" aria-label="Current event" aria-live="polite">
             <h2>{ s.title() }</h2>
             if let Some(id) = told {
                 <h3>{ words(&s, id) }</h3>
@@ -32,7 +32,7 @@ pub(crate) fn Presented(props: &Props) -> Html {
                 <p class="facts">{ format!("{} ms", millis_text(s.run().trace().record(id).at_us)) }</p>
             } else {
                 <p>{ s.builtin().map_or("", |b| b.watch) }</p>
-                <p class="facts">{ "Space or a click: next event. ←: back. Home: start." }</p>
+                <p class="facts">{ "Space or click: next event. ←: back. Home: start." }</p>
             }
             <div class="bar" aria-hidden="true"><i style={format!("width:{}%", (share * 100.0) as u32)}></i></div>
         </section>

@@ -3,6 +3,7 @@
 use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel};
 use crate::platform::{self, paint};
+use crate::ui::words::many;
 use lightcone_core::histories::in_words;
 use lightcone_core::views::diagram::HistoryLook;
 use lightcone_core::views::diagram::theme::Theme;
@@ -117,8 +118,11 @@ pub(super) fn Chart(props: &Props) -> Html {
     };
     let on_key = keys(&props.on);
     let (width, height) = bench.map.extent(USUAL_PX);
-    let says =
-        format!("{} operations. {} Arrow keys go through them.", bench.history.operations.len(), bench.sentence());
+    let says = format!(
+        "{}. {} Use the arrow keys to step through the operations.",
+        many(bench.history.operations.len() as u64, "operation", "operations"),
+        bench.sentence()
+    );
     let chosen = bench.chosen.and_then(|n| bench.history.operations.get(n)).map(in_words);
     html! {
         <>
@@ -127,7 +131,7 @@ pub(super) fn Chart(props: &Props) -> Html {
                 <div style={format!("width:{width}px;height:{height}px")}><canvas ref={canvas} aria-hidden="true"></canvas></div>
             </div>
             <p class="told" aria-live="polite">
-                { chosen.unwrap_or_else(|| "Each bar goes from a call to its return. Click one to learn more.".into()) }
+                { chosen.unwrap_or_else(|| "Each bar runs from an operation's call to its return. Click a bar for details.".into()) }
             </p>
         </>
     }

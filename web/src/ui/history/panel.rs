@@ -6,7 +6,7 @@ use crate::model::command::Command;
 use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel, Finding};
 use crate::ui::controls::{Drop, choice, close, files_of, value_of};
-use lightcone_core::base::words::grouped;
+use crate::ui::words::many;
 use lightcone_core::histories::{Consistency, KNOSSOS_DIFFERENCES, Model as Object, Verdict};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -60,9 +60,9 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
 /// The text of the empty panel.
 fn none(own: bool) -> &'static str {
     if own {
-        "No client of this run has asked for anything yet. Let one ask, and see here whether all answers fit together."
+        "No client has made a request yet. Send some requests to check whether the replies are consistent."
     } else {
-        "Open a history of your own system: who asked for what, when, and what came back. This page says whether all answers fit together."
+        "Open a history of calls and returns from your own system to check whether it is consistent."
     }
 }
 
@@ -81,16 +81,16 @@ fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
     });
     let empty = bench.history.operations.is_empty();
     let save = |as_png: bool, name: &'static str| {
-        html! { <button onclick={wish.reform(move |_: MouseEvent| HistoryCommand::Save { as_png })} title="Save this chart as a picture">{ name }</button> }
+        html! { <button onclick={wish.reform(move |_: MouseEvent| HistoryCommand::Save { as_png })} title="Save this chart as an image">{ name }</button> }
     };
     html! {
         <div class="head">
-            <p class="what"><b>{ bench.file.clone().unwrap_or_else(|| "What clients of this run asked for and heard".into()) }</b>
-                if !empty { { format!(" · {} operations", grouped(bench.history.operations.len() as u64)) } }
+            <p class="what"><b>{ bench.file.clone().unwrap_or_else(|| "Client requests and replies in this run".into()) }</b>
+                if !empty { { format!(" · {}", many(bench.history.operations.len() as u64, "operation", "operations")) } }
             </p>
             if bench.file.is_some() {
-                <label class="row"><span>{ "held against" }</span>
-                    <select aria-label="held against" onchange={on_model}>
+                <label class="row"><span>{ "check as" }</span>
+                    <select aria-label="check as" onchange={on_model}>
                         { for Object::ALL.map(|model| choice(model.name(), model == bench.model, named(model))) }
                     </select>
                 </label>
@@ -108,10 +108,10 @@ fn named(model: Object) -> &'static str {
     match model {
         Object::Register => "a register",
         Object::CasRegister => "a register with compare-and-set",
-        Object::Kv => "keys and values",
+        Object::Kv => "a key-value store",
         Object::Lock => "locks",
         Object::Queue => "a FIFO queue",
-        Object::TotalQueue => "a queue in any order (total queue)",
+        Object::TotalQueue => "an unordered queue (total queue)",
     }
 }
 
@@ -130,9 +130,9 @@ fn paste(on: &Callback<HistoryCommand>) -> Html {
     };
     html! {
         <Drop text="Paste">
-            <p class="says">{ "Jepsen’s EDN, history.txt or log, JSON, or what " }<code>{ "lightcone run --history" }</code>{ " writes, a line for each call and each return:" }</p>
-            <textarea aria-label="A history" rows="8" spellcheck="false" defaultvalue={EXAMPLE} />
-            <button class="make" {onclick}>{ "Judge it" }</button>
+            <p class="says">{ "Paste a Jepsen history (EDN, history.txt or log), JSON, or the output of " }<code>{ "lightcone run --history" }</code>{ ", with one line per call or return:" }</p>
+            <textarea aria-label="History text" rows="8" spellcheck="false" defaultvalue={EXAMPLE} />
+            <button class="make" {onclick}>{ "Check history" }</button>
         </Drop>
     }
 }
@@ -153,8 +153,8 @@ fn work(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     let Some((done, of)) = bench.going else { return html! {} };
     html! {
         <div class="progress" role="status">
-            <span>{ "Looking for an order" }</span>
-            <progress max={of.to_string()} value={done.to_string()} aria-label="How far it is"></progress>
+            <span>{ "Searching for a valid order" }</span>
+            <progress max={of.to_string()} value={done.to_string()} aria-label="Progress"></progress>
             <button onclick={on.reform(|_| HistoryCommand::Stop)}>{ "Stop" }</button>
         </div>
     }
@@ -181,7 +181,7 @@ fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     };
     html! {
         <>
-            <div class="verdicts" role="group" aria-label="Is this history…">{ for bench.model.consistencies().iter().copied().map(one) }</div>
+            <div class="verdicts" role="group" aria-label="Consistency models">{ for bench.model.consistencies().iter().copied().map(one) }</div>
             <p class="because"><span class="says">{ bench.shown.means() }</span>{ " " }<b>{ bench.sentence() }</b></p>
             { parts(bench, on) }
         </>
@@ -205,7 +205,7 @@ fn parts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
         choice(n.to_string(), n == bench.part.unwrap_or(0), format!("{name}: {verdict}"))
     };
     html! {
-        <label class="row key"><span>{ "each key has its own order; shown is" }</span>
+        <label class="row key"><span>{ "keys are checked separately; showing" }</span>
             <select aria-label="key" onchange={on_part}>{ for all.iter().enumerate().map(part) }</select>
         </label>
     }

@@ -3,6 +3,7 @@
 use crate::model::log::ask::{Ask, USUAL};
 use crate::model::log::{Desk, LogCommand};
 use crate::ui::controls::input_value;
+use crate::ui::words::many;
 use lightcone_core::imports::{Execution, Log};
 use yew::prelude::*;
 
@@ -21,32 +22,32 @@ pub(super) fn ask(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let can_leave = desk.execution().is_some_and(|execution| !execution.events.is_empty());
     html! {
         <main class="log-ask">
-            <section class="card" aria-label="How this log is read">
-                <h2>{ "How is this log read?" }</h2>
-                <p class="says">{ "Choose what its events look like, or write an expression of your own. The host, its clock and what happened are \
-                    found by the groups " }<code>{ "(?<host>…)" }</code>{ ", " }<code>{ "(?<clock>…)" }</code>{ " and " }<code>{ "(?<event>…)" }</code>{ "; \
-                    other groups become fields that you can search." }</p>
+            <section class="card" aria-label="Log format">
+                <h2>{ "Log format" }</h2>
+                <p class="says">{ "Select a format, or write your own regular expression. Capture the host, its clock and the event text \
+                    with the groups " }<code>{ "(?<host>…)" }</code>{ ", " }<code>{ "(?<clock>…)" }</code>{ " and " }<code>{ "(?<event>…)" }</code>{ "; \
+                    other groups become searchable fields." }</p>
                 <div class="log-usual">{ for USUAL.map(usual) }</div>
                 <label class="log-field"><span>{ "Expression" }</span>
                     <input type="text" value={ask.parser.clone()} spellcheck="false" autocomplete="off" oninput={on.reform(|e: InputEvent| LogCommand::Parser(input_value(&e)))} />
                 </label>
-                <label class="log-field"><span>{ "Between executions" }</span>
+                <label class="log-field"><span>{ "Execution delimiter" }</span>
                     <input type="text" value={ask.delimiter.clone()} spellcheck="false" autocomplete="off" placeholder="^=== (?<trace>.*) ===$, if there are several"
                         oninput={on.reform(|e: InputEvent| LogCommand::Delimiter(input_value(&e)))} />
                 </label>
                 <div class="log-go">
                     if ask.working {
-                        <progress aria-label="The expression goes through the log"></progress>
+                        <progress aria-label="Parsing the log"></progress>
                         <button onclick={on.reform(|_: MouseEvent| LogCommand::Stop)}>{ "Stop" }</button>
                     } else {
-                        <button class="primary" onclick={on.reform(|_: MouseEvent| LogCommand::Read)}>{ "Read the log" }</button>
-                        if can_leave { <button onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: false })}>{ "Leave it as it is" }</button> }
+                        <button class="primary" onclick={on.reform(|_: MouseEvent| LogCommand::Read)}>{ "Parse log" }</button>
+                        if can_leave { <button onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: false })}>{ "Cancel" }</button> }
                     }
                 </div>
                 if let Some(trouble) = &ask.trouble { <p class="why bad" role="alert">{ trouble }</p> }
             </section>
-            <section class="card" aria-label="The first lines">
-                <h2>{ "What it finds in the first lines" }</h2>
+            <section class="card" aria-label="Preview">
+                <h2>{ "Preview of the first lines" }</h2>
                 <div aria-live="polite">{ tried(ask) }</div>
                 <pre class="log-lines" tabindex="0">{ for desk.first_lines(LINES).map(|(n, text)| html! { <span><i>{ n }</i>{ text }{ "\n" }</span> }) }</pre>
             </section>
@@ -57,7 +58,7 @@ pub(super) fn ask(desk: &Desk, on: &Callback<LogCommand>) -> Html {
 fn tried(ask: &Ask) -> Html {
     match &ask.trial {
         None if ask.parser.trim().is_empty() => {
-            html! { <p class="says">{ "Nothing yet: there is no expression." }</p> }
+            html! { <p class="says">{ "Enter an expression to see a preview." }</p> }
         }
         None => html! { <p class="says">{ "…" }</p> },
         Some(Err(what)) => html! { <p class="why bad">{ what }</p> },
@@ -68,9 +69,11 @@ fn tried(ask: &Ask) -> Html {
 fn found(log: &Log) -> Html {
     let Some(execution) = log.executions.iter().find(|execution| !execution.events.is_empty()) else {
         let why = log.executions.iter().find_map(|execution| execution.impossible.first());
-        let why =
-            why.map_or_else(|| "it matches nothing".into(), |remark| format!("line {}: {}", remark.line, remark.what));
-        return html! { <p class="why bad">{ format!("No event: {why}") }</p> };
+        let why = why.map_or_else(
+            || "the expression matches nothing".into(),
+            |remark| format!("line {}: {}", remark.line, remark.what),
+        );
+        return html! { <p class="why bad">{ format!("No events found: {why}") }</p> };
     };
     let clock = |execution: &Execution, n: usize| match execution.lamport.get(n) {
         Some(value) => value.to_string(),
@@ -85,7 +88,7 @@ fn found(log: &Log) -> Html {
     let events: usize = log.executions.iter().map(|execution| execution.events.len()).sum();
     html! {
         <div class="scroll"><table class="log-tried">
-            <caption>{ format!("{events} events") }</caption>
+            <caption>{ many(events as u64, "event", "events") }</caption>
             <thead><tr><th scope="col">{ "host" }</th><th scope="col">{ "clock" }</th><th scope="col">{ "event" }</th></tr></thead>
             <tbody>{ for execution.events.iter().take(SHOWN).enumerate().map(row) }</tbody>
         </table></div>

@@ -8,6 +8,7 @@ use crate::model::command::Command;
 use crate::model::log::{Desk, DeskModel, LogCommand, Sheet, cut_words};
 use crate::ui::controls::{Drop, choice, close, files_of, input_number, input_value, segmented, value_of};
 use crate::ui::diagram::SceneRef;
+use crate::ui::words::many;
 use lightcone_core::base::words::grouped;
 use lightcone_core::imports::{Event as Happened, Execution};
 use lightcone_core::views::export::Form;
@@ -17,11 +18,11 @@ use yew::prelude::*;
 const TIP_PX: f32 = 260.0;
 /// Export formats with name and description.
 const PICTURES: [(Form, &str, &str); 5] = [
-    (Form::Svg, "SVG", "text stays text, and can be searched"),
-    (Form::Png, "PNG", "pixels, at twice the size"),
+    (Form::Svg, "SVG", "vector image with selectable text"),
+    (Form::Png, "PNG", "bitmap image at double resolution"),
     (Form::Pdf, "PDF", "for a report"),
-    (Form::Tex, "LaTeX", "TikZ, in the type of your text"),
-    (Form::Typst, "Typst", "the same for Typst"),
+    (Form::Tex, "LaTeX", "TikZ, using your document's fonts"),
+    (Form::Typst, "Typst", "for Typst documents"),
 ];
 
 #[derive(Properties, PartialEq)]
@@ -77,7 +78,7 @@ fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<LogCommand>) -> 
 fn parting(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let (Some(other), Some(above)) = (&desk.other, desk.execution()) else { return html! {} };
     let Some(part) = other.part else {
-        return html! { <p class="log-part">{ "Both executions are the same, event by event." }</p> };
+        return html! { <p class="log-part">{ "The two executions are identical." }</p> };
     };
     let below = &desk.log.executions[other.shown];
     let event = |execution: &Execution, n: Option<u32>| n.map(|n| execution.events[n as usize].clone());
@@ -85,24 +86,26 @@ fn parting(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let host =
         one.as_ref().map(|e| &above.hosts[e.host as usize]).or(two.as_ref().map(|e| &below.hosts[e.host as usize]));
     let said =
-        |event: Option<Happened>| event.map_or_else(|| "nothing more".into(), |event| format!("“{}”", event.text));
+        |event: Option<Happened>| event.map_or_else(|| "no further event".into(), |event| format!("“{}”", event.text));
     let words = match (one, two) {
-        (Some(a), Some(b)) if a.text == b.text => format!("{}, after other events than below", said(Some(a))),
+        (Some(a), Some(b)) if a.text == b.text => {
+            format!("{} has different causes in the two executions", said(Some(a)))
+        }
         (a, b) => format!("{} above, {} below", said(a), said(b)),
     };
     html! {
         <p class="log-part"><b>{ "First difference" }</b>{ format!(" at {}: {words}. ", host.map_or("", String::as_str)) }
-            <button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Part)}>{ "Show it" }</button></p>
+            <button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Part)}>{ "Go to first difference" }</button></p>
     }
 }
 
 fn label(execution: &Execution) -> String {
-    format!("Space-time diagram of a log: {}. What is chosen is told beside it.", size(execution))
+    format!("Space-time diagram of a log: {}. The side panel describes the selected event.", size(execution))
 }
 
 fn size(execution: &Execution) -> String {
-    let counted = |n: usize, what| format!("{} {what}{}", grouped(n as u64), if n == 1 { "" } else { "s" });
-    format!("{} on {}", counted(execution.events.len(), "event"), counted(execution.hosts.len(), "host"))
+    let events = many(execution.events.len() as u64, "event", "events");
+    format!("{events} on {}", many(execution.hosts.len() as u64, "host", "hosts"))
 }
 
 fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> Html {
@@ -114,7 +117,7 @@ fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> 
     let count = desk.execution().map(size);
     html! {
         <header class="top">
-            <button class="back primary" onclick={on.reform(|_: MouseEvent| LogCommand::Close)}>{ "← To the simulator" }</button>
+            <button class="back primary" onclick={on.reform(|_: MouseEvent| LogCommand::Close)}>{ "← Back to simulator" }</button>
             <h1 title={name.clone()}>{ &name }</h1>
             <span class="says">{ count.unwrap_or_default() }</span>
             { executions(desk, on) }
@@ -123,8 +126,8 @@ fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> 
                     <input type="file" multiple=true onchange={command.reform(|e: Event| Command::Files(files_of(&e)))} />
                 </label>
                 if desk.execution().is_some() { { pictures(desk, on) } }
-                <a class="button" href="guides/logs.html" target="_blank" rel="noopener">{ "How to print a log" }</a>
-                <button class="icon" onclick={command.reform(|_: MouseEvent| Command::Theme)} title="Light or dark (t)" aria-label="Light or dark">{ "◐" }</button>
+                <a class="button" href="guides/logs.html" target="_blank" rel="noopener">{ "Log your own program" }</a>
+                <button class="icon" onclick={command.reform(|_: MouseEvent| Command::Theme)} title="Toggle light or dark theme (t)" aria-label="Toggle theme">{ "◐" }</button>
             </div>
         </header>
     }
@@ -137,20 +140,20 @@ fn executions(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let on_choice = on.reform(|e: Event| LogCommand::Execution(value_of(&e).parse().unwrap_or_default()));
     let option = |(n, execution): (usize, &Execution)| {
         let name = if execution.label.is_empty() { "execution" } else { &execution.label };
-        let text = format!("{}. {name}: {} events", n + 1, grouped(execution.events.len() as u64));
+        let text = format!("{}. {name}: {}", n + 1, many(execution.events.len() as u64, "event", "events"));
         choice(n.to_string(), n == desk.shown, text)
     };
     let on_other = on.reform(|e: Event| LogCommand::Against(value_of(&e).parse().ok()));
     let other = |(n, _): (usize, &Execution)| {
         let selected = desk.other.as_ref().is_some_and(|other| other.shown == n);
         (n != desk.shown).then(
-            || html! { <option value={n.to_string()} {selected}>{ format!("compared with {}.", n + 1) }</option> },
+            || html! { <option value={n.to_string()} {selected}>{ format!("compare with no. {}", n + 1) }</option> },
         )
     };
     html! {
         <>
             <select aria-label="Execution" onchange={on_choice}>{ for desk.log.executions.iter().enumerate().map(option) }</select>
-            <select aria-label="Compared with" onchange={on_other}>
+            <select aria-label="Compare with" onchange={on_other}>
                 { choice("", desk.other.is_none(), "compare with…") }
                 { for desk.log.executions.iter().enumerate().filter_map(other) }
             </select>
@@ -167,8 +170,8 @@ fn pictures(desk: &Desk, on: &Callback<LogCommand>) -> Html {
         html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
     };
     html! {
-        <Drop text="Save picture">
-            { segmented("How much", &[(false, "what is seen"), (true, "the whole log")], desk.whole, on.reform(|enabled| LogCommand::Whole { enabled })) }
+        <Drop text="Save image">
+            { segmented("Range", &[(false, "visible part"), (true, "whole log")], desk.whole, on.reform(|enabled| LogCommand::Whole { enabled })) }
             { for PICTURES.map(item) }
         </Drop>
     }
@@ -177,11 +180,11 @@ fn pictures(desk: &Desk, on: &Callback<LogCommand>) -> Html {
 /// Search and zoom.
 fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let sheet = &desk.sheet;
-    let what = if sheet.pattern.is_empty() { "event" } else { "place" };
+    let what = if sheet.pattern.is_empty() { "event" } else { "occurrence" };
     let hits = match (sheet.looks_for_something(), sheet.hit_place(), sheet.stops.len()) {
         (false, ..) => String::new(),
         (_, Some(place), count) => format!("{place} of {count}"),
-        (_, None, 0) => format!("no {what}"),
+        (_, None, 0) => format!("no {what}s"),
         (_, None, 1) => format!("1 {what}"),
         (_, None, count) => format!("{} {what}s", grouped(count as u64)),
     };
@@ -203,25 +206,25 @@ fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     html! {
         <div class="toolbar">
             <div class="search" role="search">
-                <input id="search" type="text" value={sheet.query.clone()} placeholder="Search: words, or field=value" autocomplete="off" spellcheck="false"
-                    aria-label="Search the events" title="All words must be there; host=P1 and other fields are exact; Enter goes from one to the next (/)"
+                <input id="search" type="text" value={sheet.query.clone()} placeholder="Search text or field=value" autocomplete="off" spellcheck="false"
+                    aria-label="Search events" title="Finds events that contain every word. Fields such as host=P1 must match exactly. Enter goes to the next match (/)"
                     oninput={on.reform(|e: InputEvent| LogCommand::Search(input_value(&e)))} {onkeydown} />
                 <output class="hits" aria-live="polite">{ hits }</output>
                 if !sheet.found.is_empty() {
-                    <span class="group">{ button(LogCommand::Hit { forward: false }, "Previous one (Shift+Enter)", "‹") }{ button(LogCommand::Hit { forward: true }, "Next one (Enter)", "›") }</span>
+                    <span class="group">{ button(LogCommand::Hit { forward: false }, "Previous match (Shift+Enter)", "‹") }{ button(LogCommand::Hit { forward: true }, "Next match (Enter)", "›") }</span>
                 }
             </div>
             { pattern(sheet, on) }
             <span class="group" role="group" aria-label="Zoom">
                 { button(LogCommand::Zoom(0.7, None), "Zoom out (−)", "−") }
-                { button(LogCommand::Fit, "As much as can be seen (0)", "fit") }
+                { button(LogCommand::Fit, "Zoom to fit (0)", "fit") }
                 { button(LogCommand::Zoom(1.4, None), "Zoom in (+)", "+") }
             </span>
             { segmented("Axis", &[(false, "every step"), (true, "story")], sheet.story, on.reform(|folded| LogCommand::Story { folded })) }
             <button class="toggle" aria-pressed={sheet.cut.is_some().to_string()} onclick={on.reform(|_: MouseEvent| LogCommand::Cut)}
-                title="A line over the lanes: is what lies before it a state that can have been? (c)">{ "Cut" }</button>
-            <button onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })} title="The expression that finds the events of this log">{ "How it is read…" }</button>
-            <button onclick={on.reform(|_: MouseEvent| LogCommand::Replay)} title="The same events and messages in the lab of vector clocks, where you can lose a message or crash a host">{ "Replay in the simulator" }</button>
+                title="Draw a cut across the lanes to see whether it is consistent (c)">{ "Cut" }</button>
+            <button onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })} title="Edit the regular expression that parses this log">{ "Log format…" }</button>
+            <button onclick={on.reform(|_: MouseEvent| LogCommand::Replay)} title="Replay these events in the vector clocks lab, where you can drop a message or crash a host">{ "Replay in the simulator" }</button>
         </div>
     }
 }
@@ -237,10 +240,10 @@ fn cut(desk: &Desk, on: &Callback<LogCommand>) -> Html {
             <p role="status"><b>{ says }</b></p>
             if let Some(event) = here {
                 <button onclick={on.reform(|_: MouseEvent| LogCommand::CrossHere)}>
-                    { format!("{} up to the chosen event", execution.hosts[event.host as usize]) }</button>
+                    { format!("Cut {} after the selected event", execution.hosts[event.host as usize]) }</button>
             }
-            <span class="flying">{ format!("{} in flight", grouped(report.in_flight.len() as u64)) }</span>
-            <button class="plain" onclick={on.reform(|_: MouseEvent| LogCommand::Cut)} aria-label="No cut any more" title="No cut any more (c)">{ "×" }</button>
+            <span class="flying">{ format!("{} in transit", grouped(report.in_flight.len() as u64)) }</span>
+            <button class="plain" onclick={on.reform(|_: MouseEvent| LogCommand::Cut)} aria-label="Remove cut" title="Remove cut (c)">{ "×" }</button>
         </div>
     }
 }
@@ -272,6 +275,6 @@ fn slider(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html
     let text = format!("from step {} of {}", desk.sheet.step_at(first), desk.sheet.steps());
     html! {
         <input class="log-place" type="range" min="0" max={(last.ceil() as u32 + 1).to_string()} step="any" value={first.to_string()}
-            aria-label="Place in the log" aria-valuetext={text} oninput={on.reform(|e: InputEvent| LogCommand::Go(input_number(&e) as f32))} />
+            aria-label="Position in the log" aria-valuetext={text} oninput={on.reform(|e: InputEvent| LogCommand::Go(input_number(&e) as f32))} />
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::model::log::{LogCommand, Sheet};
 use crate::ui::controls::Drop;
+use crate::ui::words::many;
 use lightcone_core::imports::PATTERN_LANES;
 use web_sys::PointerEvent;
 use yew::prelude::*;
@@ -14,10 +15,10 @@ const ARROWS_MAX: usize = 6;
 
 /// Patterns that many protocols have.
 const USUAL: [(&str, &[(usize, usize)]); 4] = [
-    ("request, answer", &[(0, 1), (1, 0)]),
-    ("to several", &[(0, 1), (0, 2)]),
-    ("from several", &[(1, 0), (2, 0)]),
-    ("passed on", &[(0, 1), (1, 2)]),
+    ("request, reply", &[(0, 1), (1, 0)]),
+    ("fan-out", &[(0, 1), (0, 2)]),
+    ("fan-in", &[(1, 0), (2, 0)]),
+    ("forwarding", &[(0, 1), (1, 2)]),
 ];
 
 pub(super) fn pattern(sheet: &Sheet, on: &Callback<LogCommand>) -> Html {
@@ -25,12 +26,12 @@ pub(super) fn pattern(sheet: &Sheet, on: &Callback<LogCommand>) -> Html {
         html! { <button onclick={on.reform(move |_: MouseEvent| LogCommand::Pattern(arrows.to_vec()))}>{ name }</button> }
     };
     html! {
-        <Drop text="Pattern" name="Find a pattern of messages">
-            <p class="says">{ "Draw messages from line to line: wherever messages go like that, whichever the hosts, they are found." }</p>
+        <Drop text="Pattern" name="Find a message pattern">
+            <p class="says">{ "Draw messages between the lanes to find every occurrence of that pattern, on any hosts." }</p>
             <Drawing arrows={sheet.pattern.clone()} on={on.reform(LogCommand::Pattern)} />
             <div class="log-patterns">
                 { for USUAL.map(usual) }
-                <button disabled={sheet.pattern.is_empty()} onclick={on.reform(|_: MouseEvent| LogCommand::Pattern(Vec::new()))}>{ "nothing" }</button>
+                <button disabled={sheet.pattern.is_empty()} onclick={on.reform(|_: MouseEvent| LogCommand::Pattern(Vec::new()))}>{ "clear" }</button>
             </div>
         </Drop>
     }
@@ -71,7 +72,7 @@ fn Drawing(props: &Props) -> Html {
     };
     html! {
         <svg class="log-drawing" width={WIDE_PX.to_string()} height={(PATTERN_LANES * LANE_PX).to_string()} role="img"
-            aria-label={format!("A pattern of {} messages", props.arrows.len())} {onpointerdown} {onpointerup}>
+            aria-label={format!("A pattern of {}", many(props.arrows.len() as u64, "message", "messages"))} {onpointerdown} {onpointerup}>
             { for (0..PATTERN_LANES).map(line) }
             { for props.arrows.iter().enumerate().map(arrow) }
         </svg>

@@ -12,18 +12,17 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogComma
     let rests = match execution.clocks {
         Clocks::Vector => None,
         Clocks::Messages => Some(
-            "This log has no vector clocks. Its order follows from the messages whose ids stand at their sending and their receipt; of \
-             what passed between hosts without an id nothing is known. So “before” is certain, and “concurrent” holds for these messages.",
+            "This log has no vector clocks, so events are ordered by matching the message ids of sends and receives. \
+             “Happened before” is certain, but events shown as concurrent may be linked by messages without an id.",
         ),
         Clocks::Lamport => Some(
-            "This log has Lamport clocks alone. Of two events at different hosts they only say that the one with the larger clock did not \
-             come first, so there are no arrows. Vector clocks, or ids of messages, would say more.",
+            "This log has only Lamport clocks, so there are no arrows. Across hosts, these clocks show only that an \
+             event did not happen before one with a smaller clock. Log vector clocks or message ids to see more.",
         ),
     };
     let left = desk.log.left_over.map(|(line, count)| {
-        let lines =
-            if count == 1 { "1 line belongs".into() } else { format!("{} lines belong", grouped(count as u64)) };
-        format!("{lines} to no event; the first is {}.", desk.place(line))
+        let lines = if count == 1 { "1 line is".into() } else { format!("{} lines are", grouped(count as u64)) };
+        format!("{lines} not part of any event, starting at {}.", desk.place(line))
     });
     let skipped = desk.skipped().join(" ");
     if rests.is_none()
@@ -35,13 +34,13 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogComma
         return html! {};
     }
     html! {
-        <section class="card log-remarks" aria-label="What to know of this log">
+        <section class="card log-remarks" aria-label="Notes on this log">
             if let Some(rests) = rests { <p class="says">{ rests }</p> }
             if !skipped.is_empty() { <p class="says">{ skipped }</p> }
-            { list("These clocks cannot be", "bad", &execution.impossible, desk, execution, on) }
-            { list("Missing in this log", "", &execution.gaps, desk, execution, on) }
+            { list("Inconsistent clocks", "bad", &execution.impossible, desk, execution, on) }
+            { list("Missing from this log", "", &execution.gaps, desk, execution, on) }
             if let Some(left) = left {
-                <p class="says">{ left }{ " " }<button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })}>{ "How it is read…" }</button></p>
+                <p class="says">{ left }{ " " }<button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })}>{ "Log format…" }</button></p>
             }
         </section>
     }

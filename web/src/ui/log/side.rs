@@ -19,16 +19,16 @@ pub(super) fn side(desk: &Desk, on: &Callback<LogCommand>) -> Html {
         [Some(n), None] => chosen(desk, (of, sheet), n, &to),
         _ => html! {
             <>
-                <h2>{ "What to do here" }</h2>
-                <p class="says">{ "Click an event: what may have caused it and what it may have caused are coloured, and its lines in the file stand here. \
-                    Click a second one, and you read which came first." }</p>
-                <p class="says">{ "Drag to move, turn the wheel to come nearer, click a name to fold its lane. \
-                    “Story” folds what happens between messages, and “Cut” asks whether a state can have been." }</p>
+                <h2>{ "Quick start" }</h2>
+                <p class="says">{ "Click an event to highlight its possible causes and effects and to see its lines in the file. \
+                    Click a second event to see how they are related." }</p>
+                <p class="says">{ "Drag to pan, scroll to zoom, and click a name to collapse its lane. \
+                    “Story” collapses the events between messages, and “Cut” checks whether a global state is consistent." }</p>
             </>
         },
     };
     html! {
-        <aside class="log-side" aria-label="What is chosen, and what is to know of this log">
+        <aside class="log-side" aria-label="Selected event and notes on this log">
             <section class="card inspector" aria-live="polite">{ told }</section>
             { remarks(desk, execution, on) }
         </aside>
@@ -67,14 +67,14 @@ fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Ca
     let lamport = execution.lamport.get(n as usize).filter(|value| **value > 0);
     html! {
         <>
-            <h2>{ "Chosen" }</h2>
+            <h2>{ "Selected event" }</h2>
             <h3 class="what">{ &*event.text }</h3>
             <p class="facts">{ format!("{host}, {}", desk.place(event.line)) }if let Some(value) = lamport { { format!(", Lamport clock {value}") } }</p>
             if !event.fields.is_empty() {
                 <dl class="log-fields">{ for event.fields.iter().map(|(name, value)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> }) }</dl>
             }
             if !heard.is_empty() {
-                <h3>{ "It has heard of" }</h3>
+                <h3>{ "Vector clock" }</h3>
                 <ul>{ for heard.iter().map(|(from, _)| html! { <li>{ visit(*from, named(execution, *from), on) }</li> }) }</ul>
             }
             if execution.clocks != Clocks::Lamport {
@@ -91,18 +91,20 @@ fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Ca
 
 fn compared(execution: &Execution, a: u32, b: u32, on: &Callback<LogCommand>) -> Html {
     let (sign, name, sentence) = match execution.relation(a, b) {
-        Relation::Before => ("a → b", "happened before", "b knows of a, so a may have caused it."),
-        Relation::After => ("b → a", "happened before", "a knows of b, so b may have caused it."),
-        Relation::Concurrent => ("a ∥ b", "concurrent", "Neither knew of the other, so neither caused the other."),
+        Relation::Before => ("a → b", "happened before", "b knows about a, so a may have caused b."),
+        Relation::After => ("b → a", "happened before", "a knows about b, so b may have caused a."),
+        Relation::Concurrent => {
+            ("a ∥ b", "concurrent", "Neither event knows about the other, so neither caused the other.")
+        }
         Relation::NotAfter => (
             "a → b ?",
             "or concurrent",
-            "a has the smaller Lamport clock: b did not happen before a. More these clocks do not say.",
+            "a has the smaller Lamport clock, so b did not happen before a. Lamport clocks cannot tell you more.",
         ),
         Relation::NotBefore => (
             "b → a ?",
             "or concurrent",
-            "b has the smaller Lamport clock: a did not happen before b. More these clocks do not say.",
+            "b has the smaller Lamport clock, so a did not happen before b. Lamport clocks cannot tell you more.",
         ),
     };
     let events = [a, b].map(|n| &execution.events[n as usize]);

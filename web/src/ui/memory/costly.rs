@@ -12,14 +12,14 @@ pub(super) fn costly(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let lines = &desk.overview.costly;
     html! {
         <section aria-label="Costly lines">
-            <h2>{ "Lines that cost most" }</h2>
-            <p class="says">{ "Those that caches take from each other first. Open one to see who uses which of its words." }</p>
-            <div class="scroll" tabindex="0" role="region" aria-label="Lines that cost most">
+            <h2>{ "Most costly lines" }</h2>
+            <p class="says">{ "Lines with the most sharing misses come first. Open one to see which processor uses each word." }</p>
+            <div class="scroll" tabindex="0" role="region" aria-label="Most costly lines">
                 <table class="matrix costly">
                     <thead><tr>
                         <th scope="col">{ "line" }</th>
                         { for Cause::ALL.map(|cause| html! { <th scope="col" title={cause.says()}>{ cause.name() }</th> }) }
-                        <th scope="col" title="how often a cache lost it to another's write">{ "taken away" }</th>
+                        <th scope="col" title="how often another cache's write invalidated this line">{ "invalidated" }</th>
                     </tr></thead>
                     <tbody>{ for lines.iter().map(|(base, tally)| line(desk, *base, tally, on)) }</tbody>
                 </table>
@@ -55,9 +55,9 @@ fn uses(words: &[WordUse]) -> Html {
     }
     let left = by_word.len().saturating_sub(WORDS_MAX);
     html! {
-        <ul class="scroll" tabindex="0" aria-label="Words of the line">
+        <ul class="scroll" tabindex="0" aria-label="Words in the line">
             { for by_word.iter().take(WORDS_MAX).map(|(address, who)| html! { <li><b>{ format!("{address:#x}") }</b>{ format!(": {}", who.join(", ")) }</li> }) }
-            if left > 0 { <li>{ format!("and {left} words more") }</li> }
+            if left > 0 { <li>{ format!("and {left} more") }</li> }
         </ul>
     }
 }
@@ -68,12 +68,12 @@ fn verdict(words: &[WordUse], tally: &LineTally, line: u64) -> String {
     let alone = |address: u64| words.iter().filter(|w| w.address == address).count() == 1;
     let own = words.iter().all(|w| alone(w.address));
     match (truly, falsely) {
-        (0, 0) => "No cache lost it to another one and wanted it back.".into(),
+        (0, 0) => "This line had no coherence misses.".into(),
         (0, _) if own => format!(
-            "False sharing: no word is used by two processors, and yet the line goes back and forth. Words that lie {line} bytes apart are in different lines."
+            "False sharing: no word is used by two processors, yet the line bounces between caches. Place the words {line} bytes apart to put them in different lines."
         ),
-        (0, _) => "False sharing: whoever lost the line had no use for the words that were written.".into(),
-        (_, 0) => "True sharing: whoever lost the line wanted what was written. Other places in memory do not help; fewer writes do.".into(),
-        _ => format!("{falsely} misses are false sharing and {truly} true: some words are shared, and others only lie beside them."),
+        (0, _) => "False sharing: the caches that lost the line did not need the words that were written.".into(),
+        (_, 0) => "True sharing: the caches that lost the line needed the words that were written. Moving the data will not help, but writing less often will.".into(),
+        _ => format!("Misses: {falsely} from false sharing, {truly} from true sharing. Some words are shared; others just sit in the same line."),
     }
 }

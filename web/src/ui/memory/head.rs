@@ -2,6 +2,7 @@
 
 use crate::model::memory::{DeskModel, MemoryCommand};
 use crate::ui::controls::{Drop, Typed, choice, close, files_of, is_checked, value_of};
+use crate::ui::words::many;
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{ACCESSES_MAX, Family, LINES_MAX, Mix, Pattern, SIZE_BYTES_MAX, Shape, Supplier};
 use yew::prelude::*;
@@ -48,28 +49,28 @@ pub(super) fn Head(props: &Props) -> Html {
                 <label class="button primary">{ "Open a trace…" }
                     <input type="file" class="sr" multiple={true} onchange={on_file} />
                 </label>
-                <label class="switch" title="Addresses without 0x in the file that is opened next">
+                <label class="switch" title="Read addresses without 0x as decimal in the next file you open">
                     <input type="checkbox" checked={desk.decimal} onchange={on.reform(|e: Event| MemoryCommand::Decimal { enabled: is_checked(&e) })} />{ "decimal addresses" }
                 </label>
                 <MakeUp on={on.clone()} />
                 if !empty {
-                    <p class="what"><b>{ &desk.name }</b>{ format!(": {} accesses, {}", grouped(desk.accesses.len() as u64), processors(desk.accesses.processors())) }</p>
+                    <p class="what"><b>{ &desk.name }</b>{ format!(": {}, {}", many(desk.accesses.len() as u64, "access", "accesses"), processors(desk.accesses.processors())) }</p>
                 }
             </div>
             if empty && !desk.is_busy() {
                 <p class="says">
-                    { "A line for each access: processor, r or w, address in hexadecimal digits, such as " }<code>{ "0 w 7fff3a40" }</code>
-                    { ", or " }<code>{ "P0 r 0x7fff3a40 # a comment" }</code>{ "; the labels 0, 1 and 2 of dinero are read, too, and several files are one for each processor, without its column, by turns." }
-                    { format!(" Up to {} of them; nothing leaves this page. Or begin with a pattern:", grouped(ACCESSES_MAX as u64)) }
+                    { "A trace has one line per access: the processor, r or w, and a hexadecimal address, such as " }<code>{ "0 w 7fff3a40" }</code>
+                    { " or " }<code>{ "P0 r 0x7fff3a40 # a comment" }</code>{ ". Dinero's labels 0, 1 and 2 work too. You can also open one file per processor, without the processor column; their accesses are interleaved." }
+                    { format!(" The limit is {} accesses, and nothing is uploaded. Or start with a pattern:", grouped(ACCESSES_MAX as u64)) }
                 </p>
             }
             <div class="shape">{ shape(desk.shape, on) }</div>
             if !empty && !desk.is_busy() {
                 <div class="out">
-                    <button onclick={wish(MemoryCommand::Simulate)} title="Opens a scenario with the first accesses, with messages and a diagram">{ "See its beginning on the bus" }</button>
-                    <button onclick={wish(MemoryCommand::CopyCounters)} title="As JSON, as the command line prints them">{ "Copy the counters" }</button>
-                    <button onclick={wish(MemoryCommand::Save)} title="As a file of lines: cpu r|w address">{ "Save the trace" }</button>
-                    <button onclick={wish(MemoryCommand::SaveTable)} title="Each access with the bus, the states after it and who gave the line, as CSV">{ "Save the table" }</button>
+                    <button onclick={wish(MemoryCommand::Simulate)} title="Open the first accesses as a scenario, with bus messages and a diagram">{ "Simulate the first accesses" }</button>
+                    <button onclick={wish(MemoryCommand::CopyCounters)} title="Copy as JSON, in the command line's format">{ "Copy counters" }</button>
+                    <button onclick={wish(MemoryCommand::Save)} title="Save with one line per access: cpu r|w address">{ "Save trace" }</button>
+                    <button onclick={wish(MemoryCommand::SaveTable)} title="Save each access as CSV, with its bus transaction, resulting states and supplier">{ "Save table" }</button>
                 </div>
             }
         </div>
@@ -166,7 +167,7 @@ fn MakeUp(props: &MakeUpProps) -> Html {
     };
     let says = Pattern::ALL.iter().find(|(p, ..)| *p == mix.pattern).map_or("", |(.., says)| says);
     html! {
-        <Drop text="Make one up">
+        <Drop text="Generate a trace">
             <label class="row"><span>{ "pattern" }</span>
                 <select aria-label="pattern" onchange={on_pattern}>
                     { for Pattern::ALL.map(|(pattern, name, _)| choice(name, pattern == mix.pattern, name)) }
@@ -181,7 +182,7 @@ fn MakeUp(props: &MakeUpProps) -> Html {
                 { field("words", mix.words, (1, WORDS_MAX), "", change(|m, v| m.words = v)) }
                 { field("seed", mix.seed, (0, 1 << 53), "", change(|m, v| m.seed = v)) }
             }
-            <button class="make" onclick={make}>{ "Make it" }</button>
+            <button class="make" onclick={make}>{ "Generate" }</button>
         </Drop>
     }
 }

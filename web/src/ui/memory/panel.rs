@@ -75,7 +75,7 @@ fn work(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     html! {
         <div class="progress" role="status">
             <span>{ &says }</span>
-            <progress max={of.max(1.0).to_string()} value={done.to_string()} aria-label="How far it is"></progress>
+            <progress max={of.max(1.0).to_string()} value={done.to_string()} aria-label="Progress"></progress>
             <button onclick={on.reform(|_| MemoryCommand::Stop)}>{ "Stop" }</button>
         </div>
     }

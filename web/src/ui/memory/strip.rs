@@ -2,6 +2,7 @@
 
 use crate::model::memory::{Desk, MemoryCommand};
 use crate::ui::controls::{Typed, choice, input_number, is_checked, value_of};
+use crate::ui::words::many;
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{Cause, Sort, Study};
 use wasm_bindgen::JsCast;
@@ -59,7 +60,7 @@ fn legend(stretches: &[[u32; 4]], all: u32) -> Html {
     };
     html! {
         <>
-            <b>{ format!("{} misses, {} of all accesses", grouped(misses.into()), share(misses)) }</b>
+            <b>{ format!("{}, {} of all accesses", many(misses, "miss", "misses"), share(misses)) }</b>
             <ul class="causes">{ for Cause::ALL.map(one) }</ul>
         </>
     }
@@ -101,10 +102,10 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     let step = |forward: bool| {
         let found = desk.found(forward).is_some();
         let title = match (found, forward) {
-            (true, true) => format!("To the next one: {name}"),
-            (true, false) => format!("To the one before: {name}"),
-            (false, true) => format!("There is none after this: {name}"),
-            (false, false) => format!("There is none before this: {name}"),
+            (true, true) => format!("Next: {name}"),
+            (true, false) => format!("Previous: {name}"),
+            (false, true) => format!("No later match: {name}"),
+            (false, false) => format!("No earlier match: {name}"),
         };
         html! {
             <button class="icon" disabled={!found} aria-label={title.clone()} {title} onclick={on.reform(move |_| MemoryCommand::Find { forward })}>
@@ -114,11 +115,11 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     };
     html! {
         <div class="walk">
-            <input type="range" min="0" max={all.to_string()} value={here.to_string()} aria-label="Access of the trace"
+            <input type="range" min="0" max={all.to_string()} value={here.to_string()} aria-label="Position in the trace"
                 aria-valuetext={format!("{here} of {all}")} oninput={on_slide} />
             <div class="by-one">
                 { step(false) }
-                <select aria-label="What to go to" onchange={on_sort}>
+                <select aria-label="Kind of access to find" onchange={on_sort}>
                     { for Sort::ALL.map(|(s, name)| choice(name, s == sort, name)) }
                 </select>
                 { step(true) }
@@ -126,7 +127,7 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
                     <label class="switch"><input type="checkbox" checked={desk.only} onchange={on.reform(|e: Event| MemoryCommand::Only { enabled: is_checked(&e) })} />{ format!("only line {line:#x}") }</label>
                 }
                 <span>{ "access" }</span>
-                <Typed name="Number of the access" kind="number" value={here.to_string()} min="0" max={all.to_string()} on={on_number} />
+                <Typed name="Access number" kind="number" value={here.to_string()} min="0" max={all.to_string()} on={on_number} />
                 <span>{ format!("of {}", grouped(all as u64)) }</span>
             </div>
         </div>

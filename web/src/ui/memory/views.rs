@@ -12,8 +12,8 @@ use yew::prelude::*;
 /// The current access and the affected set of each cache.
 pub(super) fn moment(desk: &Desk, study: &Study) -> Html {
     html! {
-        <section aria-label="The access">
-            <h2>{ "The access" }</h2>
+        <section aria-label="Current access">
+            <h2>{ "Current access" }</h2>
             { desk.step.as_ref().map_or_else(|| html! { <p class="says">{ "Before the first access: all caches are empty." }</p> }, |s| said(s, study.position())) }
             { cache_cards(&pictures(study, desk.step.as_ref())) }
         </section>
@@ -29,14 +29,14 @@ fn said(step: &Step, number: usize) -> Html {
     let who = processor(access.processor);
     let has_line = access.escape != Some(Escape::Flush);
     let asked: Vec<&str> = [step.asked, step.then].into_iter().flatten().map(|t| t.name()).collect();
-    let bus = if asked.is_empty() { "the bus is not asked".into() } else { asked.join(", ") };
-    let from = step.from.map(|cache| format!("the line comes from {}", processor(cache)));
+    let bus = if asked.is_empty() { "no bus transaction".into() } else { asked.join(", ") };
+    let from = step.from.map(|cache| format!("line supplied by {}", processor(cache)));
     let change =
         |(p, from, to): &(usize, State, State)| format!("{} {} → {}", processor(*p), from.letter(), to.letter());
     let changes: Vec<String> = step.changes.iter().map(change).collect();
     let evicted = step.evicted.map(|(line, state)| {
-        let fate = if state.is_dirty() { "written back" } else { "as in memory, so dropped without a word" };
-        format!("{line:#x} had to go: {}, {fate}", state.letter())
+        let fate = if state.is_dirty() { "written back" } else { "clean, so no write-back" };
+        format!("{line:#x} evicted: {}, {fate}", state.letter())
     });
     let cause = step.course.cause();
     html! {
@@ -97,8 +97,8 @@ const COUNTED: [&str; 13] = [
     "interventions",
     "invalidations",
     "flushes",
-    "BusRdX asked for",
-    "BusUpgr asked for",
+    "BusRdX requests",
+    "BusUpgr requests",
     "words written through",
 ];
 
@@ -120,19 +120,19 @@ pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>)
         }
     };
     let choice = segmented(
-        "Until where",
-        &[(false, "until here"), (true, "whole trace")],
+        "Range",
+        &[(false, "so far"), (true, "whole trace")],
         desk.whole,
         on.reform(|enabled| MemoryCommand::Whole { enabled }),
     );
     html! {
         <section aria-label="Counters">
             <div class="head"><h2>{ "Counters" }</h2>{ choice }</div>
-            <div class="scroll" tabindex="0" role="region" aria-label="Counters of each cache">
+            <div class="scroll" tabindex="0" role="region" aria-label="Counters per cache">
                 <table class="matrix counted">
                     <thead><tr><td></td>
                         { for (0..all.len()).map(|p| html! { <th scope="col">{ processor(p) }</th> }) }
-                        <th scope="col">{ "all" }</th>
+                        <th scope="col">{ "total" }</th>
                     </tr></thead>
                     <tbody>
                         <tr>

@@ -39,14 +39,14 @@ pub(crate) fn Acts(props: &Props) -> Html {
     html! {
         <div class="acts">
             <div class="head">
-                <p class="says">{ "Every act of this branch. A change replays the run up to the same time; it makes no branch, and Undo takes it back." }</p>
+                <p class="says">{ "All actions in this run. Editing one replays the run up to the current time. Undo reverts it." }</p>
                 <UndoButtons model={props.model.clone()} on={props.on.clone()} />
             </div>
             // Above the list, so that new rows do not move the button.
             <Adder model={props.model.clone()} on={props.on.clone()} />
-            if rows.is_empty() { <p class="empty">{ "Nothing is done to this run: what happens, happens by itself." }</p> }
+            if rows.is_empty() { <p class="empty">{ "No actions yet." }</p> }
             if last > 0 {
-                <div class="group" role="group" aria-label="Pages of the list">
+                <div class="group" role="group" aria-label="Action list pages">
                     <button onclick={turn(shown.saturating_sub(1))} disabled={shown == 0}>{ "earlier" }</button>
                     <button onclick={turn(shown + 1)} disabled={shown >= last}>{ "later" }</button>
                 </div>
@@ -132,7 +132,7 @@ fn Row(props: &RowProps) -> Html {
                 <span class="anchor">
                     { format!("right after event {id}") }
                     if let (Some(text), Some(onclick)) = (&known, to_time) {
-                        <button class="link" {onclick} aria-label={format!("Put {words} at {text} ms")}>{ format!("at {text} ms instead") }</button>
+                        <button class="link" {onclick} aria-label={format!("Move {words} to {text} ms")}>{ format!("move to {text} ms") }</button>
                     }
                 </span>
             } else {
@@ -215,9 +215,9 @@ fn Adder(props: &AdderProps) -> Html {
         })
     };
     html! {
-        <div class="adder" role="group" aria-label="Add an act">
-            <label class="time"><input type="text" inputmode="decimal" aria-label="Time of the new act" value={at} oninput={typing(&time)} />{ "ms" }</label>
-            <Json name="The new act as JSON" {text} field={json.clone()} button="add" on={add} />
+        <div class="adder" role="group" aria-label="Add an action">
+            <label class="time"><input type="text" inputmode="decimal" aria-label="Time of the new action" value={at} oninput={typing(&time)} />{ "ms" }</label>
+            <Json name="New action as JSON" {text} field={json.clone()} button="add" on={add} />
             { alert(&trouble) }
         </div>
     }

@@ -26,10 +26,10 @@ pub(crate) fn Branches(props: &Props) -> Html {
     html! {
         <div class="branches">
             <div class="head">
-                <p class="says">{ "Who acts in the past starts a branch; the old future stays." }</p>
+                <p class="says">{ "Acting at an earlier time creates a branch. The original run is kept." }</p>
                 <UndoButtons model={props.model.clone()} on={props.on.clone()} />
                 { beside(&s, &props.on) }
-                <button onclick={copy} title="A branch from this moment on, with nothing changed yet">{ "branch here" }</button>
+                <button onclick={copy} title="Create a branch at the current time">{ "branch here" }</button>
             </div>
             <ul class="tree">
                 { for s.tree().rows().into_iter().map(|(depth, branch)| row(&s, depth, branch, &props.on)) }
@@ -61,8 +61,8 @@ fn beside(s: &Session, on: &Callback<Command>) -> Html {
     };
     let others = spec.scenarios.iter().filter(|builtin| s.builtin_id() != Some(builtin.id));
     html! {
-        <select class="beside" aria-label="Put another run beside this one" {onchange}>
-            { choice("", true, "beside it…") }
+        <select class="beside" aria-label="Compare with another run" {onchange}>
+            { choice("", true, "Compare with…") }
             <optgroup label="The same run">{ for spec.switches.iter().map(|s| switch(s.name)) }</optgroup>
             <optgroup label="Another scenario">
                 { for others.map(|b| html! { <option value={format!("scenario {}", b.id)}>{ b.id }</option> }) }
@@ -79,33 +79,29 @@ fn row(s: &Session, depth: usize, branch: &Branch, on: &Callback<Command>) -> Ht
     let rename = on.reform(move |name: String| Command::Tree(BranchCommand::Rename(id, name)));
     let parent = branch.parent.and_then(|p| s.tree().find(p));
     let since = match parent {
-        Some(parent) => format!("forked at {} ms from “{}”", millis_text(branch.at_us), parent.name),
-        None => "from the beginning".into(),
+        Some(parent) => format!("branched at {} ms from “{}”", millis_text(branch.at_us), parent.name),
+        None => "from the start".into(),
     };
     let acts = if current { s.run().scenario().acts.len() } else { branch.scenario.acts.len() };
-    let acts = if acts == 1 { "1 act".to_string() } else { format!("{acts} acts") };
+    let acts = if acts == 1 { "1 action".to_string() } else { format!("{acts} actions") };
     let only = s.tree().branches().len() == 1;
     let name = &branch.name;
-    let enter_why = if current { "It is shown already." } else { "Show this branch at the same time" };
-    let compare_why = if current {
-        "It is the one that is shown."
-    } else {
-        "This one and the one that is shown, one above the other"
-    };
+    let enter_why = if current { "This is the current branch." } else { "Open this branch at the current time" };
+    let compare_why = if current { "This is the current branch." } else { "Compare this branch with the current one" };
     let style = format!("margin-left:{}px", depth.min(DEPTH_MAX) * STEP_PX);
     html! {
         <li key={id} class={classes!(current.then_some("current"), (depth > 0).then_some("twig"))} {style} aria-current={current.then_some("true")}>
             <button class="node" onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why}
-                aria-label={if current { format!("{name} is shown") } else { format!("Show {name}") }}><i></i></button>
-            <Typed class="name" maxlength={NAME_CHARS_MAX.to_string()} value={name.clone()} on={rename} name={format!("Name of {name}")} title="Type another name" />
+                aria-label={if current { format!("{name} is the current branch") } else { format!("Show {name}") }}><i></i></button>
+            <Typed class="name" maxlength={NAME_CHARS_MAX.to_string()} value={name.clone()} on={rename} name={format!("Name of {name}")} title="Rename this branch" />
             <span class="since">{ format!("{acts} · {since}") }</span>
             <div class="group">
-                <button onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why} aria-label={format!("Enter {name}")}>
-                    { if current { "shown" } else { "enter" } }</button>
+                <button onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why} aria-label={format!("Open {name}")}>
+                    { if current { "current" } else { "open" } }</button>
                 <button onclick={wish(BranchCommand::Compare(if compared { None } else { Some(id) }))} disabled={current} title={compare_why}
-                    aria-pressed={compared.to_string()} aria-label={format!("Compare {name} with the one that is shown")}>{ "compare" }</button>
+                    aria-pressed={compared.to_string()} aria-label={format!("Compare {name} with the current branch")}>{ "compare" }</button>
                 <button onclick={wish(BranchCommand::Delete(id))} disabled={only} aria-label={format!("Delete {name}")}
-                    title={if only { "It is the only branch." } else { "Let go of this branch; Undo brings it back" }}>{ "delete" }</button>
+                    title={if only { "The only branch cannot be deleted." } else { "Delete this branch; Undo restores it" }}>{ "delete" }</button>
             </div>
         </li>
     }

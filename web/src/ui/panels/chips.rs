@@ -33,5 +33,5 @@ pub(crate) fn Chips(props: &Props) -> Html {
         let here = seen.get(place).copied().unwrap_or_default().then_some("true");
         html! { <button aria-current={here} {onclick}>{ title }</button> }
     };
-    html! { <nav class="chips" aria-label="Panels of this lab">{ for titles.iter().enumerate().map(chip) }</nav> }
+    html! { <nav class="chips" aria-label="Lab panels">{ for titles.iter().enumerate().map(chip) }</nav> }
 }

@@ -6,6 +6,7 @@ use crate::model::words::words_in;
 use crate::model::{Model, look};
 use crate::ui::controls::input_number;
 use crate::ui::diagram::{SceneRef, Tip};
+use crate::ui::words::many;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::engine::Run;
 use lightcone_core::views::diagram::scene::Point;
@@ -38,8 +39,8 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let other = s.tree().find(compare.other).map(|b| b.name.clone()).unwrap_or_default();
     let wish = |wish: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
     let label = format!(
-        "Space-time diagram of “{other}”: {} events so far, at {} milliseconds.",
-        compare.frame.position,
+        "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
+        many(compare.frame.position, "event", "events"),
         millis_text(compare.now_us(s.view_us()) as u64)
     );
     let swap = compare.other;
@@ -53,10 +54,10 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
                 { other_clock(props, compare, s.view_us()) }
                 <div class="group wrap">
                     <button onclick={wish(BranchCommand::ToDifference)} disabled={compare.first.is_none()}
-                        title={if compare.first.is_none() { "The two do not differ." } else { "To the moment of the first difference" }}>
-                        { "to the difference" }</button>
-                    <button onclick={wish(BranchCommand::Enter(swap))} title="Show the other one in its place, to act in it">{ "change places" }</button>
-                    <button onclick={wish(BranchCommand::Compare(None))} title="Leave the comparison (Esc)">{ "leave" }</button>
+                        title={if compare.first.is_none() { "The two runs are identical." } else { "Go to the point where the runs diverge" }}>
+                        { "Go to first difference" }</button>
+                    <button onclick={wish(BranchCommand::Enter(swap))} title="Make the other run the current one, so that you can change it">{ "Swap sides" }</button>
+                    <button onclick={wish(BranchCommand::Compare(None))} title="Close the comparison (Esc)">{ "Close" }</button>
                 </div>
             </div>
             <div class="which shown-name"><b>{ &shown }</b></div>
@@ -81,12 +82,12 @@ fn other_clock(props: &Props, compare: &Compare, shown_us: f64) -> Html {
     html! {
         <div class="group wrap other-clock">
             <button onclick={wish(OtherClock::Own { enabled: !own })} aria-pressed={own.to_string()}
-                title="Let the other run stand at another time than this one">{ "own clock" }</button>
+                title="Give the other run its own time slider">{ "Separate time" }</button>
             if own {
-                <button onclick={wish(OtherClock::Step { forward: false })} aria-label="One event back, in the other run">{ "‹" }</button>
+                <button onclick={wish(OtherClock::Step { forward: false })} aria-label="One event back in the other run">{ "‹" }</button>
                 <input type="range" min="0" max={compare.until_us.to_string()} value={now_us.to_string()} oninput={slide}
-                    aria-label="Time of the other run" aria-valuetext={format!("{} milliseconds", millis_text(now_us))} />
-                <button onclick={wish(OtherClock::Step { forward: true })} aria-label="One event on, in the other run">{ "›" }</button>
+                    aria-label="Time in the other run" aria-valuetext={format!("{} milliseconds", millis_text(now_us))} />
+                <button onclick={wish(OtherClock::Step { forward: true })} aria-label="One event forward in the other run">{ "›" }</button>
                 <output>{ format!("{} ms", millis_text(now_us)) }</output>
             }
         </div>
@@ -162,20 +163,20 @@ fn place(e: &MouseEvent) -> Point {
 /// Describes the first difference.
 fn sentence(shown: &Run, name: &str, compare: &Compare, other: &str) -> String {
     let Some(first) = compare.first else {
-        return format!("“{name}” and “{other}” do not differ until {} ms.", millis_text(compare.until_us));
+        return format!("“{name}” and “{other}” are identical up to {} ms.", millis_text(compare.until_us));
     };
     let side = |run: &Run, name: &str, there: bool| {
         if !there {
-            return format!("in “{name}” nothing more happens");
+            return format!("“{name}”: nothing more happens");
         }
         if first.record >= run.trace().len() {
-            return format!("in “{name}” something else happens, later than what was played so far");
+            return format!("“{name}”: a different event, which has not been played yet");
         }
         let at = millis_text(run.trace().record(first.record).at_us);
-        format!("in “{name}” {} (event {}, {at} ms)", words_in(run, first.record), first.record)
+        format!("“{name}”: {} (event {}, {at} ms)", words_in(run, first.record), first.record)
     };
     format!(
-        "The same until {} ms; then {}, and {}.",
+        "Identical until {} ms. Then, in {}. In {}.",
         millis_text(first.at_us),
         side(shown, name, first.there[0]),
         side(&compare.run, other, first.there[1])

@@ -41,7 +41,7 @@ pub(crate) fn EventTable(props: &Props) -> Html {
         let onclick = props.on.reform(move |_: MouseEvent| Command::Choose(Some(id)));
         html! {
             <tr key={id} {class}>
-                <td><button class="link" {onclick} aria-label={format!("Choose event {id}")}>{ id }</button></td>
+                <td><button class="link" {onclick} aria-label={format!("Select event {id}")}>{ id }</button></td>
                 <td>{ millis_text(record.at_us) }</td><td>{ name }</td><td>{ record.kind.name() }</td>
                 <td class="label">{ s.run().quoted_label(id) }{ from }</td>
                 <td>{ if vector.is_empty() { String::new() } else { record.lamport.to_string() } }</td><td>{ vector }</td>
@@ -65,16 +65,16 @@ pub(crate) fn EventTable(props: &Props) -> Html {
     html! {
         <div class="events">
             if last > 0 {
-                <div class="group" role="group" aria-label="Pages of the table">
+                <div class="group" role="group" aria-label="Event table pages">
                     <button onclick={turn(Some(page.saturating_sub(1)))} disabled={page == 0}>{ "earlier" }</button>
                     <button onclick={turn(Some(page + 1))} disabled={page >= last}>{ "later" }</button>
-                    <button onclick={turn(None)} disabled={offset.is_none()}>{ "at the cursor" }</button>
+                    <button onclick={turn(None)} disabled={offset.is_none()}>{ "current time" }</button>
                 </div>
             }
             <div class="scroll" tabindex="0" role="region" aria-label="Events" ref={table}>
                 <table>
                     <thead><tr>
-                        { for ["event", "ms", "process", "kind", "what", "Lamport", "vector"].iter().map(|h| html! { <th scope="col">{ *h }</th> }) }
+                        { for ["event", "ms", "process", "kind", "description", "Lamport", "vector"].iter().map(|h| html! { <th scope="col">{ *h }</th> }) }
                     </tr></thead>
                     <tbody>{ for (page * ROWS..((page + 1) * ROWS).min(total)).map(row) }</tbody>
                 </table>

@@ -39,13 +39,13 @@ pub(crate) fn Explore(props: &Props) -> Html {
         <div class="explore">
             <div class="both">
                 <div class="asked">
-                    <p class="says">{ "Try many runs in the background until a rule breaks. The bad run is then made as small as it can be." }</p>
+                    <p class="says">{ "Search many runs in the background for a violation. The failing run is then reduced to a minimal example." }</p>
                     { source(&e, going, &wish) }
                     <div class="start">
                         <button class="primary" disabled={going} onclick={press(&wish, ExploreCommand::Start)}>{ "Start" }</button>
                         if bad {
-                            <button disabled={going} title="The open run breaks a rule: take away all that is not needed for it"
-                                onclick={press(&wish, ExploreCommand::Shrink)}>{ "Make the open run small" }</button>
+                            <button disabled={going} title="Remove everything from this run that is not needed for the violation"
+                                onclick={press(&wish, ExploreCommand::Shrink)}>{ "Minimise this run" }</button>
                         }
                     </div>
                     { rules(&s, &e, going, &wish) }
@@ -89,7 +89,7 @@ fn source(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
                 <select disabled={still} onchange={chosen}>{ for Source::ALL.iter().enumerate().map(source) }</select>
             </label>
             if e.source != Source::Orders {
-                <label><span>{ "Runs at most" }</span>
+                <label><span>{ "Maximum runs" }</span>
                     <select disabled={still} onchange={runs}>{ for RUNS.iter().map(count) }</select>
                 </label>
             }
@@ -113,16 +113,16 @@ fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) 
     let ready = |(text, says): (String, String)| html! { <option value={text}>{ says }</option> };
     html! {
         <fieldset class="many">
-            <legend>{ "Watch" }</legend>
+            <legend>{ "Rules to check" }</legend>
             <div class="boxes calm">{ for spec.rules.iter().map(row) }</div>
             if e.source != Source::Orders {
                 <div class="own">
                     <label><span>{ "or a condition" }</span>
                         <input type="text" value={e.condition.clone()} disabled={still} oninput={typed} spellcheck="false"
-                            title="Ready ones and names of rules, with and, or, not, parentheses; behind an “and” also: within 300 ms" />
+                            title="Combine preset conditions and rule names using “and”, “or”, “not” and parentheses. After “and”, you can add “within 300 ms”." />
                     </label>
-                    <select key={e.condition.clone()} aria-label="Add a ready condition" disabled={still} onchange={added}>
-                        { choice("", true, "Add a ready one …") }
+                    <select key={e.condition.clone()} aria-label="Add a preset condition" disabled={still} onchange={added}>
+                        { choice("", true, "Add a preset…") }
                         { for Condition::ready(spec).into_iter().map(ready) }
                     </select>
                 </div>
@@ -139,7 +139,7 @@ fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand
     };
     html! {
         <fieldset class="many">
-            <legend>{ "Break on purpose" }</legend>
+            <legend>{ "Switches" }</legend>
             <div class="boxes">{ for s.lab().spec().switches.iter().map(row) }</div>
         </fieldset>
     }
@@ -154,11 +154,11 @@ fn faults(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let count = |n: &u32| choice(n.to_string(), Some(*n) == e.most, n);
     html! {
         <fieldset class="many">
-            <legend>{ "Allow faults" }</legend>
+            <legend>{ "Allowed faults" }</legend>
             <div class="boxes calm">{ for Fault::ALL.into_iter().map(row) }</div>
-            <label class="most"><span>{ "In one run at most" }</span>
+            <label class="most"><span>{ "Maximum per run" }</span>
                 <select disabled={still} onchange={most}>
-                    { choice("any", e.most.is_none(), "as chance has it") }
+                    { choice("any", e.most.is_none(), "random") }
                     { for MOST.iter().map(count) }
                 </select>
             </label>

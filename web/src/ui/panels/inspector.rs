@@ -30,7 +30,7 @@ pub(crate) fn Inspector(props: &Props) -> Html {
             } else if let Some(id) = s.shown() {
                 { event(&s, id, &props.on) }
             } else {
-                <p class="empty">{ "Nothing has happened yet. Press play, or send a message." }</p>
+                <p class="empty">{ "Nothing has happened yet. Press Play, or send a message." }</p>
             }
         </section>
     }
@@ -66,7 +66,7 @@ fn heading(s: &Session) -> &'static str {
     match (pointed(s), s.chosen()) {
         (Some(_), _) => "Under the pointer",
         (None, [Some(_), Some(_)]) => "Two events",
-        (None, [Some(_), None]) => "Chosen",
+        (None, [Some(_), None]) => "Selected event",
         _ => "Last event",
     }
 }
@@ -76,7 +76,7 @@ fn event(s: &Session, id: RecordId, on: &Callback<Command>) -> Html {
     let record = trace.record(id);
     let cause = (record.cause != NONE).then_some(record.cause);
     if s.is_veiled(id) {
-        return html! { <><h3 class="what">{ words(s, id) }</h3><p class="empty">{ "Covered until you have answered." }</p></> };
+        return html! { <><h3 class="what">{ words(s, id) }</h3><p class="empty">{ "Hidden until you answer." }</p></> };
     }
     html! {
         <>
@@ -192,11 +192,11 @@ fn clocks(s: &Session, id: RecordId) -> Html {
     html! {
         <div class="scroll clocks" tabindex="0" role="region" aria-label="Clocks of this event">
             <table>
-                if apart { <caption>{ "An outside observer's clocks" }</caption> }
+                if apart { <caption>{ "Clocks computed by the simulator" }</caption> }
                 <thead><tr><td></td><th scope="col">{ "before" }</th>
                     if message.is_some() { <th scope="col">{ "message" }</th> }
                     <th scope="col">{ "after" }</th>
-                    if wrong { <th scope="col">{ "true" }</th> }</tr></thead>
+                    if wrong { <th scope="col">{ "correct" }</th> }</tr></thead>
                 <tbody>{ for s.run().names().iter().enumerate().filter(|_| vectors).map(row) }
                     <tr class="lamport"><th scope="row">{ "Lamport" }</th><td>{ lamport_before }</td>
                         if message.is_some() { <td>{ trace.record(record.cause).lamport }</td> }
@@ -242,7 +242,7 @@ fn compared(s: &Session, a: RecordId, b: RecordId, relation: Relation, on: &Call
                 </table>
             </div>
             if way.len() > 1 && matches!(relation, Relation::Before | Relation::After) {
-                <h3>{ "One way from one to the other" }</h3>
+                <h3>{ if matches!(relation, Relation::Before) { "A causal path from a to b" } else { "A causal path from b to a" } }</h3>
                 <ol class="path">{ for way.iter().map(step) }</ol>
             }
         </>

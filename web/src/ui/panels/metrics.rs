@@ -31,7 +31,7 @@ pub(crate) fn Metrics(props: &Props) -> Html {
             <h2 class="sr">{ "Metrics" }</h2>
             <div class="charts">{ for charts.iter().map(|c| if c.bars { bars(c) } else { chart(c) }) }</div>
             <dl class="figures">{ for numbers.iter().map(|(name, value)| figure(name, *value)) }</dl>
-            <p><button class="link" onclick={props.on.reform(|_| Command::Export(Form::Metrics))}>{ "The charts as CSV" }</button></p>
+            <p><button class="link" onclick={props.on.reform(|_| Command::Export(Form::Metrics))}>{ "Export charts as CSV" }</button></p>
         </>
     }
 }
@@ -75,7 +75,7 @@ fn chart(chart: &Chart) -> Html {
     };
     let said = |l: &Line| format!("; {} {}", l.name, now_text(l, chart.unit));
     let now: String = chart.lines.iter().filter(|l| l.now.is_some()).map(said).collect();
-    let says = format!("{}, at most {}{now}", chart.title, value_text(most, chart.unit).trim_end());
+    let says = format!("{}, maximum {}{now}", chart.title, value_text(most, chart.unit).trim_end());
     html! {
         <figure class="chart">
             <h3>{ chart.title }{ for chart.lines.iter().enumerate().map(key) }</h3>

@@ -46,10 +46,10 @@ pub(crate) fn Rules(props: &Props) -> Html {
     };
     html! {
         <section class="card rules">
-            <h2>{ if violations.is_empty() { "Rules hold" } else { "A rule is broken" } }</h2>
+            <h2>{ if violations.is_empty() { "All rules hold" } else { "A rule is violated" } }</h2>
             <ul>{ for s.frame().rules.iter().map(row) }</ul>
-            <button class="link" onclick={props.on.reform(|_: MouseEvent| Command::Tab(Tab::Rules))}>{ "break one on purpose" }</button>
-            <button class="link" onclick={props.on.reform(|_: MouseEvent| Command::Tab(Tab::Explore))}>{ "search for a run that breaks one" }</button>
+            <button class="link" onclick={props.on.reform(|_: MouseEvent| Command::Tab(Tab::Rules))}>{ "break a rule on purpose" }</button>
+            <button class="link" onclick={props.on.reform(|_: MouseEvent| Command::Tab(Tab::Explore))}>{ "search for a failing run" }</button>
         </section>
     }
 }

@@ -55,7 +55,7 @@ impl App {
         self.notices.dismiss();
         if self.alone {
             platform::focus("#diagram");
-            self.notices.info("Only the diagram. Press d or Escape for everything else.".into());
+            self.notices.info("Showing only the diagram. Press d or Esc to bring back the panels.".into());
             self.notices.expire_in(ALONE_SAYS_MS);
         }
     }
@@ -140,7 +140,7 @@ impl App {
                 platform::save_bytes(&pdf::write(&scene, theme, &title, faces), &name, Form::Pdf.mime());
             }
             None => {
-                let text = "The PDF could not be written: the files of its typeface did not come.";
+                let text = "The PDF could not be created: its fonts failed to load.";
                 link.send_message(Msg::Notice { text: text.into(), is_error: true });
             }
         });
@@ -152,19 +152,18 @@ impl App {
             return;
         };
         let link = ctx.link().clone();
-        platform::copy_picture(&canvas, move |worked| link.send_message(copied("picture", worked)));
+        platform::copy_picture(&canvas, move |worked| link.send_message(copied("image", worked)));
     }
 
     fn copy_line(&mut self, ctx: &Context<Self>, line: Line) {
         if self.write_address() != Kept::InLink {
-            self.notices
-                .info("This run is too long for a link, and so for a line in a page: save it as a file.".into());
+            self.notices.info("This run is too long to embed as a link. Save it as a file instead.".into());
             self.notices.offer(SAVE_FILE);
             return;
         }
         let text = html(&self.store.read(), &platform::base(), line);
         let link = ctx.link().clone();
-        platform::copy(&text, move |worked| link.send_message(copied("line", worked)));
+        platform::copy(&text, move |worked| link.send_message(copied("embed code", worked)));
     }
 
     fn copy_text(&self, ctx: &Context<Self>, choice: &Choice) {
@@ -182,15 +181,15 @@ impl App {
 /// The notice after copying to the clipboard.
 pub(super) fn copied(what: &str, worked: bool) -> Msg {
     let text = if worked {
-        format!("The {what} is on the clipboard.")
+        format!("Copied the {what} to the clipboard.")
     } else {
-        format!("This browser does not let the page put a {what} on the clipboard: save it as a file.")
+        format!("The browser did not allow copying the {what}. Save a file instead.")
     };
     Msg::Notice { text, is_error: !worked }
 }
 
 fn too_large() -> String {
-    "This picture is too large for a PNG: choose fewer pixels, or a shorter stretch.".into()
+    "This image is too large for a PNG. Select a lower resolution or a shorter range.".into()
 }
 
 /// Paints a scene off screen; `None` if it is too large.

@@ -35,7 +35,7 @@ fn sheet(s: &Session) -> String {
     let shown = MARKS.iter().filter(|(_, _, of)| of.iter().any(|kind| kinds.contains(kind)));
     let legend: String = shown.map(|(mark, text, _)| format!("<dt>{mark}</dt><dd>{text}</dd>")).collect();
     format!(
-        "<figure>{figure}<figcaption>{}</figcaption></figure><dl aria-label=\"Marks\">{legend}</dl>",
+        "<figure>{figure}<figcaption>{}</figcaption></figure><dl aria-label=\"Symbols\">{legend}</dl>",
         escape(&caption)
     )
 }

@@ -44,7 +44,7 @@ fn open_texts(link: html::Scope<App>, files: Vec<FileId>) {
             Ok(files) => files,
             Err(what) => {
                 return link
-                    .send_message(Msg::Notice { text: format!("This cannot be opened. {what}."), is_error: true });
+                    .send_message(Msg::Notice { text: format!("The file cannot be opened. {what}."), is_error: true });
             }
         };
         let (mut texts, mut warnings) = (Vec::new(), Vec::new());
@@ -78,7 +78,7 @@ impl App {
     pub(super) fn open_scenario(&mut self, text: &str) {
         let embedded = svg::scenario_in(text);
         if embedded.is_none() && text.trim_start().starts_with("<svg") {
-            let says = "This cannot be opened. It is a picture without a run: one of a log has none, nor one of another program.";
+            let says = "The file cannot be opened. This SVG contains no scenario; only SVGs exported from a run do.";
             return self.notices.error(says.into());
         }
         match repair(embedded.as_deref().unwrap_or(text)) {
@@ -86,7 +86,7 @@ impl App {
                 self.open_text(&repaired.text);
                 self.notices.add_warnings(repaired.notes.iter().map(|note| log::sentence(note)).collect());
             }
-            Err(what) => self.notices.error(format!("This cannot be opened. {}", log::sentence(&what))),
+            Err(what) => self.notices.error(format!("The file cannot be opened. {}", log::sentence(&what))),
         }
     }
 

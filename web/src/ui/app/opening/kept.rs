@@ -63,7 +63,7 @@ impl App {
     }
 
     pub(super) fn say_too_long(&mut self, name: &str) {
-        let what = format!("“{name}” was open here. It is too long to be kept for a reload: open it again.");
+        let what = format!("“{name}” was too large to keep across a reload. Open it again.");
         self.notices.error(what);
     }
 }

@@ -49,7 +49,7 @@ impl App {
             link.send_message(Msg::Do(Command::Log(LogCommand::Found(Box::new(about.clone()), said))));
         });
         if self.workers.matcher.is_none() {
-            self.notices.error("This browser has no workers, in which an expression could be tried.".into());
+            self.notices.error("Matching a regular expression needs web workers, which this browser lacks.".into());
         }
     }
 

@@ -102,7 +102,7 @@ impl App {
                 self.open_text(&text);
                 self.show_tab(Tab::Lab);
             }
-            Err(what) => self.notices.error(format!("This cannot be simulated: {what}.")),
+            Err(what) => self.notices.error(format!("This trace cannot be simulated: {what}.")),
         }
     }
 
@@ -110,7 +110,7 @@ impl App {
         let link = ctx.link().clone();
         platform::copy(&self.desk.read().counters_json(), move |worked| {
             let text =
-                if worked { "The counters are on the clipboard." } else { "The browser does not allow to copy." };
+                if worked { "Copied the counters to the clipboard." } else { "The browser did not allow copying." };
             link.send_message(Msg::Notice { text: text.into(), is_error: !worked });
         });
     }

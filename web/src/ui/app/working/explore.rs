@@ -53,11 +53,14 @@ impl App {
             Ok(scenario) => {
                 let mut session = Session::new(scenario);
                 session.go_to_violation(bad.settle);
-                self.open_in_new_entry(session, "open a bad run".into());
+                self.open_in_new_entry(session, "open a failing run".into());
                 self.carry_out_opening(ctx, Command::Tab(Tab::Explore));
-                let says =
-                    if bad.rule == CONDITION { bad.says() } else { format!("{} is broken. {}", bad.rule, bad.explain) };
-                self.notices.error(format!("A run that the search has found. {says}"));
+                let says = if bad.rule == CONDITION {
+                    bad.says()
+                } else {
+                    format!("{} is violated. {}", bad.rule, bad.explain)
+                };
+                self.notices.error(format!("The search found this run. {says}"));
             }
             Err(e) => self.notices.error(e.to_string()),
         }

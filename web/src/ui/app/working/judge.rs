@@ -49,7 +49,7 @@ impl App {
             }
             HistoryCommand::Stop => {
                 self.workers.judge = None;
-                self.bench.change(|b| b.fail("The search was stopped.".into()));
+                self.bench.change(|b| b.fail("The check was stopped.".into()));
                 return;
             }
             HistoryCommand::Save { as_png } => return self.save_history(ctx, as_png),
@@ -67,8 +67,7 @@ impl App {
         if let Some(job) = job {
             self.workers.judge = WorkerRole::Judge.spawn(ctx, &job);
             if self.workers.judge.is_none() {
-                self.bench
-                    .change(|b| b.fail("This browser has no workers, in which this search could be done.".into()));
+                self.bench.change(|b| b.fail("Checking a history needs web workers, which this browser lacks.".into()));
             }
         }
     }
@@ -88,7 +87,7 @@ impl App {
         self.bench.change(|b| match word {
             Word::Progress(done, of) => b.going = Some((done, of)),
             Word::Text(text) => b.hear(&text),
-            Word::Error(what) => b.fail(format!("This could not be done. {what}")),
+            Word::Error(what) => b.fail(format!("The check failed. {what}")),
             _ => {}
         });
     }

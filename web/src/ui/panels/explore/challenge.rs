@@ -35,18 +35,18 @@ pub(super) fn Cards(props: &Props) -> Html {
                 <p>{ explained(switch.says) }</p>
                 { taken.map(about).unwrap_or_default() }
                 <div class="group wrap">
-                    <button onclick={on.reform(move |_: MouseEvent| ChallengeCommand::Try(name))}>{ if taken.is_some_and(|t| !t.holds) { "Begin anew" } else { "Try it" } }</button>
-                    <button title="The rule holds. Find a run that goes well with it and wrong without it."
-                        onclick={on.reform(move |_: MouseEvent| ChallengeCommand::Need(name))}>{ if taken.is_some_and(|t| t.holds) { "Begin anew" } else { "Show the rule is needed" } }</button>
+                    <button onclick={on.reform(move |_: MouseEvent| ChallengeCommand::Try(name))}>{ if taken.is_some_and(|t| !t.holds) { "Restart" } else { "Try it" } }</button>
+                    <button title="Keep the rule in force, and find a run that passes with it but fails without it."
+                        onclick={on.reform(move |_: MouseEvent| ChallengeCommand::Need(name))}>{ if taken.is_some_and(|t| t.holds) { "Restart" } else { "Show the rule is needed" } }</button>
                     if let Some(t) = taken { { buttons(t, &on) } }
                 </div>
             </li>
         }
     };
     html! {
-        <section class="cards" aria-label="Make it go wrong yourself">
-            <h3>{ "Make it go wrong yourself" }</h3>
-            <p class="says">{ format!("Each card breaks one rule of the protocol. Send requests, crash, delay, cut: bring the damage about, and the checks will say so. Or leave the rule in force and show that it is needed. {done} of {} done.", all.len()) }</p>
+        <section class="cards" aria-label="Challenges">
+            <h3>{ "Challenges" }</h3>
+            <p class="says">{ format!("Each card turns off one rule of the protocol. Use requests, crashes, delays and partitions to cause a failure, and the checks will report it. Or leave the rule in force and show that it is needed. {done} of {} done.", all.len()) }</p>
             <ul>{ for all.iter().map(card) }</ul>
         </section>
     }
@@ -56,15 +56,15 @@ fn buttons(t: &Taken, on: &Callback<ChallengeCommand>) -> Html {
     html! {
         <>
             if t.holds {
-                <button class="primary" onclick={on.reform(|_: MouseEvent| ChallengeCommand::Without)}>{ "The same run without the rule" }</button>
+                <button class="primary" onclick={on.reform(|_: MouseEvent| ChallengeCommand::Without)}>{ "Replay without the rule" }</button>
             }
             if t.hints < HINTS_MAX {
-                <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Hint)}>{ if t.hints == 0 { "A hint" } else { "Another hint" } }</button>
+                <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Hint)}>{ if t.hints == 0 { "Show hint" } else { "Next hint" } }</button>
             }
             if matches!(t.machine, Machine::Small(..)) {
-                <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Compare)}>{ "Open the machine’s run" }</button>
+                <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Compare)}>{ "Open the computer’s solution" }</button>
             }
-            <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Leave)}>{ "Lay it aside" }</button>
+            <button onclick={on.reform(|_: MouseEvent| ChallengeCommand::Leave)}>{ "Close" }</button>
         </>
     }
 }
@@ -76,21 +76,21 @@ fn about(t: &Taken) -> Html {
         <>
             if let Some((rule, acts)) = &t.broke {
                 <p class="done" role="status">{ if t.holds {
-                    format!("Your run goes well; without the rule the same run breaks {rule}. So it is needed.")
+                    format!("Your run passes with the rule but violates {rule} without it, so the rule is needed.")
                 } else {
-                    format!("{rule} broke by what you did, with {acts} {}.", if *acts == 1 { "act" } else { "acts" })
+                    format!("You violated {rule} with {acts} {}.", if *acts == 1 { "action" } else { "actions" })
                 } }</p>
             } else if t.holds {
-                <p class="open">{ "The rule holds in the open run. Do something that would go wrong without it." }</p>
+                <p class="open">{ "The rule is in force in this run. Do something that would fail without it." }</p>
             } else {
-                <p class="open">{ "Open now: do something to it." }</p>
+                <p class="open">{ "In progress" }</p>
             }
             if t.hints > 0 {
-                if let Some(rule) = rule { <p class="clue"><b>{ format!("The rule to break is {}. ", rule.name) }</b>{ explained(rule.says) }</p> }
+                if let Some(rule) = rule { <p class="clue"><b>{ format!("The rule to violate is {}. ", rule.name) }</b>{ explained(rule.says) }</p> }
             }
             if t.hints > 1 {
                 if let Some((watch, kinds)) = t.way() {
-                    <p class="clue"><b>{ format!("It can be done with {}. ", kinds.join(", ")) }</b>{ explained(watch) }</p>
+                    <p class="clue"><b>{ format!("Actions to try: {}. ", kinds.join(", ")) }</b>{ explained(watch) }</p>
                 }
             }
             if t.hints >= HINTS_MAX { { machine(&t.machine) } }
@@ -101,11 +101,11 @@ fn about(t: &Taken) -> Html {
 fn machine(machine: &Machine) -> Html {
     match machine {
         Machine::Unasked => html! {},
-        Machine::Asked => html! { <p class="clue">{ "The machine makes its own run as small as it can …" }</p> },
-        Machine::Failed(what) => html! { <p class="clue">{ format!("The machine has no run of its own. {what}") }</p> },
+        Machine::Asked => html! { <p class="clue">{ "The computer is minimising its solution…" }</p> },
+        Machine::Failed(what) => html! { <p class="clue">{ format!("The computer found no solution. {what}") }</p> },
         Machine::Small(bad, acts) => html! {
             <div class="clue">
-                <b>{ format!("The machine’s smallest run breaks {} so:", bad.rule) }</b>
+                <b>{ format!("The computer’s minimal example violates {} like this:", bad.rule) }</b>
                 <ol>{ for acts.iter().map(|act| html! { <li>{ act.clone() }</li> }) }</ol>
             </div>
         },

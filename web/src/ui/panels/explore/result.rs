@@ -4,7 +4,7 @@ use super::press;
 use crate::model::Model;
 use crate::model::work::explore::{ExploreCommand, Explorer, Found, Going, Outcome, State};
 use crate::model::work::{Bad, Step};
-use crate::ui::words::explained;
+use crate::ui::words::{explained, many};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::grouped;
 use lightcone_core::engine::explore::CONDITION;
@@ -23,14 +23,14 @@ pub(super) fn Result(props: &Props) -> Html {
     let e = props.explorer.get();
     let inner = match &e.state {
         State::Idle => {
-            html! { <p class="empty">{ "What was tried, what it has seen and what broke will stand here." }</p> }
+            html! { <p class="empty">{ "Results appear here." }</p> }
         }
         State::Going(going) => progress(going, &props.on),
         State::Over(outcome) => over(outcome, &props.on),
     };
     html! {
         <section class="result" aria-label="Search">
-            if let Some(lab) = props.elsewhere { <p class="of"><b>{ lab }</b>{ ", where it was begun:" }</p> }
+            if let Some(lab) = props.elsewhere { <p class="of"><b>{ lab }</b>{ ", where this search was started:" }</p> }
             { inner }
         </section>
     }
@@ -38,7 +38,7 @@ pub(super) fn Result(props: &Props) -> Html {
 
 fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
     let shrinks = going.bad.is_some() || (going.runs == 0 && !going.orders);
-    let (says, done, of) = if shrinks { ("Making it small", 0, 0) } else { ("Searching", going.tried, going.runs) };
+    let (says, done, of) = if shrinks { ("Minimising", 0, 0) } else { ("Searching", going.tried, going.runs) };
     let says = if going.paused { "Paused" } else { says };
     let (pause, wish) =
         if going.paused { ("Resume", ExploreCommand::Resume) } else { ("Pause", ExploreCommand::Pause) };
@@ -59,7 +59,7 @@ fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
             }
             if let Some(bad) = &going.bad { { broke(bad) } }
             if let Some(step) = &going.step {
-                <p class="step"><span>{ format!("Now {}, after {} tries: {}.", size(step.acts, step.processes, step.events), grouped(u64::from(step.runs)), step.says) }</span></p>
+                <p class="step"><span>{ format!("Now {}, after {}: {}.", size(step.acts, step.processes, step.events), many(step.runs, "attempt", "attempts"), step.says) }</span></p>
             }
         </>
     }
@@ -71,8 +71,8 @@ fn counts(tried: u64, of: Option<u64>, coverage: u64, rate: Option<f64>) -> Html
     html! {
         <dl class="counts">
             <div><dt>{ "runs tried" }</dt><dd>{ tried }</dd></div>
-            <div><dt>{ "runs a second" }</dt><dd>{ rate.map_or("–".into(), |r| grouped(r.round() as u64)) }</dd></div>
-            <div title="Different pairs of neighbouring events of a process, and how many processes were in which state at once"><dt>{ "coverage" }</dt><dd>{ grouped(coverage) }</dd></div>
+            <div><dt>{ "runs per second" }</dt><dd>{ rate.map_or("–".into(), |r| grouped(r.round() as u64)) }</dd></div>
+            <div title="Distinct pairs of consecutive events at a process, plus distinct combinations of process states"><dt>{ "coverage" }</dt><dd>{ grouped(coverage) }</dd></div>
         </dl>
     }
 }
@@ -81,19 +81,15 @@ fn counts(tried: u64, of: Option<u64>, coverage: u64, rate: Option<f64>) -> Html
 fn states(seen: u64, again: u64, rate: Option<f64>) -> Html {
     html! {
         <dl class="counts">
-            <div title="A state is known by what each process has been through"><dt>{ "states" }</dt><dd>{ grouped(seen) }</dd></div>
-            <div><dt>{ "states a second" }</dt><dd>{ rate.map_or("–".into(), |r| grouped(r.round() as u64)) }</dd></div>
-            <div title="Events that led to a state that was known: such orders need not be tried twice"><dt>{ "known already" }</dt><dd>{ grouped(again) }</dd></div>
+            <div title="A state is identified by the event history of each process"><dt>{ "states" }</dt><dd>{ grouped(seen) }</dd></div>
+            <div><dt>{ "states per second" }</dt><dd>{ rate.map_or("–".into(), |r| grouped(r.round() as u64)) }</dd></div>
+            <div title="Events that led to a state already visited, which is not explored again"><dt>{ "already visited" }</dt><dd>{ grouped(again) }</dd></div>
         </dl>
     }
 }
 
-fn many(n: u32, one: &str, more: &str) -> String {
-    format!("{} {}", grouped(u64::from(n)), if n == 1 { one } else { more })
-}
-
 fn size(acts: u32, processes: u32, events: u32) -> String {
-    let (acts, processes) = (many(acts, "act", "acts"), many(processes, "process", "processes"));
+    let (acts, processes) = (many(acts, "action", "actions"), many(processes, "process", "processes"));
     format!("{acts}, {processes}, {}", many(events, "event", "events"))
 }
 
@@ -101,7 +97,7 @@ fn broke(bad: &Bad) -> Html {
     html! {
         <div class="broke">
             if bad.rule != CONDITION {
-                <p><b>{ format!("✕ {} breaks", bad.rule) }</b>{ if bad.settle { " once all faults have ended" } else { "" } }</p>
+                <p><b>{ format!("✕ {} is violated", bad.rule) }</b>{ if bad.settle { " once all faults have ended" } else { "" } }</p>
             }
             <p>{ explained(bad.explain.clone()) }</p>
         </div>
@@ -112,16 +108,18 @@ fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
     let searched = outcome.tried > 0;
     let bad = outcome.small.as_ref().map(|(bad, _)| bad).or(outcome.whole.as_ref());
     let says = match (bad, &outcome.error) {
-        (_, Some(what)) => format!("This could not be done. {what}"),
-        (Some(_), None) if outcome.orders => format!("After {} states a rule breaks.", grouped(outcome.tried)),
+        (_, Some(what)) => format!("The search failed. {what}"),
+        (Some(_), None) if outcome.orders => {
+            format!("Found a violation after {}.", many(outcome.tried, "state", "states"))
+        }
         (Some(bad), None) if searched => {
-            let does = if bad.rule == CONDITION { "meets the condition" } else { "breaks a rule" };
+            let does = if bad.rule == CONDITION { "meets the condition" } else { "violates a rule" };
             format!("Run {} {does}.", grouped(outcome.tried))
         }
-        (Some(_), None) => "The run was made small.".into(),
-        (None, None) if outcome.stopped => "Stopped. Nothing was found so far.".into(),
-        (None, None) if outcome.orders => "No rule that is watched breaks.".into(),
-        (None, None) => format!("None of {} runs {}.", grouped(outcome.tried), outcome.sought),
+        (Some(_), None) => "The run was minimised.".into(),
+        (None, None) if outcome.stopped => "Stopped before anything was found.".into(),
+        (None, None) if outcome.orders => "None of the selected rules is violated.".into(),
+        (None, None) => format!("No run {} ({} tried).", outcome.sought, grouped(outcome.tried)),
     };
     html! {
         <>
@@ -136,10 +134,10 @@ fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
             { sizes(outcome) }
             <div class="group wrap">
                 if outcome.small.is_some() {
-                    <button class="primary" onclick={press(on, ExploreCommand::Open(Found::Shrunk))}>{ "Open the small run" }</button>
+                    <button class="primary" onclick={press(on, ExploreCommand::Open(Found::Shrunk))}>{ "Open the minimal example" }</button>
                 }
                 if outcome.whole.is_some() {
-                    <button onclick={press(on, ExploreCommand::Open(Found::Original))}>{ "Open it as it was found" }</button>
+                    <button onclick={press(on, ExploreCommand::Open(Found::Original))}>{ "Open the original run" }</button>
                 }
             </div>
             if let Some((_, steps)) = &outcome.small { { passes(steps) } }
@@ -159,11 +157,11 @@ fn sizes(outcome: &Outcome) -> Html {
         <table class="sizes">
             <thead><tr><th></th><th scope="col">{ "before" }</th><th scope="col">{ "after" }</th></tr></thead>
             <tbody>
-                { row("acts", number(first.acts), number(small.acts)) }
+                { row("actions", number(first.acts), number(small.acts)) }
                 { row("processes", number(first.processes), number(small.processes)) }
-                { row("events until it breaks", number(first.events), number(small.events)) }
+                { row("events until violation", number(first.events), number(small.events)) }
                 if let Some(whole) = &outcome.whole {
-                    { row("time until it breaks", format!("{} ms", millis_text(whole.at_us)), format!("{} ms", millis_text(small.at_us))) }
+                    { row("time until violation", format!("{} ms", millis_text(whole.at_us)), format!("{} ms", millis_text(small.at_us))) }
                 }
             </tbody>
         </table>
@@ -173,11 +171,11 @@ fn sizes(outcome: &Outcome) -> Html {
 /// The result of each shrinking pass.
 fn passes(steps: &[Step]) -> Html {
     let row = |step: &Step| {
-        html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", size(step.acts, step.processes, step.events), many(step.runs, "try", "tries")) }</li> }
+        html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", size(step.acts, step.processes, step.events), many(step.runs, "attempt", "attempts")) }</li> }
     };
     html! {
         <details class="fold">
-            <summary>{ "how it was made small" }</summary>
+            <summary>{ "minimisation steps" }</summary>
             <ol class="passes">{ for steps.iter().map(row) }</ol>
         </details>
     }

@@ -50,13 +50,13 @@ fn cache(cache: &CachePicture, bus: &BusPicture, things: Option<&Things>) -> Htm
                 <caption>
                     <b>{ &cache.name }</b>
                     if !cache.up { <span class="note">{ "down: its lines are lost" }</span> }
-                    if let Some(waits) = &cache.waits { <span class="note held">{ format!("waits for {waits}") }</span> }
+                    if let Some(waits) = &cache.waits { <span class="note held">{ format!("waiting for {waits}") }</span> }
                 </caption>
                 if used {
                     <thead><tr>
                         <th scope="col">{ "state" }</th><th scope="col">{ "line" }</th>
                         if valued { <th scope="col">{ "value" }</th> }
-                        if ranked { <th scope="col" class="rank" title="how many lines of the set were used later">{ "LRU" }</th> }
+                        if ranked { <th scope="col" class="rank" title="how many lines in this set were used more recently">{ "LRU" }</th> }
                     </tr></thead>
                 }
                 if cache.up {
@@ -64,7 +64,7 @@ fn cache(cache: &CachePicture, bus: &BusPicture, things: Option<&Things>) -> Htm
                 }
             </table>
             if !cache.queue.is_empty() {
-                <p class="note">{ format!("then: {}", cache.queue.join(", ")) }</p>
+                <p class="note">{ format!("queued: {}", cache.queue.join(", ")) }</p>
             }
         </div>
     }
@@ -141,7 +141,7 @@ fn bus(bus: &BusPicture) -> Html {
 
 fn turn(now: &BusTurn) -> Html {
     let answer = |(cache, said): &(String, Option<String>)| {
-        let (class, said) = said.as_ref().map_or(("open", "has not answered yet"), |said| ("said", said.as_str()));
+        let (class, said) = said.as_ref().map_or(("open", "no reply yet"), |said| ("said", said.as_str()));
         html! { <li class={class}>{ format!("{cache} {said}") }</li> }
     };
     html! {
@@ -189,7 +189,7 @@ fn memory(memory: &[MemoryLine], things: &Things) -> Html {
                 <th scope="row">{ things.name(&line.line, &line.key, line.chosen) }</th>
                 <td class="value">{ if line.value.is_empty() { "–" } else { &line.value } }</td>
                 <td>
-                    if let Some(cache) = &line.newer { <small class="mark">{ format!("stale: {cache} has it newer") }</small> }
+                    if let Some(cache) = &line.newer { <small class="mark">{ format!("stale: {cache} has a newer value") }</small> }
                 </td>
             </tr>
         }
@@ -201,7 +201,7 @@ fn memory(memory: &[MemoryLine], things: &Things) -> Html {
                 <thead class="sr"><tr><th scope="col">{ "line" }</th><th scope="col">{ "value" }</th><th scope="col">{ "note" }</th></tr></thead>
                 <tbody>{ for memory.iter().map(row) }</tbody>
             </table>
-            if memory.is_empty() { <p class="idle">{ "nothing has been written back, and nothing was there" }</p> }
+            if memory.is_empty() { <p class="idle">{ "empty: nothing has been written back yet" }</p> }
         </div>
     }
 }

@@ -42,7 +42,7 @@ pub(super) fn Head(props: &Props) -> Html {
     html! {
         <>
             <h2 class="explained" tabindex="-1">{ &*props.title }</h2>
-            <button class="explain" aria-expanded={open.to_string()} aria-label={format!("What {} shows", props.title)}
+            <button class="explain" aria-expanded={open.to_string()} aria-label={format!("Explain the {} panel", props.title)}
                 title={props.says.to_string()} onclick={turn}>{ "?" }</button>
             if *open { <p class="says">{ explained(props.says.to_string()) }</p> }
         </>

@@ -26,7 +26,7 @@ impl Things {
         let Some(field) = self.field else { return html! { { name } } };
         let json = quote(if chosen { "" } else { key });
         let onclick = self.on.reform(move |_: MouseEvent| Command::Setup(field, json.clone()));
-        let title = if chosen { "shown on the lanes: click to let it go" } else { "show it on the lanes" };
+        let title = if chosen { "Shown on the lanes. Click to deselect." } else { "Show on the lanes" };
         html! { <button class="thing" aria-pressed={chosen.to_string()} {title} {onclick}>{ name }</button> }
     }
 
