@@ -1,4 +1,4 @@
-// <lightcone-run>: a run of Lightcone in any page. Include this one file, from the folder of a built Lightcone:
+// <lightcone-run>: embeds a run in any page. Include this file from the folder that Lightcone is served from:
 //
 //   <script src="lightcone/lightcone-run.js"></script>
 //   <lightcone-run lab="vector-clocks" scenario="concurrent" at-ms="60"></lightcone-run>
@@ -85,7 +85,7 @@
     dress() {
       var height = this.getAttribute('height') || USUAL_HEIGHT;
       this.style.height = /^[0-9.]+$/.test(height) ? height + 'px' : height;
-      this.frame.title = this.getAttribute('title') || 'A run in Lightcone';
+      this.frame.title = this.getAttribute('title') || 'Lightcone run';
     }
 
     hear(e) {

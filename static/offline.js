@@ -9,9 +9,9 @@
     var note = document.createElement('p');
     note.id = 'newer';
     note.setAttribute('role', 'status');
-    note.append('There is a newer Lightcone. ');
+    note.append('A new version of Lightcone is available. ');
     var now = document.createElement('button');
-    now.textContent = 'Load it';
+    now.textContent = 'Update';
     now.onclick = function () {
       // Another tab may have activated the new version already.
       if (!registration.waiting) return location.reload();
