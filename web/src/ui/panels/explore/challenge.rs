@@ -1,4 +1,4 @@
-//! The cards “Make it go wrong yourself”.
+//! The challenge cards.
 
 use crate::model::Model;
 use crate::model::command::Command;
