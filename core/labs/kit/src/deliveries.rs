@@ -103,7 +103,7 @@ impl<P: Story> Check<P> for SenderOrder<P> {
         }
         let (ctx, called) = (watch.ctx, self.called);
         let explain = format!(
-            "{} delivers {} though it has not delivered {}, which was sent before.",
+            "{} delivers {} before {}, which was sent earlier.",
             ctx.name(record.node),
             called(ctx, origin, number),
             called(ctx, origin, due)

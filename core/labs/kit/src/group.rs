@@ -13,6 +13,12 @@ pub const PROCESSES_MAX: u64 = 26;
 /// Maximum initial clock value: enough for exercises, and far from overflow.
 const CLOCK_MAX: u64 = 1_000_000;
 
+/// Help text for a message's payload.
+pub const PAYLOAD_HELP: &str = "The content of the message (any JSON).";
+
+/// Help text for the receiver of a direct message.
+pub const RECEIVER_HELP: &str = "The receiver, which may be the sender itself.";
+
 /// The parameters for group size and initial clocks. `clocks` is the help text of the second.
 pub const fn setup(clocks: &'static str) -> [Param; 2] {
     [
@@ -43,7 +49,7 @@ pub fn vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, Misfit> {
             let Some(given) = object.take(&format!("P{}", i + 1)) else { continue };
             let list = given.list()?;
             if list.len() != size {
-                return given.error(format!("give {size} numbers, one for each process"));
+                return given.error(format!("expected one number per process, {size} in total"));
             }
             for (place, number) in vector.iter_mut().zip(list) {
                 *place = number.int(0, CLOCK_MAX)? as u32;
@@ -53,8 +59,7 @@ pub fn vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, Misfit> {
         for (i, vector) in all.iter().enumerate() {
             if let Some(k) = (0..size).find(|&k| vector[k] > all[k][k]) {
                 let (i, k, knows, has) = (i + 1, k + 1, vector[k], all[k][k]);
-                return doc
-                    .error(format!("P{i} cannot know of {knows} events of P{k}, which has counted {has} itself"));
+                return doc.error(format!("P{i}'s component for P{k} is {knows}, but P{k}'s own is only {has}"));
             }
         }
         Ok(all.into_iter().map(Vector::from).collect())
