@@ -29,8 +29,7 @@ impl Check<VectorClocks> for ClockMatchesCausality {
         let of = watch.ctx.name(missed as u16);
         Some(Broken {
             explain: format!(
-                "{name}'s clock says {is}, but what happened before this event is {should}: component {of} is {} and \
-                 should be {}.",
+                "{name}'s clock is {is}, but the correct value is {should}: component {of} is {} instead of {}.",
                 step.after[missed], stamp[missed]
             ),
             events,

@@ -77,29 +77,29 @@ pub enum Request {
     Multicast(Vec<NodeId>, Payload),
 }
 
-const MESSAGE: Param = Param::new("message", Takes::Json, "\"hello\"", "What the message says: any JSON.");
+const MESSAGE: Param = Param::new("message", Takes::Json, "\"hello\"", group::PAYLOAD_HELP);
 
-static SEND: [Param; 2] = [Param::needed("to", Takes::Node(&[]), "Who gets the message."), MESSAGE];
+static SEND: [Param; 2] = [Param::needed("to", Takes::Node(&[]), group::RECEIVER_HELP), MESSAGE];
 static MULTICAST: [Param; 2] =
-    [MESSAGE, Param::new("to", Takes::Json, "[]", "Names of the processes that get it; [] is all others.")];
+    [MESSAGE, Param::new("to", Takes::Json, "[]", "The names of the receivers; [] means all other processes.")];
 static SETUP: [Param; 2] =
-    group::setup("Clocks at the start: {\"P1\": [2, 0, 0]}, for an exercise that begins in the middle.");
+    group::setup("Initial clocks, such as {\"P1\": [2, 0, 0]}, for an exercise that starts mid-run.");
 
 static OPERATIONS: [Operation; 3] = [
-    Operation { name: "send", at: &[], args: &SEND, says: "Sends a message with the clock to one process." },
+    Operation { name: "send", at: &[], args: &SEND, says: "Sends a timestamped message to one process." },
     Operation {
         name: "multicast",
         at: &[],
         args: &MULTICAST,
-        says: "Sends a message to all others, or to some, as one event.",
+        says: "Sends a message to some or all of the other processes, as a single event.",
     },
-    group::local("An event that concerns nobody else."),
+    group::local("Performs a local event."),
 ];
 
 static RULES: [Rule; 1] = [Rule::safety(
     "clock-matches-causality",
-    "At every send, receive and local event the process's clock equals the stamp that an outside observer, \
-           who sees all messages, gives to that event.",
+    "At every send, receive and local event, the process's clock equals the correct clock value, computed by the \
+     simulator.",
     "Mattern 1989, Theorem 10; Fidge 1988",
 )];
 
@@ -107,13 +107,13 @@ static SWITCHES: [Switch; 2] = [
     Switch::safety(
         "no-merge",
         "clock-matches-causality",
-        "A receiver raises its own component but does not take the maximum with the message's clock.",
+        "A receiver increments its own component but does not merge in the message's timestamp.",
         "broken-no-merge",
     ),
     Switch::safety(
         "no-tick-on-receive",
         "clock-matches-causality",
-        "A receiver takes the maximum but does not count the receive as an event of its own.",
+        "A receiver merges in the message's timestamp but does not increment its own component.",
         "broken-no-tick",
     ),
 ];
@@ -121,8 +121,7 @@ static SWITCHES: [Switch; 2] = [
 static SPEC: LabSpec = LabSpec {
     id: "vector-clocks",
     title: "Vector clocks",
-    says: "Processes send, multicast and act on their own, each with a vector clock that knows what happened before \
-           what.",
+    says: "Processes exchange messages and use vector clocks to track which events happened before which.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -274,21 +273,21 @@ impl Story for VectorClocks {
         let Setup { no_merge, no_tick_on_receive, .. } = ctx.setup;
         let text = match kind {
             Kind::Receive if no_merge => format!(
-                "Broken on purpose: {name} counts the receive, but ignores the message's clock and so forgets whatever \
-                 happened before the message was sent."
+                "Broken on purpose: {name} increments its own component but ignores the message's timestamp, so it \
+                 does not learn what happened before the send."
             ),
             Kind::Receive if no_tick_on_receive => format!(
-                "Broken on purpose: {name} takes the larger value in every component, but does not count the receive as \
-                 an event of its own."
+                "Broken on purpose: {name} takes the maximum in each component but does not increment its own \
+                 component."
             ),
             Kind::Receive => format!(
-                "{name} takes the larger of its own and the message's value in every component, then counts the receive \
-                 as an event of its own."
+                "{name} takes the component-wise maximum of its clock and the message's timestamp, then increments its \
+                 own component."
             ),
             Kind::Send => format!(
-                "Sending is an event: {name} raises its own component by one, and the message carries the result."
+                "Sending is an event: {name} increments its own component and attaches its clock to the message."
             ),
-            Kind::Local => format!("An event at {name} alone: only its own component rises."),
+            Kind::Local => format!("This is a local event, so {name} only increments its own component."),
             _ => return None,
         };
         Some((text, "Fidge 1988; Mattern 1989, §5"))
@@ -315,8 +314,8 @@ impl Story for VectorClocks {
         vec![Panel::Table {
             title: "Clocks".into(),
             says:
-                "Each row is a process's clock: what it knows of everybody's events. Pale and slanted: it has not heard of all of \
-                   them yet."
+                "Each row is a process's clock: how many events of each process it knows about. Grey italics: out of \
+                 date."
                     .into(),
             columns: ctx.names.clone(),
             rows: ctx.names.iter().enumerate().map(row).collect(),

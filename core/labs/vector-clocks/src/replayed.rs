@@ -17,10 +17,10 @@ const TEXT_CHARS: usize = 40;
 pub(crate) fn scenario(execution: &Execution) -> Result<String, String> {
     let processes = execution.hosts.len() as u64;
     if processes > PROCESSES_MAX {
-        return Err(format!("the lab has at most {PROCESSES_MAX} processes, and this log has {processes} hosts"));
+        return Err(format!("the lab supports at most {PROCESSES_MAX} processes, but this log has {processes} hosts"));
     }
     if execution.clocks == Clocks::Lamport {
-        return Err("Lamport clocks do not say which messages there were".into());
+        return Err("messages cannot be reconstructed from Lamport clocks".into());
     }
     let placed = execution.placed();
     let mut order: Vec<usize> = (0..placed.len()).collect();
