@@ -53,7 +53,10 @@ fn other_message(
 ) -> String {
     let (ctx, name) = (watch.ctx, |&(origin, seq): &(NodeId, u32)| notes::name(watch.ctx, origin, seq));
     let (here, there) = (ctx.name(node), ctx.name(first));
-    format!("delivery {} at {here} is {}, at {there} it was {}.", k + 1, name(is), name(was))
+    match k {
+        0 => format!("{here} delivered {} first, but {there} delivered {} first.", name(is), name(was)),
+        _ => format!("{here} delivered {} in position {}, but {there} delivered {}.", name(is), k + 1, name(was)),
+    }
 }
 
 /// Extracts the balance, to check that all replicas agree after the same number of deliveries.
@@ -69,7 +72,7 @@ fn other_balance(
 ) -> String {
     let (here, there) = (watch.ctx.name(node), watch.ctx.name(first));
     let (mine, theirs) = (account::text(*mine), account::text(*theirs));
-    format!("After delivery {} the account holds {mine} at {here}, but {theirs} at {there}.", k + 1)
+    format!("After delivery {}, the balance is {mine} at {here} but {theirs} at {there}.", k + 1)
 }
 
 /// Once the run has settled, every process has delivered every message and all queues are empty.
@@ -109,11 +112,11 @@ impl Check<TotalOrder> for Stuck {
             let sent = self.open.get(&(message.origin, message.seq)).map(|(id, _)| *id);
             let (name, me) = (notes::name(ctx, message.origin, message.seq), &ctx.names[me]);
             let explain = if missing.is_empty() {
-                format!("{me} holds {name} for ever, though it waits for nobody.")
+                format!("{me} never delivers {name}, although it is not waiting for any process.")
             } else {
                 let these = names(ctx, &missing, "and");
                 let later = message.timestamp;
-                format!("{me} holds {name} for ever: nothing at {later} or later has come from {these}.")
+                format!("{me} never delivers {name}: it still needs a timestamp of at least {later} from {these}.")
             };
             return Some(Broken { explain, events: sent.into_iter().collect() });
         }

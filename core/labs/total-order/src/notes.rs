@@ -114,7 +114,7 @@ pub(super) fn describe(ctx: &Context<TotalOrder>, kind: Kind, note: &Note, data:
             if alone {
                 write_multicast(ctx, message, data);
             }
-            (before, after, alone.then(|| format!("{} to nobody else", name(ctx, message.origin, message.seq))))
+            (before, after, alone.then(|| format!("{} (no other processes)", name(ctx, message.origin, message.seq))))
         }
         Note::Receive { before, after, head } => {
             if let Some(head) = head {
@@ -141,34 +141,35 @@ const TANENBAUM: &str = "Tanenbaum & van Steen, \"Totally ordered multicasting\"
 pub(super) fn why(ctx: &Context<TotalOrder>, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let me = ctx.name(node);
     Some(match note {
-        Note::Local { .. } => (format!("An event at {me} alone: only its clock rises."), CLOCK),
+        Note::Local { .. } => (format!("This is a local event, so {me} only increments its clock."), CLOCK),
         Note::Plain { after, .. } => (
             format!(
-                "A message to one process: {me}'s clock rises to {after}, its timestamp. Nobody puts it into an order."
+                "{me} increments its clock to {after} and uses that as the timestamp. A message to a single process is \
+                 not part of the total order."
             ),
             CLOCK,
         ),
         Note::Ack { after, .. } if ctx.setup.raw_links => (
             format!(
-                "{me} tells everybody that the message stands in its queue. Broken on purpose: the acknowledgement, with \
-                 timestamp {after}, can overtake what {me} sent before it."
+                "{me} tells the other processes that it has queued the message. Broken on purpose: the acknowledgement \
+                 (timestamp {after}) can overtake {me}'s earlier messages."
             ),
             TANENBAUM,
         ),
         Note::Ack { after, .. } => (
             format!(
-                "{me} tells everybody that the message stands in its queue. The acknowledgement's timestamp {after} is \
-                 above the message's: links keep order, so nothing smaller can come from {me} any more."
+                "{me} tells the other processes that it has queued the message. The acknowledgement has a later \
+                 timestamp, {after}. Links are FIFO, so no earlier message from {me} can arrive after it."
             ),
             TANENBAUM,
         ),
         Note::Multicast { after, message, .. } => {
-            let whole = if kind == Kind::Local { "Nobody else is there" } else { "Sending to all is one event" };
+            let whole = if kind == Kind::Local { "There are no other processes" } else { "A multicast is one event" };
             let name = name(ctx, message.origin, message.seq);
             (
                 format!(
-                    "{whole}: {me}'s clock rises to {after}, the timestamp of {name}, which also goes into {me}'s own \
-                     queue, at ({after}, {me})."
+                    "{whole}. {me} increments its clock to {after}, uses that as the timestamp of {name} and adds the \
+                     message to its own queue at ({after}, {me})."
                 ),
                 LAMPORT,
             )
@@ -181,12 +182,15 @@ pub(super) fn why(ctx: &Context<TotalOrder>, kind: Kind, node: NodeId, note: &No
 }
 
 fn received(ctx: &Context<TotalOrder>, me: &str, clock: (u32, u32), head: Option<&Head>) -> String {
-    let taken = format!("{me}'s clock goes from {} to {}, above its own and above the message's.", clock.0, clock.1);
+    let taken = format!(
+        "{me}'s clock goes from {} to {}: the maximum of its clock and the timestamp, plus one.",
+        clock.0, clock.1
+    );
     match head {
-        None => format!("{taken} Nothing is held back behind this."),
+        None => format!("{taken} No message is left waiting."),
         Some(Head { message, missing }) => format!(
-            "{taken} The head of its queue is then {}, at ({}, {}): it is held until an acknowledgement, or anything \
-             else at {} or later, has come from {}{}.",
+            "{taken} The first message left in its queue is {}, at ({}, {}). It is held back until an acknowledgement \
+             or other message with a timestamp of at least {} arrives from {}{}.",
             name(ctx, message.origin, message.seq),
             message.timestamp,
             ctx.name(message.origin),
@@ -201,12 +205,12 @@ fn delivered(ctx: &Context<TotalOrder>, node: NodeId, position: u32, message: &M
     let me = ctx.name(node);
     let name = name(ctx, message.origin, message.seq);
     if ctx.setup.deliver_on_receive {
-        return format!("Broken on purpose: {me} delivers {name} as soon as it has it, in whatever order things come.");
+        return format!("Broken on purpose: {me} delivers {name} immediately, regardless of its timestamp.");
     }
     if ctx.setup.no_acks {
         return format!(
-            "Broken on purpose: {me} delivers {name} without waiting, though something with a smaller timestamp than {} \
-             may still come.",
+            "Broken on purpose: {me} delivers {name} without waiting, although a message that belongs before it \
+             (timestamp {} or less) may still arrive.",
             message.timestamp
         );
     }
@@ -214,17 +218,17 @@ fn delivered(ctx: &Context<TotalOrder>, node: NodeId, position: u32, message: &M
     let heard: Vec<String> = others.map(|q| format!("{} from {}", heard[usize::from(q)], ctx.name(q))).collect();
     let place = format!("({}, {})", message.timestamp, ctx.name(message.origin));
     let basis = match heard.is_empty() {
-        true => "Nobody is left to wait for".to_string(),
-        false => format!("Something as late has arrived from every other process ({})", heard.join(", ")),
+        true => "There is no other process to wait for".to_string(),
+        false => format!("Every other process has sent an equal or later timestamp ({})", heard.join(", ")),
     };
     let safe = if ctx.setup.raw_links {
-        "Broken on purpose: on links that do not keep order, something smaller can still be under way."
+        "Broken on purpose: these links can reorder messages, so an earlier one may still be in transit."
     } else if ctx.setup.no_tiebreak {
-        "Broken on purpose: among equal timestamps it is first because it came first here."
+        "Broken on purpose: messages with equal timestamps are delivered in order of arrival."
     } else {
-        "Links keep order, so nothing smaller can come."
+        "Links are FIFO, so no earlier message can still arrive."
     };
-    format!("{name} at {place} is the head of {me}'s queue. {basis}. {safe} It is delivery {position}.")
+    format!("{name} at {place} is first in {me}'s queue. {basis}. {safe} This is delivery {position}.")
 }
 
 /// Maximum length of a payload in a diagram label. The inspector shows the full payload.

@@ -7,15 +7,15 @@ pub(super) static SCENARIOS: [Builtin; 18] = [
         "concurrent",
         41_000,
         include_str!("scenarios/concurrent.json"),
-        "P1 and P3 multicast at the same time, with equal timestamps. Everybody delivers P1's first, and \
-                only when nothing smaller can come.",
+        "P1 and P3 multicast concurrently, with equal timestamps. Every process waits until no earlier message can \
+         arrive, then delivers P1's first.",
     ),
     Builtin::new(
         "account",
         64_000,
         include_str!("scenarios/account.json"),
-        "P1 adds 100.00 while P3 adds one per cent. The order of the two decides the balance, and all \
-                copies agree on 1111.00.",
+        "P1 deposits 100.00 while P3 adds 1% interest. The balance depends on the order, and all replicas agree on \
+         1111.00.",
     ),
     Builtin::new(
         "clock-ahead",
@@ -35,98 +35,96 @@ pub(super) static SCENARIOS: [Builtin; 18] = [
         "same-stamp",
         44_000,
         include_str!("scenarios/same-stamp.json"),
-        "Both messages have timestamp 5. P3 delivers P1's as soon as it has P2's of the same stamp: nothing earlier can come from \
-                P2. The last message is a plain one that nobody orders.",
+        "Both messages have timestamp 5. P3 delivers P1's as soon as P2's arrives, because P2 cannot send an earlier \
+         one. The last message is not a multicast, so it is not ordered.",
     ),
     Builtin::new(
         "crash",
         180_000,
         include_str!("scenarios/crash.json"),
-        "While P3 is down nobody delivers anything: each head says that it waits for P3. After the \
-                restart the links send again what P3 has missed.",
+        "While P3 is down, every process is waiting for it and delivery stops. After the restart, the links resend the \
+         messages it missed.",
     ),
     Builtin::new(
         "crash-in-step",
         60_000,
         include_str!("scenarios/crash-in-step.json"),
-        "P2 crashes between taking P1's message in and acknowledging it. The message is on its disk, so \
-                it owes the acknowledgement when it starts again.",
+        "P2 crashes after receiving P1's message but before acknowledging it. The message is on disk, so P2 \
+         acknowledges it after the restart.",
     ),
     Builtin::new(
         "slow",
         75_000,
         include_str!("scenarios/slow.json"),
-        "Everything that P3 says takes 90 ms. P1 and P2 hear each other quickly and still deliver no \
-                faster than P3 acknowledges.",
+        "Messages from P3 take 90 ms. P1 and P2 share a fast link, but still have to wait for P3's acknowledgements.",
     ),
     Builtin::new(
         "many",
         170_000,
         include_str!("scenarios/many.json"),
-        "Twenty-four changes to the account from all sides at once. Compare the lists of deliveries at \
-                any moment: one is always the beginning of the other.",
+        "The processes make 24 overlapping updates to the account. Compare their deliveries at any time: each list is \
+         a prefix of the longest one.",
     ),
     Builtin::new(
         "partition",
         160_000,
         include_str!("scenarios/partition.json"),
-        "A majority does not help: with P3 cut off, P1 and P2 hold everything back, and so does P3. \
-                After healing all deliver the same order.",
+        "A majority is not enough: while P3 is isolated, no process can deliver. Once the partition heals, they all \
+         deliver in the same order.",
     )
     .figured_from(70_000),
     Builtin::new(
         "lossy",
         260_000,
         include_str!("scenarios/lossy.json"),
-        "A fifth of all frames is lost, some come twice, and links do not keep order. The link layer \
-                repairs it all; delivery is late but never wrong.",
+        "The network loses a fifth of all frames and duplicates or reorders others. The link layer recovers: delivery \
+         may be late, but the order is never wrong.",
     ),
     Builtin::new(
         "broken-raw-links",
         104_000,
         include_str!("scenarios/broken-raw-links.json"),
-        "Without the reliable link P1's acknowledgement arrives before P1's message: P3 thinks that \
-                nothing smaller can come and delivers P2#1 first.",
+        "Without reliable links, P1's acknowledgement overtakes its message. P3 assumes that no earlier message can \
+         arrive and delivers P2#1 first.",
     )
     .broken(&["raw-links"]),
     Builtin::new(
         "broken-sender-order",
         46_000,
         include_str!("scenarios/broken-sender-order.json"),
-        "P1 adds 100.00 and then one per cent. On raw links the second message overtakes the first on its way \
-                to P3, which takes them the wrong way round and ends at 1110.00, not 1111.00.",
+        "P1 deposits 100.00, then adds 1% interest. On raw links, the second message reaches P3 first, so P3 ends up \
+         with 1110.00 instead of 1111.00.",
     )
     .broken(&["raw-links"]),
     Builtin::new(
         "broken-raw-links-loss",
         121_000,
         include_str!("scenarios/broken-raw-links-loss.json"),
-        "P1's message to P3 is lost for good. P3 never acknowledges it, and after settling P1 and P2 are \
-                stuck for ever.",
+        "P1's message to P3 is lost and never resent, so P3 never acknowledges it. Run until idle: P1 and P2 are stuck \
+         forever.",
     )
     .broken(&["raw-links"]),
     Builtin::new(
         "broken-raw-links-twice",
         140_000,
         include_str!("scenarios/broken-raw-links-twice.json"),
-        "A copy of P1's message reaches P2 when P2 has delivered it already. Nothing removes it, and P2 \
-                adds the 100.00 a second time.",
+        "A duplicate of P1's message reaches P2 after the original was delivered. Nothing filters it out, so P2 \
+         deposits the 100.00 twice.",
     )
     .broken(&["raw-links"]),
     Builtin::new(
         "broken-no-acks",
         40_000,
         include_str!("scenarios/broken-no-acks.json"),
-        "Nobody acknowledges or waits: P1 and P3 each deliver their own message at once and the other's \
-                after it.",
+        "With no acknowledgements to wait for, P1 and P3 each deliver their own message first.",
     )
     .broken(&["no-acks"]),
     Builtin::new(
         "broken-no-tiebreak",
         58_000,
         include_str!("scenarios/concurrent.json"),
-        "Both messages have timestamp 1, and each process puts the one that it had first in front: P1 \
-                its own, P3 its own.",
+        "Both messages have timestamp 1, and ties are broken by order of arrival, so P1 and P3 each put their own \
+         message first.",
     )
     .broken(&["no-tiebreak"])
     .titled("Broken: equal timestamps"),
@@ -134,8 +132,7 @@ pub(super) static SCENARIOS: [Builtin; 18] = [
         "broken-deliver-on-receive",
         45_000,
         include_str!("scenarios/broken-deliver-on-receive.json"),
-        "Each process applies a change as soon as it has it: P1 ends with 1111.00 and P3 with 1110.00 \
-                for the same two changes.",
+        "Each process applies updates as they arrive. The same two updates leave P1 with 1111.00 and P3 with 1110.00.",
     )
     .broken(&["deliver-on-receive"]),
 ];

@@ -10,53 +10,53 @@ pub(super) static MULTICAST: [Param; 1] = [Param::new(
     "payload",
     Takes::Json,
     "\"hello\"",
-    "Any JSON. {\"add\":100} adds cents to the account, {\"mul_percent\":1} adds per cent of the balance.",
+    "Any JSON value. {\"add\":100} deposits 100 cents; {\"mul_percent\":1} adds 1% interest.",
 )];
 
 static SEND: [Param; 2] = [
-    Param::needed("to", Takes::Node(&[]), "Who gets the message; the process itself, too."),
-    Param::new("payload", Takes::Json, "\"hello\"", "What the message says: any JSON."),
+    Param::needed("to", Takes::Node(&[]), group::RECEIVER_HELP),
+    Param::new("payload", Takes::Json, "\"hello\"", group::PAYLOAD_HELP),
 ];
 
 static SETUP: [Param; 2] =
-    group::setup("Lamport clocks at the start: {\"P1\": 4}, for an exercise that begins in the middle.");
+    group::setup("Initial Lamport clocks, such as {\"P1\": 4}, for an exercise that starts mid-run.");
 
 static OPERATIONS: [Operation; 3] = [
     Operation {
         name: "multicast",
         at: &[],
         args: &MULTICAST,
-        says: "Sends a message to everybody, the sender included; all deliver it in the same order.",
+        says: "Sends a message to all processes, including the sender. They all deliver it in the same order.",
     },
     Operation {
         name: "send",
         at: &[],
         args: &SEND,
-        says: "Sends a plain message to one process: clocks rise, and nobody orders it.",
+        says: "Sends a plain message to one process. It advances the clocks but is not part of the total order.",
     },
-    group::local("An event that concerns nobody else: the clock rises."),
+    group::local("Performs a local event, which increments the clock."),
 ];
 
 pub(super) static RULES: [Rule; 5] = [
     Rule::safety(
         "total-order",
-        "What one process delivers as its k-th message, every process delivers as its k-th message.",
+        "All processes deliver the same messages in the same order.",
         "Lamport 1978, \"Ordering the Events Totally\"; Tanenbaum & van Steen, \"Totally ordered multicasting\"",
     ),
     Rule::safety(
         "sender-order",
-        "Messages of one sender are delivered in the order in which it sent them, none skipped.",
+        "Each sender's messages are delivered in the order they were sent, with no gaps.",
         "Lamport 1978, clock condition C1; Hadzilacos & Toueg 1993, FIFO order",
     ),
     Rule::safety(
         "same-balance",
-        "After the same number of deliveries all copies of the account hold the same balance.",
-        "Schneider 1990, state machines; Tanenbaum & van Steen, the example of the replicated account",
+        "After the same number of deliveries, all replicas of the account have the same balance.",
+        "Schneider 1990, state machines; Tanenbaum & van Steen, the replicated account example",
     ),
     Rule::safety("no-duplication", "No process delivers a message twice.", "Hadzilacos & Toueg 1993, integrity"),
     Rule::liveness(
         "stuck",
-        "Once faults have ended and nothing moves any more, every message was delivered by every process.",
+        "Once all faults are over and the system is idle, every process has delivered every message.",
         "Hadzilacos & Toueg 1993, validity and agreement",
     ),
 ];
@@ -65,27 +65,26 @@ static SWITCHES: [Switch; 4] = [
     Switch::safety(
         "raw-links",
         "total-order",
-        "Messages travel over the plain links: an acknowledgement can overtake an earlier message, so a process \
-               thinks that nothing smaller can come and delivers too early. (Loss then also leaves processes stuck, and \
-               duplicates are delivered twice.)",
+        "Messages travel over raw links. An acknowledgement can overtake an earlier message, so a process delivers too \
+         soon. Lost messages also leave processes stuck, and duplicates are delivered twice.",
         "broken-raw-links",
     ),
     Switch::safety(
         "no-acks",
         "total-order",
-        "Nobody acknowledges, and the head of the queue is delivered without waiting for anybody.",
+        "Processes send no acknowledgements and deliver the first message in the queue immediately.",
         "broken-no-acks",
     ),
     Switch::safety(
         "no-tiebreak",
         "total-order",
-        "Of messages with equal timestamps the one that came first is first, not the one of the smaller process.",
+        "Messages with equal timestamps are ordered by arrival instead of by process number.",
         "broken-no-tiebreak",
     ),
     Switch::safety(
         "deliver-on-receive",
         "total-order",
-        "Every message is delivered when it arrives, the own ones when they are sent.",
+        "A process delivers each message on arrival, and its own messages as soon as it sends them.",
         "broken-deliver-on-receive",
     ),
 ];
@@ -93,8 +92,8 @@ static SWITCHES: [Switch; 4] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "total-order",
     title: "Totally ordered multicast",
-    says: "Processes multicast, and all deliver everything in the same order: Lamport's clocks, a hold-back queue and \
-           acknowledgements, without any leader.",
+    says: "All processes deliver multicasts in the same order without a leader, using Lamport clocks, a hold-back \
+           queue and acknowledgements.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -107,10 +106,10 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: Exercises {
         own: &[OwnExercise {
             kind: ExerciseKind::HoldBack,
-            rules: "Lamport clocks begin with 0 and count every event. A process puts each multicast into its queue, its own \
-                    ones too, by timestamp and then by the number of the sender, and multicasts an acknowledgement (a dashed \
-                    arrow) of those of others. The head is delivered when something with its timestamp or a later one has come \
-                    from every other process.",
+            rules: "Lamport clocks start at 0 and count every event. Each process queues every multicast, including \
+                    its own, by timestamp and then by sender number. It acknowledges each multicast it receives to all \
+                    other processes (dashed arrows). It delivers the first message in its queue once it has received \
+                    an equal or later timestamp from every other process.",
             needs: &[],
             setup: &[("processes", ["3", "3", "3"])],
             turns: &[],

@@ -71,20 +71,19 @@ pub(super) fn queues(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>]) -
     };
     Panel::Lists {
         title: "Hold-back queues".into(),
-        says:
-            "Messages that have arrived and are not delivered, by (timestamp, process). Under each head: for whom it \
-               waits, since something earlier may still come from there."
-                .into(),
+        says: "Messages received but not yet delivered, sorted by (timestamp, process). Below the first message: the \
+             processes it is waiting to hear from. They might still send an earlier one."
+            .into(),
         lists: seen.iter().enumerate().map(list).collect(),
     }
 }
 
 fn waits_for(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>], missing: &[NodeId]) -> Cell {
     if missing.is_empty() {
-        return Cell::plain("nobody is missing");
+        return Cell::plain("ready to deliver");
     }
     let names: Vec<String> = missing.iter().map(|&q| title(ctx, usize::from(q), &seen[usize::from(q)])).collect();
-    Cell::marked(format!("waits for {}", names.join(", ")), Mark::Missing)
+    Cell::marked(format!("waiting for {}", names.join(", ")), Mark::Missing)
 }
 
 /// The message delivered at `position` (from 0), if it is still in `recent`.
@@ -99,7 +98,7 @@ pub(super) fn deliveries(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>
         let mut cells = Vec::new();
         let skipped = s.durable.delivered as usize - s.durable.recent.len();
         if skipped > 0 {
-            cells.push(Cell::plain(format!("{skipped} before")));
+            cells.push(Cell::plain(format!("{skipped} earlier")));
         }
         for (i, &(origin, seq)) in s.durable.recent.iter().enumerate() {
             let position = skipped + i;
@@ -111,9 +110,7 @@ pub(super) fn deliveries(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>
     };
     Panel::Lists {
         title: "Deliveries".into(),
-        says: "What each process has handed up, in order: one list is the beginning of the other, or something is \
-               wrong."
-            .into(),
+        says: "Messages delivered, in order. Each list must be a prefix of the longest one.".into(),
         lists: seen.iter().enumerate().map(list).collect(),
     }
 }
@@ -135,7 +132,7 @@ pub(super) fn accounts(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>])
     };
     Panel::Table {
         title: "Accounts".into(),
-        says: "Copies that have delivered as many messages hold the same balance.".into(),
+        says: "Replicas that have delivered the same number of messages must have the same balance.".into(),
         columns: ["balance", "delivered", "held", "clock"].map(String::from).to_vec(),
         rows: seen.iter().enumerate().map(row).collect(),
     }
