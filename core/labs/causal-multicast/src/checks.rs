@@ -27,7 +27,7 @@ pub(super) fn all(ctx: &Context<CausalMulticast>) -> Vec<Guard<CausalMulticast>>
 
 fn called(watch: &Watching<'_>, record: &Record) -> String {
     let letter = delivers(watch, record).expect("it is a delivery");
-    format!("{}, “{}”,", name_of(watch.ctx, letter), short(letter))
+    format!("{} (“{}”)", name_of(watch.ctx, letter), short(letter))
 }
 
 /// The multicast that a record sends.
@@ -102,7 +102,7 @@ impl CausalOrder {
         let before = log.get(log.partition_point(|one| one.seq <= have[origin]))?;
         Some(Broken {
             explain: format!(
-                "{} hands up “{}” of {} before {}, “{}”, which {} had {} when it sent it.",
+                "{} delivers “{}” from {} before {} (“{}”), which {} had {} first.",
                 ctx.name(me),
                 short(letter),
                 ctx.name(letter.origin),
@@ -154,7 +154,7 @@ impl Check<CausalMulticast> for CausalOrder {
         let ctx = watch.ctx;
         Some(Broken {
             explain: format!(
-                "{} delivers {}, “{}”, before {}, “{}”, which {} had {} when it sent it.",
+                "{} delivers {} (“{}”) before {} (“{}”), which {} had {} first.",
                 ctx.name(record.node),
                 name_of(ctx, letter),
                 short(letter),
@@ -192,10 +192,10 @@ impl Stuck {
     /// Describes what a buffered message is waiting for, and whether that was ever sent.
     fn waits(&self, ctx: &Context<CausalMulticast>, vector: &[u32], letter: &Letter) -> String {
         let lacks = missing(vector, letter);
-        let Some(first) = lacks.first() else { return "nobody looks at it again, though nothing is missing".into() };
+        let Some(first) = lacks.first() else { return "is ready, but the buffer is never checked again".into() };
         let lost = self.sent.find(first.component, first.has + 1).is_none();
         let never = if lost { ", which was never sent" } else { "" };
-        format!("it waits for {}{never}", all_lacking(ctx, &lacks))
+        format!("is waiting for {}{never}", all_lacking(ctx, &lacks))
     }
 }
 
@@ -215,8 +215,8 @@ impl Check<CausalMulticast> for Stuck {
             let disk = seen[usize::from(me)].durable;
             let held = disk.buffer.iter().find(|(l, _)| (l.origin, l.seq()) == (origin, one.seq));
             let why = match held {
-                Some((letter, _)) => format!("in its buffer {}", self.waits(ctx, &disk.vector, letter)),
-                None => "it has not arrived".into(),
+                Some((letter, _)) => format!("the buffered message {}", self.waits(ctx, &disk.vector, letter)),
+                None => "it never arrived".into(),
             };
             let trace = &watch.history.trace;
             let arrived = |&id: &RecordId| {
@@ -234,8 +234,8 @@ impl Check<CausalMulticast> for Stuck {
         let waits =
             seen[full].durable.buffer.first().map(|(letter, _)| self.waits(ctx, &seen[full].durable.vector, letter));
         let explain = match waits {
-            Some(waits) => format!("{} still holds a message back: {waits}.", ctx.names[full]),
-            None => format!("{} still owes a delivery.", ctx.names[full]),
+            Some(waits) => format!("{} is still holding back a message that {waits}.", ctx.names[full]),
+            None => format!("{} still has a message to deliver.", ctx.names[full]),
         };
         Some(Broken { explain, events: Vec::new() })
     }

@@ -4,16 +4,15 @@ use super::scenarios;
 use lightcone_kit::group;
 use lightcone_tables::{ExerciseKind, Exercises, LabSpec, Operation, OwnExercise, Param, Rule, Switch, Takes};
 
-const PAYLOAD: Param = Param::new("payload", Takes::Json, "\"hello\"", "What the message says: any JSON.");
+const PAYLOAD: Param = Param::new("payload", Takes::Json, "\"hello\"", group::PAYLOAD_HELP);
 
 pub(super) static MULTICAST: [Param; 1] = [PAYLOAD];
 
-static SEND: [Param; 2] =
-    [Param::needed("to", Takes::Node(&[]), "Who gets the message; the process itself, too."), PAYLOAD];
+static SEND: [Param; 2] = [Param::needed("to", Takes::Node(&[]), group::RECEIVER_HELP), PAYLOAD];
 
 static SETUP: [Param; 2] = group::setup(
-    "V at the start, for an exercise that begins in the middle: {\"P1\": [2, 0, 0], \"P2\": [2, 0, 0], \"P3\": [2, 0, 0]}. Who is given less \
-         than the others lacks multicasts that nobody will send.",
+    "Initial vectors, such as {\"P1\": [2, 0, 0], \"P2\": [2, 0, 0], \"P3\": [2, 0, 0]}, for an exercise that starts \
+     mid-run. A process that starts behind the others never receives the multicasts it is missing.",
 );
 
 static OPERATIONS: [Operation; 3] = [
@@ -21,15 +20,16 @@ static OPERATIONS: [Operation; 3] = [
         name: "multicast",
         at: &[],
         args: &MULTICAST,
-        says: "Sends a message to all; the sender delivers it too.",
+        says: "Sends a message to all processes. The sender delivers it too.",
     },
     Operation {
         name: "send",
         at: &[],
         args: &SEND,
-        says: "Sends a message to one process: it is not counted, and held until its receiver has seen what its sender had.",
+        says: "Sends a direct message, which V does not count. The receiver holds it back until it has delivered every \
+               multicast that the sender had delivered.",
     },
-    group::local("An event that concerns nobody else. It is not counted."),
+    group::local("Performs a local event, which V does not count."),
 ];
 
 const PAPER: &str = "Birman, Schiper and Stephenson 1991, §5.1";
@@ -37,14 +37,18 @@ const PAPER: &str = "Birman, Schiper and Stephenson 1991, §5.1";
 static RULES: [Rule; 3] = [
     Rule::safety(
         "causal-order",
-        "Nobody delivers a message before every multicast that its sender had sent or delivered when it sent it.",
+        "A process delivers a message only after every multicast that the sender had previously sent or delivered.",
         PAPER,
     ),
-    Rule::safety("no-duplication", "Nobody delivers a multicast twice, or one that nobody has sent.", PAPER),
+    Rule::safety(
+        "no-duplication",
+        "No process delivers a multicast twice, or delivers one that was never sent.",
+        PAPER,
+    ),
     Rule::liveness(
         "stuck",
-        "When faults have ended and nothing moves any more, everybody has delivered every multicast and no \
-               buffer holds anything.",
+        "Once all faults are over and the system is idle, every process has delivered every multicast and all buffers \
+         are empty.",
         PAPER,
     ),
 ];
@@ -53,39 +57,40 @@ static SWITCHES: [Switch; 6] = [
     Switch::safety(
         "no-buffer",
         "causal-order",
-        "A receiver delivers whatever arrives at once, and asks nothing of the timestamp.",
+        "A receiver delivers each message on arrival without checking its timestamp.",
         "broken-no-buffer",
     ),
     Switch::liveness(
         "tick-on-receive",
         "stuck",
-        "A receiver counts the receive in its own component, as a vector clock does; the others then wait for \
-               multicasts that never were.",
+        "A process increments its own component on each receive, as an ordinary vector clock does. The others then \
+         wait for multicasts that were never sent.",
         "broken-tick-on-receive",
     ),
     Switch::liveness(
         "tick-on-local",
         "stuck",
-        "A process counts its local events too, as a vector clock does; the others then wait for multicasts that \
-               never were.",
+        "A process also counts local events, as an ordinary vector clock does. The others then wait for multicasts \
+         that were never sent.",
         "broken-tick-on-local",
     ),
     Switch::liveness(
         "raw-links",
         "stuck",
-        "Messages travel over the plain links: what is lost stays lost, and all that comes after it waits for ever.",
+        "Messages travel over raw links. A lost message is never resent, so everything that depends on it waits \
+         forever.",
         "broken-raw-links",
     ),
     Switch::liveness(
         "single-pass",
         "stuck",
-        "A receiver goes through its buffer once for each arrival, not until nothing moves.",
+        "A receiver scans its buffer only once per arrival, instead of repeating until nothing more can be delivered.",
         "broken-single-pass",
     ),
     Switch::safety(
         "deliver-before-disk",
         "no-duplication",
-        "A process notes a delivery on disk too late: after a crash it hands up the last message again.",
+        "A process records each delivery on disk too late, so after a crash it delivers the last message again.",
         "broken-deliver-before-disk",
     ),
 ];
@@ -93,8 +98,8 @@ static SWITCHES: [Switch; 6] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "causal-multicast",
     title: "Causal multicast",
-    says: "Everybody multicasts to everybody. Vector timestamps hold back a message until what its sender had seen has \
-           been delivered, so that no reply comes before its question.",
+    says: "Processes use vector timestamps to hold back each multicast until its causes have been delivered, so a \
+           reply never comes before its question.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -106,8 +111,9 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: Exercises {
         own: &[OwnExercise {
             kind: ExerciseKind::HoldBack,
-            rules: "Each process multicasts to all others. A multicast that arrives is held back until its receiver has \
-                    delivered every multicast that its sender had sent or delivered before it; then it is delivered at once.",
+            rules: "Each process multicasts to all the others. A receiver holds a multicast back until it has \
+                    delivered every multicast that the sender had previously sent or delivered. It then delivers it \
+                    immediately.",
             needs: &[],
             setup: &[],
             turns: &[],

@@ -383,8 +383,9 @@ fn every_event_has_its_reason_with_values() {
     let why: Vec<String> = (0..run.trace().len()).filter_map(|id| Some(run.why(id)?.0)).collect();
     let told = |part: &str| assert!(why.iter().any(|w| w.contains(part)), "{part}\n{}", why.join("\n"));
     told(
-        "P3 keeps P2's multicast 1, (1,1,0), in its buffer. It waits for P1's multicast 1 (component P1: has 0, needs 1)",
+        "P3 holds back P2's multicast 1, (1,1,0). It must first deliver P1's multicast 1 \
+         (component P1: has 0, needs 1)",
     );
-    told("Its turn has come: P2's multicast 1, (1,1,0), is the next one from P2 (1 = 0 + 1)");
-    told("P3 has delivered what P2 had delivered: P1 1 ≤ 1. V becomes (1,1,0).");
+    told("No longer held back: P2's multicast 1, (1,1,0), is the next one from P2 (1 = 0 + 1)");
+    told("P3 has delivered everything that P2 had (P1: 1 ≤ 1). V becomes (1,1,0).");
 }

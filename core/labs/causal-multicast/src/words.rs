@@ -24,7 +24,7 @@ pub(super) fn text_of(letter: &Letter, quoting: Quoting) -> String {
 /// A message's name, such as `P1's multicast 2`.
 pub(super) fn name_of(ctx: &Ctx, letter: &Letter) -> String {
     match letter.private {
-        Some(number) => format!("{}'s message {number} to one process", ctx.name(letter.origin)),
+        Some(number) => format!("{}'s direct message {number}", ctx.name(letter.origin)),
         None => format!("{}'s multicast {}", ctx.name(letter.origin), letter.seq()),
     }
 }
@@ -53,7 +53,7 @@ pub(super) fn describe(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Q
         }
         About::Received(message, Fate::Duplicate) => {
             data.bool("duplicate", true);
-            Some(format!("{} again: dropped", text_of(message, quoting)))
+            Some(format!("duplicate {} ignored", text_of(message, quoting)))
         }
         About::Delivered(message, _) => {
             letter(ctx, message, data);
@@ -89,20 +89,22 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> String {
     let me = ctx.name(node);
     match &note.about {
         About::Local if ctx.setup.tick_on_local => format!(
-            "Broken on purpose: {me} counts an event of its own in V, {} → {}. The others will wait for a multicast that \
-             never was.",
+            "Broken on purpose: {me} counts a local event in V, {} → {}. The others will wait for a multicast that was \
+             never sent.",
             text(&note.before),
             text(&note.after)
         ),
-        About::Local => format!("An event at {me} alone. V counts multicasts only, and stays {}.", text(&note.after)),
+        About::Local => {
+            format!("This is a local event at {me}. V only counts multicasts, so it stays at {}.", text(&note.after))
+        }
         About::SentPrivate => format!(
-            "A message to one process is no multicast and is not counted. Its timestamp {} says what {me} had delivered: \
-             its receiver holds it until it has delivered that too.",
+            "V does not count direct messages. The timestamp {} records what {me} has delivered, and the receiver \
+             holds the message back until it has caught up.",
             text(&note.after)
         ),
         About::Sent => format!(
-            "{me} raises its own component from {} to {}: this is its multicast {1}. The timestamp {} says what {me} had \
-             delivered when it sent it.",
+            "{me} increments its own component from {} to {}, so this is its multicast number {1}. The timestamp {} \
+             records what {me} has delivered so far.",
             note.before[usize::from(node)],
             note.after[usize::from(node)],
             text(&note.after)
@@ -125,20 +127,20 @@ fn why_received(ctx: &Ctx, me: &str, note: &Note, message: &Letter, fate: &Fate)
     };
     let fate = match fate {
         Fate::Held(missing) if missing.is_empty() => format!(
-            "{which}, {stamp}, stays in the buffer, although nothing is missing. Broken on purpose: {me} goes through \
-             the buffer only once for each arrival."
+            "{which}, {stamp}, stays in the buffer although it could be delivered. Broken on purpose: {me} scans the \
+             buffer only once per arrival."
         ),
         Fate::Held(missing) => format!(
-            "{me} keeps {which}, {stamp}, in its buffer. It waits for {}: its sender had delivered or sent that before, \
-             and {me} has not delivered it.",
+            "{me} holds back {which}, {stamp}. It must first deliver {}, which the sender had already sent or \
+             delivered.",
             all_lacking(ctx, missing)
         ),
-        Fate::Ready if ctx.setup.no_buffer => format!("{which}, {stamp}, has arrived and is delivered at once."),
+        Fate::Ready if ctx.setup.no_buffer => format!("{which}, {stamp}, is delivered as soon as it arrives."),
         Fate::Ready => format!(
-            "{which}, {stamp}, has arrived and nothing that comes before it is missing, so it is delivered at once. V \
-             changes only then."
+            "{which}, {stamp}, has no missing dependencies, so it is delivered immediately. V changes on delivery, not \
+             on receipt."
         ),
-        Fate::Duplicate => format!("{which} is at {me} already: a duplicate, dropped."),
+        Fate::Duplicate => format!("{me} already has {which}, so it ignores the duplicate."),
     };
     fate + &ticked
 }
@@ -148,36 +150,37 @@ fn why_delivered(ctx: &Ctx, node: NodeId, note: &Note, message: &Letter, how: Ho
     let (which, stamp, from) = (name_of(ctx, message), text(&message.timestamp), ctx.name(message.origin));
     let origin = usize::from(message.origin);
     if how == How::Again {
-        return format!("Broken on purpose: {me} had handed up {which} before the crash, and does it again.");
+        return format!("Broken on purpose: {me} delivered {which} before the crash and now delivers it again.");
     }
     let lacks = missing(&note.before, message);
     if message.private.is_some() && lacks.is_empty() {
-        return format!("{me} has delivered all that {from} had delivered when it sent {which}, {stamp}. V stays.");
+        return format!("{me} has delivered everything that {which}, {stamp}, depends on. V does not change.");
     }
     if message.origin == node && message.private.is_none() {
-        let late = if how == How::Owed { " A crash had come between its sending and this." } else { "" };
-        return format!("{me} delivers its own multicast without waiting: it knows all that it knew.{late}");
+        let late = if how == How::Owed { " A crash just after the send delayed this delivery." } else { "" };
+        return format!("{me} has all the dependencies of its own multicast, so it need not wait to deliver it.{late}");
     }
     if message.private.is_none() && message.seq() <= note.before[origin] {
         return format!(
-            "Broken on purpose: {which}, {stamp}, comes after what depended on it; V, {}, had counted it.",
+            "Broken on purpose: {which}, {stamp}, is delivered after a message that depends on it. V is {}, which \
+             already counts it.",
             text(&note.before)
         );
     }
     if !lacks.is_empty() {
-        return format!("Broken on purpose: {me} delivers {which}, {stamp}, without {}.", all_lacking(ctx, &lacks));
+        return format!("Broken on purpose: {me} delivers {which}, {stamp}, before {}.", all_lacking(ctx, &lacks));
     }
     let other = |k: usize| k != origin && message.timestamp[k] > 0;
     let others: Vec<String> = (0..ctx.processes())
         .filter(|&k| other(k))
-        .map(|k| format!("{} {} ≤ {}", ctx.names[k], message.timestamp[k], note.before[k]))
+        .map(|k| format!("{}: {} ≤ {}", ctx.names[k], message.timestamp[k], note.before[k]))
         .collect();
     let others = match others.is_empty() {
-        true => format!("and {from} had delivered nothing of the others"),
-        false => format!("and {me} has delivered what {from} had delivered: {}", others.join(", ")),
+        true => "and it does not depend on any other process's multicasts".into(),
+        false => format!("and {me} has delivered everything that {from} had ({})", others.join(", ")),
     };
     let seq = message.seq();
-    let start = if how == How::Waited { "Its turn has come: " } else { "" };
+    let start = if how == How::Waited { "No longer held back: " } else { "" };
     format!(
         "{start}{which}, {stamp}, is the next one from {from} ({seq} = {} + 1), {others}. V becomes {}.",
         note.before[origin],
@@ -191,7 +194,7 @@ pub(super) fn panels(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Vec<Panel
 
 fn item(ctx: &Ctx, letter: &Letter) -> String {
     match letter.private {
-        Some(_) => format!("{} to one: {}", ctx.name(letter.origin), short(letter)),
+        Some(_) => format!("{} (direct): {}", ctx.name(letter.origin), short(letter)),
         None => format!("{} #{}: {}", ctx.name(letter.origin), letter.seq(), short(letter)),
     }
 }
@@ -203,7 +206,7 @@ fn buffers(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
         for (letter, _) in disk.buffer.iter().take(LIST_ITEMS_MAX) {
             cells.push(Cell::marked(item(ctx, letter), Mark::Held));
             for m in missing(&disk.vector, letter) {
-                let waits = format!("needs {} {}, has {}", ctx.name(m.component), m.needs, m.has);
+                let waits = format!("{}: needs {}, has {}", ctx.name(m.component), m.needs, m.has);
                 cells.push(Cell::marked(waits, Mark::Missing));
             }
         }
@@ -211,7 +214,8 @@ fn buffers(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
     };
     Panel::Lists {
         title: "Held back".into(),
-        says: "What has arrived and waits, and below each message the components of V for which it waits.".into(),
+        says: "Messages received but not yet delivered. Below each one: the components of V that are still too small."
+            .into(),
         lists: ctx.names.iter().enumerate().map(list).collect(),
     }
 }
@@ -228,9 +232,9 @@ fn orders(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
         (name.clone(), earlier.into_iter().chain(delivered.iter_from(start).map(cell)).collect())
     };
     Panel::Lists {
-        title: "Delivered, in this order".into(),
-        says: "Where one multicast depends on another, all have them in the same order. Concurrent ones may differ: \
-               causal order is not total order."
+        title: "Deliveries".into(),
+        says: "If one multicast depends on another, every process delivers them in the same order. Concurrent \
+               multicasts may be delivered in any order."
             .into(),
         lists: ctx.names.iter().enumerate().map(list).collect(),
     }
@@ -258,9 +262,10 @@ fn vectors(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
     };
     Panel::Table {
         title: "Vectors".into(),
-        says: "Each row is a process's V: how many multicasts of each process it has delivered. Pale: it has not \
-               delivered all of them yet. Underlined: something in its buffer waits for this component."
-            .into(),
+        says:
+            "Each row is a process's V: how many multicasts it has delivered from each process. Grey italics: out of \
+             date. Underlined: a buffered message is waiting for this component."
+                .into(),
         columns: ctx.names.clone(),
         rows: ctx.names.iter().enumerate().map(row).collect(),
     }
