@@ -107,14 +107,13 @@ impl CausalOrder {
         let mut events = vec![birth, id];
         events.dedup();
         if again {
-            let explain =
-                format!("{name} applies the write {write}, though it has applied that or a later one before.");
+            let explain = format!("{name} applies write {write}, although it has already applied it or a later one.");
             return Some(Broken { explain, events });
         }
         if let Some((_, later)) = later.filter(|_| node == version.origin) {
             let (client, since) = (ctx.name(version.client), id_text(ctx, later));
             let explain = format!(
-                "{name} takes the write {write} of {client} after {since}, for which {client} has asked later."
+                "{name} accepts write {write} after {since}, but {client} requested them in the opposite order."
             );
             events.extend(self.past.get(&later).map(|(_, birth)| *birth));
             events.sort();
@@ -127,7 +126,7 @@ impl CausalOrder {
             events.sort();
         }
         let explain = format!(
-            "{name} applies the write {write} before {}, which happened before it.",
+            "{name} applies write {write} without first applying {}, which it depends on.",
             missing_text(ctx, &missing)
         );
         Some(Broken { explain, events })
@@ -191,9 +190,10 @@ impl Session {
         }
         let name = ctx.name(client);
         let verb = if self.reads { "read" } else { "written" };
-        let got = got.map_or_else(|| "nothing".into(), |version| format!("the older {}", id_text(ctx, version.id())));
+        let got =
+            got.map_or_else(|| "nothing".into(), |version| format!("the older write {}", id_text(ctx, version.id())));
         let explain = format!(
-            "{name} has {verb} {} under {key}, and now reads {got} there from {}.",
+            "{name} has {verb} {} for key {key}, but now reads {got} from {}.",
             id_text(ctx, known.id()),
             ctx.name(node),
             key = quote_name(key)
@@ -266,7 +266,10 @@ impl Fits {
                 let got = got.map_or_else(|| "nothing".into(), |got| id_text(ctx, got.id()));
                 let (newer, lost, name) = (id_text(ctx, newer.id()), id_text(ctx, lost.id()), ctx.name(client));
                 let explain = format!(
-                    "{name} reads {newer} and, under {key}, {got}; but {lost}, which is newer, happened before {newer}.", key = quote_name(key));
+                    "{name} reads {newer} but gets {got} for key {key}, although {newer} depends on the newer write \
+                     {lost} to that key.",
+                    key = quote_name(key)
+                );
                 Some(Broken { explain, events: vec![id] })
             })
         })
@@ -282,9 +285,9 @@ impl Fits {
             }
             let lost = self.lost(key, *got, known)?;
             let (_, birth) = self.order.past.get(&lost.id())?;
-            let got = got.map_or_else(|| "nothing".into(), |got| format!("the older {}", id_text(ctx, got.id())));
+            let got = got.map_or_else(|| "nothing".into(), |got| format!("the older write {}", id_text(ctx, got.id())));
             let explain = format!(
-                "{} reads {got} under {key} from {}; but {} happened before something that it has written or read.",
+                "{} reads {got} for key {key} from {}, although its earlier reads or writes depend on {}.",
                 ctx.name(client),
                 ctx.name(node),
                 id_text(ctx, lost.id()),
@@ -357,7 +360,7 @@ impl Check<CausalKv> for EqualStores {
         let ctx = watch.ctx;
         let text = |id: Option<&VersionId>| id.map_or_else(|| "nothing".into(), |id| id_text(ctx, *id));
         let explain = format!(
-            "{} and {} both have the clock {}, but under {key} {} has {} and {} has {}.",
+            "{} and {} both have clock {}, but disagree on key {key}: {} has {} and {} has {}.",
             ctx.name(record.node),
             ctx.name(there as NodeId),
             clock::text(clock),
@@ -410,7 +413,7 @@ impl Check<CausalKv> for Convergence {
         let lacking = |k: usize| (all[k] > clocks[behind][k]).then_some((k as NodeId, clocks[behind][k] + 1));
         let missing: Vec<VersionId> = (0..all.len()).filter_map(lacking).collect();
         let explain = format!(
-            "In the end {} has the clock {} where all writes together make {}: it lacks {}.",
+            "{} ends with clock {} instead of {}: it is missing {}.",
             ctx.name(behind as NodeId),
             clock::text(clocks[behind]),
             clock::text(&all),
@@ -440,16 +443,16 @@ impl Check<CausalKv> for Stuck {
                         let missing = missing_text(ctx, &lacks(&node.replica, &held.version));
                         let id = held.version.id();
                         let explain =
-                            format!("{name} still holds the write {}: it waits for {missing}.", id_text(ctx, id));
+                            format!("{name} is still holding back write {}, waiting for {missing}.", id_text(ctx, id));
                         return Some(Broken { explain, events: self.0.of([id]) });
                     }
                     let waiter = node.waiting.first();
-                    waiter.map(|w| format!("{name} still lets {}'s question {} wait.", ctx.name(w.client), w.n))
+                    waiter.map(|w| format!("{name} has still not replied to {}'s request {}.", ctx.name(w.client), w.n))
                 }
                 Some(Role::Client(client)) => {
                     let asked = client.asked.as_ref();
                     asked.map(|a| {
-                        format!("{name} still waits for {}'s answer to its question {}.", ctx.name(a.node), a.n)
+                        format!("{name} is still waiting for {}'s reply to request {}.", ctx.name(a.node), a.n)
                     })
                 }
                 None => None,

@@ -323,7 +323,8 @@ impl Protocol for CausalKv {
         let round_us = setup.anti_entropy_us * peers;
         if round_us > tables::ROUND_US_MAX {
             let most = tables::ROUND_US_MAX / 1000 / peers;
-            let what = format!("with {nodes} nodes at most {most}: each asks all others within 2 s");
+            let what =
+                format!("must be at most {most} with {nodes} nodes, so that each contacts all others within 2 s");
             return Err(Misfit::new("anti_entropy_ms", what));
         }
         Ok(setup)

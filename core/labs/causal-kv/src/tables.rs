@@ -27,25 +27,20 @@ const fn millis(name: &'static str, min_us: u64, default: &'static str, says: &'
 pub(super) static SETUP: [Param; 7] = [
     Param::int("nodes", 1..=NODES_MAX, "3", "Number of nodes."),
     Param::int("clients", 1..=CLIENTS_MAX, "2", "Number of clients."),
-    millis("wait_ms", 0, "200", "How long a node waits for what a client's question depends on before it refuses."),
-    millis(
-        "check_ms",
-        1_000,
-        "50",
-        "How often a node that holds something back looks through it, besides every arrival.",
-    ),
+    millis("wait_ms", 0, "200", "How long a node waits for a request's dependencies before rejecting it."),
+    millis("check_ms", 1_000, "50", "How often a node rechecks its buffer. It also checks whenever a write arrives."),
     Param::millis(
         "anti_entropy_ms",
         1_000..=ROUND_US_MAX,
         "120",
-        "How often a node compares its clock with one of its peers, each in its turn.",
+        "How often a node compares clocks with a peer. It contacts its peers in turn.",
     ),
-    millis("retry_ms", 1_000, "90", "How long a client waits before it sends its question again, to the same node."),
+    millis("retry_ms", 1_000, "90", "How long a client waits before resending a request to the same node."),
     millis(
         "answer_ms",
         1_000,
         "200",
-        "How long, beyond wait_ms, a client waits before a question counts as unanswered.",
+        "How long a client waits for a reply before giving up, on top of the time a node may wait.",
     ),
 ];
 
@@ -53,41 +48,35 @@ const NODE: Param = Param::new(
     "node",
     Takes::NodeOr { roles: &["node"], words: &["any"] },
     "\"any\"",
-    "The node that is asked; any: one after the other.",
+    "The node to send the request to; “any” uses each node in turn.",
 );
 const KEY: Param = Param::new("key", Takes::Text { max_bytes: KEY_BYTES_MAX }, "\"x\"", "The key.");
 
 pub(super) static PUT: [Param; 4] = [
     NODE,
     KEY,
-    Param::new("value", Takes::Json, "1", "The new value: any JSON."),
+    Param::new("value", Takes::Json, "1", "The new value (any JSON)."),
     Param::new(
         "vector",
         Takes::Json,
         "null",
-        "A clock given by hand, as {\"node1\": 2}: these writes must be there first, besides what the client has \
-               seen itself.",
+        "Extra dependencies, such as {\"node1\": 2}. The node must first apply these writes, as well as those the \
+         client has seen.",
     ),
 ];
 pub(super) static GET: [Param; 2] = [NODE, KEY];
-static GET_ALL: [Param; 2] =
-    [NODE, Param::new("keys", Takes::Json, "[\"x\", \"y\"]", "The keys: they are read at one instant.")];
+static GET_ALL: [Param; 2] = [NODE, Param::new("keys", Takes::Json, "[\"x\", \"y\"]", "The keys to read together.")];
 pub(super) static ANY: [Param; 1] = [NODE];
 
 static OPERATIONS: [Operation; 6] = [
     Operation { name: "put", at: &["client"], args: &PUT, says: "Writes a value at a node." },
     Operation { name: "get", at: &["client"], args: &GET, says: "Reads a key's value from a node." },
-    Operation {
-        name: "delete",
-        at: &["client"],
-        args: &GET,
-        says: "Takes a key's value away: a write that leaves a tombstone.",
-    },
+    Operation { name: "delete", at: &["client"], args: &GET, says: "Deletes a key by writing a tombstone." },
     Operation {
         name: "get_all",
         at: &["client"],
         args: &GET_ALL,
-        says: "Reads several keys from a node at one instant: the values fit together.",
+        says: "Reads a consistent snapshot of several keys from a node.",
     },
     Operation { name: "keys", at: &["client"], args: &ANY, says: "Asks a node which keys have a value." },
     Operation { name: "status", at: &["client"], args: &ANY, says: "Asks a node for its clock." },
@@ -116,38 +105,40 @@ const SESSIONS: &str = "Terry et al. 1994, §2";
 static RULES: [Rule; 7] = [
     Rule::safety(
         "causal-order",
-        "A node applies a write once, and only after every write that happened before it: what its node had \
-               applied and what its client had written or read. It takes none that its client gave up for a later one.",
+        "A node applies each write once, and only after its dependencies: everything its origin had applied and its \
+         client had written or read. It never accepts a client's abandoned write after a later one.",
         "Ahamad et al. 1995, §2; Lloyd et al. 2011, §3.1",
     ),
     Rule::safety(
         "read-your-writes",
-        "A client that has written a key reads that write or one that wins over it, at whatever node.",
+        "After writing a key, a client reads that write or one that supersedes it, at any node.",
         SESSIONS,
     ),
     Rule::safety(
         "monotonic-reads",
-        "A client that has read a write reads from then on that write or one that wins over it, at whatever node.",
+        "Once a client has seen a write, its later reads return that write or one that supersedes it, at any node.",
         SESSIONS,
     ),
     Rule::safety(
         "fitting-reads",
-        "What a client reads is never older than what something depends on that it reads at once, or has written or read before.",
+        "If a client has seen a write, earlier or in the same request, it never reads a value older than that write's \
+         dependencies.",
         "Lloyd et al. 2011, §5",
     ),
     Rule::safety(
         "equal-clocks-equal-stores",
-        "Nodes with the same clock have the same value under every key, in whatever order the writes came.",
+        "Nodes with the same clock have the same value for every key, regardless of the order in which the writes \
+         arrived.",
         "Lloyd et al. 2011, §3.2",
     ),
     Rule::liveness(
         "convergence",
-        "When faults have ended and nothing moves any more, all clocks are equal.",
+        "Once all faults are over and the system is idle, all nodes have the same clock.",
         "Demers et al. 1987, §1",
     ),
     Rule::liveness(
         "stuck",
-        "When faults have ended and nothing moves any more, no write is held back and no question is open.",
+        "Once all faults are over and the system is idle, no write is held back and no request is pending.",
         "Ahamad et al. 1995, §3.3",
     ),
 ];
@@ -156,33 +147,32 @@ static SWITCHES: [Switch; 5] = [
     Switch::safety(
         "no-buffer",
         "causal-order",
-        "A node applies what comes from a peer at once, whatever it depends on.",
+        "A node applies writes from its peers immediately, ignoring their dependencies.",
         "broken-no-buffer",
     ),
     Switch::safety(
         "no-client-context",
         "read-your-writes",
-        "A client's questions do not carry what it has written and read, so that a node that lacks it answers \
-               from the past.",
+        "Requests do not carry the client's dependencies, so a node that is behind replies with stale data.",
         "broken-no-context",
     ),
     Switch::safety(
         "origin-tiebreak",
         "equal-clocks-equal-stores",
-        "A node stores its own writes, and of its peers' the one with the larger origin wins, without regard to the \
-               sum of its vector: a later write loses against what it replaced.",
+        "A node always stores its own writes, and ranks its peers' writes by origin alone, ignoring their vectors. A \
+         write can then lose to the one it replaced.",
         "broken-tiebreak",
     ),
     Switch::safety(
         "one-by-one",
         "fitting-reads",
-        "A client that wants several keys reads them one after the other.",
+        "A client reads multiple keys one at a time instead of in a single request.",
         "broken-one-by-one",
     ),
     Switch::liveness(
         "no-anti-entropy",
         "convergence",
-        "Nodes never compare their clocks, so that a replication that was lost stays lost.",
+        "Nodes never compare clocks, so a write lost during replication is never resent.",
         "broken-no-anti-entropy",
     ),
 ];
@@ -190,33 +180,34 @@ static SWITCHES: [Switch; 5] = [
 static TIMERS: [TimerSpec; 5] = [
     TimerSpec::new(
         "anti-entropy",
-        "The node compares clocks with another one, and each gets the writes that it lacks: so even lost messages \
-         arrive in the end.",
+        "The node compares clocks with a peer, and they exchange any missing writes. This way, even lost writes \
+         eventually arrive.",
         "Demers et al. 1987, §1.3",
     ),
     TimerSpec::new(
         "check",
-        "The node looks through the writes that it holds back: some may have all that they depend on by now.",
+        "The node checks whether any of the writes it is holding back can now be applied.",
         "Lloyd et al. 2011, COPS",
     ),
     TimerSpec::new(
         "wait",
-        "A client asked for more than this node knows, and what is missing has not come in time. So the node says what it lacks.",
+        "A request's dependencies did not arrive in time. The node rejects the request and reports which writes are \
+         missing.",
         SESSIONS,
     ),
     TimerSpec::new(
         "resend",
-        "No answer has come. The client asks again under the same number, so that a write is done once.",
-        "at most once, by number",
+        "No reply has arrived. The client retries with the same request number, so a write is never applied twice.",
+        "at most once, using request numbers",
     ),
-    TimerSpec::new("give-up", "The client has waited for as long as it wanted to.", "the setting answer_ms"),
+    TimerSpec::new("give-up", "No reply arrived in time, so the client gives up.", "the setting answer_ms"),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "causal-kv",
     title: "Causal key-value store",
-    says: "Nodes that each take reads and writes at once, clients that move between them, and vector clocks that keep \
-           effects behind their causes.",
+    says: "Every node serves reads and writes locally, and clients move between nodes. Vector clocks ensure that no \
+           effect is visible before its cause.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,

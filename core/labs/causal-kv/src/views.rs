@@ -36,6 +36,10 @@ pub(super) fn question_text(question: &Question) -> String {
     }
 }
 
+fn writes_text(count: usize) -> String {
+    if count == 1 { "1 write".into() } else { format!("{count} writes") }
+}
+
 pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
     match seen.state.map(|state| &state.0) {
         Some(Role::Client(client)) => {
@@ -51,13 +55,13 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
         }
         Some(Role::Node(node)) => vec![
             Field::new("clock", clock::text(&seen.durable.shown.clock)),
-            Field::new("log", format!("{} writes", seen.durable.log.len())),
+            Field::new("log", writes_text(seen.durable.log.len())),
             Field::new("held back", (node.buffer.len() + node.waiting.len()).to_string()),
         ],
         None if seen.durable.asked > 0 || seen.durable.log.is_empty() => Vec::new(),
         None => vec![
             Field::new("clock on disk", clock::text(&seen.durable.shown.clock)),
-            Field::new("log", format!("{} writes", seen.durable.log.len())),
+            Field::new("log", writes_text(seen.durable.log.len())),
         ],
     }
 }
@@ -92,8 +96,8 @@ fn stores(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     Panel::Table {
         title: "Stores".into(),
         says:
-            "What a reader gets at each node, and which write it came from. After ∥ stand concurrent writes that lost; \
-               pale: a newer one is at another node."
+            "The value at each node, and the write it came from. After ∥: concurrent writes that lost. Grey italics: \
+             another node has a newer value."
                 .into(),
         columns: ctx.names[..ctx.setup.nodes.count()].to_vec(),
         rows: keys.into_iter().take(KEYS_SHOWN_MAX).map(row).collect(),
@@ -119,19 +123,19 @@ fn buffers(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
             let what = format!("{} {}", id_text(ctx, version.id()), pair(version, Quoting::Off));
             cells.push(Cell::marked(what, Mark::Held));
             let missing = missing_text(ctx, &lacks(&node.replica, version));
-            cells.push(Cell::marked(format!("waits for {missing}"), Mark::Missing));
+            cells.push(Cell::marked(format!("waiting for {missing}"), Mark::Missing));
         }
         for waiter in &node.waiting {
             let what = format!("{}: {}", ctx.name(waiter.client), question_text(&waiter.question));
             cells.push(Cell::marked(what, Mark::Held));
             let missing = missing_text(ctx, &node.replica.missing(&waiter.deps));
-            cells.push(Cell::marked(format!("waits for {missing}"), Mark::Missing));
+            cells.push(Cell::marked(format!("waiting for {missing}"), Mark::Missing));
         }
         cells
     };
     Panel::Lists {
         title: "Buffers".into(),
-        says: "Writes of peers and questions of clients that depend on what is not there yet, each with what it waits for."
+        says: "Replicated writes and client requests that are held back, each with the writes it is waiting for."
             .into(),
         lists: (0..ctx.setup.nodes.count()).map(|i| (ctx.names[i].clone(), held(&seen[i]))).collect(),
     }
@@ -159,9 +163,7 @@ fn clocks(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Table {
         title: "Clocks".into(),
-        says:
-            "How many writes of each node are at each node, and how many each client's session has seen and depends on."
-                .into(),
+        says: "How many writes from each origin a node has applied, or a client's session depends on.".into(),
         columns: ctx.names[..nodes].to_vec(),
         rows: (0..ctx.processes()).map(row).collect(),
     }

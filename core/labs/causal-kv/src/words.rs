@@ -163,7 +163,7 @@ fn answer(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject, quoting: Quoting)
         }
         Outcome::Missing(missing) => {
             data.bool("ok", false).raw("missing", &named_missing(ctx, missing));
-            format!("no: lacks {}", missing_text(ctx, missing))
+            format!("missing {}", missing_text(ctx, missing))
         }
         Outcome::Status { clock, keys, held } => {
             data.bool("ok", true).raw("clock", &vector(ctx, clock)).int("keys", *keys).int("held", *held);
@@ -195,8 +195,7 @@ pub(super) fn note(ctx: &Ctx, kind: Kind, note: &Note, data: &mut JsonObject, qu
             data.raw("clock", &vector(ctx, clock)).raw("stored", &id_json(ctx, *stored));
             data.list("concurrent", concurrent.iter().map(|id| id_json(ctx, *id))).bool("was_held", *late);
             let word = if *late { "released" } else { "applied" };
-            let but =
-                if *stored == version.id() { String::new() } else { format!(", {} stays", id_text(ctx, *stored)) };
+            let but = if *stored == version.id() { String::new() } else { format!(", {} wins", id_text(ctx, *stored)) };
             Some(format!("{} {word}: {}{but}", id_text(ctx, version.id()), pair(version, quoting)))
         }
         Note::Replied { said, context } if kind == Kind::Reply => Some(reply(ctx, said, context, data, quoting)),
@@ -242,7 +241,7 @@ fn reply(ctx: &Ctx, said: &Said, context: &[u32], data: &mut JsonObject, quoting
         Some(Outcome::Found(None)) | None => drop(data.raw("write", "null").is_empty()),
     }
     data.raw("context", &vector(ctx, context));
-    label.unwrap_or_else(|| "unknown: no answer".into())
+    label.unwrap_or_else(|| "unknown: no reply".into())
 }
 
 const MEMORY: &str = "Ahamad et al. 1995, §3.3";
@@ -256,19 +255,19 @@ pub(super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Option<(S
         Note::Arrived { fate, clock } => Some((why_arrived(ctx, name, fate, clock), MEMORY)),
         Note::Asked { copy: true, .. } => {
             let text = format!(
-                "{name} knows this question by its number, or a later one of the same client: nothing is done twice, and \
-                 nothing that was given up."
+                "{name} has already seen this request number, or a later one from the same client. It does not apply \
+                 duplicate or abandoned writes."
             );
-            Some((text, "exactly once by (client, n)"))
+            Some((text, "exactly once, using client and request number"))
         }
         Note::Asked { missing, clock, .. } => {
             let clock = clock::text(clock);
             let text = if missing.iter().all(|&n| n == 0) {
-                format!("{name} has the clock {clock}, which counts all that the client has seen: it answers at once.")
+                format!("{name}'s clock {clock} covers all of the request's dependencies, so it replies immediately.")
             } else {
                 format!(
-                    "{name} has the clock {clock} and lacks {}, which the client depends on: an answer now would come from \
-                     the past, so the question waits, for {} ms at most.",
+                    "{name}'s clock is {clock}, so it is missing {}, which the client depends on. To avoid a stale \
+                     reply, it holds the request for up to {} ms.",
                     missing_text(ctx, missing),
                     lightcone_base::json::millis_text(ctx.setup.wait_us)
                 )
@@ -290,22 +289,22 @@ fn why_arrived(ctx: &Ctx, name: &str, fate: &Fate, clock: &[u32]) -> String {
     let clock = clock::text(clock);
     match fate.held.first() {
         _ if ctx.setup.no_buffer && fate.applied > 0 => {
-            format!("Broken on purpose: {name} applies what has come at once, whatever it depends on.")
+            format!("Broken on purpose: {name} applies incoming writes immediately, ignoring their dependencies.")
         }
         Some((id, missing)) => format!(
-            "{name} has the clock {clock}. The write {} waits for {}: applied now, a reader would see it without what \
-             happened before it.",
+            "{name}'s clock is {clock}, so write {} must wait for {}. Otherwise, a client could see an effect without \
+             its cause.",
             id_text(ctx, *id),
             missing_text(ctx, missing)
         ),
         None if fate.applied > 0 => format!(
-            "Each write is the next one of its node and finds its dependencies there: {name} applies them, and its clock \
-             is {clock}."
+            "Each new write is the next one from its origin and has no missing dependencies, so {name} applies it. Its \
+             clock is now {clock}."
         ),
         None if fate.known > 0 => {
-            format!("{name} has the clock {clock}, which counts these writes: they change nothing.")
+            format!("{name} already has every write in this message, so its clock stays at {clock}.")
         }
-        None => format!("{name} gets nothing new."),
+        None => format!("{name} receives no new writes."),
     }
 }
 
@@ -320,28 +319,31 @@ fn why_applied(
     let id = id_text(ctx, version.id());
     let mut text = if version.origin == version.id().0 && name == ctx.name(version.origin) {
         format!(
-            "{name} takes its write number {}, which depends on all that it has: {}.",
+            "{name} accepts this as its write number {}. It depends on everything {name} has applied so far: {}.",
             version.seq,
             clock::text(&version.deps)
         )
     } else if ctx.setup.no_buffer {
         format!(
-            "Broken on purpose: {name} applies {id} as it comes, and does not ask whether all it depends on, {}, is there.",
+            "Broken on purpose: {name} applies {id} on arrival without checking its dependencies, {}.",
             clock::text(&version.deps)
         )
     } else if late {
-        format!("What {id} waited for is there, {} at least, so {name} applies it.", clock::text(&version.deps))
+        format!("{name} now has all the dependencies of {id}, {}, so it applies the write.", clock::text(&version.deps))
     } else {
-        format!("{id} is the next write of its node, and all it depends on, {}, is there.", clock::text(&version.deps))
+        format!(
+            "{id} is the next write from its origin, and {name} has all its dependencies, {}.",
+            clock::text(&version.deps)
+        )
     };
     if !concurrent.is_empty() {
         let by = if ctx.setup.origin_tiebreak {
-            "the larger origin alone, or for being the node's own (broken on purpose)"
+            "origin alone, and a node always stores its own (broken on purpose)"
         } else {
-            "the larger sum of its vector, then the larger origin"
+            "vector sum, then by origin"
         };
         text += &format!(
-            " Neither saw the other: {} wins over {} by {by}.",
+            " {} wins over {}: concurrent writes are ranked by {by}.",
             id_text(ctx, stored),
             ids_text(ctx, concurrent)
         );
@@ -353,31 +355,32 @@ fn why_replied(ctx: &Ctx, name: &str, said: &Said, context: &[u32]) -> String {
     let node = ctx.name(said.node);
     match &said.outcome {
         None => format!(
-            "No answer came from {node}. A put may have been done or not, or be done still, until {node} hears of a later \
-             question of {name}. Nobody may ask another node to do it: it might be done twice."
+            "No reply arrived from {node}. A write may or may not have been applied, and can still be applied until \
+             {node} receives a later request from {name}. Retrying at another node could apply it twice."
         ),
         Some(Outcome::Missing(missing)) => format!(
-            "{node} has waited {} ms and still lacks {}: it says so and does nothing, rather than answer from the past.",
+            "After {} ms, {node} is still missing {}. It rejects the request rather than use stale data.",
             lightcone_base::json::millis_text(ctx.setup.wait_us),
             missing_text(ctx, missing)
         ),
-        Some(Outcome::Status { .. }) => format!("A clock is no value of a key: {name} depends on nothing new."),
+        Some(Outcome::Status { .. }) => {
+            format!("A status reply contains no stored values, so {name} gains no dependencies.")
+        }
         Some(_) if ctx.setup.no_client_context => format!(
-            "Broken on purpose: {name} has seen {}, but will not say so when it asks the next time.",
+            "Broken on purpose: {name} has seen {}, but will not include this vector in its next request.",
             clock::text(context)
         ),
         Some(Outcome::FoundAll(_)) if ctx.setup.one_by_one => format!(
-            "Broken on purpose: {name} has read the keys one by one, and what was written in between may show in one and not in \
-             the other."
+            "Broken on purpose: {name} read the keys one at a time, so writes made in between can leave the values \
+             inconsistent."
         ),
         Some(Outcome::FoundAll(_)) => format!(
-            "All values are of one instant of {node}, whose store has with each write all that it depends on: they fit \
-             together. {name} depends on all of them from now on: its next questions carry {}.",
+            "The values come from one snapshot of {node}'s store, so they are causally consistent. {name} now depends \
+             on all of them: its next request carries {}.",
             clock::text(context)
         ),
-        Some(_) => format!(
-            "What {name} has seen, it depends on from now on: its next questions carry {}.",
-            clock::text(context)
-        ),
+        Some(_) => {
+            format!("{name} depends on every write it has seen, so its next request carries {}.", clock::text(context))
+        }
     }
 }
