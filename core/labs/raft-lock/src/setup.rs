@@ -96,7 +96,7 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
         start: start::read(given)?,
     };
     if setup.heartbeat_us >= setup.election_us.0 {
-        let what = "an election timeout must be longer than the time between heartbeats, or no leader lasts";
+        let what = "the election timeout must be longer than the heartbeat interval";
         return Err(Misfit::new(given.first_given(["election_ms", "heartbeat_ms"]), what));
     }
     Ok(setup)
@@ -135,7 +135,7 @@ pub(super) fn request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Re
             return if ctx.setup.servers.has(to) {
                 Ok(Request::Transfer(to))
             } else {
-                Err(Misfit::new("to", "only a server can lead"))
+                Err(Misfit::new("to", "only a server can become leader"))
             };
         }
         "metrics" => return Ok(Request::Metrics),
@@ -156,7 +156,7 @@ fn names(payload: &Payload) -> Result<Rc<[Rc<str>]>, InputError> {
         }
     }
     if names.is_empty() || names.len() > WORK_LOCKS_MAX {
-        return doc.error(format!("name 1 to {WORK_LOCKS_MAX} resources"));
+        return doc.error(format!("expected 1 to {WORK_LOCKS_MAX} resource names"));
     }
     Ok(names.into())
 }

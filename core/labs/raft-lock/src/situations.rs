@@ -29,11 +29,14 @@ pub(super) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     };
     let timers = |due: &dyn Fn(u64) -> u64, few: usize| {
         if leader.is_some() {
-            return How::Cannot("a leader's heartbeats set all these timers anew: crash or isolate it first".into());
+            return How::Cannot("the leader's heartbeats reset these timers: crash or isolate it first".into());
         }
         let set = |(k, &node): (usize, &NodeId)| Act::Timer { node, timer: ELECTION, due_in_us: due(k as u64) };
         let enough = waiting.len() >= few;
-        some(waiting.iter().enumerate().filter(|_| enough).map(set).collect(), "too few servers wait for a leader")
+        some(
+            waiting.iter().enumerate().filter(|_| enough).map(set).collect(),
+            "too few servers have an election timer running",
+        )
     };
     let (soonest, latest) = ctx.setup.election_us;
     let step = (latest - soonest) / (waiting.len() as u64).max(2).saturating_sub(1);
@@ -42,37 +45,37 @@ pub(super) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     vec![
         situation(
             "Time out now",
-            "A server that waits for a leader stands for election at once.",
+            "One server's election timer expires immediately.",
             some(
                 waiting.first().map(|&node| Act::Timeout { node, timer: ELECTION }).into_iter().collect(),
-                "no server waits for a leader",
+                "no server has an election timer running",
             ),
         ),
         situation(
             "Spread timers",
-            "Election timers run out one after the other, as far apart as they can be: one candidate wins.",
+            "The election timers expire as far apart as possible, so one candidate wins.",
             timers(&|k| soonest + k * step, 2),
         ),
         situation(
             "Align timers",
-            "All election timers run out at the same instant: the vote is split.",
+            "All election timers expire at the same instant, so the vote is split.",
             timers(&|_| soonest, 2),
         ),
         situation(
             "Isolate leader",
-            "The leader is cut off from everybody: the others elect a new one, and it goes on in vain.",
+            "Isolates the leader. It can no longer commit, and the others elect a new one.",
             led(&|node| Act::Partition(vec![vec![node]])),
         ),
-        situation("Crash leader", "The leader stops: the others notice and elect a new one.", led(&Act::Crash)),
+        situation("Crash leader", "The leader crashes, and the others elect a new one.", led(&Act::Crash)),
         situation(
             "Restart all",
-            "Whoever is down starts from its disk.",
-            some(down.into_iter().map(Act::Restart).collect(), "all servers run"),
+            "Every crashed server restarts from its state on disk.",
+            some(down.into_iter().map(Act::Restart).collect(), "all servers are running"),
         ),
-        situation("Figure 7", "Opens the logs of the paper's Figure 7, and their repair.", How::Opens("figure-7")),
+        situation("Figure 7", "Opens Figure 7 of the Raft paper: log repair.", How::Opens("figure-7")),
         situation(
             "Figure 8",
-            "Opens the paper's Figure 8, step by step: why entries of earlier terms are not committed by counting.",
+            "Opens Figure 8 of the Raft paper: why counting replicas cannot commit entries from earlier terms.",
             How::Opens("figure-8"),
         ),
     ]
@@ -101,39 +104,37 @@ pub(super) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     let fit = soonest.saturating_sub(slow - least) / setup.heartbeat_us;
     let alarm_us = false_alarm_us(setup.heartbeat_us, fit, rule.loss_ppm);
     let mut numbers = vec![
-        Field::new("broadcast time", format!("{}, seldom over {}", around(2 * mean), around(2 * slow))),
+        Field::new("broadcast time", format!("{}, rarely over {}", around(2 * mean), around(2 * slow))),
         Field::new("election timeout", format!("{} to {}", around(soonest), around(latest))),
-        Field::new("heartbeats in the shortest one", fit.to_string()),
+        Field::new("heartbeats per shortest timeout", fit.to_string()),
     ];
     if let Some(us) = alarm_us.filter(|&us| us < 1_000 * RARE_US) {
-        numbers.push(Field::new("a follower's false alarm", format!("about every {} s", (us / 1_000_000).max(1))));
+        numbers.push(Field::new("false timeout per follower", format!("about every {} s", (us / 1_000_000).max(1))));
     }
     let often = alarm_us.is_some_and(|us| us / (setup.servers.count() as u64).max(2) < RARE_US);
     let (mark, says) = if setup.servers.count() == 1 {
-        (Mark::Plain, "A single server is a majority: it leads as soon as its timer runs out.")
+        (Mark::Plain, "A single server is a majority: it becomes leader as soon as its timer expires.")
     } else if 2 * slow > soonest {
         (
             Mark::Bad,
-            "Votes may come back after the candidate has lost patience: elections fail again and again, and whoever wins \
-             hardly lasts.",
+            "Votes may arrive after the candidate has timed out. Elections fail repeatedly, and leaders do not last.",
         )
     } else if fit == 0 {
-        (Mark::Bad, "A follower can lose patience between two heartbeats: leaders are deposed though they live.")
+        (Mark::Bad, "A follower can time out between two heartbeats, so healthy leaders are deposed.")
     } else if latest - soonest < 2 * mean && setup.servers.count() > 2 {
         (
             Mark::Held,
             "The timeouts differ by less than a round trip: split votes are likely, and elections take several tries.",
         )
     } else if often {
-        (Mark::Held, "So many messages are lost that followers take a living leader for dead now and then.")
+        (Mark::Held, "So many messages are lost that followers sometimes suspect a healthy leader.")
     } else if soonest < MAGNITUDE * 2 * mean {
         (
             Mark::Held,
-            "It works, with little to spare: §5.6 wants a broadcast to be ten times faster than an election timeout. A new \
-             leader takes a while to be known, and some elections need a second try.",
+            "This works, but with little margin: §5.6 recommends an election timeout ten times the broadcast time. Servers are slow to learn of a new leader, and some elections need a second try.",
         )
     } else {
-        (Mark::Plain, "Steady: a leader stays until it fails, and a new one is there about one election timeout later.")
+        (Mark::Plain, "Stable: a leader stays until it fails, and is replaced about one election timeout later.")
     };
     Outlook { title: "Timing", numbers, says: says.into(), mark }
 }

@@ -59,12 +59,12 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
             .map(|(name, (mode, token, count))| format!("{} {} ({token}){}", shorten(name), mode.name(), times(*count)))
             .collect();
         let mut fields = vec![Field::new("holds", if held.is_empty() { "–".into() } else { held.join(", ") })];
-        fields.push(Field::new("asks", ctx.name(client.leader.server)));
+        fields.push(Field::new("server", ctx.name(client.leader.server)));
         if let Some(doing) = &client.doing {
-            fields.push(Field::new("does", job_text(&doing.job)));
+            fields.push(Field::new("request", job_text(&doing.job)));
         }
         if !client.jobs.is_empty() {
-            fields.push(Field::new("then", format!("{} more", client.jobs.len())));
+            fields.push(Field::new("pending", format!("{} more", client.jobs.len())));
         }
         return fields;
     }
@@ -75,7 +75,7 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
         return vec![
             Field::new("term on disk", seen.durable.term.to_string()),
             Field::new("votedFor on disk", name_or(ctx, seen.durable.voted_for)),
-            Field::new("log on disk", format!("to {}", seen.durable.log.last_index())),
+            Field::new("log on disk", format!("up to {}", seen.durable.log.last_index())),
         ];
     };
     vec![
@@ -83,7 +83,7 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
         Field::new("currentTerm", server.term.to_string()),
         Field::new("votedFor", name_or(ctx, server.voted_for)),
         Field::new("leader", name_or(ctx, server.leader)),
-        Field::new("log", format!("to {}", server.log.last_index())),
+        Field::new("log", format!("up to {}", server.log.last_index())),
         Field::new("commitIndex", server.commit.to_string()),
         Field::new("lastApplied", server.applied.to_string()),
     ]
@@ -148,7 +148,7 @@ fn votes(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     };
     Panel::Table {
         title: "Votes".into(),
-        says: "What is on disk of term and vote, and what a candidate has heard so far.".into(),
+        says: "Each server's term and vote on disk, and the replies each candidate has received.".into(),
         columns: vec!["term".into(), "votedFor".into(), "yes".into(), "no".into()],
         rows: servers.iter().enumerate().map(row).collect(),
     }
@@ -171,8 +171,7 @@ fn suspicions(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     Panel::Table {
         title: "Failure detector".into(),
         says:
-            "When each server last heard of another, in ms, or since when it suspects it. Followers hear from the leader alone: of \
-               the others they know what it says."
+            "When each server last heard from another, or began to suspect it, in ms. Followers hear only from the leader and rely on its reports about the others."
                 .into(),
         columns: ctx.names[..ctx.setup.servers.count()].to_vec(),
         rows: servers.iter().enumerate().map(row).collect(),

@@ -5,7 +5,7 @@ use super::note::Became;
 use super::words::command_text;
 use super::{AppliedEntry, Because, Command, Ctx, Fate, Note, Saved, Standing, Stands, Voted};
 use lightcone_base::json::millis_text;
-use lightcone_kit::words::{quoted, shorten};
+use lightcone_kit::words::{names, quoted, shorten};
 use lightcone_trace::NodeId;
 
 type Why = Option<(String, &'static str)>;
@@ -18,10 +18,9 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Why {
         Note::Appended(appended) => Some(self::appended(ctx, name, &appended.fate)),
         Note::SteppedBack { next } => Some((
             format!(
-                "The follower's log differs where the append began. It said where the term that stands there began, so \
-                 {name} skips that whole term and goes on from entry {next}."
+                "The follower's log does not match at the start of the append. Its reply says how far to back up, so {name} retries from entry {next}."
             ),
-            "§5.3, end",
+            "end of §5.3",
         )),
         Note::Saved(saved) => Some(self::saved(ctx, name, saved)),
         Note::Stands(stands) => Some(self::stands(name, stands)),
@@ -37,18 +36,19 @@ fn believes(ctx: &Ctx, name: &str, became: Became) -> Why {
         Became::Holder { .. } | Became::GivenBack => return None,
         Became::Taken { index } => (
             format!(
-                "After entry {index} {name} does not hold all that it believed to hold: what every answer says of that is the truth."
+                "As of entry {index}, {name} has lost a lock it believed it held. It trusts the list of locks in the leader's reply."
             ),
-            "told with every answer",
+            "every reply lists the locks held",
         ),
-        Became::Ended => (format!("{name}'s session is over, and with it all that it held."), "leases"),
+        Became::Ended => (format!("{name}'s session has ended, so it has lost all its locks."), "leases"),
         Became::Over { sent_us } => {
-            let sent = sent_us.map_or_else(|| "it".into(), |us| format!("what it sent at {} ms", millis_text(us)));
+            let sent = sent_us.map_or_else(
+                || "its last acknowledged message".into(),
+                |us| format!("its message at {} ms", millis_text(us)),
+            );
             (
                 format!(
-                    "Nothing that {name} has sent since was answered. Its lease of {lease} ms counts by its own clock from {sent}; \
-                     the servers' counts from when that came, and is over later. So {name} lets go before anybody else can get \
-                     what it held."
+                    "{name}'s {lease} ms lease has expired without being renewed. {name} counts from when it sent {sent}. The servers count from when that message arrived, so {name} gives up its locks before anyone else can get them."
                 ),
                 "Gray & Cheriton 1989, leases",
             )
@@ -63,36 +63,34 @@ fn voted(ctx: &Ctx, name: &str, voted: &Voted) -> (String, &'static str) {
     match voted.because {
         Because::Granted if ctx.setup.broken.no_election_restriction => (
             format!(
-                "Broken on purpose: the vote is free in this term, and {name} does not ask whether {candidate}'s log is as up-to-date \
-                 as its own: it {gets} {name}'s vote."
+                "Broken on purpose: {name} has not voted for anyone else in this term and does not check whether {candidate}'s log is up-to-date, so {candidate} {gets} its vote."
             ),
             "§5.4.1",
         ),
         Because::Granted => (
             format!(
-                "The vote is free in this term and {candidate}'s log is at least as up-to-date: it {gets} {name}'s vote."
+                "{name} has not voted for anyone else in this term and {candidate}'s log is at least as up-to-date, so {candidate} {gets} its vote."
             ),
             "§5.2, §5.4.1",
         ),
         Because::OldTerm { mine, asked } => {
-            (format!("{candidate} asks for term {asked}, {name} is in term {mine} already."), "§5.1")
+            (format!("{candidate} requests a vote for term {asked}, but {name} is already in term {mine}."), "§5.1")
         }
         Because::VotedFor(other) => {
-            (format!("{name} has voted for {} in this term, and a server has one vote.", ctx.name(other)), "§5.2")
+            (format!("{name} has already cast its one vote in this term, for {}.", ctx.name(other)), "§5.2")
         }
         Because::Behind { mine, asked } => (
             format!(
-                "{candidate}'s last entry is {} of term {}, {name}'s is {} of term {}: a candidate that lacks what {name} \
-                 has might lack what is committed.",
+                "{candidate}'s log ends at index {} (term {}), but {name}'s ends at index {} (term {}). A candidate that lacks {name}'s entries might be missing committed ones.",
                 asked.1, asked.0, mine.1, mine.0
             ),
             "§5.4.1",
         ),
         Because::HasLeader(leader) => (
             match ctx.name(leader) {
-                leader if leader == name => format!("{name} leads itself: a vote would only disturb its term."),
+                leader if leader == name => format!("{name} is the leader, so it refuses to vote."),
                 leader => format!(
-                    "{name} has heard from the leader {leader} within the shortest election timeout: it disturbs nobody."
+                    "{name} refuses to vote: it heard from the leader, {leader}, within the minimum election timeout."
                 ),
             },
             if voted.pre { "thesis 9.6" } else { "thesis 4.2.3" },
@@ -102,53 +100,50 @@ fn voted(ctx: &Ctx, name: &str, voted: &Voted) -> (String, &'static str) {
 
 fn appended(ctx: &Ctx, name: &str, fate: &Fate) -> (String, &'static str) {
     match *fate {
-        Fate::OldTerm { mine } => (format!("The sender's term has passed: {name} is in term {mine}."), "§5.1"),
+        Fate::OldTerm { mine } => (format!("Rejected: the sender's term is older than {name}'s term {mine}."), "§5.1"),
         Fate::Refused { prev_index, prev_term, conflict } => match conflict.term {
             None => (
                 format!(
-                    "The append begins behind entry {prev_index}, and {name}'s log ends at {}.",
+                    "Rejected: the append starts after entry {prev_index}, but {name}'s log ends at {}.",
                     conflict.index - 1
                 ),
                 "§5.3",
             ),
             Some(term) => (
                 format!(
-                    "The append begins behind entry {prev_index} of term {prev_term}; {name} has one of term {term} there, \
-                     a term that begins at {} in its log.",
+                    "Rejected: the leader's entry {prev_index} is from term {prev_term}, but {name}'s is from term {term}. That term starts at index {} in {name}'s log.",
                     conflict.index
                 ),
                 "§5.3",
             ),
         },
         Fate::Taken { new: 0, dropped: 0, commit } => {
-            (format!("The logs agree up to here, and nothing is new. Committed is up to {commit}."), "§5.3")
+            (format!("The logs match and there are no new entries. The commit index is {commit}."), "§5.3")
         }
         Fate::Taken { new, dropped: 0, commit } => {
-            let added = if new == 1 { "a new entry is added".into() } else { format!("{new} new entries are added") };
-            (format!("The logs agree before it: {added}. Committed is up to {commit}."), "§5.3")
+            let added = if new == 1 { "one entry is appended".into() } else { format!("{new} entries are appended") };
+            (format!("The preceding entry matches, so {added}. The commit index is {commit}."), "§5.3")
         }
         Fate::Taken { new, dropped, commit } if ctx.setup.lax.truncate_on_stale => (
             format!(
-                "Broken on purpose: what stands behind the entries of an append goes, also when the append is an old one. {dropped} \
-                 entries go and {new} come. Committed is up to {commit}."
+                "Broken on purpose: the log is truncated after every append, even a stale one. {name} deletes {dropped} of its entries and appends {new}. The commit index is {commit}."
             ),
             "§5.3",
         ),
         Fate::Taken { new, dropped, commit } => (
             format!(
-                "An entry conflicts with the leader's: it and all behind it go, {dropped} entries that were never committed, \
-                 and {new} come. Committed is up to {commit}."
+                "An entry conflicts with the leader's, so {name} truncates its log there. It deletes {dropped} of its uncommitted entries and appends {new}. The commit index is {commit}."
             ),
             "§5.3",
         ),
         Fate::Snapshot { index, needed: true } => (
             format!(
-                "What {name} lacks is cut off in the leader's log, so it takes the snapshot of everything up to {index}."
+                "The leader has compacted the entries that {name} is missing, so {name} installs its snapshot up to index {index}."
             ),
             "§7",
         ),
         Fate::Snapshot { index, needed: false } => {
-            (format!("{name} has applied entry {index} already: the snapshot brings nothing."), "§7")
+            (format!("{name} has already applied entry {index}, so it ignores the snapshot."), "§7")
         }
     }
 }
@@ -156,20 +151,21 @@ fn appended(ctx: &Ctx, name: &str, fate: &Fate) -> (String, &'static str) {
 fn saved(ctx: &Ctx, name: &str, saved: &Saved) -> (String, &'static str) {
     let broken = &ctx.setup.broken;
     let left_out = match (broken.term_not_persisted, broken.vote_not_persisted) {
-        (true, true) => Some("neither term nor vote goes"),
-        (true, false) => Some("the term does not go"),
-        (false, true) => Some("the vote does not go"),
+        (true, true) => Some("its term or vote"),
+        (true, false) => Some("its term"),
+        (false, true) => Some("its vote"),
         (false, false) => None,
     };
     if let (Some(left_out), None) = (left_out, saved.snapshot) {
-        return (format!("Broken on purpose: {left_out} to {name}'s disk."), "Figure 2");
+        return (format!("Broken on purpose: {name} does not save {left_out} to disk."), "Figure 2");
     }
     match saved.snapshot {
-        Some((index, _, false)) => {
-            (format!("A snapshot stands for everything up to {index}; {name}'s log before it goes."), "§7")
-        }
-        Some((index, _, true)) => (format!("The leader's snapshot of everything up to {index} is on disk."), "§7"),
-        None => ("Term, vote and log are on disk before any message that promises them leaves.".into(), "Figure 2"),
+        Some((index, _, false)) => (format!("{name} replaces its log up to index {index} with a snapshot."), "§7"),
+        Some((index, _, true)) => (format!("{name} saves the leader's snapshot up to index {index} to disk."), "§7"),
+        None => (
+            "A server saves its term, vote and log to disk before sending any message that depends on them.".into(),
+            "Figure 2",
+        ),
     }
 }
 
@@ -177,11 +173,12 @@ fn stands(name: &str, stands: &Stands) -> (String, &'static str) {
     let term = stands.term;
     match stands.role {
         Standing::Leader => (format!("A majority has voted for {name} in term {term}."), "§5.2"),
-        Standing::Candidate => (format!("{name} stands for election in term {term} and votes for itself."), "§5.2"),
-        Standing::PreCandidate => {
-            (format!("{name} hears from no leader and asks who would vote for it, still in term {term}."), "thesis 9.6")
-        }
-        Standing::Follower => (format!("{name} follows in term {term}."), "§5.1, §5.2"),
+        Standing::Candidate => (format!("{name} becomes a candidate in term {term} and votes for itself."), "§5.2"),
+        Standing::PreCandidate => (
+            format!("{name} has not heard from a leader. It stays in term {term} and asks who would vote for it."),
+            "thesis 9.6",
+        ),
+        Standing::Follower => (format!("{name} is a follower in term {term}."), "§5.1, §5.2"),
     }
 }
 
@@ -190,48 +187,48 @@ fn told(client: &str, outcome: Outcome) -> String {
     match outcome {
         Outcome::Registered => String::new(),
         Outcome::Granted(token) => format!(
-            "{client} has the lock already, under token {token}. A new acquire is counted, and must be given back as well; a \
-             repeated one is only answered. "
+            "{client} already holds the lock with token {token}. A new acquire raises its hold count; a retry just gets the same reply. "
         ),
         Outcome::Kept(count) => format!(
-            "{client} acquired the lock several times, and gives it back as often: it is held until {count} more {} come. ",
-            if count == 1 { "release has" } else { "releases have" }
+            "{client} acquired the lock several times and needs {count} more {} to free it. ",
+            if count == 1 { "release" } else { "releases" }
         ),
-        _ => format!("{client} is told how its command stands; nothing is done twice. "),
+        _ => format!("{client} is told the status of its command; nothing is executed twice. "),
     }
 }
 
 fn applied(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> Why {
     let mut text = String::new();
     for cycle in &applied.cycles {
-        let names: Vec<&str> = cycle.iter().map(|c| ctx.name(*c)).collect();
         text += &format!(
-            "This closes a circle of {}: each waits for another. {} has the youngest transaction of them and is aborted. ",
-            names.join(", "),
-            names[0]
+            "This closes a cycle: {} are waiting for each other. {} has the youngest transaction and is aborted. ",
+            names(ctx, cycle, "and"),
+            ctx.name(cycle[0])
         );
     }
     let setup = &ctx.setup;
     let aborted = applied.effects.iter().any(|e| e.change == Change::Aborted);
     if aborted && applied.cycles.is_empty() {
         text += match setup.rules.policy {
-            Policy::WaitDie => "Who is younger than one whom it would wait for dies. ",
-            Policy::WoundWait => "Who is younger than one who would wait for it is wounded. ",
-            Policy::Timeout => "It has waited too long. ",
+            Policy::WaitDie => "A transaction that would have to wait for an older one is aborted. ",
+            Policy::WoundWait => "A transaction that blocks an older one is wounded (aborted). ",
+            Policy::Timeout => "The transaction timed out waiting for a lock. ",
             Policy::Detect => "",
         };
     }
     for effect in applied.effects.iter() {
         let (who, what) = (ctx.name(effect.client), quoted(&shorten(&effect.resource)));
         text += &match effect.change {
-            Change::Granted => format!("{who} gets {what} {} under token {}. ", effect.mode.name(), effect.token),
+            Change::Granted => {
+                format!("{who} gets {what} in {} mode with token {}. ", effect.mode.name(), effect.token)
+            }
             Change::Queued => format!(
-                "{who} must wait for {what}: somebody holds it, or waits before, in a way that does not go with {}. ",
+                "{who} must wait for {what}: its {} request conflicts with a holder or an earlier waiter. ",
                 effect.mode.name()
             ),
-            Change::Released => format!("{who} gives {what} back. "),
-            Change::Aborted => format!("{who} loses {what} by the abort. "),
-            Change::Expired => format!("{who}'s session is over, and {what} is free of it. "),
+            Change::Released => format!("{who} releases {what}. "),
+            Change::Aborted => format!("{who} is aborted and loses {what}. "),
+            Change::Expired => format!("{who}'s session has ended, so it loses {what}. "),
         };
     }
     match applied.answer {
@@ -241,7 +238,7 @@ fn applied(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> Why {
     if text.is_empty() {
         let what = command_text(ctx, &applied.entry.command);
         text = match *applied.entry.command {
-            Command::Noop => "An entry that does nothing: by it the leader commits what stands before.".into(),
+            Command::Noop => "A no-op entry. Committing it also commits all earlier entries.".into(),
             _ => format!("{name} applies: {what}. "),
         };
     }

@@ -44,7 +44,7 @@ pub(super) fn command_text(ctx: &Ctx, command: &Command) -> String {
             format!("{} acquires {} {}", name(call), short_name(resource), mode.name())
         }
         Command::Release { call, resource } => format!("{} releases {}", name(call), short_name(resource)),
-        Command::Expire { client, .. } => format!("{}'s lease is over", ctx.name(*client)),
+        Command::Expire { client, .. } => format!("{}'s lease expires", ctx.name(*client)),
         Command::Withdraw { call } => format!("{} has waited too long", name(call)),
     }
 }
@@ -307,7 +307,7 @@ fn believes(believes: &Believes, data: &mut JsonObject) -> Option<String> {
             o.text("resource_id", resource).text("lock_type", mode.name()).int("token", *token).end()
         }),
     );
-    matches!(believes.became, Became::Over { .. }).then(|| "lease over: lets go".into())
+    matches!(believes.became, Became::Over { .. }).then(|| "lease expired".into())
 }
 
 fn appended_data(fate: &Fate, data: &mut JsonObject) {

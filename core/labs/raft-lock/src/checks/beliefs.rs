@@ -46,7 +46,7 @@ impl Beliefs {
                 let Some((_, (how, own_token, _))) = clash else { continue };
                 let (one, two) = (watch.ctx.name(one), watch.ctx.name(two));
                 let explain = format!(
-                    "{one} believes to hold {resource} {} (token {own_token}), and {two} believes to hold it {} (token {token}).",
+                    "{one} believes it holds {resource} ({}, token {own_token}), but so does {two} ({}, token {token}).",
                     how.name(),
                     mode.name(),
                     resource = quote_name(&resource)
@@ -114,7 +114,7 @@ impl Check<RaftLock> for News {
                 if truth.iter().all(|(held, _)| held != token) {
                     let (name, mode) = (watch.ctx.name(node), mode.name());
                     let explain = format!(
-                        "{name} believes to hold {resource} {mode} (token {token}), and by the lock table it does not.",
+                        "{name} believes it holds {resource} ({mode}, token {token}), but the lock table disagrees.",
                         resource = quote_name(resource)
                     );
                     return Some(Broken { explain, events: Vec::new() });

@@ -21,7 +21,7 @@ impl Check<RaftLock> for ElectionSafety {
             return None;
         }
         let (one, two) = (watch.ctx.name(first), watch.ctx.name(record.node));
-        let explain = format!("{one} is the leader of term {}, and so is {two}.", stands.term);
+        let explain = format!("{one} and {two} are both leaders in term {}.", stands.term);
         Some(Broken { explain, events: vec![when, id] })
     }
 }
@@ -50,7 +50,7 @@ impl Check<RaftLock> for OneVote {
         }
         let name = |node| watch.ctx.name(node);
         let (voter, one, two) = (name(voter), name(known), name(candidate));
-        let explain = format!("{voter} has voted for {one} in term {term}, and now votes for {two} in the same term.");
+        let explain = format!("{voter} voted twice in term {term}: first for {one}, then for {two}.");
         Some(Broken { explain, events: vec![when, id] })
     }
 }
@@ -75,7 +75,7 @@ impl Check<RaftLock> for TermMonotonic {
         if term >= known {
             return None;
         }
-        let explain = format!("{} was in term {known} and is in term {term} now.", watch.ctx.name(record.node));
+        let explain = format!("{}'s term went back from {known} to {term}.", watch.ctx.name(record.node));
         Some(Broken { explain, events: vec![when, id] })
     }
 }

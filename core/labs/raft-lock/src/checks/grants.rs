@@ -37,13 +37,14 @@ impl LockExclusion {
                         let (mine, theirs) = (effect.mode.name(), theirs.name());
                         let other_name = ctx.name(other.who);
                         let explain = format!(
-                            "{who} gets {resource} {mine} while {other_name} holds it {theirs}.",
+                            "{who} is granted {resource} in {mine} mode while {other_name} holds it in {theirs} mode.",
                             resource = quote_name(resource)
                         );
                         Broken { explain, events: vec![other.since, id] }
                     }
                     Wrong::Token(last) => {
-                        let explain = format!("{who} gets the token {token} after {last} was given.");
+                        let explain =
+                            format!("{who} is given token {token}, but token {last} has already been issued.");
                         Broken { explain, events: vec![id] }
                     }
                 });
@@ -81,7 +82,7 @@ impl Check<RaftLock> for ExactlyOnce {
         let (last, when) = known.filter(|(last, _)| *last >= call.serial)?;
         let name = watch.ctx.name(call.client);
         let explain = format!(
-            "Command {} of {name} acts at index {} after command {last} has acted.",
+            "{name}'s command {} is executed at index {}, but its command {last} has already been executed.",
             call.serial, applied.index
         );
         Some(Broken { explain, events: vec![when, id] })
@@ -116,7 +117,7 @@ impl Check<RaftLock> for ReadLinearizable {
                 }
                 let name = watch.ctx.name(record.node);
                 let explain = format!(
-                    "{name} asked when {commit} was committed, and is told how the locks were after {}.",
+                    "Entry {commit} was committed before {name}'s read began, but the reply shows the locks as of entry {}.",
                     table.index
                 );
                 Some(Broken { explain, events: vec![when, record.cause, id] })
@@ -168,7 +169,7 @@ impl Check<RaftLock> for NoNeedlessAbort {
             let fresh = effect.change == Change::Aborted && judged.insert(effect.client);
             if fresh && !self.justified(command, effect.client) && broken.is_none() {
                 let name = watch.ctx.name(effect.client);
-                let explain = format!("{name} is aborted at index {}, and nothing calls for that.", applied.index);
+                let explain = format!("{name} is aborted needlessly at index {}.", applied.index);
                 broken = Some(Broken { explain, events: vec![id] });
             }
             self.model.apply(effect);
@@ -214,7 +215,7 @@ impl GrantsSurvive {
                 let given = self.given.remove(&effect.token)?;
                 let told = given.told.filter(|_| effect.serial <= given.serial)?;
                 let explain = format!(
-                    "{}: that was asked for before the grant under token {}, which was told and not given back.",
+                    "{} with a stale request: it predates the grant with token {}, which the client knows about and has not given up.",
                     effect_text(ctx, effect),
                     effect.token
                 );
@@ -245,8 +246,7 @@ impl Check<RaftLock> for GrantsSurvive {
                     given.told.get_or_insert(id);
                 }
                 let name = watch.ctx.name(record.node);
-                let explain =
-                    format!("{name} is told of a grant under token {token}, which no applied entry has given.");
+                let explain = format!("{name} receives token {token}, which no applied entry has granted.");
                 (*token > self.last).then(|| Broken { explain, events: vec![id] })
             }
             _ => None,
@@ -261,7 +261,7 @@ impl Check<RaftLock> for GrantsSurvive {
         };
         let (token, given) = self.given.iter().find(|(token, given)| given.told.is_some() && !kept(token, given))?;
         let explain = format!(
-            "{} was told that it has {} under token {token}; no entry has ended that, and the lock table does not have it.",
+            "{} was granted {} with token {token}. The grant is missing from the lock table, although no entry ended it.",
             watch.ctx.name(given.client),
             quote_name(&given.resource)
         );

@@ -102,8 +102,10 @@ impl Check<RaftLock> for LeaderAppendOnly {
             return None;
         }
         let name = watch.ctx.name(record.node);
-        let explain =
-            format!("{name} leads in term {term} and overwrites its log from {}, which ended at {last}.", saved.from);
+        let explain = format!(
+            "{name}, leader of term {term}, overwrites its own log from index {} (last index: {last}).",
+            saved.from
+        );
         Some(Broken { explain, events: vec![id] })
     }
 }
@@ -150,8 +152,9 @@ impl LogMatching {
     fn broken(&self, watch: &Watching<'_>, node: NodeId, found: (NodeId, Index)) -> Broken {
         let (other, index) = found;
         let (one, two) = (watch.ctx.name(node), watch.ctx.name(other));
-        let explain =
-            format!("{one} and {two} have an entry of the same index and term, but differ at {index} before it.");
+        let explain = format!(
+            "{one} and {two} have an entry with the same index and term, but their logs differ at index {index}."
+        );
         let mut events = vec![self.last[usize::from(node)], self.last[usize::from(other)]];
         events.sort_unstable();
         events.dedup();
@@ -230,7 +233,7 @@ impl LeaderCompleteness {
         }
         let (index, when) = found?;
         let explain = format!(
-            "{} leads in term {term} and does not have entry {index}, which was committed in an earlier term.",
+            "{} is the leader of term {term} but is missing entry {index}, which was committed in an earlier term.",
             watch.ctx.name(node)
         );
         Some(Broken { explain, events: vec![when, id] })
@@ -278,7 +281,7 @@ impl Check<RaftLock> for LeaderCompleteness {
             Kind::Persist => {
                 let (index, when) = self.erased(record.node, saved(watch, record)?)?;
                 let explain =
-                    format!("Entry {index} is committed, and {} throws it away.", watch.ctx.name(record.node));
+                    format!("{} deletes entry {index}, which is already committed.", watch.ctx.name(record.node));
                 Some(Broken { explain, events: vec![when, id] })
             }
             _ => None,
@@ -303,7 +306,7 @@ pub(super) fn other_deed(watch: &Watching<'_>, place: usize, first: (NodeId, &De
     let (index, one, two) = (place + 1, watch.ctx.name(node), watch.ctx.name(first));
     let (mine, theirs) = (mine.term, theirs.term);
     format!(
-        "{one} applies an entry of term {mine} at index {index}, where {two} has applied another, of term {theirs}."
+        "At index {index}, {one} applies an entry from term {mine}, but {two} applied a different one from term {theirs}."
     )
 }
 
@@ -337,8 +340,9 @@ impl Check<RaftLock> for CommitCurrentTerm {
                 let of = self.disks.of(record.node).term_at(commit)?;
                 if commit > known && of != term {
                     let name = watch.ctx.name(record.node);
-                    let explain =
-                        format!("{name} leads in term {term} and commits up to {commit}, an entry of term {of}.");
+                    let explain = format!(
+                        "{name}, leader of term {term}, commits up to entry {commit}, which is from term {of}."
+                    );
                     return Some(Broken { explain, events: vec![id] });
                 }
             }
@@ -396,11 +400,11 @@ impl Check<RaftLock> for CommitMonotonic {
         let before = *known;
         *known = (commit, index.unwrap_or(before.1));
         if commit < before.0 {
-            let explain = format!("{name} knew that {} is committed and now says {commit}.", before.0);
+            let explain = format!("{name}'s commit index went back from {} to {commit}.", before.0);
             return Some(Broken { explain, events: vec![id] });
         }
         let index = index.filter(|index| *index != before.1 + 1)?;
-        let explain = format!("{name} has applied up to {} and now applies {index}.", before.1);
+        let explain = format!("{name} applies entry {index} directly after entry {}.", before.1);
         Some(Broken { explain, events: vec![id] })
     }
 }

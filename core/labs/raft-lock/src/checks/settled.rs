@@ -51,7 +51,7 @@ impl Check<RaftLock> for NoOrphanLock {
                 .filter(|(resource, _)| !client.held.contains_key(*resource))
                 .find_map(|(resource, lock)| Some((resource, lock.holder(me)?)))?;
             let explain = format!(
-                "{} holds {} under token {}, but was never told about it.",
+                "{} holds {} with token {}, but was never told about it.",
                 watch.ctx.name(me),
                 quoted(resource),
                 holder.token
@@ -92,7 +92,7 @@ impl Check<RaftLock> for NoDeadlock {
             return None;
         }
         let names: Vec<&str> = members.iter().map(|c| watch.ctx.name(*c)).collect();
-        let explain = format!("In the end {} still wait for each other.", names.join(", "));
+        let explain = format!("These clients are still deadlocked at the end of the run: {}.", names.join(", "));
         let events = self.waits.iter().filter(|(c, _)| members.contains(c)).map(|(_, id)| *id).collect();
         Some(Broken { explain, events })
     }
@@ -106,26 +106,26 @@ impl Stuck {
     fn servers(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
         let servers: Vec<&Server> = seen.iter().filter_map(server).collect();
         let Some(leader) = leader(seen) else {
-            return Some("In the end nobody leads.".into());
+            return Some("There is no leader at the end of the run.".into());
         };
         // Without a no-op, a leader cannot commit entries from earlier terms until a command arrives.
         let knows = knows(ctx, leader);
         let open = ctx.setup.noop && leader.commit < leader.log.last_index();
         if open {
-            return Some(format!("The leader never commits what follows entry {}.", leader.commit));
+            return Some(format!("The leader never commits the entries after index {}.", leader.commit));
         }
         for (i, server) in servers.iter().enumerate() {
             let name = &ctx.names[i];
             if server.applied != leader.applied && knows {
                 let (mine, theirs) = (server.applied, leader.applied);
-                return Some(format!("{name} has applied up to {mine}, the leader up to {theirs}."));
+                return Some(format!("{name} has applied up to index {mine}, but the leader is at {theirs}."));
             }
             // A follower's extra entries are removed only when the leader overwrites them with a new entry.
             if server.log.last_index() != leader.log.last_index() && knows {
-                return Some(format!("{name}'s log does not end where the leader's ends."));
+                return Some(format!("{name}'s log and the leader's log end at different indexes."));
             }
             if server.lead.as_ref().is_some_and(|lead| lead.waiting.iter().any(read_index::Waiting::is_read)) {
-                return Some(format!("{name} still has a read to answer."));
+                return Some(format!("{name} still has an unanswered read."));
             }
         }
         None
@@ -137,7 +137,10 @@ impl Stuck {
             // The leader's lock table may be stale, but any pending request should have made it commit an entry.
             let asks = |(i, seen): (usize, &Saw<'_>)| client(seen).filter(|c| c.doing.is_some()).map(|_| i as NodeId);
             let asking = seen.iter().enumerate().find_map(asks)?;
-            return Some(format!("{} asks, and the leader has committed nothing in its term.", ctx.name(asking)));
+            return Some(format!(
+                "{} has a pending request, but the leader has committed nothing in its term.",
+                ctx.name(asking)
+            ));
         }
         let machine = &leader.machine;
         let graph = super::super::locks::deadlock::edges(machine, false);
@@ -150,13 +153,13 @@ impl Stuck {
             let waits = graph.contains_key(&me);
             let asks = client.doing.is_some();
             if asks && !waits {
-                return Some(format!("{name} still waits for an answer, and it is not in any queue."));
+                return Some(format!("{name} is still waiting for a reply but is not in any queue."));
             }
             if waits && !asks {
-                return Some(format!("{name} is in a queue and does not know of it."));
+                return Some(format!("{name} is queued for a lock without knowing it."));
             }
             if waits && !reaches_idle(&graph, me) {
-                return Some(format!("{name} waits, and nobody whom it waits for is free to go on."));
+                return Some(format!("{name} is waiting only for clients that are blocked themselves."));
             }
         }
         None

@@ -80,12 +80,12 @@ fn log(start: &mut Start, given: &Doc<'_>) -> Result<(), InputError> {
     for term in given.list()? {
         let number = term.int(1, TERM_MAX)? as u32;
         if start.last().0 > number {
-            return term.error("terms in a log never fall");
+            return term.error("terms in a log must not decrease");
         }
         start.log.push(number);
     }
     if start.log.len() > LOG_MAX {
-        return given.error(format!("at most {LOG_MAX} entries"));
+        return given.error(format!("a log can have at most {LOG_MAX} entries"));
     }
     Ok(())
 }
@@ -97,7 +97,7 @@ fn same_before(all: &[Start]) -> Result<(), String> {
             let agree = one.log.iter().zip(&two.log).rposition(|(x, y)| x == y).map_or(0, |last| last + 1);
             let (i, j) = (i + 1, j + 1);
             if one.log[..agree] != two.log[..agree] {
-                return Err(format!("S{i} and S{j} have the same term at index {agree} and differ before it"));
+                return Err(format!("S{i} and S{j} have the same term at index {agree} but differ before it"));
             }
             // A single leader wrote all entries of a term, at consecutive indices.
             let begins = |log: &[u32], term: u32| log.iter().position(|other| *other == term);
@@ -106,7 +106,7 @@ fn same_before(all: &[Start]) -> Result<(), String> {
                 .iter()
                 .find(|term| begins(&two.log, **term).is_some_and(|at| begins(&one.log, **term) != Some(at)));
             if let Some(term) = apart {
-                return Err(format!("term {term} begins at another index in S{i} than in S{j}, and it had one leader"));
+                return Err(format!("term {term} must start at the same index in S{i} and S{j}"));
             }
         }
     }
@@ -121,7 +121,7 @@ fn led_once(all: &[Start]) -> Result<(), String> {
         let votes = all.iter().filter(free).count();
         if may_stand && votes > all.len() / 2 {
             return Err(format!(
-                "term {term} had a leader, for it has entries; but {votes} servers could vote in it again"
+                "term {term} has entries, so it already had a leader, but {votes} servers could still elect another"
             ));
         }
     }
@@ -137,13 +137,16 @@ fn committed(all: &[Start]) -> Result<(), Misfit> {
         let count = all.iter().filter(|other| has(other)).count();
         let wrong = |what: String| Misfit { name: "commits", path: format!(".S{server}"), what };
         if count < majority {
-            return Err(wrong(format!("entry {commit} is on {count} of {} servers, and so not committed", all.len())));
+            return Err(wrong(format!(
+                "entry {commit} cannot be committed: it is on only {count} of {} servers",
+                all.len()
+            )));
         }
         for (k, other) in all.iter().enumerate().filter(|(_, other)| !has(other)) {
             let votes = all.iter().filter(|voter| voter.last() <= other.last()).count();
             if votes >= majority {
                 let k = k + 1;
-                return Err(wrong(format!("entry {commit} is not safe, for S{k} lacks it and could be elected")));
+                return Err(wrong(format!("entry {commit} cannot be committed: S{k} could be elected without it")));
             }
         }
     }

@@ -70,7 +70,7 @@ fn a_vote_has_its_reason_at_both_ends() {
         let reasons = run.reasons(id);
         let told = reasons.iter().any(|(of, text, source)| {
             // Both the send and the receive show the voter's reason.
-            let voter = text.contains("lacks") || text.contains("vote is free");
+            let voter = text.contains("lacks") || text.contains("has not voted for anyone else");
             voter && source.contains("§5.4.1") && run.trace().record(*of).kind == Kind::Receive && *of < id
         });
         assert!(told, "{}: {reasons:?}", run.label(id));

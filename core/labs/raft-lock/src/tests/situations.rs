@@ -192,7 +192,7 @@ fn servers_start_as_they_are_given_if_a_run_could_have_led_there() {
         (r#","votes":{"S1":"S9"}"#, Some("$.setup.votes.S1: there is no server S9")),
         (
             r#","terms":{"S3":1}"#,
-            Some("$.setup.terms: term 2 had a leader, for it has entries; but 3 servers could vote"),
+            Some("$.setup.terms: term 2 has entries, so it already had a leader, but 3 servers could still elect"),
         ),
         (r#","terms":{"S3":1},"votes":{"S1":"S1","S2":"S1"}"#, None),
         (r#","commits":{"S1":3}"#, Some("$.setup.commits.S1: expected a whole number from 0 to 2, found 3")),

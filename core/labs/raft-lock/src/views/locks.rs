@@ -31,8 +31,7 @@ pub(super) fn table(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     }
     Panel::Table {
         title: "Locks".into(),
-        says: "Who holds each lock, with the fencing token and, where it holds it more than once, how often, and who waits, first come first; as the server knows that has \
-               applied most."
+        says: "The lock table on the most up-to-date server. Holders are shown with their fencing token and any repeat acquisitions, waiting clients in queue order."
             .into(),
         columns: vec!["held by".into(), "waiting".into()],
         rows,
@@ -53,9 +52,9 @@ pub(super) fn graph(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
             let graph = deadlock::edges(locks, false);
             let circle = graph.keys().next().and_then(|first| deadlock::cycle(&graph, *first));
             let says = match circle {
-                Some(_) => "A circle: nobody in it will ever get what it waits for.",
-                None if graph.is_empty() => "Nobody waits for anybody.",
-                None => "From each waiter to whom it waits for: holders and earlier waiters that do not go with it.",
+                Some(_) => "Deadlock: no client in this cycle will ever get its lock.",
+                None if graph.is_empty() => "No client is waiting.",
+                None => "Arrows point from each waiting client to the holders and earlier waiters that block it.",
             };
             let members = circle.unwrap_or_default();
             Waits { says: says.into(), all: deadlock::waits(locks), members, victim: None, ages: locks.ages() }
@@ -77,8 +76,8 @@ struct Waits {
 impl Waits {
     fn at(ctx: &Ctx, circle: &Circle) -> Waits {
         let Circle { index, victim, members, waits, ages } = circle.clone();
-        let why = if members.contains(&victim) { "the youngest in it" } else { "though it is not in it" };
-        let says = format!("Entry {index} closed a circle: {} was aborted, {why}.", ctx.name(victim));
+        let why = if members.contains(&victim) { "as it is the youngest" } else { "although it is not in the cycle" };
+        let says = format!("Entry {index} closed a cycle: {} was aborted, {why}.", ctx.name(victim));
         Waits { says, all: waits, members, victim: Some(victim), ages }
     }
 

@@ -48,8 +48,7 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     };
     Panel::Matrix {
         title: "Logs".into(),
-        says: "Terms of entries. Filled: known there to be committed; outline: not yet; struck: the leader has another. Line: \
-               commitIndex; wedges: matchIndex, nextIndex."
+        says: "Each box shows an entry's term. Filled: known to be committed; outlined: not yet; struck out: conflicts with the leader. Line: commitIndex; wedges: matchIndex, nextIndex."
             .into(),
         columns: (stretch.first..=stretch.last).map(|index| index.to_string()).collect(),
         rows: servers.iter().enumerate().map(row).collect(),
@@ -83,7 +82,7 @@ fn cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Server>, 
     let (look, word) = match another {
         _ if index <= applied => (Look::Solid, "applied"),
         _ if index <= commit => (Look::Solid, "committed"),
-        Some(term) if term != entry.term => (Look::Struck, "the leader has another"),
+        Some(term) if term != entry.term => (Look::Struck, "conflicts with the leader"),
         _ => (Look::Open, "not known to be committed"),
     };
     MatrixCell {

@@ -41,7 +41,7 @@ pub(crate) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
                 _ if given && server.role == Standing::Candidate => Sign::Coming,
                 _ => Sign::Open,
             };
-            Badge { sign, name: ctx.names[other].clone(), says: format!("vote of {}", ctx.names[other]) }
+            Badge { sign, name: ctx.names[other].clone(), says: format!("vote from {}", ctx.names[other]) }
         };
         Some((me, (0..servers.len()).map(vote).collect()))
     };
@@ -56,7 +56,7 @@ fn places(servers: &[Saw<'_>]) -> BTreeMap<NodeId, Vec<Badge>> {
     for (lock, resource) in newest(servers).into_iter().flat_map(|server| &server.machine.resources) {
         for (i, waiter) in resource.queue.iter().enumerate() {
             let name = (i + 1).to_string();
-            let says = format!("place {name} in the queue for {}", shorten(lock));
+            let says = format!("position {name} in the queue for {}", shorten(lock));
             all.entry(waiter.client).or_default().push(Badge { sign: Sign::Open, name, says });
         }
     }
