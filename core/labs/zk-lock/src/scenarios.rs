@@ -7,178 +7,178 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         "counter",
         1_700_000,
         include_str!("scenarios/counter.json"),
-        "Three clients count to 30 in turn. Each waits for the node before its own: the sequence numbers say who is next.",
+        "Three clients take turns counting to 30. Each watches the node before its own, so the sequence numbers decide who is next.",
     ).with_views(&["Queue", "File"]),
     Builtin::new(
         "text-file",
         1_150_000,
         include_str!("scenarios/text-file.json"),
-        "Three clients append a line each, under the lock, to a file that was kept from an earlier run; then one reads it.",
+        "Three clients each take the lock and append a line to an existing file. Then one of them reads it.",
     ),
     Builtin::new(
         "holder-crash",
         2_000_000,
         include_str!("scenarios/holder-crash.json"),
-        "c1 holds and crashes. Its node stays until its session is over, on the leader's clock; then the next in the queue is woken.",
+        "c1 crashes while holding the lock. Its node remains until the leader expires its session. Then the next client in the queue is notified.",
     ),
     Builtin::new(
         "sleeper",
         2_450_000,
         include_str!("scenarios/sleeper.json"),
-        "c1 sleeps with the lock, its session expires, c2 counts. When c1 wakes up it writes all the same: the file has seen a higher token and rejects it.",
+        "c1 is paused while holding the lock. Its session expires, and c2 increments the counter. When c1 resumes it writes anyway, but the file has seen a higher token and rejects the write.",
     ).with_views(&["File access log", "Queue"]).figured_from(2_395_000),
     Builtin::new(
         "sleeper-local",
         2_450_000,
         include_str!("scenarios/sleeper-local.json"),
-        "The same sleeper looks at its own clock when it wakes up, gives its session up by itself and writes nothing under the old token.",
+        "This time c1 checks its own clock when it resumes. It gives up its session and writes nothing with the old token.",
     ),
     Builtin::new(
         "late-append",
         2_400_000,
         include_str!("scenarios/late-append.json"),
-        "c1's append is under way for so long that c2 has the lock when it comes. c2 has not used the file yet, so no higher token is known there: it is accepted. No fence can tell.",
+        "c1's append is delayed until c2 holds the lock. c2 has not used the file yet, so the file has seen no higher token and accepts the append. Fencing cannot prevent this.",
     ).with_views(&["File access log", "Queue"]),
     Builtin::new(
         "late-append-local",
         2_400_000,
         include_str!("scenarios/late-append-local.json"),
-        "c1 gives its session up by its own clock before c2 has the lock. Its append is under way all the same, and is accepted: what has left cannot be called back.",
+        "c1 expires its session locally before c2 gets the lock. But its append is already in transit and cannot be recalled, so the file still accepts it.",
     ),
     Builtin::new(
         "two-believe",
         2_000_000,
         include_str!("scenarios/two-believe.json"),
-        "c1 is cut off and its session expires. From c2's grant until c1 hears of its end both believe that they hold the lock: that is counted, and no rule is broken.",
+        "c1 is isolated, its session expires and c2 gets the lock. Until c1 finds out, both believe they hold it. The metrics count this, but it violates no rule.",
     ),
     Builtin::new(
         "predecessor",
         1_800_000,
         include_str!("scenarios/predecessor.json"),
-        "Eight in a queue, each watches the one before: 7 releases make 7 notifications.",
+        "Eight clients queue for a lock, and each watches its predecessor: 7 releases cause 7 notifications.",
     ),
     Builtin::new(
         "herd",
         1_800_000,
         include_str!("scenarios/herd.json"),
-        "The same queue, but all watch all of it: every change wakes everybody who waits, 52 notifications for the same work.",
+        "Eight clients all watch the whole queue. Every change wakes every waiting client, causing 52 notifications instead of 7.",
     ).figured_from(995_000),
     Builtin::new(
         "readers-writers",
         1_500_000,
         include_str!("scenarios/readers-writers.json"),
-        "Two readers share. The writer behind them waits for both, and the reader behind the writer waits for the writer though others read.",
+        "Two readers share the lock, and a writer waits for both. A later reader must wait for the writer, even though others are still reading.",
     ),
     Builtin::new(
         "leader-crash",
         2_550_000,
         include_str!("scenarios/leader-crash.json"),
-        "The leader crashes when c1's create is on the followers' disks and not committed. The new leader commits it, and c1 finds its node by the guid.",
+        "The leader crashes after the followers have logged c1's create but before it is committed. The new leader commits it, and c1 finds its node by its guid.",
     ),
     Builtin::new(
         "connection-loss",
         2_450_000,
         include_str!("scenarios/connection-loss.json"),
-        "zk1 crashes before it can answer c1's create. c1 asks another server for everything up to now, finds its guid among the children, and creates no second node.",
+        "zk1 crashes before it can reply to c1's create. c1 syncs with another server and finds its guid among the children, so it does not create a second node.",
     ),
     Builtin::new(
         "minority",
         2_300_000,
         include_str!("scenarios/minority.json"),
-        "The leader is cut off with c3. It commits nothing, gives up, and serves nobody; the others elect a new one, and c3 finds it when the cut is healed.",
+        "The leader and c3 are partitioned from the rest. The leader cannot commit, so it steps down and stops serving clients. The others elect a new one, and c3 reconnects once the partition heals.",
     ),
     Builtin::new(
         "snapshot",
         2_500_000,
         include_str!("scenarios/snapshot.json"),
-        "zk1 was away while the others took a snapshot. It gets the whole tree with its zxid, and the transactions behind it.",
+        "The other servers take a snapshot while zk1 is down. It catches up by receiving the whole tree with its zxid, followed by the later transactions.",
     ),
     Builtin::new(
         "behind",
         1_700_000,
         include_str!("scenarios/behind.json"),
-        "c3 has seen its own write through zk3. zk1 has not got it yet and refuses c3, so that c3 never sees the past.",
+        "c3 has seen its own write at zk3. zk1 does not have that write yet and refuses the connection, so c3 never sees older state.",
     ),
     Builtin::new(
         "moved",
         1_620_000,
         include_str!("scenarios/moved.json"),
-        "c1's delete is under way from zk1 to the leader for long. Meanwhile c1 has moved to zk2; what comes from the old connection is refused.",
+        "c1's delete is delayed between zk1 and the leader. By the time it arrives, c1 has moved to zk2, so the leader rejects the request from the old connection.",
     ),
 Builtin::new("close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed while it waits. Its request fails and its node is deleted, so c3 gets the lock after c1."),
     Builtin::new(
         "broken-fencing",
         2_450_000,
         include_str!("scenarios/sleeper.json"),
-        "The sleeper again, and the file takes every token: c2's increment is overwritten.",
+        "The file ignores tokens, so when the paused c1 resumes, it overwrites c2's increment.",
     )
     .broken(&["no-fencing"])
-    .titled("Broken: the file takes every token"),
+    .titled("Broken: the file accepts any token"),
     Builtin::new(
         "broken-fence-writes",
         2_300_000,
         include_str!("scenarios/broken-fence-writes.json"),
-        "Reads leave no token at the file: c1's old write slips in between c2's read and its write, and one increment is lost.",
+        "The file does not record tokens on reads. c1's stale write slips in between c2's read and write, and one increment is lost.",
     )
     .broken(&["fence-writes-only"]),
     Builtin::new(
         "broken-quorum",
         2_700_000,
         include_str!("scenarios/broken-quorum.json"),
-        "zk3 commits with itself alone and tells c3 so. The majority never had that transaction and goes on without it.",
+        "zk3 commits without a quorum and replies to c3. The majority never receives the transaction and continues without it.",
     )
     .broken(&["commit-without-quorum"]),
     Builtin::new(
         "broken-sort",
         900_000,
         include_str!("scenarios/broken-sort.json"),
-        "c1's node has the higher number and the name that comes first. Sorted by name c1 is first, and both have the lock.",
+        "c1's node has the higher sequence number, but its name sorts first. Two clients end up holding the lock.",
     )
     .broken(&["sort-by-name"]),
     Builtin::new(
         "broken-wrap",
         1_500_000,
         include_str!("scenarios/broken-wrap.json"),
-        "After 2147483647 comes −2147483648: c3, the last in the queue, is first, and c2 gets its turn after it.",
+        "The sequence number wraps from 2147483647 to −2147483648. c3 joins the queue last but gets the lock before c2.",
     )
     .broken(&["sequence-wraps"]),
     Builtin::new(
         "broken-persistent",
         2_400_000,
         include_str!("scenarios/broken-persistent.json"),
-        "c1's node is not ephemeral. c1 is dead, its session is over, and c2 waits for ever.",
+        "c1 crashes and its session expires, but its node is not ephemeral, so c2 waits forever.",
     )
     .broken(&["persistent-nodes"]),
     Builtin::new(
         "broken-check",
         900_000,
         include_str!("scenarios/broken-check.json"),
-        "c1's node goes after c2 has listed it and before c2 watches it. c2 does not look at the answer, and waits for what has happened already.",
+        "c1's node is deleted after c2 lists it but before c2 sets its watch. c2 ignores the reply and waits for a deletion that has already happened.",
     )
     .broken(&["check-then-watch"]),
     Builtin::new(
         "broken-guid",
         2_700_000,
         include_str!("scenarios/connection-loss.json"),
-        "The lost connection again, and the names have no guid: c1 creates a second node and waits for its own first one.",
+        "c1 loses its connection during a create. Without a guid it cannot recognise its node, so it creates a second one and waits behind the first.",
     )
     .broken(&["no-guid"])
-    .titled("Broken: a node that nobody knows"),
+    .titled("Broken: an orphaned node"),
     Builtin::new(
         "broken-watches",
         2_000_000,
         include_str!("scenarios/broken-watches.json"),
-        "c1 waits, its server crashes, and it goes on at another one. Nobody sets its watch again, so it never hears of the release.",
+        "While c1 is waiting, its server crashes and it reconnects to another. Its watch is not restored, so it never learns of the release.",
     )
     .broken(&["watches-forgotten"]),
     Builtin::new(
         "broken-deaf",
         2_900_000,
         include_str!("scenarios/two-believe.json"),
-        "c1 opens a new session in silence and goes on as if it held the lock that went with the old one.",
+        "c1 silently opens a new session and keeps using the lock that it lost with the old one.",
     )
     .broken(&["deaf-to-expiry"])
-    .titled("Broken: a client that does not hear of its end"),
+    .titled("Broken: a client ignores session expiry"),
 Builtin::new("broken-close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed, but its request queues again in a new session. It gets a lock that nobody will release, and c3 waits forever.")
 .broken(&["close-keeps-waiting"]).titled("Broken: a closed client keeps waiting"),
 ];

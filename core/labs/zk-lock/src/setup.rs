@@ -178,7 +178,7 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
     if servers.count().is_multiple_of(2) {
         return Err(Misfit::new(
             "servers",
-            "an ensemble has 1, 3 or 5 servers: one more would only make its majority larger",
+            "an ensemble must have 1, 3 or 5 servers, since an even number adds no fault tolerance",
         ));
     }
     let (requested_session_us, tick_us) = (given.int("session_ms"), given.int("tick_ms"));
@@ -222,12 +222,12 @@ fn file(payload: &Payload) -> Result<(u64, Vec<Rc<str>>), InputError> {
         for line in given.list()? {
             let text = line.string()?;
             if text.len() > TEXT_BYTES_MAX {
-                return line.error(format!("at most {} bytes", TEXT_BYTES_MAX));
+                return line.error(format!("a line can have at most {} bytes", TEXT_BYTES_MAX));
             }
             lines.push(text.into());
         }
         if lines.len() > LINES_MAX {
-            return given.error(format!("at most {LINES_MAX} lines"));
+            return given.error(format!("the file can have at most {LINES_MAX} lines"));
         }
     }
     object.finish()?;
@@ -250,7 +250,7 @@ fn path(args: Values<'_>, name: &'static str) -> Result<Rc<str>, Misfit> {
     if tree::is_path(&text) {
         Ok(text.into())
     } else {
-        Err(Misfit::new(name, format!("a path such as \"/lock\" is needed here, and \"{text}\" is none")))
+        Err(Misfit::new(name, format!("expected a path such as \"/lock\", found \"{text}\"")))
     }
 }
 
@@ -265,10 +265,7 @@ fn version(args: Values<'_>) -> Result<Option<u32>, Misfit> {
         "any" => Ok(None),
         text => match text.parse() {
             Ok(version) => Ok(Some(version)),
-            Err(_) => Err(Misfit::new(
-                "version",
-                format!("a whole number or \"any\" is needed here, and \"{text}\" is neither"),
-            )),
+            Err(_) => Err(Misfit::new("version", format!("expected a whole number or \"any\", found \"{text}\""))),
         },
     }
 }

@@ -34,35 +34,30 @@ pub(super) static SETUP: [Param; 11] = [
         "watch",
         Takes::Choice(&["predecessor", "all"]),
         "\"predecessor\"",
-        "Who waits watches the node before its own, or all of them: then every change wakes everybody (the herd effect).",
+        "A waiting client watches either its predecessor or the whole queue. With the whole queue, every change wakes every waiter (the herd effect).",
     ),
-    Param::new(
-        "file",
-        Takes::Json,
-        "{\"counter\":0,\"lines\":[]}",
-        "What the file begins with: fresh, or kept from an earlier run.",
-    ),
+    Param::new("file", Takes::Json, "{\"counter\":0,\"lines\":[]}", "The file's initial counter and lines."),
     Param::new(
         "local_expiry",
         Takes::Bool,
         "false",
-        "A client gives up its session by its own clock too; the common ones wait until a server says so.",
+        "A client also expires its session using its own clock. Typical clients wait until a server tells them.",
     ),
     millis(
         "tick_ms",
         1_000,
         PERIOD_US_MAX,
         "100",
-        "The servers' tick: a leader's ping, and a follower's patience is 4 to 6.",
+        "The servers' time unit. The leader pings once per tick, and a follower times out after 4 to 6 ticks.",
     ),
-    millis("retry_ms", 1_000, PERIOD_US_MAX, "150", "A client asks again after so long, or up to half as long again."),
-    millis("work_ms", 1, PATIENCE_US_MAX, "20", "For how long a client works between reading and writing."),
-    Param::int("snapshot_every", 0..=100_000, "50", "Take a snapshot after so many transactions; 0 is never."),
+    millis("retry_ms", 1_000, PERIOD_US_MAX, "150", "A client retries after 1 to 1.5 times this interval."),
+    millis("work_ms", 1, PATIENCE_US_MAX, "20", "How long a client works between reading and writing."),
+    Param::int("snapshot_every", 0..=100_000, "50", "Transactions between snapshots; 0 means no snapshots."),
     Param::int(
         "first_sequence",
         0..=4_000_000_000,
         "0",
-        "The number of a lock's first node: for locks that have been in use for long.",
+        "The sequence number of a lock's first node. A high value simulates a heavily used lock.",
     ),
 ];
 
@@ -72,29 +67,29 @@ const UNDER: Param = Param::new(
     "path",
     Takes::Text { max_bytes: PATH_BYTES_MAX },
     "\"\"",
-    "Under which lock; empty: one that the client has, or /lock.",
+    "The lock to use. If empty, a lock that the client holds, or else /lock.",
 );
 const DATA: Param = Param::new("data", Takes::Text { max_bytes: TEXT_BYTES_MAX }, "\"\"", "The node's data.");
 const VERSION: Param =
-    Param::new("version", Takes::Text { max_bytes: 12 }, "\"any\"", "Only if the node has this version; or any.");
-const TEXT: Param = Param::new("text", Takes::Text { max_bytes: TEXT_BYTES_MAX }, "\"a line\"", "The line.");
-const WATCH: Param = Param::new("watch", Takes::Bool, "false", "Be told of the next change.");
+    Param::new("version", Takes::Text { max_bytes: 12 }, "\"any\"", "The version the node must have, or any.");
+const TEXT: Param = Param::new("text", Takes::Text { max_bytes: TEXT_BYTES_MAX }, "\"a line\"", "The line to write.");
+const WATCH: Param = Param::new("watch", Takes::Bool, "false", "Notify the client of the next change.");
 
 pub(super) static LOCK: [Param; 4] = [
     PATH,
-    Param::new("mode", Takes::Choice(&["exclusive", "shared"]), "\"exclusive\"", "How."),
-    Param::millis("timeout_ms", 0..=PATIENCE_US_MAX, "0", "Wait no longer than this; 0 is for ever."),
-    Param::new("blocking", Takes::Bool, "true", "Wait at all."),
+    Param::new("mode", Takes::Choice(&["exclusive", "shared"]), "\"exclusive\"", "The lock mode."),
+    Param::millis("timeout_ms", 0..=PATIENCE_US_MAX, "0", "Maximum time to wait; 0 means no limit."),
+    Param::new("blocking", Takes::Bool, "true", "Wait if the lock is taken."),
 ];
 static ONE_PATH: [Param; 1] = [PATH];
-pub(super) static INCREMENT: [Param; 2] = [Param::int("times", 1..=1_000, "1", "How often."), UNDER];
+pub(super) static INCREMENT: [Param; 2] = [Param::int("times", 1..=1_000, "1", "Number of increments."), UNDER];
 static APPEND: [Param; 2] = [TEXT, UNDER];
 static READ: [Param; 1] = [UNDER];
 static CREATE: [Param; 4] = [
     NODE,
     DATA,
-    Param::new("ephemeral", Takes::Bool, "false", "It ends with the session."),
-    Param::new("sequential", Takes::Bool, "false", "Its name gets a number."),
+    Param::new("ephemeral", Takes::Bool, "false", "Delete the node when the session ends."),
+    Param::new("sequential", Takes::Bool, "false", "Append a sequence number to the name."),
 ];
 static SET: [Param; 3] = [NODE, DATA, VERSION];
 static GET: [Param; 1] = [NODE];
@@ -106,39 +101,38 @@ const fn client(name: &'static str, args: &'static [Param], says: &'static str) 
 }
 
 static OPERATIONS: [Operation; 15] = [
-    client("lock", &LOCK, "Get a lock and keep it; answered when it is granted, or when it will not be."),
-    client("cancel", &ONE_PATH, "Wait for a lock no longer."),
-    client("unlock", &ONE_PATH, "Give a lock back."),
-    client("increment", &INCREMENT, "Lock, read the counter, work, write one more, unlock; so many times."),
-    client("append", &APPEND, "Put a line at the end of the file, under a lock."),
-    client("read", &READ, "See the file, under a lock that is shared."),
-    client("write", &APPEND, "Put a line in the place of the whole text, under a lock."),
+    client("lock", &LOCK, "Acquire and hold a lock. The reply arrives when the lock is granted or the request fails."),
+    client("cancel", &ONE_PATH, "Stop waiting for a lock."),
+    client("unlock", &ONE_PATH, "Release a lock."),
+    client("increment", &INCREMENT, "Lock, read the counter, add one, write it back and unlock, one or more times."),
+    client("append", &APPEND, "Append a line to the file while holding a lock."),
+    client("read", &READ, "Read the file while holding a shared lock."),
+    client("write", &APPEND, "Replace the file's text with one line while holding a lock."),
     client("create", &CREATE, "Create a node."),
     client("set", &SET, "Change a node's data."),
-    client("get", &GET, "See a node's data."),
+    client("get", &GET, "Read a node's data."),
     client("ls", &LOOK, "List a node's children."),
-    client("stat", &LOOK, "See whether a node is there."),
+    client("stat", &LOOK, "Check whether a node exists."),
     client("delete", &DELETE, "Delete a node."),
-    client("sync", &[], "See everything that was agreed on before this."),
+    client("sync", &[], "Catch up with everything committed so far."),
     client("close", &[], "End the session. Waiting requests fail; a later request opens a new session."),
 ];
 
 static RULES: [Rule; 9] = [
     Rule::safety(
         "mutual-exclusion",
-        "A lock is granted only when every node before it that is in the way has ended: by release, with its session, or \
-         because somebody has deleted it by hand.",
+        "A lock is granted only after every conflicting node ahead in the queue is gone: released, removed with its session or deleted manually.",
         "ZooKeeper recipes, Locks and Shared Locks",
     ),
-    Rule::safety("fifo-grants", "Exclusive grants of a lock rise in token.", "ZooKeeper recipes, Locks"),
+    Rule::safety("fifo-grants", "Exclusive locks are granted in token order.", "ZooKeeper recipes, Locks"),
     Rule::safety(
         "no-stale-access",
-        "The file accepts no access under a token that is lower than one that it has seen.",
+        "The file never accepts a token lower than one it has already seen.",
         "fencing tokens, Kleppmann 2016",
     ),
     Rule::safety(
         "no-lost-increment",
-        "The counter is what it began with and one more for each increment that was accepted.",
+        "The counter equals its initial value plus the number of accepted increments.",
         "lost update",
     ),
     Rule::safety(
@@ -148,7 +142,7 @@ static RULES: [Rule; 9] = [
     ),
     Rule::safety(
         "acknowledged-survives",
-        "A transaction that a client was told of is in every later history.",
+        "A transaction that a client has seen is part of every later history.",
         "Zab §2.3, integrity and agreement; durability",
     ),
     Rule::safety(
@@ -158,12 +152,12 @@ static RULES: [Rule; 9] = [
     ),
     Rule::liveness(
         "news",
-        "In the end what a client believes about its session and its locks is what the servers say.",
-        "learning of one's own end",
+        "Eventually, every client agrees with the servers about its session and its locks.",
+        "notification of session expiry",
     ),
     Rule::liveness(
         "stuck",
-        "In the end there is a leader, all servers have applied the same, and nobody waits without a reason.",
+        "Eventually there is a leader, all servers have applied the same transactions, and no client waits needlessly.",
         "liveness after faults have ended",
     ),
 ];
@@ -172,61 +166,61 @@ static SWITCHES: [Switch; 11] = [
     Switch::safety(
         "no-fencing",
         "no-stale-access",
-        "The file takes every access, whatever its token.",
+        "The file accepts every access, regardless of its token.",
         "broken-fencing",
     ),
     Switch::safety(
         "fence-writes-only",
         "no-lost-increment",
-        "Reads carry no token: an old holder's write slips in between a new holder's read and its write.",
+        "Reads carry no token, so a former holder's write can slip in between the new holder's read and write.",
         "broken-fence-writes",
     ),
     Switch::safety(
         "commit-without-quorum",
         "acknowledged-survives",
-        "A leader commits what it alone has on disk.",
+        "The leader commits a transaction without waiting for a quorum.",
         "broken-quorum",
     ),
     Switch::safety(
         "sort-by-name",
         "mutual-exclusion",
-        "The queue is sorted by whole names, and the names begin with guids.",
+        "The queue is sorted by node name, which starts with a guid, instead of by sequence number.",
         "broken-sort",
     ),
     Switch::safety(
         "sequence-wraps",
         "fifo-grants",
-        "The number of sequential nodes is a signed one of 32 bits, as in ZooKeeper: after 2147483647 comes −2147483648.",
+        "Sequence numbers are signed 32-bit integers, as in ZooKeeper: 2147483647 wraps around to −2147483648.",
         "broken-wrap",
     ),
     Switch::liveness(
         "persistent-nodes",
         "stuck",
-        "A lock's node does not end with its session: a dead client holds for ever.",
+        "Lock nodes outlive their sessions, so a crashed client holds its lock forever.",
         "broken-persistent",
     ),
     Switch::liveness(
         "check-then-watch",
         "stuck",
-        "Who waits does not look whether the node that it has just begun to watch is still there.",
+        "After setting a watch, a client does not check whether the node still exists.",
         "broken-check",
     ),
     Switch::liveness(
         "no-guid",
         "stuck",
-        "After a lost connection a client does not know its own node and creates another: the first one is nobody's.",
+        "After losing its connection, a client cannot recognise its node. It creates another and orphans the first.",
         "broken-guid",
     ),
     Switch::liveness(
         "watches-forgotten",
         "stuck",
-        "After a reconnect nobody sets the watches again.",
+        "Watches are not restored when a client reconnects.",
         "broken-watches",
     ),
     Switch::liveness(
         "deaf-to-expiry",
         "news",
-        "A client that learns that its session is over opens a new one in silence and goes on with its locks.",
+        "When its session expires, a client silently opens a new one and keeps using its locks.",
         "broken-deaf",
     ),
     Switch::safety(
@@ -247,22 +241,17 @@ static LOCKING: [Group; 2] = [
 static LOADS: [Load; 3] = [
     Load {
         name: "One counter",
-        says: "Everybody counts: one lock, and all wait for it in turn.",
+        says: "All clients compete for one lock to increment the counter.",
         sets: None,
         groups: &COUNTING,
     },
     Load {
         name: "Herd",
-        says: "The same with everybody watching the whole queue: each change wakes all.",
+        says: "All clients increment the counter and watch the whole queue, so every change wakes them all.",
         sets: Some(("watch", "\"all\"")),
         groups: &COUNTING,
     },
-    Load {
-        name: "Readers and writers",
-        says: "Three reads for each line that is written.",
-        sets: None,
-        groups: &LOCKING,
-    },
+    Load { name: "Readers and writers", says: "Three reads for every write.", sets: None, groups: &LOCKING },
 ];
 
 impl Timer {
@@ -289,76 +278,70 @@ impl Timer {
 static TIMERS: [TimerSpec; 12] = [
     TimerSpec::new(
         "election",
-        "The server still looks for a leader, and says its vote again: not everybody may have heard it.",
+        "The server is still looking for a leader. It resends its vote in case another server missed it.",
         "ZooKeeper, FastLeaderElection",
     ),
     TimerSpec::new(
         "decide",
-        "A majority votes like this server, and no better vote has come in the meantime. So the election is decided.",
+        "A majority agrees with this server's vote and no better vote has arrived, so the election is decided.",
         "ZooKeeper, FastLeaderElection",
     ),
     TimerSpec::new(
         "patience",
-        "A follower has heard nothing of its leader for too long, or too few follow who was elected. So the server \
-         looks for a leader again.",
+        "A follower has not heard from its leader for too long, or a new leader has too few followers. The server starts a new election.",
         "Zab §4",
     ),
     TimerSpec::new(
         "tick",
-        "What is done at every tick: a leader pings its followers, and steps down where no majority answers; a follower \
-         says what it has, and whose sessions live.",
+        "On every tick, the leader pings its followers and steps down if no majority replies. Followers report their last transaction and their active sessions.",
         "ZooKeeper, tickTime",
     ),
     TimerSpec::new(
         "expiry",
-        "The leader looks whose session is over because nothing was heard of its client. It ends sessions by \
-         transactions, so that all servers agree on the moment.",
+        "The leader checks for sessions whose clients have been silent for too long. It expires each with a transaction, so all servers agree on when it ended.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
         "retry",
-        "No answer has come. The client asks again, or tries the next server.",
+        "No reply has arrived. The client retries or moves on to the next server.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
         "ping",
-        "The client says that it lives. Without that its session would expire, and with it the nodes that are its \
-         places in the queues.",
+        "The client pings its server to keep its session alive. Otherwise it would lose its ephemeral nodes and its place in every queue.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
         "silence",
-        "The client has heard nothing of its server for too long. It takes the connection for lost and tries another \
-         server; its session may still live.",
+        "The client has not heard from its server for too long. It treats the connection as lost and tries another server. Its session may still be valid.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
         "session",
-        "By the client's own clock its session must be over. So it lets go of its locks without being told.",
-        "the setting local_expiry",
+        "According to the client's own clock, its session has expired. It gives up its locks without waiting to be told.",
+        "the local_expiry setting",
     ),
     TimerSpec::new(
         "timeout",
-        "The client has waited for the lock as long as it wanted to. It takes its node back, so that nobody waits behind it.",
+        "The lock request has timed out. The client deletes its node so that it does not block others.",
         "ZooKeeper recipes, locks",
     ),
     TimerSpec::new(
         "file",
-        "The file has not answered. The client cannot know whether its access was done, and asks again under the same number.",
-        "at most once, by number",
+        "The file has not replied. The client cannot tell whether its access succeeded, so it retries with the same request number.",
+        "at-most-once requests",
     ),
     TimerSpec::new(
         "work",
-        "The client has worked on what it read and writes now; or it has let others go first for long enough, after a \
-         write that was rejected.",
-        "the setting work_ms",
+        "The client has finished its work and now writes the result, or it has finished backing off after a rejected write.",
+        "the work_ms setting",
     ),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "zk-lock",
     title: "ZooKeeper locks",
-    says: "Servers agree on a tree of nodes by Zab; clients queue in it for a lock and use a shared file under it.",
+    says: "Servers use Zab to replicate a tree of nodes. Clients queue in the tree for a lock that protects a shared file.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,

@@ -62,14 +62,14 @@ fn name_or(ctx: &Ctx, node: Option<NodeId>) -> String {
 /// A short description of a lock attempt's phase.
 fn phase_text(phase: &Phase) -> &'static str {
     match phase {
-        Phase::Create => "creates its node",
-        Phase::MakePath(_) => "makes the path",
-        Phase::Sync => "syncs",
-        Phase::Find | Phase::Stat(_) => "looks for its guid",
-        Phase::List => "lists the queue",
-        Phase::Watch(_) => "sets its watch",
-        Phase::Wait(_) => "waits",
-        Phase::Held => "holds",
+        Phase::Create => "creating its node",
+        Phase::MakePath(_) => "creating the path",
+        Phase::Sync => "syncing",
+        Phase::Find | Phase::Stat(_) => "searching for its guid",
+        Phase::List => "listing the queue",
+        Phase::Watch(_) => "setting its watch",
+        Phase::Wait(_) => "waiting",
+        Phase::Held => "holding",
     }
 }
 
@@ -90,7 +90,7 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
     vec![
         Field::new("accepted epoch on disk", seen.durable.accepted.to_string()),
         Field::new("current epoch on disk", seen.durable.current.to_string()),
-        Field::new("log on disk", format!("to {}", seen.durable.log.last())),
+        Field::new("log on disk", format!("up to {}", seen.durable.log.last())),
     ]
 }
 
@@ -106,7 +106,7 @@ fn server_fields(ctx: &Ctx, server: &Server) -> Vec<Field> {
             },
         ),
         Field::new("current epoch", server.current.to_string()),
-        Field::new("log", format!("to {}", server.log.last())),
+        Field::new("log", format!("up to {}", server.log.last())),
         Field::new("committed", server.committed.to_string()),
         Field::new("applied", server.applied.1.to_string()),
         Field::new("clients", server.conns.len().to_string()),
@@ -125,11 +125,11 @@ fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
             "server",
             match client.stage {
                 Stage::Connected => ctx.name(client.server.server).to_string(),
-                Stage::Connecting => format!("asks {}", ctx.name(client.server.server)),
+                Stage::Connecting => format!("trying {}", ctx.name(client.server.server)),
                 Stage::Away | Stage::Closed => "–".into(),
             },
         ),
-        Field::new("has seen", client.zxid.to_string()),
+        Field::new("last zxid", client.zxid.to_string()),
         Field::new("holds", if held.is_empty() { "–".into() } else { held.join(", ") }),
     ];
     for attempt in client.locks.values().filter(|a| !a.is_held()) {
@@ -137,17 +137,17 @@ fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
     }
     if let Some(doing) = &client.doing {
         let step = match doing.step {
-            Step::Lock => "waits for its lock",
-            Step::Read => "reads",
-            Step::Work => "works",
-            Step::Write => "writes",
-            Step::Unlock | Step::Again => "unlocks",
-            Step::Pause => "lets others go first",
+            Step::Lock => "waiting for its lock",
+            Step::Read => "reading",
+            Step::Work => "working",
+            Step::Write => "writing",
+            Step::Unlock | Step::Again => "unlocking",
+            Step::Pause => "backing off",
         };
-        fields.push(Field::new("does", format!("{}: {step}", doing.job.name())));
+        fields.push(Field::new("request", format!("{}: {step}", doing.job.name())));
     }
     if !client.jobs.is_empty() {
-        fields.push(Field::new("then", format!("{} more", client.jobs.len())));
+        fields.push(Field::new("pending", format!("{} more", client.jobs.len())));
     }
     fields
 }

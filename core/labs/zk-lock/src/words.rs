@@ -74,7 +74,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
                 }
                 Verdict::Rejected { highest } => {
                     data.text("result", "rejected").raw("highest", &zxid_json(*highest));
-                    format!("rejected: {highest} was here")
+                    format!("rejected: has seen {highest}")
                 }
             }
         }
@@ -216,8 +216,8 @@ fn traffic(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> String {
             data.int("epoch", *epoch);
             origin_data(ctx, origin, data);
             match origin.session {
-                0 => format!("{} wants a session", ctx.name(origin.client)),
-                session => format!("session {session} at {}?", ctx.name(origin.client)),
+                0 => format!("{} requests a session", ctx.name(origin.client)),
+                session => format!("session {session} for {}?", ctx.name(origin.client)),
             }
         }
         Zab::Answered { epoch, origin, word } => {
@@ -365,7 +365,7 @@ pub(super) fn answer_text(answer: &Answer, data: &mut JsonObject, quoting: Quoti
         Answer::Done => "ok".into(),
         Answer::Children(names) => {
             data.list("children", names.iter().map(|name| quote(name)));
-            format!("{} children", names.len())
+            if names.len() == 1 { "1 child".into() } else { format!("{} children", names.len()) }
         }
         Answer::Stat(zxid) => {
             data.raw("czxid", &zxid.map_or_else(|| "null".into(), zxid_json));

@@ -15,7 +15,7 @@ pub(super) fn committed_agree() -> SamePrefix<ZkLock, Entry> {
     };
     SamePrefix::new(placed, |watch, place, (one, first), (two, other)| {
         format!(
-            "As transaction number {} {} applies {}, and {} has applied {}.",
+            "At log position {}, {} applies transaction {}, but {} applied {}.",
             place + 1,
             watch.ctx.name(two),
             other.zxid,
@@ -40,7 +40,7 @@ impl AcknowledgedSurvives {
     fn broken(&self, watch: &Watching<'_>) -> Option<Broken> {
         let (place, when, node) = self.differs.filter(|(place, ..)| *place < self.told.0)?;
         let explain = format!(
-            "A client was told of transaction {}, and {} has applied another one in its place.",
+            "A client has seen transaction {}, but {} applied a different one in its place.",
             self.first.at(place),
             watch.ctx.name(node)
         );
@@ -78,15 +78,14 @@ impl Check<ZkLock> for AcknowledgedSurvives {
         self.broken(watch).filter(|_| self.differs.is_some_and(|(place, ..)| place >= before))
     }
 
-    fn settled(&mut self, watch: &Watching<'_>, seen: &[Seen<'_, ZkLock>]) -> Option<Broken> {
+    fn settled(&mut self, _: &Watching<'_>, seen: &[Seen<'_, ZkLock>]) -> Option<Broken> {
         let newest = seen.iter().filter_map(|s| super::settled::server(s)).map(|s| s.applied.0).max()?;
         if newest as usize >= self.told.0 {
             return None;
         }
         let explain = format!(
-            "A client was told of transaction {}, and in the end {} have applied no more than {newest}.",
-            self.first.at(self.told.0 - 1),
-            watch.ctx.setup.servers.count()
+            "A client has seen transaction {}, but at the end of the run no server has applied beyond log position {newest}.",
+            self.first.at(self.told.0 - 1)
         );
         Some(Broken { explain, events: vec![self.told.1] })
     }

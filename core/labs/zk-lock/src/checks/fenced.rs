@@ -34,7 +34,7 @@ impl Check<ZkLock> for NoStaleAccess {
             return None;
         }
         let explain = format!(
-            "The file accepts an access of {} under token {token}, and {} was there before.",
+            "The file accepts {}'s access with token {token}, although it has already seen token {}.",
             watch.ctx.name(access.by),
             self.highest
         );
@@ -65,7 +65,7 @@ impl Check<ZkLock> for NoLostIncrement {
             return None;
         }
         let explain = format!(
-            "The counter is {} after the increments that were accepted, and should be {}.",
+            "The counter is {}, but the accepted increments should have brought it to {}.",
             access.counter, self.expected
         );
         // Resynchronise, so that each lost increment is reported only once.

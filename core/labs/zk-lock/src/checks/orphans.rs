@@ -41,7 +41,7 @@ impl Check<ZkLock> for NoOrphanLock {
             Job::Lock { path, .. } if replied.ok => {
                 let close = *self.closed.get(&client).filter(|close| request < **close)?;
                 let explain = format!(
-                    "{} gets {} for a request from before it was closed, so nobody is left to release the lock.",
+                    "{} is granted {} for a request made before the client was closed, so the lock will never be released.",
                     watch.ctx.name(client),
                     words::quote_name(path)
                 );
@@ -64,7 +64,7 @@ impl Check<ZkLock> for NoOrphanLock {
             let mut unknown = tree.owned(client.session).filter(|(path, _)| !is_known(path));
             let (path, lock) = unknown.find_map(|(path, _)| Some((path, lock_held_by(tree, path)?)))?;
             let (holder, lock) = (watch.ctx.name(me), words::quote_name(lock));
-            let explain = format!("{holder} holds {lock} with the node {}, but was never told about it.", name(path));
+            let explain = format!("{holder} holds {lock} through node {}, but was never told about it.", name(path));
             Some(Broken { explain, events: Vec::new() })
         })
     }

@@ -89,7 +89,7 @@ impl Check<ZkLock> for MutualExclusion {
         let (token, place) = self.places.in_the_way(state)?;
         let (me, other) = (watch.ctx.name(record.node), watch.ctx.name(place.client));
         let explain = format!(
-            "{me} gets {} under token {}, and {other}'s node with token {token} is before it and has not ended.",
+            "{me} is granted {} with token {}, but {other}'s node with token {token} is still ahead of it.",
             quote_name(&state.path),
             state.token
         );
@@ -115,7 +115,11 @@ impl Check<ZkLock> for FifoGrants {
         let known = self.last.insert(Rc::clone(&state.path), (state.token, id));
         let (last, when) = known.filter(|(last, _)| *last >= state.token)?;
         let me = watch.ctx.name(record.node);
-        let explain = format!("{me} gets {} under token {} after {last} had it.", quote_name(&state.path), state.token);
+        let explain = format!(
+            "{me} is granted {} out of order: token {} after token {last}.",
+            quote_name(&state.path),
+            state.token
+        );
         Some(Broken { explain, events: vec![when, id] })
     }
 }

@@ -52,21 +52,21 @@ pub(super) struct Stuck;
 
 impl Stuck {
     fn servers(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
-        let Some(leader) = leader(seen) else { return Some("In the end nobody leads.".into()) };
+        let Some(leader) = leader(seen) else { return Some("There is no leader at the end of the run.".into()) };
         if leader.committed < leader.log.last() {
-            return Some(format!("The leader never commits what follows {}.", leader.committed));
+            return Some(format!("The leader never commits the transactions after {}.", leader.committed));
         }
         for (i, server) in seen.iter().filter_map(server).enumerate() {
             let name = &ctx.names[i];
             if !server.serves() {
-                return Some(format!("{name} has found no leader."));
+                return Some(format!("{name} has not found a leader."));
             }
             if server.applied != leader.applied {
                 let (mine, theirs) = (server.applied.1, leader.applied.1);
-                return Some(format!("{name} has applied up to {mine}, the leader up to {theirs}."));
+                return Some(format!("{name} has applied up to {mine}, but the leader is at {theirs}."));
             }
             if server.tree != leader.tree {
-                return Some(format!("{name} has another tree than the leader."));
+                return Some(format!("{name}'s tree differs from the leader's."));
             }
         }
         None
@@ -77,13 +77,13 @@ impl Stuck {
         for (me, client) in clients(seen) {
             let name = ctx.name(me);
             if client.is_asking() {
-                return Some(format!("{name} still waits for an answer of the servers."));
+                return Some(format!("{name} is still waiting for a reply from the servers."));
             }
             if client.doing.as_ref().is_some_and(|doing| doing.access.is_some()) {
-                return Some(format!("{name} still waits for an answer of the file."));
+                return Some(format!("{name} is still waiting for a reply from the file."));
             }
             if client.doing.as_ref().is_some_and(|doing| doing.lock.is_none()) {
-                return Some(format!("{name} works on something and has no lock for it."));
+                return Some(format!("{name} has an operation in progress but no lock for it."));
             }
         }
         for (me, client) in clients(seen) {
@@ -103,7 +103,7 @@ impl Stuck {
         let tree = &leader.tree;
         // `on == lock` means that the client watches the whole queue instead of one node.
         if on != lock && !tree.nodes.contains_key(on) {
-            return Some(format!("{name_of} waits for {}, which is gone.", name(on)));
+            return Some(format!("{name_of} is waiting for {}, which no longer exists.", name(on)));
         }
         let orphan = tree.nodes.iter().filter(|(path, _)| parent(path) == Some(lock) && place(name(path)).is_some());
         for (path, node) in orphan {
@@ -115,9 +115,9 @@ impl Stuck {
                 return None;
             }
             if !known {
-                let owner = if node.owner == 0 { "nobody's session" } else { "a session" };
+                let owner = if node.owner == 0 { "no session" } else { "a session" };
                 return Some(format!(
-                    "{name_of} waits for {lock}, where {} of {} stays with {owner} and nobody knows of it.",
+                    "{name_of} is waiting for {lock}, which is blocked by the abandoned node {} (created by {}, owned by {owner}).",
                     name(path),
                     node.data,
                     lock = quote_name(lock)
@@ -126,7 +126,7 @@ impl Stuck {
         }
         let idle =
             clients(seen).any(|(_, client)| client.locks.values().any(|a| a.path == *lock && a.phase == Phase::Held));
-        (!idle).then(|| format!("{name_of} waits for {lock}, and nobody holds it.", lock = quote_name(lock)))
+        (!idle).then(|| format!("{name_of} is waiting for {lock}, but nobody holds it.", lock = quote_name(lock)))
     }
 }
 
@@ -154,20 +154,20 @@ impl News {
             let name_of = ctx.name(me);
             if client.session != 0 && tree.sessions.get(&client.session).is_none_or(|session| session.client != me) {
                 return because(format!(
-                    "{name_of} believes in session {}, and the servers have none.",
+                    "{name_of} believes session {} is open, but the servers have no such session.",
                     client.session
                 ));
             }
             if client.session != 0 && client.stage != Stage::Connected {
-                return because(format!("{name_of} has a session and no connection."));
+                return because(format!("{name_of} has a session but no connection."));
             }
             for attempt in client.locks.values().filter(|a| a.is_held()) {
                 let node = attempt.node.as_ref()?;
                 if tree.nodes.get(&node.path).is_none_or(|there| there.czxid != node.token) {
                     let explain =
-                        format!("{name_of} believes that it holds {}, and its node is gone", quote_name(&attempt.path));
+                        format!("{name_of} believes it holds {}, but its node is gone", quote_name(&attempt.path));
                     return Some(match self.deleted.get(&node.path) {
-                        Some((by, id)) => (format!("{explain}: {} has deleted it.", ctx.name(*by)), vec![*id]),
+                        Some((by, id)) => (format!("{explain}: {} deleted it.", ctx.name(*by)), vec![*id]),
                         None => (format!("{explain}."), Vec::new()),
                     });
                 }
@@ -175,7 +175,7 @@ impl News {
             for (session, _) in tree.sessions.iter().filter(|(_, session)| session.client == me) {
                 if *session != client.session && !has_time(watch, leader, *session) {
                     return because(format!(
-                        "Session {session} of {name_of} is still open, and {name_of} is not in it."
+                        "{name_of}'s session {session} is still open, but {name_of} no longer uses it."
                     ));
                 }
             }

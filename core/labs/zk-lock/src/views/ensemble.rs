@@ -47,8 +47,7 @@ pub(super) fn logs(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Matrix {
         title: "Transaction logs".into(),
-        says: "Zxids, epoch first. Filled: applied there; outline: on disk, not known to be committed; struck: the leader has \
-               another. Line: what is committed."
+        says: "Each box shows a zxid (epoch:counter). Filled: committed; outlined: on disk but not known to be committed; struck out: conflicts with the leader. Line: commit point."
             .into(),
         columns: (first..=last).map(|index| index.to_string()).collect(),
         rows: servers.iter().enumerate().map(row).collect(),
@@ -66,7 +65,7 @@ fn cell(
     let (look, word) = match other {
         _ if index <= applied => (Look::Solid, "applied"),
         _ if entry.zxid <= committed => (Look::Solid, "committed"),
-        Some(_) => (Look::Struck, "the leader has another"),
+        Some(_) => (Look::Struck, "conflicts with the leader"),
         None => (Look::Open, "not known to be committed"),
     };
     MatrixCell {
@@ -100,8 +99,7 @@ pub(super) fn epochs(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Table {
         title: "Epochs".into(),
-        says: "On disk: the epoch that a server has promised itself to, and the one whose leader it has followed. In memory: \
-               its round of elections, its vote (epoch, zxid), whom it follows, and its clients."
+        says: "On disk: the latest epoch each server has accepted, and the latest it has synchronised with. In memory: its election round, vote (epoch, zxid), leader and clients."
             .into(),
         columns: ["accepted", "current", "round", "vote", "leader", "clients"].map(String::from).to_vec(),
         rows: seen[..ctx.setup.servers.count()].iter().enumerate().map(row).collect(),

@@ -30,12 +30,12 @@ fn is_stale(past: &Past) -> bool {
 pub(super) fn accesses(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let title = "File access log".to_string();
     let Some(file) = file(ctx, seen).filter(|file| !file.past.is_empty()) else {
-        let says = "Nobody has used the file.".into();
+        let says = "No accesses yet.".into();
         return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
     };
     let row = |(i, past): (usize, &Past)| {
         let (result, mark) = match past.accepted {
-            true if past.old => ("accepted, though old", Mark::Bad),
+            true if past.old => ("accepted but stale", Mark::Bad),
             true => ("accepted", Mark::Plain),
             false => ("rejected", Mark::Missing),
         };
@@ -68,7 +68,7 @@ pub(super) fn text(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     }
     Panel::Lists {
         title: "File".into(),
-        says: "The counter, and the lines of text, the newest last.".into(),
+        says: "The counter and the lines of text, newest last.".into(),
         lists: vec![("counter".into(), counter), ("lines".into(), lines)],
     }
 }

@@ -47,11 +47,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let queues = tree.map(queues).unwrap_or_default();
     let Some(tree) = tree.filter(|_| !queues.is_empty()) else {
         let wanted = seen.iter().filter_map(client_of).any(|client| !client.locks.is_empty());
-        let says = if wanted {
-            "Who wants a lock is about to get a node: there is none yet."
-        } else {
-            "Nobody has or wants a lock."
-        };
+        let says = if wanted { "The queue is empty." } else { "Nobody has or wants a lock." };
         return Panel::Graph { title, says: says.into(), nodes: Vec::new(), edges: Vec::new() };
     };
     let (mut nodes, mut edges) = (Vec::new(), Vec::new());
@@ -59,8 +55,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     for (lock, queue) in queues.into_iter().take(LOCKS_MAX) {
         row = draw(ctx, seen, tree, (lock, &queue), row, (&mut nodes, &mut edges));
     }
-    let says =
-        "Nodes of each lock in the order of their numbers. Arrows: what is watched; who holds watches nothing.".into();
+    let says = "Each lock's nodes in sequence order. Arrows show what each waiting client watches.".into();
     Panel::Graph { title, says, nodes, edges }
 }
 
@@ -99,7 +94,7 @@ fn draw(
             // The node's client is down or has forgotten it. The node remains until its session ends.
             None => match tree.sessions.get(&node.owner) {
                 Some(session) => (ctx.name(session.client).to_string(), "left behind", Mark::Bad),
-                None => (node.data.to_string(), "of nobody", Mark::Bad),
+                None => (node.data.to_string(), "no owner", Mark::Bad),
             },
         };
         let says = format!("{says} #{}", spot.seq);
@@ -115,7 +110,7 @@ fn draw(
         // The watched node is gone, so mark the waiter instead of drawing an arrow.
         let Some(target) = target else {
             if let Some(node) = nodes.last_mut() {
-                (node.mark, node.says) = (Mark::Bad, format!("{}, for what is gone", node.says));
+                (node.mark, node.says) = (Mark::Bad, format!("{}, watched node gone", node.says));
             }
             continue;
         };
@@ -139,20 +134,19 @@ fn watchers(ctx: &Ctx, seen: &[Saw<'_>], path: &Path) -> String {
 pub(super) fn tree(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let title = "Tree".to_string();
     let says =
-        "All nodes as the server has them that has applied most: the owner's session, the transaction that created \
-                each, its version, the number that its next sequential child gets, and who watches it or its children."
+        "The tree on the most up-to-date server. For each node: its session, the transaction that created it, its version, its next sequence number, and the clients watching it or its children."
             .into();
     let Some(server) = newest(ctx, seen) else {
-        let says = "No server runs.".into();
+        let says = "No server is running.".into();
         return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
     };
     let row = |(path, node): (&Path, &Znode)| {
         let depth = path.matches('/').count();
         let head = if depth == 1 { path.to_string() } else { format!("{}/{}", "  ".repeat(depth - 1), name(path)) };
         let owner = match server.tree.sessions.get(&node.owner) {
-            Some(session) => Cell::plain(format!("{} of {}", node.owner, ctx.name(session.client))),
+            Some(session) => Cell::plain(format!("{} ({})", node.owner, ctx.name(session.client))),
             None if node.owner == 0 => Cell::plain("–"),
-            None => Cell::marked(format!("{} (over)", node.owner), Mark::Bad),
+            None => Cell::marked(format!("{} (ended)", node.owner), Mark::Bad),
         };
         let watchers = watchers(ctx, seen, path);
         let mark = if watchers.is_empty() { Mark::Plain } else { Mark::Held };

@@ -25,10 +25,10 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         let parts = (left_us * PARTS).div_ceil(session_us).min(PARTS);
         let believes = client.and_then(|c| client_of(&seen[usize::from(c)])).map(|c| (c.session, c.stage));
         let says = match believes {
-            None => "its client is down",
-            Some((its, _)) if its != *session => "its client is in another",
+            None => "client is down",
+            Some((its, _)) if its != *session => "client left this session",
             Some((_, Stage::Connected)) => "connected",
-            Some(_) => "its client looks for a server",
+            Some(_) => "client is reconnecting",
         };
         let left = format!("{} ms", millis_text(left_us / 1000 * 1000));
         let mut cells = Vec::new();
@@ -49,7 +49,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     Panel::Matrix {
         title,
         says: format!(
-            "How much each session has left of its {} ms, as {} knows: what is heard of a client fills it up again.",
+            "Time left of each session's {} ms timeout, as seen by {}. Any message from the client resets it.",
             millis_text(session_us),
             ctx.name(me)
         ),

@@ -26,42 +26,45 @@ pub(crate) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     vec![
         situation(
             "Crash holder",
-            "Who holds the lock stops: its node stays until its session is over.",
+            "The lock holder crashes. Its node remains until its session expires.",
             held(&Act::Crash),
         ),
         situation(
-            "Put holder to sleep",
-            "Who holds the lock is paused. Let it sleep for longer than its session, then wake it up.",
+            "Pause lock holder",
+            "Pauses the lock holder. Wait until its session expires, then resume it.",
             held(&Act::Pause),
         ),
         situation(
-            "Cut holder off",
-            "Who holds the lock hears of nobody: from the end of its session until it learns of it two may believe that they \
-             hold.",
+            "Isolate lock holder",
+            "Isolates the lock holder. Once its session expires, two clients may both think they hold the lock.",
             held(&|node| Act::Partition(vec![vec![node]])),
         ),
         situation(
             "Crash holder's server",
-            "The server to which the holder is connected stops: the session goes on at another one.",
-            some(server.map(Act::Crash).into_iter().collect(), "nobody holds a lock, or its server is down"),
+            "The lock holder's server crashes. The session continues on another server.",
+            some(server.map(Act::Crash).into_iter().collect(), "nobody holds a lock, or the holder's server is down"),
         ),
         situation(
             "Crash leader",
-            "The leader stops: the others elect a new one, and every session gets its time again.",
+            "The leader crashes. The others elect a new one, which resets all session timeouts.",
             led(&Act::Crash),
         ),
         situation(
             "Isolate leader",
-            "The leader is cut off from everybody: it commits nothing more and gives up.",
+            "Isolates the leader. It can no longer commit and steps down.",
             led(&|node| Act::Partition(vec![vec![node]])),
         ),
         situation(
             "Restart all",
-            "Whoever is down starts from its disk.",
-            some(down.into_iter().map(Act::Restart).collect(), "all processes run"),
+            "Every crashed process restarts from its state on disk.",
+            some(down.into_iter().map(Act::Restart).collect(), "all processes are running"),
         ),
-        situation("The sleeper", "Opens the holder that sleeps and writes when it wakes up.", How::Opens("sleeper")),
-        situation("The herd", "Opens a queue of which all watch all.", How::Opens("herd")),
+        situation(
+            "Stale write",
+            "Opens a scenario in which a paused holder resumes and writes.",
+            How::Opens("sleeper"),
+        ),
+        situation("Herd effect", "Opens a scenario in which every client watches the whole queue.", How::Opens("herd")),
     ]
 }
 
@@ -71,33 +74,32 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     let (least_us, most_us) = setup.patience_us();
     let round_us = 2 * rule.delay.slow_us();
     let numbers = vec![
-        Field::new("a client pings", format!("every {}", ms(setup.ping_us()))),
-        Field::new("it takes its connection for lost", format!("after {}", ms(setup.silence_us()))),
-        Field::new("its session is over", format!("after {}", ms(setup.session_us))),
-        Field::new("a dead leader is noticed", format!("after {} to {}", ms(least_us), ms(most_us))),
-        Field::new("a round trip", format!("seldom over {}", ms(round_us))),
+        Field::new("client pings", format!("every {}", ms(setup.ping_us()))),
+        Field::new("connection times out", format!("after {}", ms(setup.silence_us()))),
+        Field::new("session expires", format!("after {}", ms(setup.session_us))),
+        Field::new("leader failure is detected", format!("after {} to {}", ms(least_us), ms(most_us))),
+        Field::new("round trip", format!("rarely over {}", ms(round_us))),
     ];
     let (mark, says) = if round_us >= setup.silence_us() {
-        (Mark::Bad, "A round trip takes longer than a client waits: it hardly ever has a connection for long.")
+        (Mark::Bad, "A round trip takes longer than the client's timeout, so connections rarely last.")
     } else if 2 * round_us >= setup.connect_us() {
         (
             Mark::Bad,
-            "To open a session takes longer than a client waits for one server: it goes from one to the next, and hardly ever has one.",
+            "Opening a session takes longer than the connection timeout, so clients keep switching servers and rarely connect.",
         )
     } else if round_us >= least_us {
-        (Mark::Bad, "A round trip takes longer than the servers wait for each other: no leader lasts.")
+        (Mark::Bad, "A round trip takes longer than the servers' timeout, so leaders do not last.")
     } else if rule.loss_ppm > 300_000 {
-        (Mark::Held, "So much is lost that connections and leaders are given up though they live.")
+        (Mark::Held, "So many messages are lost that healthy connections and leaders time out.")
     } else if setup.session_us / 3 * 2 <= most_us {
         (
             Mark::Held,
-            "A session can be over before a server that is cut off notices that: whoever asks it for a lock until then is told \
-             of the past.",
+            "A session can expire before a server notices that it is isolated. Until it does, its clients may see stale lock state.",
         )
     } else {
         (
             Mark::Plain,
-            "Steady: a crashed holder's lock passes on about one session's time later, a leader's crash costs less.",
+            "Stable: a crashed holder's lock is freed after about one session timeout. Recovery from a leader crash is faster.",
         )
     };
     let (mark, says) = match shortened_session(setup) {

@@ -66,9 +66,9 @@ fn stands(ctx: &Ctx, stands: &Stands, data: &mut JsonObject) -> String {
     data.bool("serves", stands.serves);
     match (stands.standing, stands.leader) {
         (Standing::Following, Some(leader)) if stands.serves => format!("follows {}", ctx.name(leader)),
-        (Standing::Following, Some(leader)) => format!("turns to {}", ctx.name(leader)),
+        (Standing::Following, Some(leader)) => format!("joins {}", ctx.name(leader)),
         (Standing::Leading, _) if stands.serves => format!("leads epoch {}", stands.epoch),
-        (Standing::Leading, _) => "is to lead".into(),
+        (Standing::Leading, _) => "elected".into(),
         _ => role.into(),
     }
 }
@@ -123,7 +123,7 @@ fn accessed(ctx: &Ctx, access: &FileAccess, data: &mut JsonObject, quoting: Quot
     data.raw("value", &access.counter.to_string()).int("lines", access.lines);
     data.raw("highest", &zxid_json(access.highest)).text("deed", access.access.deed.name());
     let deed = deed_label(&access.access.deed, data, quoting);
-    format!("{result}: {deed} of {}", ctx.name(access.by))
+    format!("{result}: {deed} by {}", ctx.name(access.by))
 }
 
 fn replied(replied: &Replied, data: &mut JsonObject, quoting: Quoting) -> String {

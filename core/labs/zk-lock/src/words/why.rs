@@ -24,8 +24,7 @@ pub(crate) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
         Note::Outdone { by } => {
             let by = ctx.name(*by);
             let says = format!(
-                "{by} has followed a later epoch or has a later transaction than {me}: whoever leads must know all that may be \
-                 committed, so {me} gives up."
+                "{by} has a later epoch or transaction than {me}. A leader must have every transaction that might be committed, so {me} steps down."
             );
             Some((says, "Zab §4.1, step l.1.2"))
         }
@@ -36,14 +35,13 @@ pub(crate) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
             let client = ctx.name(origin.client);
             let says = match word {
                 Word::Valid => {
-                    format!("Session {} is open, and belongs to this connection of {client} now.", origin.session)
+                    format!("Session {} is open and now belongs to this connection from {client}.", origin.session)
                 }
                 Word::Expired => {
-                    format!("Session {} of {client} is over: its end went through the log.", origin.session)
+                    format!("{client}'s session {} has ended, as recorded in the log.", origin.session)
                 }
                 Word::Moved => format!(
-                    "Session {} of {client} has moved to another connection since. What still comes from the old one must not \
-                     act after what the client has done there.",
+                    "{client}'s session {} has moved to a new connection. Requests from the old one are rejected so that they cannot take effect out of order.",
                     origin.session
                 ),
             };
@@ -53,15 +51,13 @@ pub(crate) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
         Note::Notified { path, count } => {
             let path = words::quote_name(path);
             let says = match count {
-                1 => format!(
-                    "{path} or its children changed, and one client had asked to be told of the next change, once."
-                ),
-                _ => format!("{path} or its children changed, and {count} watches were set on that. Each fires once."),
+                1 => format!("{path} or its children changed, triggering one watch. A watch fires only once."),
+                _ => format!("{path} or its children changed, triggering {count} watches. Each fires only once."),
             };
             Some((says, "ZooKeeper programmer's guide, Watches"))
         }
         Note::Connection(connection) => {
-            Some((format!("{}: {}.", connection.linked.name(), connection.because), SESSIONS))
+            Some((format!("Session {}: {}.", connection.linked.name(), reason(connection.because)), SESSIONS))
         }
         Note::Lock(state) => Some(lock(me, state)),
         Note::Accessed(access) => Some(accessed(ctx, access)),
@@ -69,40 +65,70 @@ pub(crate) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
     }
 }
 
+/// The wording of a reason stored in a note. The stored strings enter the trace hash, so they cannot be reworded.
+fn reason(stored: &'static str) -> &'static str {
+    match stored {
+        "it starts" => "it has just started",
+        "too few follow it" => "it has too few followers",
+        "a majority votes for that one" => "a majority voted for that server",
+        "a majority votes for it" => "a majority voted for it",
+        "its leader's epoch is over" => "its leader's epoch is out of date",
+        "a follower knows more" => "a follower has a newer history",
+        "a majority has all that it has" => "a majority has synchronised with it",
+        "no majority answers" => "it has lost contact with the majority",
+        "its own clock says so" => "the timeout has passed on the client's own clock",
+        "a server says so" => "a server reports that it has ended",
+        "nothing was heard of the server for too long" | "nothing is heard of the server" => {
+            "the server has been silent for too long"
+        }
+        "the server takes it for another session" => "the server has a different session on this connection",
+        "a server has taken it in" => "a server has accepted the client",
+        "its session is over" => "its session has ended",
+        plain => plain,
+    }
+}
+
 fn heard(ctx: &Ctx, me: &str, heard: &Heard) -> String {
     let vote = vote_text(ctx, heard.vote);
     match heard.rounds.0.cmp(&heard.rounds.1) {
-        Ordering::Less => format!("That vote is of an earlier round of elections: {me} tells the sender of its own."),
+        Ordering::Less => format!("The vote is from an earlier election round, so {me} replies with its own vote."),
         Ordering::Greater => format!(
-            "That vote is of a later round: {me} forgets the votes that it has heard and votes for {} there.",
+            "The vote is from a later round. {me} joins that round, discards the votes it has collected and votes for {}.",
             vote_text(ctx, heard.after)
         ),
         Ordering::Equal if heard.after != heard.before => {
             format!(
-                "{vote} is better than {}: the higher epoch, then the higher zxid, then the higher id.",
+                "{vote} beats {}: votes are compared by epoch, then zxid, then server id.",
                 vote_text(ctx, heard.before)
             )
         }
-        Ordering::Equal => format!("{vote} is no better than what {me} votes for, so its vote stays."),
+        Ordering::Equal => format!("{vote} does not beat {me}'s current vote, so {me} keeps its vote."),
     }
 }
 
 fn stands(ctx: &Ctx, me: &str, stands: &Stands) -> Option<(String, &'static str)> {
-    let because = stands.because;
+    let because = reason(stands.because);
     let says = match (stands.standing, stands.serves, stands.leader) {
-        (Standing::Looking, ..) => format!("{me} looks for a leader: {because}. Until it has one it serves nobody."),
+        (Standing::Looking, ..) => {
+            format!("{me} is looking for a leader: {because}. It serves no clients until it finds one.")
+        }
         (Standing::Leading, false, _) => {
-            format!("{me} is to lead: {because}. First a majority must accept a new epoch and have all that it has.")
+            format!(
+                "{me} is elected: {because}. Before it can lead, a majority must accept a new epoch and synchronise with it."
+            )
         }
         (Standing::Leading, true, _) => format!(
-            "{me} leads epoch {}: {because}. Everything in its log, up to {}, is committed, and clients are served.",
+            "{me} is the leader of epoch {}: {because}. Its whole log, up to {}, is committed, and it starts serving clients.",
             stands.epoch, stands.last
         ),
         (Standing::Following, false, Some(leader)) => {
-            format!("{me} turns to {}: {because}.", ctx.name(leader))
+            format!("{me} joins {} as a follower: {because}.", ctx.name(leader))
         }
         (Standing::Following, true, Some(leader)) => {
-            format!("{me} has all that {} has, as a majority does: it serves clients.", ctx.name(leader))
+            format!(
+                "{me} is part of a majority that has synchronised with {}, so it starts serving clients.",
+                ctx.name(leader)
+            )
         }
         (Standing::Following, _, None) => return None,
     };
@@ -114,21 +140,26 @@ fn saved(me: &str, saved: &Saved) -> (String, &'static str) {
     match saved {
         Saved::Accepted(epoch) => (
             format!(
-                "{me} promises itself to epoch {epoch}, on disk before it says so: it will follow no leader of a lower one."
+                "{me} saves epoch {epoch} to disk before announcing that it accepts it. It will never follow a leader with a lower epoch."
             ),
             "Zab §4.1",
         ),
-        Saved::Current(epoch) => (format!("{me} has all of the history with which epoch {epoch} begins."), "Zab §4.2"),
-        Saved::Entries(_) => ("A transaction is on disk before it is acknowledged.".into(), BROADCAST),
-        Saved::Truncated(zxid) => {
-            (format!("What {me} had above {zxid} the leader does not have: it was never committed."), "Zab §4.2")
-        }
+        Saved::Current(epoch) => (format!("{me} has the complete initial history of epoch {epoch}."), "Zab §4.2"),
+        Saved::Entries(_) => ("A transaction is written to disk before it is acknowledged.".into(), BROADCAST),
+        Saved::Truncated(zxid) => (
+            format!(
+                "{me} discards its transactions after {zxid}. The leader does not have them, so they were never committed."
+            ),
+            "Zab §4.2",
+        ),
         Saved::Snapshot(zxid, true) => (
-            format!("{me} lacked what the leader has cut off, so it takes the whole tree as it is after {zxid}."),
+            format!(
+                "The leader has compacted the transactions that {me} is missing, so {me} installs the whole tree as of {zxid}."
+            ),
             "Zab §4.2",
         ),
         Saved::Snapshot(zxid, false) => (
-            format!("The tree after {zxid} stands for all transactions up to there; they can be cut off."),
+            format!("The snapshot covers all transactions up to {zxid}, so they can be removed from the log."),
             "ZooKeeper snapshots",
         ),
     }
@@ -138,46 +169,47 @@ fn applied(ctx: &Ctx, me: &str, entry: &Entry) -> String {
     let text = change_text(ctx, &entry.txn.change);
     match &entry.txn.change {
         Change::Failed(_) => format!(
-            "The request fails at this place of the order, for everybody alike: {text}. That is a transaction too, so that its \
-             client's requests stay in order."
+            "The request fails on every server at this point in the log: {text}. Failures are transactions too, which keeps each client's requests in order."
         ),
         Change::Close { gone, expired: true, .. } => format!(
-            "The leader has not heard of the session's client for its whole time. With the session {} of its nodes go, \
-             everywhere at this place of the order.",
+            "The leader has not heard from the client within the session timeout. At this point in the log, every server deletes the session and its ephemeral nodes ({} in total).",
             gone.len()
         ),
         _ if ctx.setup.broken.commit_without_quorum => format!(
             "Broken on purpose: {} counts as committed before a majority has it on disk, and {me} applies it.",
             entry.zxid
         ),
-        _ => format!("{} is committed, a majority has it on disk, and {me} has applied all before it.", entry.zxid),
+        _ => format!(
+            "{} is committed: a majority has it on disk. {me} has applied all earlier transactions.",
+            entry.zxid
+        ),
     }
 }
 
 fn session(ctx: &Ctx, session: u32, client: NodeId, event: SessionEvent) -> (String, &'static str) {
     let client = ctx.name(client);
     let says = match event {
-        SessionEvent::Opened => format!("{client} has session {session} from here on, at whatever server it is."),
+        SessionEvent::Opened => format!("{client} now has session {session}, which is valid on every server."),
         SessionEvent::Expired if ctx.setup.local_expiry => format!(
-            "Session {session} of {client} is over. By its own clock {client} has given it up by now, or does so as soon as it wakes."
+            "{client}'s session {session} has expired. {client} already knows this from its own clock, or will as soon as it resumes."
         ),
         SessionEvent::Expired => {
-            format!("Session {session} of {client} is over. {client} learns of it when it next hears from a server.")
+            format!("{client}'s session {session} has expired. {client} finds out when it next hears from a server.")
         }
-        SessionEvent::Closed => format!("{client} has ended session {session} itself."),
+        SessionEvent::Closed => format!("{client} has closed session {session}."),
     };
     (says, SESSIONS)
 }
 
 fn turned_away(me: &str, turned: &Turned) -> String {
     match turned {
-        Turned::NoLeader => format!("{me} has no leader, so it serves nobody."),
+        Turned::NoLeader => format!("{me} has no leader, so it cannot serve clients."),
         Turned::Behind { seen, applied } => format!(
-            "The client has seen {seen}, and {me} has only applied {applied}: with {me} the client would see the past."
+            "The client has seen {seen}, but {me} has only applied up to {applied} and would serve it stale data."
         ),
         Turned::NoConnection => {
             format!(
-                "{me} knows no such connection: it has restarted, has had no leader meanwhile, or the client has come back."
+                "{me} does not recognise this connection: it has restarted or lost its leader since, or the client has reconnected."
             )
         }
     }
@@ -188,15 +220,15 @@ fn lock(me: &str, state: &LockState) -> (String, &'static str) {
     let path = words::quote_name(path);
     let says = match state.word {
         LockWord::Waiting => format!(
-            "{me}'s node is number {seq} in the queue of {path}. It was created by transaction {token}: that is its fencing token."
+            "{me}'s node has sequence number {seq} in the queue for {path}. The zxid that created it, {token}, is its fencing token."
         ),
         LockWord::Granted => {
-            format!("No node with a lower number than {seq} is in the way: {me} has {path}, under token {token}.")
+            format!("No conflicting node has a number below {seq}, so {me} holds {path} with token {token}.")
         }
         LockWord::Released => {
-            format!("{me} sends the delete of its node. From now on it does nothing more under token {token}.")
+            format!("{me} sends a request to delete its node and stops using token {token}.")
         }
-        LockWord::Lost => format!("{me}'s node number {seq} is gone: {}.", state.because),
+        LockWord::Lost => format!("{me} loses its place in the queue (number {seq}): {}.", reason(state.because)),
     };
     (says, RECIPE)
 }
@@ -205,24 +237,23 @@ fn accessed(ctx: &Ctx, access: &FileAccess) -> (String, &'static str) {
     let (by, token) = (ctx.name(access.by), access.access.token);
     let says = if !access.accepted {
         let readers = if access.access.deed.is_read() {
-            " It may also read beside another one, who came later: a file that knows nothing but tokens cannot tell."
+            " It could also be sharing the lock with a later reader, but the file cannot tell from tokens alone."
         } else {
             ""
         };
         format!(
-            "Token {} was here, and {token} is lower: as a rule {by} has lost its lock meanwhile and does not know.{readers}",
+            "The file has already seen token {}, which is higher than {token}. This usually means that {by} has lost its lock without noticing.{readers}",
             access.highest
         )
     } else if token < access.highest {
-        format!("Token {} was here, and {token} is lower. This file accepts it all the same.", access.highest)
+        format!("The file has already seen token {}, but accepts the lower token {token} anyway.", access.highest)
     } else if access.access.deed == Deed::Read {
         format!(
-            "No higher token than {token} was here. From now on nothing under a lower one is accepted: reads count too."
+            "The file has seen no token higher than {token}. Reads count too, so it rejects lower tokens from now on."
         )
     } else {
         format!(
-            "No higher token than {token} was here. Whether {by} still has its lock the file cannot know, only that nobody has \
-             come after it yet."
+            "The file has seen no token higher than {token}. It cannot tell whether {by} still holds the lock, only that no later holder has accessed it."
         )
     };
     (says, FENCING)
