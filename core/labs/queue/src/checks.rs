@@ -59,7 +59,7 @@ impl Check<Queue> for NothingLost {
     fn settled(&mut self, watch: &Watching<'_>, _: &[lightcone_protocol::Seen<'_, Queue>]) -> Option<Broken> {
         let (message, answered) = self.ledger.open.iter().find(|(id, _)| self.ledger.kept(**id).is_empty())?;
         let explain = format!(
-            "{} was answered to its producer, nobody has processed it, and it is on no disk.",
+            "{} is lost: it was confirmed to its producer but never processed, and it is not on any disk.",
             id_text(watch.ctx, *message)
         );
         Some(Broken { explain, events: vec![*answered] })
@@ -76,7 +76,8 @@ impl NothingLost {
                 return None;
             }
             return Some(format!(
-                "{name} was answered to its producer, nobody has processed it, and now it is on no disk and on its way to nobody."
+                "{name} is lost: it was confirmed to its producer but never processed, and it is now neither on a disk \
+                 nor in transit."
             ));
         }
         let setup = &ctx.setup;
@@ -86,8 +87,8 @@ impl NothingLost {
         }
         let holders: Vec<&str> = kept.iter().map(|holder| ctx.name(*holder)).collect();
         Some(format!(
-            "{name} was answered to its producer and nobody has processed it. It was to be on {} disks, so that {} down could not \
-             hide it, but it is on {} alone, and down.",
+            "{name} was confirmed to its producer and has not been processed, but it is unavailable. It should be on \
+             {} disks so that it stays available with {} down, but every broker that stores it ({}) is down.",
             setup.replicas,
             if down.len() == 1 { "one broker".into() } else { format!("{} brokers", down.len()) },
             holders.join(", ")
@@ -110,13 +111,13 @@ impl Check<Queue> for NothingUnexpected {
             Some((made, _, _)) if made == body => return None,
             Some((made, ..)) => {
                 format!(
-                    "{who} has processed {name} of {queue} as {}, but it was made as {}.",
+                    "{who} processed {name} from {queue} with the body {}, but the producer sent {}.",
                     body.json(),
                     made.json(),
                     queue = quote_name(queue)
                 )
             }
-            None => format!("{who} has processed {name} of {queue}, which nobody has made.", queue = quote_name(queue)),
+            None => format!("{who} processed {name} from {queue}, but no producer sent it.", queue = quote_name(queue)),
         };
         let made = self.ledger.made.get(message).map(|(_, _, at)| *at);
         Some(Broken { explain, events: made.into_iter().chain([id]).collect() })
@@ -149,16 +150,18 @@ impl Check<Queue> for AckOwnDelivery {
         let receipt = receipt_text(ctx, delivery.receipt);
         let given = self.given.get(&delivery.receipt);
         let Some((_, count, ..)) = given.filter(|g| g.0 == moved.id && g.2 == delivery.consumer) else {
-            let explain =
-                format!("{broker} takes {name} for done by the receipt {receipt}, which was not given for it.");
+            let explain = format!(
+                "{broker} accepted an acknowledgement of {name} with receipt {receipt}, which was not issued for \
+                     that message and consumer."
+            );
             return Some(Broken { explain, events: vec![id] });
         };
         // Compare the counts, since the receipt may be from a later delivery by another broker.
         let last = self.last.get(&(record.node, moved.id))?;
         let (_, later, _, at) = self.given.get(last).filter(|(_, later, ..)| later > count)?;
         let explain = format!(
-            "{broker} takes {name} for done by the receipt {receipt} of delivery {count}, though it has made delivery {later} \
-             since, under {}.",
+            "{broker} accepted an acknowledgement of {name} with the stale receipt {receipt} from delivery {count}, \
+             although it had already made delivery {later} with receipt {}.",
             receipt_text(ctx, *last)
         );
         Some(Broken { explain, events: vec![*at, id] })
@@ -187,9 +190,9 @@ impl Check<Queue> for ReplicasDistinct {
             return None;
         }
         let on =
-            if disks.is_empty() { "on no disk".into() } else { format!("on the disk of {} alone", disks.join(", ")) };
+            if disks.is_empty() { "not on any disk".into() } else { format!("stored only on {}", disks.join(", ")) };
         let explain = format!(
-            "{} is answered to its producer, but it is {on}, where {} different brokers are to have it.",
+            "{} was confirmed to its producer, but it is {on}. The replication factor is {}.",
             id_text(ctx, *message),
             setup.replicas
         );

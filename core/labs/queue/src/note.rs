@@ -74,7 +74,7 @@ impl Note {
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Moved(moved) if matches!(moved.to, Place::Dead) => Some("dead letter"),
-            Note::Moved(moved) if matches!(moved.because, Because::Expired) => Some("visibility timeout over"),
+            Note::Moved(moved) if matches!(moved.because, Because::Expired) => Some("visibility timeout expired"),
             _ => None,
         }
     }

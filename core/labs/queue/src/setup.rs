@@ -103,15 +103,15 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
         },
     };
     if members > brokers {
-        return Err(Misfit::new("members", format!("there are {brokers} brokers")));
+        return Err(Misfit::new("members", format!("members must not exceed the number of brokers ({brokers})")));
     }
     if members < setup.replicas {
         let what =
-            format!("{} replicas need at least as many members, or no producer is ever answered", setup.replicas);
+            format!("{} replicas need at least as many members, or producers would never get a reply", setup.replicas);
         return Err(Misfit::new(given.first_given(["members", "replicas"]), what));
     }
     if setup.suspect_us <= setup.heartbeat_us {
-        let what = "suspect_ms must be longer than heartbeat_ms: whom one suspects has missed a heartbeat";
+        let what = "suspect_ms must be longer than heartbeat_ms, or brokers would be suspected between heartbeats";
         return Err(Misfit::new(given.first_given(["suspect_ms", "heartbeat_ms"]), what));
     }
     Ok(setup)
@@ -153,7 +153,7 @@ fn named(ctx: &Ctx, text: &str, role: &str) -> Option<(NodeId, u32)> {
 
 fn id(ctx: &Ctx, text: &str) -> Result<Id, String> {
     let found = named(ctx, text, "producer").map(|(producer, n)| Id { producer, n });
-    found.ok_or_else(|| "a message is named by its producer and its number there, such as \"p1-3\"".into())
+    found.ok_or_else(|| "expected a message id (producer and sequence number) such as \"p1-3\"".into())
 }
 
 fn receipt(ctx: &Ctx, payload: &Payload) -> Result<Option<Receipt>, String> {
@@ -161,7 +161,7 @@ fn receipt(ctx: &Ctx, payload: &Payload) -> Result<Option<Receipt>, String> {
         return Ok(None);
     }
     let found = named(ctx, &payload.shown(), "broker").map(|(broker, n)| Some(Receipt { broker, n }));
-    found.ok_or_else(|| "a receipt is named by the broker and the number of its delivery, such as \"b1-7\"".into())
+    found.ok_or_else(|| "expected a receipt (broker and delivery number) such as \"b1-7\"".into())
 }
 
 pub(super) fn random_argument(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {

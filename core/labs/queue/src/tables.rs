@@ -28,45 +28,47 @@ pub(super) static SETUP: [Param; 17] = [
     Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers."),
     Param::int("producers", 1..=CLIENTS_MAX, "1", "Number of producers."),
     Param::int("consumers", 1..=CLIENTS_MAX, "2", "Number of consumers."),
-    Param::int("members", 0..=BROKERS_MAX, "0", "How many of the brokers are on the ring at first; 0 is all."),
-    Param::int("virtual_nodes", 1..=VIRTUAL_NODES_MAX, "64", "Points of each broker on the ring."),
-    Param::int("replicas", 1..=BROKERS_MAX, "2", "Brokers that keep each message; all, where there are fewer."),
+    Param::int("members", 0..=BROKERS_MAX, "0", "Number of brokers initially on the ring; 0 means all."),
+    Param::int("virtual_nodes", 1..=VIRTUAL_NODES_MAX, "64", "Number of points per broker on the ring."),
+    Param::int("replicas", 1..=BROKERS_MAX, "2", "Copies of each message, at most one per broker."),
     Param::new(
         "acks",
         Takes::Choice(&["all", "leader"]),
         "\"all\"",
-        "When a producer is answered: when all replicas have the message on disk, or its owner alone.",
+        "When the producer gets its reply: once all replicas have the message on disk, or once the owner (leader) has \
+         it.",
     ),
     Param::new(
         "storage",
         Takes::Choice(&["replicated", "shared"]),
         "\"replicated\"",
-        "Each broker with a disk of its own, or one durable store behind all of them.",
+        "Whether each broker has its own disk or all brokers share one durable store.",
     ),
     millis("visibility_ms", 1_000, PATIENCE_US_MAX, "300", "How long a delivered message is invisible to others."),
     Param::int(
         "max_receives",
         0..=1_000,
         "3",
-        "After so many deliveries a message goes to the dead-letter queue; 0: never.",
+        "Number of deliveries before a message moves to the dead-letter queue; 0 means no limit.",
     ),
-    millis("process_ms", 0, PATIENCE_US_MAX, "40", "How long a consumer works on a message."),
-    Param::new("auto_ack", Takes::Bool, "true", "A consumer acknowledges by itself what it has processed."),
+    millis("process_ms", 0, PATIENCE_US_MAX, "40", "How long a consumer takes to process a message."),
+    Param::new("auto_ack", Takes::Bool, "true", "Consumers automatically acknowledge processed messages."),
     Param::new(
         "late_ack",
         Takes::Choice(&["accept", "refuse"]),
         "\"accept\"",
-        "An acknowledgement with the newest receipt, after the visibility timeout: standard SQS queues accept it, FIFO queues refuse it.",
+        "How to handle an acknowledgement that has the latest receipt but arrives after the visibility timeout. \
+         Standard SQS queues accept it; FIFO queues refuse it.",
     ),
     millis("disk_ms", 1, PERIOD_US_MAX, "5", "How long a write to disk takes."),
-    millis("heartbeat_ms", 1_000, PERIOD_US_MAX, "100", "Time between two heartbeats of a broker."),
-    millis("suspect_ms", 2_000, SUSPECT_US_MAX, "350", "Whom a broker has not heard for so long, it suspects."),
+    millis("heartbeat_ms", 1_000, PERIOD_US_MAX, "100", "Interval between a broker's heartbeats."),
+    millis("suspect_ms", 2_000, SUSPECT_US_MAX, "350", "How long a broker can be silent before it is suspected."),
     millis(
         "retry_ms",
         1_000,
         PERIOD_US_MAX,
         "150",
-        "Who is not answered asks again after so long; clients, up to half as long again.",
+        "How long to wait for a reply before retrying. Clients add up to 50% of random jitter.",
     ),
 ];
 
@@ -76,7 +78,7 @@ const VIA: Param = Param::new(
     "via",
     Takes::NodeOr { roles: &["broker"], words: &["any"] },
     "\"any\"",
-    "The broker to ask first; any: whom the client asked last.",
+    "The broker to contact first; “any” means the one the client last used.",
 );
 
 pub(super) static PRODUCE: [Param; 3] = [
@@ -85,18 +87,18 @@ pub(super) static PRODUCE: [Param; 3] = [
         "message",
         Takes::Json,
         "\"hello\"",
-        "The message: any JSON. Consumers fail on an object with \"poison\": true.",
+        "The message body: any JSON value. Consumers fail to process an object with \"poison\": true.",
     ),
     VIA,
 ];
 pub(super) static CONSUME: [Param; 2] = [QUEUE, VIA];
 pub(super) static ACK: [Param; 3] = [
-    Param::needed("message_id", Takes::Text { max_bytes: NAME_BYTES_MAX }, "The message, such as \"p1-3\"."),
+    Param::needed("message_id", Takes::Text { max_bytes: NAME_BYTES_MAX }, "The message id, such as \"p1-3\"."),
     Param::new(
         "receipt",
         Takes::Json,
         "null",
-        "The delivery, such as \"b1-7\"; the last one that this consumer has processed, where none is named.",
+        "The receipt, such as \"b1-7\". Defaults to that of the last delivery this consumer processed.",
     ),
     VIA,
 ];
@@ -106,24 +108,19 @@ static OPERATIONS: [Operation; 7] = [
         name: "produce",
         at: &["producer"],
         args: &PRODUCE,
-        says: "Puts a message into a queue; sent again until it is answered.",
+        says: "Adds a message to a queue, retrying until it is confirmed.",
     },
     Operation {
         name: "consume",
         at: &["consumer"],
         args: &CONSUME,
-        says: "Gets a message, processes it and acknowledges it.",
+        says: "Receives a message, processes it and acknowledges it.",
     },
-    Operation {
-        name: "drain",
-        at: &["consumer"],
-        args: &CONSUME,
-        says: "Consumes one message after the other until none is ready.",
-    },
-    Operation { name: "ack", at: &["consumer"], args: &ACK, says: "Acknowledges a message that was processed here." },
-    Operation { name: "status", at: &["broker"], args: &[], says: "How a broker and its queues stand." },
-    Operation { name: "join", at: &["broker"], args: &[], says: "Comes onto the ring, when its share is there." },
-    Operation { name: "leave", at: &["broker"], args: &[], says: "Goes off the ring, when others have its share." },
+    Operation { name: "drain", at: &["consumer"], args: &CONSUME, says: "Consumes messages until no more are ready." },
+    Operation { name: "ack", at: &["consumer"], args: &ACK, says: "Acknowledges a processed message." },
+    Operation { name: "status", at: &["broker"], args: &[], says: "Shows the state of the broker and its queues." },
+    Operation { name: "join", at: &["broker"], args: &[], says: "Copies its share of the data, then joins the ring." },
+    Operation { name: "leave", at: &["broker"], args: &[], says: "Hands over its data, then leaves the ring." },
 ];
 
 /// An HTTP request that a client performs, trying the addressed broker first.
@@ -168,30 +165,27 @@ const TOTAL_QUEUE: &str = "Kingsbury 2014, Jepsen: total-queue";
 static RULES: [Rule; 5] = [
     Rule::safety(
         "nothing-lost",
-        "A message whose producer was answered is processed in the end, or kept: on a disk, and with acks `all` on one that is \
-               up whenever at most R−1 brokers are down.",
+        "A message confirmed to its producer stays on disk until it is processed. With acks `all` and R replicas, it \
+         also stays available while at most R−1 brokers are down.",
         TOTAL_QUEUE,
     ),
-    Rule::safety(
-        "nothing-unexpected",
-        "What is processed is a message that a producer has sent, unaltered.",
-        TOTAL_QUEUE,
-    ),
+    Rule::safety("nothing-unexpected", "Every processed message was sent by a producer and is unaltered.", TOTAL_QUEUE),
     Rule::safety(
         "ack-own-delivery",
-        "An acknowledgement that counts is one of the last delivery that its broker has made of the message, by the \
-               consumer that got it.",
+        "A broker accepts an acknowledgement only for its latest delivery of the message, and only from the consumer \
+         that received it.",
         "Amazon SQS, receipt handles",
     ),
     Rule::safety(
         "replicas-distinct",
-        "With acks `all`, a message whose producer is answered is on the disks of R different brokers, or was processed.",
+        "With acks `all` and R replicas, a message confirmed to its producer is on the disks of R different brokers, \
+         unless it has already been processed.",
         "DeCandia et al. 2007, §4.3",
     ),
     Rule::liveness(
         "stuck",
-        "When faults have ended and nothing moves any more, every message is ready at the broker that serves its queue or done \
-               with, all its replicas have it and nobody else does, and nobody waits for an answer.",
+        "Once all faults are over and the system is idle, every message is ready at its queue's owner, acknowledged or \
+         dead-lettered. It is stored on all its replicas and nowhere else, and no client is waiting for a reply.",
         "DeCandia et al. 2007, §4.7",
     ),
 ];
@@ -200,43 +194,43 @@ static SWITCHES: [Switch; 7] = [
     Switch::safety(
         "ack-on-delivery",
         "nothing-lost",
-        "A message is removed when it is handed out, before its consumer has processed it.",
+        "A message is deleted on delivery, before the consumer has processed it.",
         "broken-ack-on-delivery",
     ),
     Switch::safety(
         "ack-before-disk",
         "nothing-lost",
-        "A producer is answered as soon as its message has come, before it is on any disk.",
+        "The broker confirms a message as soon as it arrives, before it is on any disk.",
         "broken-ack-before-disk",
     ),
     Switch::safety(
         "no-replication",
         "nothing-lost",
-        "Messages stay on the owner's disk alone, and its producer is answered all the same.",
+        "The owner confirms messages without replicating them.",
         "broken-no-replication",
     ),
     Switch::safety(
         "stale-ack-accepted",
         "ack-own-delivery",
-        "An acknowledgement removes the message, whatever delivery it is about.",
+        "An acknowledgement deletes the message even if its receipt is from an earlier delivery.",
         "broken-stale-ack",
     ),
     Switch::safety(
         "points-not-brokers",
         "replicas-distinct",
-        "Replicas are the next R points of the ring, although several may be one broker's.",
+        "Replicas are placed at the next R points on the ring, even if several belong to the same broker.",
         "broken-points",
     ),
     Switch::safety(
         "no-checksum",
         "nothing-unexpected",
-        "A broker that comes back takes a write that its crash has cut off for a whole one.",
+        "After a restart, a broker treats a partially written record as complete.",
         "broken-no-checksum",
     ),
     Switch::liveness(
         "no-redelivery",
         "stuck",
-        "The visibility timeout never runs out: what was delivered and not acknowledged stays invisible.",
+        "The visibility timeout never expires, so unacknowledged messages stay invisible.",
         "broken-no-redelivery",
     ),
 ];
@@ -244,29 +238,30 @@ static SWITCHES: [Switch; 7] = [
 static TIMERS: [TimerSpec; 5] = [
     TimerSpec::new(
         "heartbeat",
-        "The broker tells the others that it lives, looks who was silent for too long, and asks again for what was not answered.",
+        "The broker sends heartbeats, checks which brokers have been silent for too long, and retries unanswered \
+         requests.",
         "failure detection by heartbeats",
     ),
     TimerSpec::new(
         "disk",
-        "The disk has written what it was given. Only now may others be told that it is kept.",
+        "The disk write has finished. Only now is it safe to confirm that the data is stored.",
         "write-ahead logging",
     ),
     TimerSpec::new(
         "visibility",
-        "A message was delivered, and no acknowledgement came within its visibility timeout. It may have been processed \
-         or not: it is ready again, unless it was delivered too often.",
+        "No acknowledgement arrived within the visibility timeout. The message may or may not have been processed, so \
+         it becomes ready again, unless it has reached the delivery limit.",
         "at-least-once delivery",
     ),
     TimerSpec::new(
         "retry",
-        "No answer has come. The request may be lost, or the answer, and the client cannot know which. So it asks again.",
+        "No reply has arrived. The client cannot tell whether the request or the reply was lost, so it retries.",
         "at-least-once delivery",
     ),
     TimerSpec::new(
         "work",
-        "The consumer is done with its message. Only now it acknowledges it: if it had crashed before, another one \
-         would have got the message.",
+        "The consumer has finished processing and can now acknowledge the message. If it had crashed earlier, the \
+         message would have been redelivered.",
         "at-least-once delivery",
     ),
 ];
@@ -274,8 +269,8 @@ static TIMERS: [TimerSpec; 5] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "queue",
     title: "Message queue on a ring",
-    says: "Brokers on a consistent-hash ring keep queues of messages, deliver each at least once, and hand over what they \
-           have when they come and go.",
+    says: "Brokers on a consistent-hash ring store message queues, deliver each message at least once, and hand over \
+         data when they join or leave.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,

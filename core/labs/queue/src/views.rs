@@ -101,11 +101,11 @@ pub(super) fn band(_ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<Band> {
                 if serves == 0 { None } else { band("serves", Some(serves), 2) }
             }
         },
-        Role::Producer(producer) => producer.doing.as_ref().and_then(|_| band("waits", None, 1)),
+        Role::Producer(producer) => producer.doing.as_ref().and_then(|_| band("waiting", None, 1)),
         Role::Consumer(consumer) => match consumer.doing.as_ref()?.phase {
-            consumer::Phase::Works(_) => band("works", None, 2),
-            consumer::Phase::Acks(..) => band("acks", None, 5),
-            consumer::Phase::Asks(_) => band("asks", None, 1),
+            consumer::Phase::Works(_) => band("processing", None, 2),
+            consumer::Phase::Acks(..) => band("acknowledging", None, 5),
+            consumer::Phase::Asks(_) => band("requesting", None, 1),
         },
         Role::Store(_) => None,
     }

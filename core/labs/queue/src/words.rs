@@ -36,6 +36,20 @@ fn some(ctx: &Ctx, ids: &[Id]) -> String {
     }
 }
 
+/// A number with its noun: `1 queue`, `2 queues`.
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+/// `once`, `twice`, `3 times`.
+pub(super) fn times_text(count: u32) -> String {
+    match count {
+        1 => "once".into(),
+        2 => "twice".into(),
+        _ => format!("{count} times"),
+    }
+}
+
 pub(super) const fn refusal_text(refusal: Refusal) -> &'static str {
     match refusal {
         Refusal::Over => "that delivery is over",
@@ -127,7 +141,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject, quoti
         Message::Marked { queue, id, receipt } => {
             data.text("queue", queue).text("message_id", &id_text(ctx, *id));
             data.text("receipt", &receipt_text(ctx, *receipt));
-            format!("{} noted", id_text(ctx, *id))
+            format!("{} recorded", id_text(ctx, *id))
         }
     }
 }
@@ -160,7 +174,7 @@ fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject, quoting: Quot
     match answer {
         Answer::Produced => {
             data.bool("ok", true);
-            "kept".into()
+            "confirmed".into()
         }
         Answer::Delivered { item, delivery, visibility_us, depth, lag } => {
             data.text("queue", &item.queue).text("message_id", &id_text(ctx, item.id));
@@ -207,7 +221,7 @@ pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject, q
         Note::Saved(saved) => Some(saved_words(ctx, saved, data)),
         Note::Dropped(queue, ids) => {
             data.text("queue", queue).list("dropped", ids.iter().map(|id| quote(&id_text(ctx, *id))));
-            Some(format!("throws away {}", some(ctx, ids)))
+            Some(format!("deletes {}", some(ctx, ids)))
         }
         Note::Moved(moved) => Some(moved_words(ctx, moved, data)),
         Note::Serves { queue, from_now, ready, in_flight, instead } => {
@@ -237,7 +251,7 @@ pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject, q
         }
         Note::Failed { id, queue } => {
             data.text("failed", &id_text(ctx, *id)).text("queue", queue);
-            Some(format!("fails on {}", id_text(ctx, *id)))
+            Some(format!("fails to process {}", id_text(ctx, *id)))
         }
         Note::AckAnswered { id, result } => {
             data.text("message_id", &id_text(ctx, *id)).bool("ok", result.is_ok());
@@ -341,7 +355,7 @@ fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject, quoting: Q
     match replied {
         Replied::Produced { queue, id } => {
             data.text("queue", queue).text("message_id", &id_text(ctx, *id)).bool("ok", true);
-            format!("{} kept", id_text(ctx, *id))
+            format!("{} confirmed", id_text(ctx, *id))
         }
         Replied::Consumed { queue, got: None } => {
             data.text("queue", queue).bool("empty", true);
@@ -356,7 +370,7 @@ fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject, quoting: Q
         }
         Replied::Drained { queue, count } => {
             data.text("queue", queue).bool("empty", true).int("count", *count);
-            format!("{} is empty after {count}", short_name(queue))
+            format!("{} drained, {count} consumed", short_name(queue))
         }
         Replied::Acked { id, receipt, result } => {
             data.text("message_id", &id_text(ctx, *id));
@@ -379,7 +393,7 @@ fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject, quoting: Q
                 all.raw(queue, &o.end());
             }
             data.raw("queues", &all.end());
-            format!("{}, {} queues", standing.name(), queues.len())
+            format!("{}, {}", standing.name(), counted(queues.len(), "queue"))
         }
         Replied::Moved { ok, standing, says, items, .. } => {
             data.bool("ok", *ok).text("standing", standing.name()).text("says", says).int("messages", *items);

@@ -45,10 +45,10 @@ fn client_waits(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<String> {
     match seen.state.map(|state| &state.0) {
         Some(Role::Producer(producer)) => {
             let doing = producer.doing.as_ref()?;
-            Some(format!("{name} still waits for an answer to {name}-{}.", doing.n))
+            Some(format!("{name} is still waiting for {name}-{} to be confirmed.", doing.n))
         }
         Some(Role::Consumer(consumer)) => {
-            consumer.doing.as_ref().map(|_| format!("{name} is still not done with what it was asked for."))
+            consumer.doing.as_ref().map(|_| format!("{name} has still not completed its request."))
         }
         _ => None,
     }
@@ -63,16 +63,17 @@ fn brokers_wait(ctx: &Ctx, seen: &[Saw<'_>]) -> Option<String> {
             return Some(format!("{name} is still {}: its share has not been handed over.", standing.name()));
         }
         if !broker.serves {
-            return Some(format!("{name} has come back and still does not serve."));
+            return Some(format!("{name} has restarted but is still not serving requests."));
         }
         if !broker.journal.is_empty() {
-            return Some(format!("{name}'s disk still writes."));
+            return Some(format!("{name} is still writing to its disk."));
         }
         for share in broker.queues.values() {
             let flying = share.front.as_ref().and_then(|front| front.flying.keys().next());
             if let Some(id) = flying {
                 return Some(format!(
-                    "{} of {} is still in flight at {name}: it was delivered, not acknowledged, and never becomes visible again.",
+                    "{} in {} is still in flight at {name}: it was delivered but not acknowledged, and it never \
+                     becomes visible again.",
                     id_text(ctx, *id),
                     share.name
                 ));
@@ -91,7 +92,7 @@ impl Stuck {
         let tables: Vec<_> = seen.iter().filter_map(broker).map(|broker| &broker.table).collect();
         let table = tables.first()?;
         if tables.iter().any(|other| other != table) {
-            return Some("The brokers do not agree on who is on the ring.".into());
+            return Some("The brokers disagree about the ring's membership.".into());
         }
         let rings = Rings::of(ctx, table);
         for id in self.ledger.stored() {
@@ -104,17 +105,17 @@ impl Stuck {
                 let (here, who) = (self.ledger.phase(id, node), ctx.name(node));
                 match here {
                     Some(here) if here != phase => {
-                        return Some(format!("{name} is {word}, but {who} still has it as {}.", here.name()));
+                        return Some(format!("{name} is {word}, but {who} still stores it as {}.", here.name()));
                     }
                     Some(_) if !keepers.contains(&node) => {
                         return Some(format!(
-                            "{who} still has a copy of {name}, and has no part in {queue}.",
+                            "{who} still has a copy of {name}, although it is not a replica of {queue}.",
                             queue = quote_name(&queue)
                         ));
                     }
                     None if keepers.contains(&node) => {
                         return Some(format!(
-                            "{who} is to have a copy of {name} of {queue}, and has none.",
+                            "{who} is a replica of {queue} but has no copy of {name}.",
                             queue = quote_name(&queue)
                         ));
                     }
@@ -146,6 +147,8 @@ impl Stuck {
         }
         // With shared storage, a new owner may not fetch a queue until a client uses it.
         let asked = !ctx.setup.shared;
-        asked.then(|| format!("{} is on disk and not done, but no broker would deliver it.", id_text(ctx, id)))
+        asked.then(|| {
+            format!("{} is on disk and unacknowledged, but no broker is ready to deliver it.", id_text(ctx, id))
+        })
     }
 }

@@ -76,8 +76,8 @@ fn matrix(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Option<Panel> {
         let serves = servers(ctx, seen, queue).contains(&b);
         let (says, tone) = match (saw.state.is_some(), serves) {
             (false, _) => ("down", None),
-            (true, true) => ("serves", Some(2)),
-            (true, false) if ctx.setup.store() == Some(b) => ("keeps all", Some(0)),
+            (true, true) => ("serving", Some(2)),
+            (true, false) if ctx.setup.store() == Some(b) => ("shared store", Some(0)),
             (true, false) => ("has copies", Some(0)),
         };
         let log = saw.durable.log.get(queue);
@@ -90,12 +90,12 @@ fn matrix(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Option<Panel> {
             pins: Vec::new(),
         }
     };
-    let rest = if more > 0 { format!(" {more} more are not shown.") } else { String::new() };
+    let rest = if more > 0 { format!(" Not shown: {more} more.") } else { String::new() };
     Some(Panel::Matrix {
         title: format!("Queue {}", shorten(queue)),
         says: format!(
-            "Each message on each disk. Filled: ready; outline: in flight, and until when it is invisible; hatched: \
-             acknowledged; struck: dead letter.{rest}"
+            "The messages on each disk. Filled: ready. Outlined: in flight until the time shown. Hatched: \
+             acknowledged. Struck through: dead letter.{rest}"
         ),
         columns: shown.iter().map(|item| id_text(ctx, item.id)).collect(),
         rows: holders.map(row).collect(),
@@ -108,17 +108,17 @@ fn cell(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, item: Option<&Item>, broke
     let text = item.body.as_ref().map_or_else(String::new, |body| shorten(&body.shown()));
     let times = match item.receives() {
         0 => String::new(),
-        n => format!(", delivered {n} times"),
+        n => format!(", delivered {}", crate::words::times_text(n)),
     };
     let (text, tone, look, word) = match (item.phase, until_us) {
         (Phase::Live, Some(until_us)) => {
-            let to = item.last.map_or("nobody", |last| ctx.name(last.consumer));
+            let to = item.last.map_or("unknown", |last| ctx.name(last.consumer));
             let until = format!("→ {to} {}", millis_text(until_us / 1_000 * 1_000));
             (until, 1, Look::Open, format!("in flight to {to} until {} ms", millis_text(until_us)))
         }
-        (Phase::Live, None) => (text, 2, Look::Solid, "ready or a copy".into()),
+        (Phase::Live, None) => (text, 2, Look::Solid, "ready, or a replica's copy".into()),
         (Phase::Dead, _) => (text, 3, Look::Struck, "dead letter".into()),
-        (Phase::Acked, _) => ("done".into(), 0, Look::Hatched, "acknowledged".into()),
+        (Phase::Acked, _) => ("acked".into(), 0, Look::Hatched, "acknowledged".into()),
     };
     MatrixCell { text, span: 1, tone: Some(tone), look, word: format!("{word}{times}"), was: None }
 }
@@ -142,14 +142,14 @@ pub(super) fn lag(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     let rows: Vec<_> = queues(seen).iter().take(ROWS_MAX).map(row).collect();
     let says = if rows.is_empty() {
-        "There is no queue yet: the first message makes one."
+        "No queues yet. A queue is created by its first message."
     } else {
-        "Lag: messages that are kept and not acknowledged, so what the consumers of a queue together still have to do."
+        "Lag is the consumers' backlog: the number of messages stored but not yet acknowledged."
     };
     let columns = if rows.is_empty() {
         Vec::new()
     } else {
-        ["served by", "lag", "ready", "in flight", "acked", "dead", "worked on by"].map(String::from).to_vec()
+        ["served by", "lag", "ready", "in flight", "acked", "dead", "consumers"].map(String::from).to_vec()
     };
     Panel::Table { title: "Queues and lag".into(), says: says.into(), columns, rows }
 }

@@ -74,16 +74,24 @@ fn percent(ppm: u64) -> String {
 
 fn says(ctx: &Ctx, seen: &[Saw<'_>], rings: &Rings) -> String {
     let mut says = format!(
-        "{} points for each broker; a stretch belongs to the broker at its end. From its place on, a queue meets the broker \
-         that serves it and those that have copies ({}). Largest share: {} % of the mean share.",
+        "Points per broker: {}. Each arc belongs to the broker at its end. Clockwise from a queue's position, the \
+         first broker is its owner and the next ones are its replicas ({}). The largest share is {} % of the mean.",
         ctx.setup.virtual_nodes,
-        if ctx.setup.shared { "with one store, none".into() } else { format!("{} in all", ctx.setup.replicas) },
+        if ctx.setup.shared {
+            "none with a shared store".into()
+        } else {
+            format!("replication factor {}", ctx.setup.replicas)
+        },
         rings.now.balance_percent()
     );
     let moved =
         seen.iter().filter_map(broker_of).max_by_key(|b| b.table.seats().iter().map(|s| s.version).sum::<u32>());
     if let Some((moved, ideal)) = moved.and_then(|broker| broker.moved_ppm) {
-        says += &format!(" The last change moves {} of the ring; ideal would be {}.", percent(moved), percent(ideal));
+        says += &format!(
+            " The latest membership change moves {} of the ring; the ideal is {}.",
+            percent(moved),
+            percent(ideal)
+        );
     }
     says
 }
@@ -105,7 +113,7 @@ fn key(ctx: &Ctx, seen: &[Saw<'_>], ring: &Ring, drawn: &[NodeId], queue: &Rc<st
         _ => Mark::Held,
     };
     let live = live_of(seen, queue);
-    let says = format!("{live} not acknowledged, served by {}", names(ctx, servers));
+    let says = format!("{live} unacknowledged, served by {}", names(ctx, servers));
     RingKey { label: shorten(queue), at: coarse(place), walk, says, mark }
 }
 
@@ -155,10 +163,11 @@ pub(super) fn shares(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     Panel::Table {
         title: "Brokers".into(),
         says: format!(
-            "How much of the ring each has, and will have when all who come and go are done; ideal is {} each.",
+            "Each broker's share of the ring, now and once pending joins and departures are complete. The ideal share \
+             is {}.",
             percent(1_000_000 / now.len().max(1) as u64)
         ),
-        columns: ["stands", "share", "share to come", "queues served", "live copies"].map(String::from).to_vec(),
+        columns: ["status", "share", "share after changes", "queues served", "live copies"].map(String::from).to_vec(),
         rows: ctx.setup.brokers.all().map(row).collect(),
     }
 }

@@ -13,28 +13,29 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     // Processing, a round trip (possibly through a second broker) and a disk write.
     let needs_us = setup.process_us + 2 * round_us + setup.disk_us;
     let numbers = vec![
-        Field::new("a message is invisible", format!("for {}", ms(setup.visibility_us))),
-        Field::new("until it is acknowledged", format!("seldom over {}", ms(needs_us))),
-        Field::new("a dead broker is suspected", format!("after {}", ms(setup.suspect_us))),
-        Field::new("a round trip", format!("seldom over {}", ms(round_us))),
+        Field::new("visibility timeout", ms(setup.visibility_us)),
+        Field::new("time to acknowledge", format!("rarely over {}", ms(needs_us))),
+        Field::new("crash detected", format!("after {}", ms(setup.suspect_us))),
+        Field::new("round trip", format!("rarely over {}", ms(round_us))),
     ];
     let (mark, says) = if setup.process_us >= setup.visibility_us && setup.accept_late_ack {
         (
             Mark::Bad,
-            "Processing takes longer than the visibility timeout: a consumer that asks in the meantime gets the same message again.",
+            "Processing takes longer than the visibility timeout, so another consumer may receive the same message in \
+             the meantime.",
         )
     } else if setup.process_us >= setup.visibility_us {
         (
             Mark::Bad,
-            "A consumer works longer than its message is invisible: every acknowledgement comes too late, and the message is delivered \
-             again and again.",
+            "Processing takes longer than the visibility timeout, so every acknowledgement is too late and the message \
+             is redelivered repeatedly.",
         )
     } else if needs_us >= setup.visibility_us {
-        (Mark::Held, "Some acknowledgements come too late, and their messages may be delivered twice.")
+        (Mark::Held, "Some acknowledgements arrive too late, so messages may be delivered twice.")
     } else if round_us >= setup.suspect_us {
-        (Mark::Bad, "Heartbeats take longer than the brokers wait for each other: they take living ones for dead.")
+        (Mark::Bad, "Heartbeats take longer than the failure detector allows, so healthy brokers are suspected.")
     } else {
-        (Mark::Plain, "Steady: a message is delivered twice only where something fails.")
+        (Mark::Plain, "Stable: a message is redelivered only after a failure.")
     };
     Outlook { title: "Timing", numbers, says: says.into(), mark }
 }

@@ -1,6 +1,6 @@
 //! Explanations of events, with references to the literature.
 
-use super::{id_text, receipt_text, refusal_text};
+use super::{counted, id_text, receipt_text, refusal_text, times_text};
 use crate::item::Phase;
 use crate::members::Standing;
 use crate::note::{Asked, Because, Fate, Moved, Place, Replied, Saved, Stands};
@@ -25,10 +25,10 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
         Note::Saved(saved) => Some(self::saved(ctx, name, saved)),
         Note::Dropped(queue, ids) => Some((
             format!(
-                "The ring gives {name} no part in {} any more, and the broker that serves it says that all who have one have \
-                 these {} messages on disk, under the table that both know: so {name} may throw its copies away.",
+                "{name} is no longer a replica of {}, so it deletes {}. This is safe: the owner has the same view of \
+                 the ring and confirms that all current replicas have the data on disk.",
                 quoted(&shorten(queue)),
-                ids.len()
+                counted(ids.len(), "message")
             ),
             REPLICAS,
         )),
@@ -37,14 +37,11 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
             let queue = quoted(&shorten(queue));
             let text = match (from_now, instead) {
                 (true, _) => format!(
-                    "{name} is the first broker on the walk from {queue} that lives and serves. It has {ready} messages that \
-                     are ready, and {in_flight} that are in flight as far as it knows: their time begins anew."
+                    "{name} now owns {queue}: it is the first available broker clockwise from the queue's position. \
+                     Known messages: {ready} ready, {in_flight} in flight. Visibility timeouts start again."
                 ),
                 (false, Some(instead)) => {
-                    format!(
-                        "{} comes first on the walk from {queue}: {name} brings it what it has.",
-                        ctx.name(*instead)
-                    )
+                    format!("{} now owns {queue}, so {name} hands over its messages.", ctx.name(*instead))
                 }
                 (false, None) => format!("{name} is not on the ring."),
             };
@@ -54,23 +51,24 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
         Note::Replied(replied) if kind == Kind::Reply => Some(self::replied(ctx, name, replied)),
         Note::Processed { id, .. } => Some((
             format!(
-                "{name} is done with {}, and the queue does not know that yet: if {name} crashes before its acknowledgement \
-                 is there, the message will come again.",
+                "{name} has processed {}, but the broker does not know yet. If {name} crashes before acknowledging it, \
+                 the message will be redelivered.",
                 id_text(ctx, *id)
             ),
             AT_LEAST_ONCE,
         )),
         Note::Failed { id, .. } if ctx.setup.max_receives == 0 => Some((
             format!(
-                "{name} cannot process {} and does not acknowledge it: it will come again and again, since no number of times is set \
-                 after which it is put aside.",
+                "{name} cannot process {} and does not acknowledge it. No delivery limit is set, so the message will \
+                 be redelivered forever.",
                 id_text(ctx, *id)
             ),
             DEAD,
         )),
         Note::Failed { id, .. } => Some((
             format!(
-                "{name} cannot process {} and does not acknowledge it: it will come again, until it has come {} times.",
+                "{name} cannot process {} and does not acknowledge it. The message is redelivered until it reaches the \
+                 delivery limit of {}.",
                 id_text(ctx, *id),
                 ctx.setup.max_receives
             ),
@@ -82,66 +80,68 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
 
 fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
     let queue = quoted(&shorten(asked.ask.queue()));
-    let owner = asked.owner.map_or_else(|| "nobody".into(), |owner| ctx.name(owner).to_string());
+    let owner = asked.owner.map_or_else(|| "no broker".into(), |owner| ctx.name(owner).to_string());
     match asked.fate {
-        Fate::Routed => {
-            (format!("The walk from {queue} comes to {owner} first, so {name} passes the question on."), RING)
-        }
+        Fate::Routed => (format!("{owner} owns the queue {queue}, so {name} forwards the request."), RING),
         Fate::Left => (
             format!(
-                "{name} does not serve {queue} (to its knowledge {owner} does), and leaves it to the client to ask again."
+                "{name} does not serve {queue} (as far as it knows, {owner} does), so the client will have to retry."
             ),
             RING,
         ),
         Fate::Waits => {
-            (format!("{name} serves {queue} and has yet to get it from the store."), "the lab's shared storage")
+            (format!("{name} owns {queue} but must first load it from the store."), "the lab's shared storage")
         }
         Fate::Taken if ctx.setup.broken.ack_before_disk => {
-            (format!("Broken on purpose: {name} serves {queue} and answers before any disk has the message."), REPLICAS)
+            (format!("Broken on purpose: {name} owns {queue} and confirms the message before it is on disk."), REPLICAS)
         }
         Fate::Taken if ctx.setup.acks_all && !ctx.setup.shared => (
             format!(
-                "{name} serves {queue} and writes the message to its log; it answers when {} brokers have it on disk: {}.",
-                ctx.setup.replicas,
+                "{name} owns {queue} and writes the message to its log. It replies once the message is on {}: {}.",
+                counted(ctx.setup.replicas, "disk"),
                 names(ctx, &asked.replicas, "and")
             ),
             REPLICAS,
         ),
         Fate::Taken => {
-            (format!("{name} serves {queue}, writes the message to stable storage and answers then."), REPLICAS)
+            (format!("{name} owns {queue}. It writes the message to stable storage and then replies."), REPLICAS)
         }
         Fate::Known(phase) => (
-            format!("{name} knows the message by its name ({}): it was sent again, and is kept once.", phase.name()),
+            format!(
+                "{name} recognises the message id (state: {}). This is a duplicate, so it is not stored again.",
+                phase.name()
+            ),
             AT_LEAST_ONCE,
         ),
         Fate::Served if ctx.setup.marks_first() => (
             format!(
-                "The oldest message that is ready is invisible for {} ms. It goes out when the store has that on disk: whoever serves the \
-                 queue next is to know of it.",
+                "The oldest ready message becomes invisible for {} ms. It is sent only after the store has recorded \
+                 the delivery, so that any future owner knows about it.",
                 millis_text(ctx.setup.visibility_us)
             ),
             VISIBILITY,
         ),
         Fate::Unmarked => (
-            "The same question: the store has not said that it knows of the delivery, and is told again.".into(),
+            "This request is a duplicate. The store has not confirmed the delivery yet, so the broker notifies it \
+             again."
+                .into(),
             AT_LEAST_ONCE,
         ),
         Fate::Served => (
             format!(
-                "The oldest message that is ready goes out, and is invisible for {} ms.",
+                "The oldest ready message is delivered and becomes invisible for {} ms.",
                 millis_text(ctx.setup.visibility_us)
             ),
             VISIBILITY,
         ),
-        Fate::Again => ("The same question: its answer was lost, so it gets the same delivery.".into(), AT_LEAST_ONCE),
-        Fate::Empty => (format!("No message of {queue} is ready at {name}."), VISIBILITY),
+        Fate::Again => ("This request is a duplicate, so the broker resends the same delivery.".into(), AT_LEAST_ONCE),
+        Fate::Empty => (format!("{name} has no message ready in {queue}."), VISIBILITY),
         Fate::AckTaken => (ack_taken(ctx, name, &asked.ask), VISIBILITY),
-        Fate::AckKnown => ("The same acknowledgement has come before.".into(), AT_LEAST_ONCE),
-        Fate::AckRefused(refusal) => (
-            format!("The receipt {} does not count: {}.", ack_receipt(ctx, &asked.ask), refusal_text(refusal)),
-            VISIBILITY,
-        ),
-        Fate::Old => ("A late copy of a question that was answered: it gets nothing.".into(), AT_LEAST_ONCE),
+        Fate::AckKnown => ("This acknowledgement is a duplicate.".into(), AT_LEAST_ONCE),
+        Fate::AckRefused(refusal) => {
+            (format!("Receipt {} is refused: {}.", ack_receipt(ctx, &asked.ask), refusal_text(refusal)), VISIBILITY)
+        }
+        Fate::Old => ("This is a late duplicate of a completed request, so it is ignored.".into(), AT_LEAST_ONCE),
     }
 }
 
@@ -149,11 +149,13 @@ fn ack_taken(ctx: &Ctx, name: &str, ask: &Ask) -> String {
     let receipt = ack_receipt(ctx, ask);
     if ctx.setup.broken.stale_ack_accepted {
         return format!(
-            "Broken on purpose: {name} does not ask whether the receipt {receipt} belongs to the newest delivery. The message is done."
+            "Broken on purpose: {name} accepts the acknowledgement without checking that receipt {receipt} is from the \
+             latest delivery."
         );
     }
     format!(
-        "The receipt {receipt} belongs to the newest delivery: the message is done, and {name} answers when that is on disk."
+        "Receipt {receipt} is from the latest delivery, so {name} accepts the acknowledgement and replies once it is \
+         on disk."
     )
 }
 
@@ -167,13 +169,13 @@ fn ack_receipt(ctx: &Ctx, ask: &Ask) -> String {
 fn saved(ctx: &Ctx, name: &str, saved: &Saved) -> (String, &'static str) {
     let done = saved.items.iter().filter(|item| item.phase != Phase::Live).count();
     let what = match (saved.items.len() - done, done) {
-        (live, 0) => format!("{live} messages"),
-        (0, done) => format!("the end of {done} messages"),
-        (live, done) => format!("{live} messages and the end of {done}"),
+        (live, 0) => counted(live, "message"),
+        (0, done) => format!("the final state of {}", counted(done, "message")),
+        (live, done) => format!("{} and the final state of {done} more", counted(live, "message")),
     };
     (
         format!(
-            "A write takes {} ms. From now on a crash of {name} cannot lose {what}.",
+            "A disk write takes {} ms. From now on, {what} will survive a crash of {name}.",
             millis_text(ctx.setup.disk_us)
         ),
         "write-ahead logging: Mohan et al. 1992",
@@ -183,11 +185,11 @@ fn saved(ctx: &Ctx, name: &str, saved: &Saved) -> (String, &'static str) {
 fn moved(ctx: &Ctx, name: &str, moved: &Moved) -> (String, &'static str) {
     let id = id_text(ctx, moved.id);
     match moved.because {
-        Because::Produced => (format!("{id} is on stable storage: it can be delivered."), VISIBILITY),
+        Because::Produced => (format!("{id} is on stable storage and can now be delivered."), VISIBILITY),
         Because::Delivered if moved.receives > 1 => (
             format!(
-                "Delivery {} of {id}: no acknowledgement of the one before has come in time, so somebody gets it once more, and nobody else \
-                 for {} ms.",
+                "Delivery {} of {id}: the previous delivery was not acknowledged in time. The message is hidden from \
+                 other consumers for another {} ms.",
                 moved.receives,
                 millis_text(ctx.setup.visibility_us)
             ),
@@ -195,7 +197,7 @@ fn moved(ctx: &Ctx, name: &str, moved: &Moved) -> (String, &'static str) {
         ),
         Because::Delivered => (
             format!(
-                "Delivery {} of {id}: nobody else gets it for {} ms.",
+                "Delivery {} of {id}: the message is hidden from other consumers for {} ms.",
                 moved.receives,
                 millis_text(ctx.setup.visibility_us)
             ),
@@ -203,27 +205,27 @@ fn moved(ctx: &Ctx, name: &str, moved: &Moved) -> (String, &'static str) {
         ),
         Because::Expired => (
             format!(
-                "No acknowledgement of {id} has come in time, so it is visible again. Its consumer may have crashed or be slow: {name} cannot tell."
+                "{id} was not acknowledged in time, so it becomes visible again. {name} cannot tell whether the \
+                 consumer has crashed or is just slow."
             ),
             VISIBILITY,
         ),
-        Because::Acknowledged => {
-            (format!("The delivery of {id} in flight was acknowledged, and that is on disk."), VISIBILITY)
-        }
+        Because::Acknowledged => (format!("The acknowledgement of {id} is now on disk."), VISIBILITY),
         Because::WithDelivery => {
-            (format!("Broken on purpose: {id} is taken for done because it was handed out."), AT_LEAST_ONCE)
+            (format!("Broken on purpose: {id} counts as acknowledged as soon as it is delivered."), AT_LEAST_ONCE)
         }
         Because::TooOften if moved.to == Place::Dead => (
             format!(
-                "{id} was delivered {} times without an acknowledgement: it goes to the dead-letter queue and is in nobody's way.",
-                moved.receives
+                "{id} was delivered {} without being acknowledged. It moves to the dead-letter queue so that it no \
+                 longer ties up consumers.",
+                times_text(moved.receives)
             ),
             DEAD,
         ),
         Because::TooOften => {
-            (format!("{id} was to go to the dead-letter queue, but another broker knows that it is done."), DEAD)
+            (format!("{id} was about to be dead-lettered, but another broker reports it as acknowledged."), DEAD)
         }
-        Because::Copied => (format!("Another broker had {id}, or knew more of it."), REPLICAS),
+        Because::Copied => (format!("Another broker sent a copy of {id} or an update to its state."), REPLICAS),
     }
 }
 
@@ -231,7 +233,8 @@ fn stands(ctx: &Ctx, name: &str, stands: &Stands) -> (String, &'static str) {
     if !stands.serves {
         return (
             format!(
-                "{name} was down and may have missed something: it serves when all who live say that it has their copies."
+                "{name} may have missed updates while it was down. It starts serving once all live brokers confirm \
+                 that it has caught up."
             ),
             REPLICAS,
         );
@@ -239,7 +242,8 @@ fn stands(ctx: &Ctx, name: &str, stands: &Stands) -> (String, &'static str) {
     if !stands.suspects.is_empty() {
         return (
             format!(
-                "{name} has not heard from {} for {} ms. It may be down, slow or cut off: that looks the same.",
+                "{name} has not heard from {} for {} ms. It cannot tell a crashed broker from a slow or disconnected \
+                 one.",
                 names(ctx, &stands.suspects, "and"),
                 millis_text(ctx.setup.suspect_us)
             ),
@@ -247,9 +251,9 @@ fn stands(ctx: &Ctx, name: &str, stands: &Stands) -> (String, &'static str) {
         );
     }
     let text = match stands.standing {
-        Standing::Joining => format!("{name} gets its share first and is on the ring after that."),
-        Standing::Leaving => format!("{name} serves until others have on disk what it has."),
-        Standing::Member => format!("{name} is on the ring, and suspects nobody."),
+        Standing::Joining => format!("{name} copies its share of the data before it joins the ring."),
+        Standing::Leaving => format!("{name} keeps serving until other brokers have its messages on disk."),
+        Standing::Member => format!("{name} is on the ring and does not suspect any broker."),
         Standing::Out => format!("{name} is not on the ring."),
     };
     (text, RING)
@@ -262,21 +266,24 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
             let text = match (ctx.setup.shared, ctx.setup.acks_all) {
                 (true, _) => format!("{id} is in the store."),
                 (false, true) if ctx.setup.broken.no_replication => {
-                    format!("Broken on purpose: {id} is on the owner's disk alone, and counts as kept.")
+                    format!("Broken on purpose: {id} is confirmed although it is only on the owner's disk.")
                 }
                 (false, true) => {
-                    format!("{id} is on {} disks: so many crashes less one cannot lose it.", ctx.setup.replicas)
+                    format!(
+                        "{id} is on {}. It stays available as long as one copy is reachable.",
+                        counted(ctx.setup.replicas, "disk")
+                    )
                 }
-                (false, false) => format!("{id} is on the owner's disk, and perhaps nowhere else yet."),
+                (false, false) => format!("{id} is on the owner's disk but may not have been replicated yet."),
             };
             (text, REPLICAS)
         }
         Replied::Consumed { got: None, queue } | Replied::Drained { queue, .. } => {
-            (format!("Nothing in {} is ready: what there is may be in flight.", quoted(&shorten(queue))), VISIBILITY)
+            (format!("No message in {} is ready, though some may be in flight.", quoted(&shorten(queue))), VISIBILITY)
         }
         Replied::Consumed { got: Some((item, delivery)), .. } => (
             format!(
-                "{name} has {} until it has processed and acknowledged it with the receipt {}.",
+                "{name} must now process {} and acknowledge it with receipt {}.",
                 id_text(ctx, item.id),
                 receipt_text(ctx, delivery.receipt)
             ),
@@ -284,19 +291,34 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
         ),
         Replied::Acked { id, result, .. } => match result {
             Ok(()) if ctx.setup.shared || ctx.setup.replicas == 1 => {
-                (format!("{} will not come again.", id_text(ctx, *id)), VISIBILITY)
+                (format!("{} will not be delivered again.", id_text(ctx, *id)), VISIBILITY)
             }
             Ok(()) => (
                 format!(
-                    "The owner of {} has this on its disk and tells the other brokers. One that takes over before it has heard may \
-                     deliver the message once more.",
+                    "The owner has stored the acknowledgement of {} and notifies the replicas. A replica that takes \
+                     over before it is notified may deliver the message again.",
                     id_text(ctx, *id)
                 ),
                 VISIBILITY,
             ),
-            Err(refusal) => (format!("{} stays as it is: {}.", id_text(ctx, *id), refusal_text(*refusal)), VISIBILITY),
+            Err(refusal) => (
+                format!("The acknowledgement of {} is refused: {}.", id_text(ctx, *id), refusal_text(*refusal)),
+                VISIBILITY,
+            ),
         },
-        Replied::Status { .. } => (format!("This is what {name} knows; other brokers may know something else."), RING),
-        Replied::Moved { ok, says, .. } => (format!("{} {says}.", if *ok { "Done:" } else { "Not done:" }), RING),
+        Replied::Status { .. } => (format!("This is {name}'s local view; other brokers may disagree."), RING),
+        Replied::Moved { ok, joins, standing, .. } => (membership_reply(name, *ok, *joins, *standing), RING),
+    }
+}
+
+/// Explains the reply to `join` or `leave`.
+fn membership_reply(name: &str, ok: bool, joins: bool, standing: Standing) -> String {
+    match (ok, standing) {
+        (true, _) if joins => format!("{name} is on the ring and has its share of the data."),
+        (true, _) => format!("{name} is off the ring, and other brokers have its share of the data."),
+        (false, Standing::Member) if joins => format!("{name} is already on the ring."),
+        (false, Standing::Member) => format!("{name} cannot leave: too few brokers would remain for all replicas."),
+        (false, Standing::Out) => format!("{name} is not on the ring."),
+        (false, _) => format!("Either {name} was already {}, or a later request cancelled this one.", standing.name()),
     }
 }
