@@ -43,7 +43,7 @@ impl Check<Mesi> for SingleWriter {
         let mut events = vec![one.since, two.since];
         events.sort_unstable();
         let explain = format!(
-            "{} has {line} in {}, and {} has it in {}.",
+            "{} holds {line} in state {} while {} holds it in state {}.",
             watch.ctx.name(*only),
             one.state.letter(),
             watch.ctx.name(*other),
@@ -83,7 +83,7 @@ impl Check<Mesi> for CleanEqualsMemory {
         let (cache, copy, clean) = self.0.copies(&line.name).find_map(differs)?;
         let owner = self.0.copies(&line.name).find(|(_, other)| other.state == State::O && copy.state == State::S);
         let explain = format!(
-            "{} has {} in {} with {}, and {} has {}.",
+            "{} holds {} in state {} with the value {}, but {} has {}.",
             watch.ctx.name(cache),
             line.name,
             copy.state.letter(),
@@ -110,7 +110,7 @@ impl Check<Mesi> for ReadLastWrite {
             return None;
         }
         let explain = format!(
-            "{} has read {got} of {key}, and {expected} was written last.",
+            "{} read {got} from {key}, but the last value written was {expected}.",
             watch.ctx.name(record.node),
             key = quote_name(&key)
         );
@@ -133,14 +133,19 @@ impl Check<Mesi> for Stuck {
             return None;
         }
         let mut explain = match waiting.len() {
-            0 => "No processor waits".to_string(),
-            _ => format!("The processors of {} still wait", waiting.join(", ")),
+            0 => "No processor is waiting".to_string(),
+            1 => format!("The processor of {} is still waiting", waiting[0]),
+            _ => format!("The processors of {} are still waiting", waiting.join(", ")),
         };
         explain += &match &bus.open {
             Some(open) => {
-                format!("; {} of {} is open on the bus.", open.asked.transaction.name(), open.asked.line.name)
+                format!(
+                    "; a {} for {} is still in progress on the bus.",
+                    open.asked.transaction.name(),
+                    open.asked.line.name
+                )
             }
-            None => format!("; the bus is free, and {} requests wait there.", bus.queue.len()),
+            None => format!("; the bus is idle, with a queue length of {}.", bus.queue.len()),
         };
         Some(Broken { explain, events: Vec::new() })
     }

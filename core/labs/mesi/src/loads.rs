@@ -25,7 +25,7 @@ const fn word(at: Share, every_us: u64, args: Args) -> Group {
 static NAMED: [Load; 6] = [
     mix(
         "read mostly",
-        "All caches read the same few lines and seldom write: most accesses are hits in S.",
+        "All caches read the same few lines and rarely write, so most accesses are hits in S.",
         &[accesses(
             Share::All,
             COUNT,
@@ -35,7 +35,7 @@ static NAMED: [Load; 6] = [
     ),
     mix(
         "write mostly",
-        "All caches write the same few lines: nearly every access takes a line away from another cache.",
+        "All caches write to the same few lines, so nearly every access invalidates another cache's copy.",
         &[accesses(
             Share::All,
             COUNT,
@@ -45,7 +45,7 @@ static NAMED: [Load; 6] = [
     ),
     mix(
         "one writer",
-        "The first cache only writes, the others only read: each write invalidates what they have just read.",
+        "The first cache only writes and the others only read. Each write invalidates the readers' copies.",
         &[
             accesses(
                 Share::Only(0),
@@ -63,7 +63,7 @@ static NAMED: [Load; 6] = [
     ),
     mix(
         "migratory",
-        "All caches read and write one line by turns: it wanders from cache to cache, and each of them has it in M.",
+        "The caches take turns reading and writing one line, which migrates between them in state M.",
         &[accesses(
             Share::All,
             COUNT,
@@ -73,7 +73,7 @@ static NAMED: [Load; 6] = [
     ),
     Load {
         name: "false sharing",
-        says: "Two caches write two words that lie in one line: the line goes to and fro although nobody shares data.",
+        says: "Two caches write different words in the same line. It bounces between them although they share no data.",
         sets: Some(("size", "1024")),
         groups: &[
             word(Share::Only(0), 2 * EVERY_US, &[("key", "\"0x1000\"")]),
@@ -82,7 +82,7 @@ static NAMED: [Load; 6] = [
     },
     mix(
         "private",
-        "Each cache has lines of its own: after the first misses every access is a hit, and the bus is silent.",
+        "Each cache uses its own lines. After the cold misses, every access is a hit and the bus is idle.",
         &[accesses(
             Share::All,
             COUNT,

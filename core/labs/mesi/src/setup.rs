@@ -114,7 +114,7 @@ impl Setup {
     fn place(&self, key: &str) -> Result<(Line, Rc<str>), String> {
         let Some(geometry) = self.geometry else {
             if key.is_empty() {
-                return Err("a key has a character at least".into());
+                return Err("the key must not be empty".into());
             }
             let name: Rc<str> = key.into();
             return Ok((Line { name: Rc::clone(&name), set: 0 }, name));
@@ -144,7 +144,10 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
     };
     let (sets, ways) = geometry.map_or((1, given.count("lines")), |g| (g.sets(), g.ways()));
     if sets * ways > PLACES_MAX {
-        return Err(Misfit::new("size", format!("a cache has at most {PLACES_MAX} lines here, not {}", sets * ways)));
+        return Err(Misfit::new(
+            "size",
+            format!("a cache in this lab can have at most {PLACES_MAX} lines, not {}", sets * ways),
+        ));
     }
     let (protocol, write, supplier) = (given.text("protocol"), given.text("write"), given.text("supplier"));
     let rules = rules_of(&protocol, &write, &supplier);
@@ -190,7 +193,7 @@ fn memory(setup: &Setup, payload: &Payload) -> Result<Vec<(Rc<str>, Content)>, I
     let mut object = doc.object()?;
     let keys = object.keys();
     if keys.len() > MEMORY_LINES_MAX {
-        return doc.error(format!("at most {MEMORY_LINES_MAX} values"));
+        return doc.error(format!("expected at most {MEMORY_LINES_MAX} values"));
     }
     let mut lines: BTreeMap<Rc<str>, Content> = BTreeMap::new();
     for key in keys {

@@ -25,33 +25,36 @@ pub(super) static SETUP: [Param; 16] = [
         "protocol",
         Takes::Choice(&["mesi", "msi", "moesi", "mesif"]),
         "\"mesi\"",
-        "The states: msi without E; moesi with an owner of modified lines that are shared; mesif with one of those that share a clean line who gives it to others.",
+        "The coherence protocol. MSI has no E state. MOESI adds an owner (O) for dirty shared lines. MESIF adds a \
+         forwarder (F) that supplies clean shared lines.",
     ),
     Param::new(
         "write",
         Takes::Choice(&WRITES),
         "\"back\"",
-        "Whether a modified line goes back to memory when it must, or each write goes through to memory, with states V and I; and whether a line whose write misses then gets a place.",
+        "The write policy. Write-back updates memory only when necessary. Write-through updates it on every write and \
+         uses the states V and I; with allocation, a write miss also loads the line.",
     ),
     Param::new(
         "supplier",
         Takes::Choice(&SUPPLIERS),
         "\"cache\"",
-        "Who gives a line that is as in memory: a cache that has it, as in the Illinois protocol, or memory. A modified line always comes from its cache.",
+        "Where a clean line comes from: another cache that has it (as in the Illinois protocol) or memory. A dirty \
+         line always comes from a cache.",
     ),
-    Param::int("lines", 1..=64, "4", "Lines of a cache whose lines are keys: one set."),
-    Param::int("size", 0..=SIZE_BYTES_MAX, "0", "Bytes of a cache whose lines are addresses; 0: keys instead."),
-    Param::int("ways", 1..=64, "2", "Lines of a set, with addresses."),
-    Param::int("line", 1..=4_096, "64", "Bytes of a line, with addresses."),
-    millis("bus_ms", 0, "1", "How long the bus takes to choose a request and to give its address out."),
-    millis("memory_ms", 0, "10", "How long memory takes for a line."),
-    millis("transfer_ms", 0, "2", "How long a line takes from cache to cache."),
-    millis("retry_ms", 1_000, "200", "Who has no answer asks again after so long, or up to half as long again."),
+    Param::int("lines", 1..=64, "4", "Lines per cache in key mode (fully associative)."),
+    Param::int("size", 0..=SIZE_BYTES_MAX, "0", "Cache size in bytes for address mode; 0 selects key mode."),
+    Param::int("ways", 1..=64, "2", "Lines per set in address mode."),
+    Param::int("line", 1..=4_096, "64", "Line size in bytes in address mode."),
+    millis("bus_ms", 0, "1", "How long the bus takes to select a request and broadcast its address."),
+    millis("memory_ms", 0, "10", "How long memory takes to read or write a line."),
+    millis("transfer_ms", 0, "2", "How long a cache-to-cache transfer takes."),
+    millis("retry_ms", 1_000, "200", "How long to wait for a reply before retrying, plus up to 50% of jitter."),
     Param::new(
         "arbitration",
         Takes::Choice(&["fifo", "round-robin", "fixed"]),
         "\"fifo\"",
-        "Who goes first on the bus: who came first, the next in a circle, or the lowest number.",
+        "The order in which the bus serves caches: by arrival, round robin, or lowest number first.",
     ),
     Param::new(
         "show",
@@ -59,53 +62,54 @@ pub(super) static SETUP: [Param; 16] = [
         "\"\"",
         "The key that the lanes show. If empty, each lane shows the key that its cache accessed last.",
     ),
-    Param::new("memory", Takes::Json, "{}", "What is in memory at the start, by key: {\"user_1\": \"Ada\"}."),
+    Param::new("memory", Takes::Json, "{}", "Initial contents of memory, by key: {\"user_1\": \"Ada\"}."),
     Param::new(
         "contents",
         Takes::Json,
         "{}",
-        "What is in the caches at the start: {\"C1\": {\"x\": {\"state\": \"M\", \"value\": 7}, \"y\": \"S\"}}. Without a value a line has what memory or its owner has. A list [{\"key\": \"x\", \"state\": \"S\"}] has the line used last at its end.",
+        "Initial contents of the caches: {\"C1\": {\"x\": {\"state\": \"M\", \"value\": 7}, \"y\": \"S\"}}. An omitted \
+         value is taken from memory or the line's owner. In the list form, [{\"key\": \"x\", \"state\": \"S\"}], the \
+         most recently used line comes last.",
     ),
 ];
 
-const KEY: Param =
-    Param::needed("key", Takes::Text { max_bytes: KEY_BYTES_MAX }, "The key, or the address in hexadecimal digits.");
+const KEY: Param = Param::needed("key", Takes::Text { max_bytes: KEY_BYTES_MAX }, "The key, or a hexadecimal address.");
 
 pub(super) static READ: [Param; 1] = [KEY];
-pub(super) static WRITE: [Param; 2] = [KEY, Param::needed("value", Takes::Json, "The value: any JSON.")];
+pub(super) static WRITE: [Param; 2] = [KEY, Param::needed("value", Takes::Json, "Any JSON value.")];
 pub(super) static ACCESS: [Param; 5] = [
     Param::needed(
         "pick",
         Takes::Int { min: 0, max: (1 << 53) - 1 },
-        "The number that decides what this access is; a workload draws one for each.",
+        "A number that determines the kind of access and its key. A load picks one at random for each access.",
     ),
-    Param::int("write_percent", 0..=100, "30", "How many of a hundred accesses write."),
+    Param::int("write_percent", 0..=100, "30", "Percentage of accesses that are writes."),
     Param::int(
         "shared_percent",
         0..=100,
         "50",
-        "How many are to keys that all caches use; the others are to the cache's own.",
+        "Percentage of accesses that go to shared keys. The rest go to the cache's private keys.",
     ),
-    Param::int("keys", 1..=10_000, "4", "How many shared keys there are, and how many own ones for each cache."),
+    Param::int("keys", 1..=10_000, "4", "Number of shared keys, and of private keys per cache."),
     Param::int(
         "stride",
         1..=65_536,
         "64",
-        "Bytes from one address to the next, with addresses: less than a line is false sharing.",
+        "Bytes between addresses in address mode. A stride smaller than a line causes false sharing.",
     ),
 ];
 
 static OPERATIONS: [Operation; 5] = [
-    Operation { name: "read", at: &["cache"], args: &READ, says: "The processor reads." },
-    Operation { name: "write", at: &["cache"], args: &WRITE, says: "The processor writes." },
+    Operation { name: "read", at: &["cache"], args: &READ, says: "Reads the value of a key." },
+    Operation { name: "write", at: &["cache"], args: &WRITE, says: "Writes a value to a key." },
     Operation {
         name: "access",
         at: &["cache"],
         args: &ACCESS,
-        says: "An access of a mix: for workloads with so many reads and writes, to shared keys and to own ones.",
+        says: "Makes a random access, for loads that mix reads and writes to shared and private keys.",
     },
-    Operation { name: "status", at: &["cache"], args: &[], says: "The cache's lines." },
-    Operation { name: "metrics", at: &["cache"], args: &[], says: "The cache's own numbers." },
+    Operation { name: "status", at: &["cache"], args: &[], says: "Lists the cache's lines." },
+    Operation { name: "metrics", at: &["cache"], args: &[], says: "Shows the cache's counters." },
 ];
 
 const fn form(method: &'static str, path: &'static str, operation: &'static str) -> HttpForm {
@@ -124,22 +128,24 @@ static HTTP: [HttpForm; 5] = [
 static RULES: [Rule; 4] = [
     Rule::safety(
         "single-writer",
-        "While a cache has a line in M or E, no other cache has it; at most one has it in O, and at most one in F.",
+        "While a cache holds a line in M or E, no other cache has a copy. At most one cache holds it in O, and at most \
+         one in F.",
         "Sorin, Hill & Wood 2011, §2.4 (single-writer, multiple-reader)",
     ),
     Rule::safety(
         "clean-equals-memory",
-        "While no transaction is open on a line, memory has what S, E, F and V have; where a cache has it in O, S has what that cache has.",
+        "Between transactions on a line, copies in S, E, F or V match memory. If a cache holds the line in O, copies \
+         in S match that cache's copy instead.",
         "Papamarcos & Patel 1984, §3; Culler & Singh 1999, §5.3.2; Sweazey & Smith 1986, §3",
     ),
     Rule::safety(
         "read-last-write",
-        "A read gives what was written last, in the order of the bus, unless the cache that had it crashed.",
+        "A read returns the last value written, in bus order, unless that value was lost when a cache crashed.",
         "Sorin, Hill & Wood 2011, §2.4 (data-value invariant)",
     ),
     Rule::liveness(
         "stuck",
-        "In the end no processor waits, and nothing is left on the bus.",
+        "Eventually every access completes and the bus is idle.",
         "liveness after faults have ended",
     ),
 ];
@@ -148,48 +154,44 @@ static SWITCHES: [Switch; 5] = [
     Switch::safety(
         "no-invalidate",
         "single-writer",
-        "Who snoops that another cache writes keeps the line as shared.",
+        "A cache that snoops another cache's write keeps its copy instead of invalidating it.",
         "broken-no-invalidate",
     ),
     Switch::safety(
         "no-flush",
         "clean-equals-memory",
-        "Who snoops a transaction on a modified line gives it up without putting it on the bus.",
+        "A cache that snoops a request for its modified line changes state without flushing the line.",
         "broken-no-flush",
     ),
     Switch::safety(
         "exclusive-without-snoop",
         "single-writer",
-        "A read miss always ends in E, whoever else has the line.",
+        "A read miss always loads the line in E, even if other caches have a copy.",
         "broken-exclusive",
     ),
     Switch::safety(
         "stale-upgrade",
         "read-last-write",
-        "A pending BusUpgr stays one although its line was invalidated meanwhile.",
+        "A pending BusUpgr is not changed to a BusRdX when its line is invalidated.",
         "broken-upgrade",
     ),
-    Switch::liveness("no-retry", "stuck", "Nobody asks again: a lost message is lost for good.", "broken-no-retry"),
+    Switch::liveness("no-retry", "stuck", "Lost messages are never resent.", "broken-no-retry"),
 ];
 
 static TIMERS: [TimerSpec; 2] = [
     TimerSpec::new(
         "retry",
-        "An answer has not come: its message is lost, or was never sent. The same is asked again.",
-        "links of this bus may lose",
+        "No reply has arrived in time. A message may have been lost, so the request is sent again.",
+        "this bus can lose messages",
     ),
-    TimerSpec::new(
-        "turn",
-        "The bus has taken the time that its step takes: choosing whose turn it is, or moving the data.",
-        "the settings of the bus",
-    ),
+    TimerSpec::new("turn", "The bus has finished its current phase: arbitration or data transfer.", "the bus settings"),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "mesi",
     title: "MESI caches",
-    says: "Caches on a snooping bus keep copies of the same lines coherent by their states: modified, exclusive, shared, \
-           invalid; or by those of MSI, MOESI, MESIF and of write-through.",
+    says: "Caches on a snooping bus stay coherent by marking each line as modified, exclusive, shared or invalid. Also \
+         covers MSI, MOESI, MESIF and write-through.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -206,8 +208,9 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: Exercises {
         own: &[OwnExercise {
             kind: ExerciseKind::States,
-            rules: "Caches on one bus keep a line coherent by MESI: modified (M), exclusive (E), shared (S) or invalid (I). At \
-                    first nobody has the line. Each access is over before the next one begins.",
+            rules: "Caches on a shared bus use MESI to keep a line coherent. Each copy is modified (M), exclusive (E), \
+                 shared (S) or invalid (I). Initially no cache has the line. Each access completes before the next one \
+                 starts.",
             needs: &[("protocol", "\"mesi\""), ("write", "\"back\""), ("contents", "{}")],
             setup: &[],
             turns: &[

@@ -16,7 +16,9 @@ pub(crate) fn scenario(accesses: &Accesses, shape: Shape) -> Result<String, Stri
     let Shape { size, ways, line, family, supplier } = shape;
     let processors = accesses.processors() as u64;
     if processors > CACHES_MAX {
-        return Err(format!("the simulated bus has at most {CACHES_MAX} caches, and this trace needs {processors}"));
+        return Err(format!(
+            "the simulated bus supports at most {CACHES_MAX} caches, but this trace needs {processors}"
+        ));
     }
     let caches = processors.max(CACHES_MIN);
     let mut setup = JsonObject::new();
@@ -32,7 +34,7 @@ pub(crate) fn scenario(accesses: &Accesses, shape: Shape) -> Result<String, Stri
     }
     let count = accesses.len().min(ACCESSES_MAX);
     if accesses.iter().take(count).any(|access| access.escape.is_some()) {
-        return Err("the simulated bus has only reads and writes, and this trace uses Dinero's label 3 or 4".into());
+        return Err("the simulated bus supports only reads and writes, but this trace uses Dinero label 3 or 4".into());
     }
     let acts = accesses.iter().take(count).enumerate().map(|(i, access)| {
         let mut args = JsonObject::new();

@@ -40,6 +40,17 @@ fn cached_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Cached> {
 /// The colour of transient states.
 const WAITS: u8 = 4;
 
+/// The phase as the bus panel shows it.
+const fn phase_label(phase: Phase) -> &'static str {
+    match phase {
+        Phase::Address => "sending address",
+        Phase::Snoop => "snooping",
+        Phase::Data => "receiving data",
+        Phase::Granted => "granted",
+    }
+}
+
+/// The phase as a value in `state`. Scripts may compare it.
 const fn phase_words(phase: Phase) -> &'static str {
     match phase {
         Phase::Address => "its address goes out",
@@ -127,7 +138,8 @@ fn caches(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     });
     Panel::Caches {
         title: "Caches".into(),
-        says: "Each line with its state and value, dirty where memory is stale, and how many of its set were used later (LRU)."
+        says: "Each line's state, value and LRU rank (how many lines in its set were used more recently). Dirty means \
+             that memory is stale."
             .into(),
         caches: pictures.collect(),
         bus: BusPicture { log: log(ctx, &bus.log), ..bus_picture(ctx, &bus.bus) },
@@ -202,7 +214,7 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPicture {
             what: open.asked.transaction.name().into(),
             line: shorten(&open.asked.line.name),
             by: ctx.name(open.asked.by).into(),
-            phase: phase_words(open.phase).into(),
+            phase: phase_label(open.phase).into(),
             answers: if open.phase == Phase::Address { Vec::new() } else { others.map(asked).collect() },
         }
     };
@@ -218,11 +230,11 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPicture {
 fn log(ctx: &Ctx, log: &VecDeque<Rc<Logged>>) -> Vec<BusPast> {
     let one = |past: &Rc<Logged>| {
         let data = match (past.transaction, past.from) {
-            (Transaction::WriteBack | Transaction::BusWr, _) => "into memory".into(),
-            (Transaction::Rescue, None) => "nobody has it".into(),
+            (Transaction::WriteBack | Transaction::BusWr, _) => "to memory".into(),
+            (Transaction::Rescue, None) => "no copy left".into(),
             (Transaction::BusUpgr, None) => "no data".into(),
             (_, None) => "from memory".into(),
-            (_, Some(cache)) if past.stored => format!("from {}, and into memory", ctx.name(cache)),
+            (_, Some(cache)) if past.stored => format!("from {}, also to memory", ctx.name(cache)),
             (_, Some(cache)) => format!("from {}", ctx.name(cache)),
         };
         BusPast {
@@ -267,7 +279,8 @@ fn states(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Things {
         title: "States".into(),
-        says: "The state of each line in each cache. Strong: newer than memory; pale: invalid; held: it waits for the bus."
+        says: "The state of each line in each cache. Dirty lines are emphasised, invalid ones are faded, and those \
+             waiting for the bus are marked."
             .into(),
         columns: ctx.names[..ctx.setup.caches].to_vec(),
         rows: lines.iter().take(MEMORY_MAX).map(row).collect(),
@@ -281,8 +294,8 @@ fn numbers(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Table {
         title: "Counters".into(),
-        says: "Reads and their misses, writes and theirs, write-backs, cache-to-cache transfers, memory transactions, \
-               interventions, invalidations, flushes, BusRdX and BusUpgr."
+        says: "Reads, read misses, writes, write misses, write-backs, cache-to-cache transfers, memory transactions, \
+             interventions, invalidations, flushes, BusRdX and BusUpgr."
             .into(),
         columns: Counters::default().named_in(ctx.setup.family()).iter().map(|(name, _)| (*name).into()).collect(),
         rows: seen[..ctx.setup.caches].iter().enumerate().map(row).collect(),

@@ -12,7 +12,8 @@ const RACES: &str = "Culler & Singh 1999, §6.4.2; Sorin, Hill & Wood 2011, §7.
 const BUS: &str = "Culler & Singh 1999, §6.2";
 const SHARING: &str = "Eggers & Jeremiassen 1991; Dubois et al. 1993, §2";
 const OWNER: &str = "Sweazey & Smith 1986; a bit for each line in memory as in Frank 1984";
-const LRU: &str = "least recently used within the set, an invalid place first";
+const CRASHES: &str = "the bus detects crashes immediately";
+const LRU: &str = "least recently used line in its set";
 
 pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let name = ctx.name(node);
@@ -20,11 +21,11 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
         Note::Changed(change) => Some(changed(ctx, name, change)),
         Note::Doubt { line, .. } => Some((
             format!(
-                "{name} has flushed {} and crashed before it knew that the bus has it. If the answer is still under way, \
-                 the bus takes no notice of it: it comes from a life that is over.",
+                "{name} flushed {} but crashed before the bus confirmed it. If the flush is still in transit, the bus \
+                 ignores it, because it was sent before the crash.",
                 quote_name(&line.name)
             ),
-            "a crash is told to the bus at once",
+            CRASHES,
         )),
         Note::Served(served) => {
             let text = served_text(name, ctx.setup.family().writes_through(), served);
@@ -37,10 +38,10 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
         Note::Bus(bus) => {
             let cache = ctx.name(bus.down?);
             let text = format!(
-                "The bus learns at once that {cache} is down: it waits for no answer from it, and forgets what it had asked \
-                 for. A paused cache looks different: the bus waits for it."
+                "The bus learns immediately that {cache} is down, stops waiting for its replies and discards its \
+                 requests. If the cache were only paused, the bus would wait for it."
             );
-            Some((text, "a crash is told to the bus at once"))
+            Some((text, CRASHES))
         }
         Note::Committed(commit) => Some((committed(ctx, commit), BUS)),
         Note::Told(..) => None,
@@ -54,7 +55,7 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
         Why::Crash => return died(ctx, name, change),
         Why::Start => {
             let (state, letter) = (to.name(), to.letter());
-            let text = format!("The settings say that {name} has {key} {state} ({letter}) at the start.");
+            let text = format!("The settings give {name} an initial copy of {key} in the {state} state ({letter}).");
             return (text, "the scenario");
         }
         Why::By(event) => *event,
@@ -65,17 +66,17 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
         _ => has_lost(ctx, name, event, change),
     };
     if *flushed {
-        text += " It puts the newest value on the bus, for the other cache and for memory.";
+        text += " It flushes the latest value to the other cache and to memory.";
     } else if *gave {
-        text += " It gives the newest value to the other cache; memory does not take it.";
+        text += " It supplies the latest value to the other cache without updating memory.";
     } else if from.is_dirty() && broken.no_flush && event != Event::Evict {
-        text += " Broken on purpose: it keeps the newest value to itself.";
+        text += " Broken on purpose: it does not flush the latest value.";
     }
     if *cancelled {
-        text += " Its own write-back is needless now, and cancelled.";
+        text += " Its pending write-back is no longer needed and is cancelled.";
     }
     if *instead {
-        text += " Its own BusUpgr cannot help any more, since the data are gone: it becomes a BusRdX.";
+        text += " It now needs the data too, so its pending BusUpgr becomes a BusRdX.";
     }
     (text, if *cancelled || *instead { RACES } else { table_of(ctx.setup.family()) })
 }
@@ -83,35 +84,34 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
 /// Explains the loss of a line in a crash.
 fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
     let (key, from) = (quote_name(&change.line.name), change.from);
-    let newest = "memory is only as new as the last write-back";
+    let newest = "memory is only as recent as the last write-back";
     if change.doubt {
         let text = format!(
-            "{name} has crashed with {key} modified, and its write-back was under way. If the bus has begun to put it \
-             into memory, it goes on with that; otherwise the newest value is lost."
+            "{name} crashed while writing back its modified copy of {key}. If the bus has already started the \
+             write-back, the value is saved. Otherwise the latest value is lost."
         );
         return (text, newest);
     }
     match from {
         State::M => {
-            let text =
-                format!("{name} has crashed with {key} modified: only it had the newest value, and that is lost.");
+            let text = format!("{name} crashed with the only up-to-date copy of {key}, so the latest value is lost.");
             (text, newest)
         }
         State::O => {
             let text = format!(
-                "{name} has crashed and owned {key}: memory has an older value. Who shares the line has the newest one, too, \
-                 but nobody answers for it any more: the bus asks who has it, and memory takes it from there."
+                "{name} crashed while it owned {key}, and memory is stale. Any cache that shares the line still has \
+                 the latest value, so the bus looks for a copy to write to memory."
             );
             (text, OWNER)
         }
         State::S if ctx.setup.family() == Family::Moesi => {
             let text = format!(
-                "{name} has crashed: its copy of {key} is gone. It did not answer for the value: the line's owner does, or \
-                 memory where there is none."
+                "{name} crashed and lost its copy of {key}. It was only a sharer: the line's owner is responsible for \
+                 the value, or memory if there is no owner."
             );
             (text, OWNER)
         }
-        _ => (format!("{name} has crashed: its copy of {key} is gone. Memory has the same."), TABLE),
+        _ => (format!("{name} crashed and lost its copy of {key}. Memory has the same value."), TABLE),
     }
 }
 
@@ -120,25 +120,24 @@ fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match change.to {
         State::E if broken.exclusive_without_snoop => {
-            format!("Broken on purpose: {name} takes {key} as exclusive, without looking at who else has it.")
+            format!("Broken on purpose: {name} loads {key} in E without checking for other copies.")
         }
         State::E => {
-            format!("Nobody else has {key}: {name} has it exclusive, and may write to it without a word.")
+            format!("No other cache has {key}, so {name} loads it in E and can write without using the bus.")
         }
         State::V => {
-            format!(
-                "{name} has read {key}: it is valid here. With write-through that is all there is to say of a line."
-            )
+            format!("{name} reads {key} and now has a valid copy. With write-through, the only states are V and I.")
         }
         State::F => {
             format!(
-                "Another cache has {key}, too, and {name} is the last that has asked for it: it is the one that gives the line to others from now on."
+                "Another cache also has {key}. As the most recent reader, {name} loads it in F and will supply it to \
+                 the next one."
             )
         }
         _ if ctx.setup.family() == Family::Msi => {
-            format!("{name} has read {key}. MSI has no exclusive state: it is shared, whoever has it.")
+            format!("{name} reads {key}. MSI has no E state, so the line is in S even if this is the only copy.")
         }
-        _ => format!("Another cache has {key}, too: {name} has it shared."),
+        _ => format!("Another cache also has {key}, so {name} loads it in S."),
     }
 }
 
@@ -147,21 +146,21 @@ fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (change.from, change.to) {
         (State::E, _) => {
-            format!("{name} had {key} exclusive: nobody has to be told of the write. That is what E is for.")
+            format!("{name} had {key} in E, so it writes without using the bus. This is the benefit of E.")
         }
         (_, State::V) => {
-            format!("{name} fetches {key} before it writes to it: the word goes to memory next.")
+            format!("{name} fetches {key} first, and will then write the word through to memory.")
         }
         (State::S | State::O | State::F, _) if broken.no_invalidate => {
-            format!("Broken on purpose: {name} writes to {key}, and nobody has told the others to give it up.")
+            format!("Broken on purpose: {name} writes to {key} although the other copies were not invalidated.")
         }
         (State::S | State::O | State::F, _) => {
-            format!("All others have given up {key}; {name} had the data, and now writes.")
+            format!("All other copies of {key} are now invalid. {name} already has the data, so it can write.")
         }
         _ if broken.stale_upgrade && change.asked == Some(Transaction::BusUpgr) => {
-            format!("Broken on purpose: the copy of {key} at {name} was invalidated, and is written all the same.")
+            format!("Broken on purpose: {name} writes to its copy of {key} although that copy was invalidated.")
         }
-        _ => format!("{name} has got {key} for itself alone, and writes."),
+        _ => format!("{name} now has the only copy of {key}, so it can write."),
     }
 }
 
@@ -170,26 +169,22 @@ fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (event, change.from, change.to) {
         (Event::Evict, State::M | State::O, _) => {
-            format!("{key} is in memory now; its place at {name} is free. It was the {LRU}.")
+            format!("{name} has written {key} back to memory and evicts it. It was the {LRU}.")
         }
         (Event::Evict, ..) => {
-            format!(
-                "Another line needs the place, and {key} is as in memory: {name} drops it without a word. It was the {LRU}."
-            )
+            format!("{name} makes room by evicting {key}, the {LRU}. No write-back is needed.")
         }
         (_, _, State::S | State::V) if broken.no_invalidate && event != Event::BusRd => {
-            format!("Broken on purpose: another cache writes to {key}, and {name} keeps it as shared.")
+            format!("Broken on purpose: another cache writes to {key}, but {name} keeps its copy.")
         }
         (Event::BusRd, _, State::O) => {
-            format!("Another cache reads {key}, and memory stays as it is: {name} owns the line and answers for it.")
+            format!("Another cache reads {key}. {name} remains responsible for the line as its owner.")
         }
         (Event::BusRd, State::F, _) => {
-            format!(
-                "Another cache reads {key} and gets it from {name}. Now that one is the last that has asked, and has F."
-            )
+            format!("{name} supplies {key} to another cache, which takes over state F as the most recent reader.")
         }
-        (Event::BusRd, ..) => format!("Another cache reads {key}: {name} has it no longer for itself alone."),
-        (_, _, _) => format!("Another cache writes to {key}: {name} gives it up."),
+        (Event::BusRd, ..) => format!("Another cache reads {key}, so {name} no longer has the only copy."),
+        (_, _, _) => format!("Another cache writes to {key}, so {name} invalidates its copy."),
     }
 }
 
@@ -208,14 +203,14 @@ fn served_text(name: &str, through: bool, served: &Served) -> String {
     match (served.hit, served.write, served.from) {
         (true, false, _) => format!("A hit: {name} has a valid copy."),
         (true, true, _) if served.told => {
-            format!("{name} had {key}: a write to it is no miss, even where the bus had to be asked.")
+            format!("{name} already had {key}, so the write counts as a hit even if it needed the bus.")
         }
-        (true, true, _) if through => format!("A hit: {name} has {key}, and memory has the word, too."),
-        (true, true, _) => format!("A hit: {name} has {key} modified already."),
-        (false, true, None) => format!("A miss: the word goes to memory, and {name} does not fetch the line for it."),
-        (false, _, Some((true, None))) => "A miss: another cache has the line, too, but memory gives it.".into(),
-        (false, _, Some((true, _))) => "A miss that another cache could serve.".into(),
-        (false, ..) => "A miss that only memory could serve.".into(),
+        (true, true, _) if through => format!("A hit: {name} has {key}, and the write also goes to memory."),
+        (true, true, _) => format!("A hit: {name} already has {key} in M."),
+        (false, true, None) => format!("A miss: {name} writes the word to memory without fetching the line."),
+        (false, _, Some((true, None))) => "A miss: memory supplies the line, although another cache has it.".into(),
+        (false, _, Some((true, _))) => "A miss: another cache supplies the line.".into(),
+        (false, ..) => "A miss: memory supplies the line.".into(),
     }
 }
 
@@ -225,36 +220,44 @@ fn again(ctx: &Ctx, name: &str, served: &Served, taken: &Taken) -> String {
     let wrote = words::written(ctx, &taken.written);
     match taken.sharing {
         Some(Sharing::False) => format!(
-            "{name} had {line} until another cache wrote to it. Since then {wrote}, but nobody has written {key}: the two \
-             share a line and no data. This is false sharing."
+            "Another cache's write invalidated {name}'s copy of {line}. Since {name} last held the line, \
+             {wrote}, but no cache wrote {key}. This is false sharing: same line, different words."
         ),
         Some(Sharing::True) => {
-            format!("{name} had {line} until another cache wrote to it. Since then {wrote}: this is true sharing.")
+            format!(
+                "Another cache's write invalidated {name}'s copy of {line}. Since {name} last held the line, \
+                 {wrote}. This is true sharing."
+            )
         }
         None => format!(
-            "{name} had {line} until another cache asked for it to write. What that cache wrote, if anything, has died with it."
+            "Another cache invalidated {name}'s copy of {line} in order to write. Anything it wrote was lost when it \
+             crashed."
         ),
     }
 }
 
 fn waits(name: &str, transaction: Transaction, line: &str) -> String {
     match transaction {
-        Transaction::BusRd => format!("{name} has no valid copy of {line}: it asks the bus for it."),
+        Transaction::BusRd => format!("{name} has no valid copy of {line}, so it requests one on the bus."),
         Transaction::BusRdX => {
             format!(
-                "{name} has no valid copy of {line} and wants to write: it asks for it, and that all others give it up."
+                "{name} wants to write to {line} but has no valid copy. It requests the line and asks the other caches \
+                 to invalidate their copies."
             )
         }
         Transaction::BusUpgr => {
-            format!("{name} has {line} shared and wants to write: it needs no data, but all others must give it up.")
+            format!(
+                "{name} wants to write to its shared copy of {line}. It needs no data, but all other copies must be \
+                 invalidated."
+            )
         }
         Transaction::WriteBack => {
-            format!("The set is full, and its {LRU}, {line}, is modified: it has to be written back first.")
+            format!("{line} is the {LRU} and must be evicted to make room. It is dirty, so it is written back first.")
         }
         Transaction::BusWr => {
-            format!("{name} writes a word of {line} through to memory; all others must give the line up.")
+            format!("{name} writes a word of {line} through to memory, which invalidates all other copies.")
         }
-        Transaction::Rescue => format!("Nobody answers for {line} any more: who still has it?"),
+        Transaction::Rescue => format!("{line} has lost its owner, so the bus looks for a surviving copy."),
     }
 }
 
@@ -263,20 +266,22 @@ fn committed(ctx: &Ctx, commit: &Commit) -> String {
     if commit.transaction == Transaction::Rescue {
         let line = quote_name(&commit.line.name);
         return match commit.from {
-            Some(cache) => format!("{} still has {line}, and memory takes it: nothing is lost.", ctx.name(cache)),
-            None => format!("Nobody has {line} any more: its newest value is lost with its owner."),
+            Some(cache) => {
+                format!("{} still has {line}. Its copy goes to memory, so nothing is lost.", ctx.name(cache))
+            }
+            None => format!("No cache has {line} any more. Its latest value was lost when the owner crashed."),
         };
     }
     let data = match (commit.transaction, commit.from) {
-        (Transaction::BusWr, _) => "memory takes the word".to_string(),
-        (Transaction::BusUpgr, None) => "no data are needed".to_string(),
-        (Transaction::WriteBack, _) => "memory takes the line".to_string(),
-        (_, Some(cache)) => format!("{} gives the line", ctx.name(cache)),
-        (_, None) => "memory gives the line".to_string(),
+        (Transaction::BusWr, _) => "the word is written to memory".to_string(),
+        (Transaction::BusUpgr, None) => "no data is needed".to_string(),
+        (Transaction::WriteBack, _) => "the line is written to memory".to_string(),
+        (_, Some(cache)) => format!("{} supplies the line", ctx.name(cache)),
+        (_, None) => "memory supplies the line".to_string(),
     };
-    let flushed = commit.flushed.map_or(String::new(), |_| ", and memory takes it, too".into());
+    let flushed = commit.flushed.map_or(String::new(), |_| ", and memory is updated too".into());
     format!(
-        "All caches have seen {by}'s {}: {data}{flushed}. This is its place in the order of the bus.",
+        "All caches have seen {by}'s {}: {data}{flushed}. This fixes the transaction's position in the bus order.",
         commit.transaction.name()
     )
 }

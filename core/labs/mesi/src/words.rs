@@ -43,7 +43,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
             }
             if let Some(serial) = answer.instead {
                 data.int("instead", serial);
-                label += ", wants BusRdX";
+                label += ", needs BusRdX";
             }
             label
         }
@@ -58,7 +58,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
                 Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue => {
                     format!("{name} from {}", from.map_or("memory", |cache| ctx.name(cache)))
                 }
-                Transaction::BusUpgr => format!("{name} is yours"),
+                Transaction::BusUpgr => format!("{name} upgraded"),
                 Transaction::WriteBack | Transaction::BusWr => format!("{name} is in memory"),
             }
         }
@@ -72,9 +72,9 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
 /// The label of a snoop response.
 pub(super) fn had(answer: &Answer) -> String {
     match (answer.had, answer.flush) {
-        (State::I, _) => "not here".into(),
+        (State::I, _) => "no copy".into(),
         (had, true) => format!("had {}, flushed", had.letter()),
-        (had, false) if answer.gives => format!("had {}, gives it", had.letter()),
+        (had, false) if answer.gives => format!("had {}, supplied", had.letter()),
         (had, false) => format!("had {}", had.letter()),
     }
 }
@@ -117,13 +117,13 @@ fn changed(ctx: &Ctx, change: &Change, data: &mut JsonObject) -> String {
         }
     };
     add("flush", *flushed, ", flushed");
-    add("supply", *gave, ", given");
+    add("supply", *gave, ", supplied");
     add("write_back_cancelled", *cancelled, ", no write-back");
     add("busrdx_instead", *instead, ", needs BusRdX");
     let crash = *why == Why::Crash;
-    add("lost", crash && *from == State::M && !change.doubt, ", newest value lost");
-    add("doubt", change.doubt, ", newest value may be lost");
-    add("orphan", crash && *from == State::O && !change.doubt, ", nobody owns it now");
+    add("lost", crash && *from == State::M && !change.doubt, ", latest value lost");
+    add("doubt", change.doubt, ", latest value may be lost");
+    add("orphan", crash && *from == State::O && !change.doubt, ", no owner left");
     label
 }
 
@@ -146,7 +146,7 @@ fn reply(ctx: &Ctx, served: &Served, data: &mut JsonObject, quoting: Quoting) ->
     let how = match (hit, falsely) {
         (true, _) => "hit",
         (false, false) => "miss",
-        (false, true) => "miss by false sharing",
+        (false, true) => "false-sharing miss",
     };
     format!("{} {sign} {shown}, {how}", short_name(key))
 }
@@ -179,7 +179,7 @@ fn committed(ctx: &Ctx, commit: &Commit, data: &mut JsonObject) -> String {
     }
     let found = match saved {
         Some(true) => ", saved",
-        Some(false) => ", newest value lost",
+        Some(false) => ", latest value lost",
         None => "",
     };
     format!("{} {} {} by {}{found}", txn, transaction.name(), short_name(&line.name), ctx.name(*by))
@@ -228,7 +228,7 @@ pub(super) fn written(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String {
     let one = |(key, by): &(Rc<str>, NodeId)| format!("{} wrote {}", ctx.name(*by), short_name(key));
     let mut all: Vec<String> = written.iter().take(WRITTEN_MAX).map(one).collect();
     if written.len() > WRITTEN_MAX {
-        all.push(format!("and {} more words were written", written.len() - WRITTEN_MAX));
+        all.push(format!("and so on ({} more)", written.len() - WRITTEN_MAX));
     }
     all.join(", ")
 }

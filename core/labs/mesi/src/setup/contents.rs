@@ -89,19 +89,19 @@ fn line(
     let (line, key) = setup.place(key).or_else(|what| doc.error(what))?;
     let value = value.map(|value| value.payload()).transpose()?;
     if !state.is_valid() {
-        return if value.is_some() { doc.error("what is invalid has no value") } else { Ok(()) };
+        return if value.is_some() { doc.error("an invalid line cannot have a value") } else { Ok(()) };
     }
     let word = value.map(|value| (key, value));
     match cache.iter_mut().find(|given| given.line == line) {
         Some(given) if given.state != state => {
             let (one, two) = (given.state.letter(), state.letter());
-            return doc.error(format!("{} is one line, in one state: {one} or {two}", line.name));
+            return doc.error(format!("line {} cannot be in both {one} and {two}", line.name));
         }
         Some(given) => given.words.extend(word),
         None => {
             if cache.iter().filter(|given| given.line.set == line.set).count() == setup.ways {
                 let lines = if setup.ways == 1 { "1 line".into() } else { format!("{} lines", setup.ways) };
-                return doc.error(format!("its set has room for {lines}"));
+                return doc.error(format!("this line does not fit: its set has room for {lines}"));
             }
             let words = word.into_iter().collect();
             cache.push(Given { line, state, words, path: doc.path().into() });
@@ -126,9 +126,10 @@ fn one_writer(caches: &[Vec<Given>], given: &Given) -> Result<(), InputError> {
     };
     let offends = |g: &Given| alone(first.state) || g.state == first.state;
     let Some((two, second)) = all.iter().find(|(i, g)| i != one && offends(g)) else { return Ok(()) };
-    let rule = if alone(first.state) { "then no other cache has it" } else { "one cache at most has it so" };
+    let rule =
+        if alone(first.state) { "no other cache may have a copy" } else { "no other cache may have it in that state" };
     let what = format!(
-        "{} has {} in {}, and {rule}, but {} has it in {}",
+        "{} has {} in {}, so {rule}, but {} has it in {}",
         name(*one),
         given.line.name,
         first.state.letter(),
@@ -156,7 +157,7 @@ fn resolve(setup: &Setup, caches: &[Vec<Given>], cache: usize, given: &Given) ->
     if !given.state.is_dirty() && content != rule {
         let by_address = setup.by_address();
         let what = format!(
-            "{} has {} in {} with {}, and {who} has {}",
+            "{} has {} in {} with the value {}, but {who} has {}",
             name(cache),
             given.line.name,
             given.state.letter(),

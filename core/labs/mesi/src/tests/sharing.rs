@@ -45,7 +45,7 @@ fn told(run: &Run) -> (String, [u64; 3]) {
     assert_eq!(run.violations(), []);
     let reply = lines(run).into_iter().rfind(|l| l["kind"] == "reply").expect("somebody was served");
     let label = reply["label"].as_str().expect("a label").to_string();
-    assert_eq!(reply["data"]["false_sharing"] == true, label.ends_with("miss by false sharing"), "{label}");
+    assert_eq!(reply["data"]["false_sharing"] == true, label.ends_with("false-sharing miss"), "{label}");
     let how = label.rsplit(", ").next().unwrap_or_default().to_string();
     (how, ["coherence_misses", "true_sharing_misses", "false_sharing_misses"].map(|name| metric(run, name)))
 }
@@ -58,10 +58,10 @@ fn a_miss_is_what_was_written_since_the_line_was_taken_away() {
         // Rewriting the same value counts as a write.
         ("C2 w 1000, C1 r 1000, C2 w 1000, C1 r 1000", "miss", [1, 1, 0]),
         // Another word of the line; it does not matter whether the access reads or writes.
-        ("C1 r 1000, C2 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
-        ("C1 w 1000, C2 w 1008, C1 w 1000", "miss by false sharing", [1, 0, 1]),
+        ("C1 r 1000, C2 w 1008, C1 r 1000", "false-sharing miss", [1, 0, 1]),
+        ("C1 w 1000, C2 w 1008, C1 w 1000", "false-sharing miss", [1, 0, 1]),
         // A BusUpgr has the same effect as a BusRdX.
-        ("C1 r 1000, C2 r 1000, C2 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
+        ("C1 r 1000, C2 r 1000, C2 w 1008, C1 r 1000", "false-sharing miss", [1, 0, 1]),
         // Both words were written; the last writer and the supplier do not matter.
         ("C1 r 1000, C2 w 1008, C2 w 1000, C1 r 1000", "miss", [1, 1, 0]),
         ("C1 r 1000, C2 w 1008, C3 w 1000, C1 r 1000", "miss", [1, 1, 0]),
@@ -69,9 +69,9 @@ fn a_miss_is_what_was_written_since_the_line_was_taken_away() {
         // C1 writes one word, C2 the other, and C1 reads what C2 wrote: true sharing, whatever C1 does later.
         ("C1 w 1000, C2 w 1008, C1 r 1008", "miss", [1, 1, 0]),
         // C1 had already seen C2's write to 1008; only 1000 has been written since.
-        ("C2 w 1008, C1 r 1008, C2 w 1000, C1 r 1008", "miss by false sharing", [1, 0, 1]),
+        ("C2 w 1008, C1 r 1008, C2 w 1000, C1 r 1008", "false-sharing miss", [1, 0, 1]),
         // The accessed word was never written.
-        ("C1 r 1010, C2 w 1008, C1 r 1010", "miss by false sharing", [1, 0, 1]),
+        ("C1 r 1010, C2 w 1008, C1 r 1010", "false-sharing miss", [1, 0, 1]),
         // No coherence miss: the line was never cached, is still valid, or was lost in a crash.
         ("C2 w 1008, C1 r 1000", "miss", [0, 0, 0]),
         ("C1 r 1000, C2 r 1008, C1 r 1000", "hit", [0, 0, 0]),
@@ -80,9 +80,9 @@ fn a_miss_is_what_was_written_since_the_line_was_taken_away() {
         // A write lost in a crash does not count, since it can never be read.
         ("C1 r 1000, C2 w 1008, C2 crash, C1 r 1000", "miss", [1, 0, 0]),
         ("C1 r 1000, C2 w 1000, C2 crash, C1 r 1000", "miss", [1, 0, 0]),
-        ("C1 r 1000, C2 w 1000, C2 crash, C3 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
+        ("C1 r 1000, C2 w 1000, C2 crash, C3 w 1008, C1 r 1000", "false-sharing miss", [1, 0, 1]),
         // A write that reached memory before the crash does count.
-        ("C1 r 1000, C2 w 1008, C3 r 1008, C2 crash, C1 r 1000", "miss by false sharing", [1, 0, 1]),
+        ("C1 r 1000, C2 w 1008, C3 r 1008, C2 crash, C1 r 1000", "false-sharing miss", [1, 0, 1]),
     ] {
         let run = accesses(BY_ADDRESS, accesses_made);
         assert_eq!(told(&run), (how.to_string(), counted), "{accesses_made}");
@@ -95,7 +95,7 @@ fn what_was_evicted_or_whose_place_was_taken_is_remembered_no_longer() {
         ("C1 r 1000, C1 r 2000, C2 w 1008, C1 r 1000", "miss", [0, 0, 0]),
         ("C1 w 1000, C1 r 2000, C2 w 1008, C1 r 1000", "miss", [0, 0, 0]),
         ("C1 r 1000, C2 w 1008, C1 r 2000, C1 r 1000", "miss", [0, 0, 0]),
-        ("C1 r 1000, C2 w 1008, C1 r 1000", "miss by false sharing", [1, 0, 1]),
+        ("C1 r 1000, C2 w 1008, C1 r 1000", "false-sharing miss", [1, 0, 1]),
     ] {
         let run = accesses(ONE_PLACE, accesses_made);
         assert_eq!(told(&run), (how.to_string(), counted), "{accesses_made}");
@@ -103,7 +103,7 @@ fn what_was_evicted_or_whose_place_was_taken_is_remembered_no_longer() {
     // With two slots, 3000 reuses the invalidated slot of 2000, so 1000 is not evicted.
     let two = "\"caches\":2,\"size\":128,\"ways\":2,\"line\":64";
     let run = accesses(two, "C1 r 1000, C1 r 2000, C2 w 2000, C1 r 3000, C2 w 1008, C1 r 1000");
-    assert_eq!(told(&run), ("miss by false sharing".into(), [1, 0, 1]), "1000 is still there");
+    assert_eq!(told(&run), ("false-sharing miss".into(), [1, 0, 1]), "1000 is still there");
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn an_upgrade_that_comes_too_late_is_a_miss_by_sharing() {
         ))
     };
     assert_eq!(told(&both("1000")), ("miss".into(), [1, 1, 0]));
-    assert_eq!(told(&both("1008")), ("miss by false sharing".into(), [1, 0, 1]));
+    assert_eq!(told(&both("1008")), ("false-sharing miss".into(), [1, 0, 1]));
 }
 
 #[test]
@@ -150,12 +150,12 @@ fn scenario(id: &str) -> Run {
 fn the_scenario_shows_false_sharing_and_its_cure_shows_none() {
     let sick = scenario("false-sharing");
     // Each cache's first write is a cold miss.
-    assert_eq!(told(&sick), ("miss by false sharing".into(), [6, 0, 6]));
+    assert_eq!(told(&sick), ("false-sharing miss".into(), [6, 0, 6]));
     assert_eq!(told(&scenario("false-sharing-cured")), ("hit".into(), [0, 0, 0]));
     // The event's explanation and the panel both name the written words and their writers.
     let last = (0..sick.trace().len()).rfind(|id| sick.data(*id).contains("false_sharing")).expect("a reply");
     let (why, source) = sick.why(last).expect("a reason");
-    assert!(why.contains("C1 wrote 0x1000, but nobody has written 0x1008"), "{why}");
+    assert!(why.contains("C1 wrote 0x1000, but no cache wrote 0x1008"), "{why}");
     assert!(source.contains("Eggers & Jeremiassen 1991"), "{source}");
     let panels = serde_json::to_value(sick.panels()).expect("JSON");
     let panel = panels.as_array().expect("panels").iter().find(|p| p["panel"] == "caches").expect("caches");

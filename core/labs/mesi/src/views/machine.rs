@@ -83,18 +83,18 @@ const fn does_words(does: Does) -> Option<&'static str> {
 /// Describes the latest transitions in a sentence.
 fn says(ctx: &Ctx, last: &Last<'_>) -> String {
     let Some((_, moved)) = last.first() else {
-        return "The states of a line, and what leads from one to another. No cache that runs has done anything yet."
+        return "The states of a line and the transitions between them. No running cache has made a transition yet."
             .into();
     };
     let one = |(cache, m): &(NodeId, &Moved)| {
         let (name, from, to) = (ctx.name(*cache), m.from.letter(), m.to.letter());
-        let way = if m.from == m.to { format!("stays {to}") } else { format!("{from} → {to}") };
+        let way = if m.from == m.to { format!("stays in {to}") } else { format!("{from} → {to}") };
         let does = if m.flushed { Some("flush") } else { m.asked.map(Transaction::name) };
         let does = does.map_or(String::new(), |does| format!(", {does}"));
-        format!("{name} {way} by {}{does}", m.why.name())
+        format!("{name} {way} on {}{does}", m.why.name())
     };
     let all: Vec<String> = last.iter().map(one).collect();
-    format!("The line {}, last: {}.", shorten(&moved.line.name), all.join("; "))
+    format!("Latest transitions of line {}: {}.", shorten(&moved.line.name), all.join("; "))
 }
 
 /// The states that an event can lead to. After a read miss, the state depends on whether the line is shared.

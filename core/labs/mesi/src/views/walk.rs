@@ -113,7 +113,7 @@ impl Walk<'_> {
             return;
         }
         let from = commit.from.map_or_else(String::new, |cache| self.ctx.name(cache).into());
-        let also = if commit.from.is_some() { String::new() } else { "the newest value is lost".into() };
+        let also = if commit.from.is_some() { String::new() } else { "the latest value is lost".into() };
         self.rows.push(Row {
             when: millis_text(at_us),
             access: format!("the bus looks for {name}"),
