@@ -145,19 +145,19 @@ impl Geometry {
     /// two.
     pub fn new(size: u64, ways: u64, line: u64) -> Result<Geometry, String> {
         if !line.is_power_of_two() {
-            return Err(format!("a line has a power of two of bytes, not {line}"));
+            return Err(format!("the line size must be a power of two, not {line}"));
         }
         if ways == 0 || size == 0 || size > SIZE_BYTES_MAX {
-            return Err(format!("a cache has a way at least, and from 1 to {SIZE_BYTES_MAX} bytes"));
+            return Err(format!("a cache needs at least one way and a size of 1 to {SIZE_BYTES_MAX} bytes"));
         }
         let set = ways.checked_mul(line).filter(|set| size.is_multiple_of(*set) && (size / set).is_power_of_two());
         let Some(set) = set else {
             return Err(format!(
-                "{size} bytes do not make a power of two of sets with {ways} ways of {line} bytes each"
+                "the number of sets must be a power of two, but size / (ways × line) is {size} / ({ways} × {line})"
             ));
         };
         if size / line > LINES_MAX {
-            return Err(format!("a cache has at most {LINES_MAX} lines, not {}", size / line));
+            return Err(format!("a cache can have at most {LINES_MAX} lines, not {}", size / line));
         }
         Ok(Geometry { line_bits: line.trailing_zeros(), sets: size / set, ways })
     }

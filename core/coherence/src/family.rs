@@ -69,14 +69,14 @@ pub fn rules_of(protocol: &str, write: &str, supplier: &str) -> Result<Rules, (u
     let family = match (family, write) {
         (family, "back") => family,
         (Family::Moesi | Family::Mesif, _) => {
-            let what = "with write-through a line is valid or not, whoever has it: there is nothing for protocol";
-            return Err((1, format!("{what} {protocol} to do; leave it out")));
+            let what = "write-through uses only the states V and I, so protocol";
+            return Err((1, format!("{what} {protocol} does not apply; leave it out")));
         }
         (_, "through-allocate") => Family::ThroughAllocate,
         _ => Family::Through,
     };
     if family == Family::Mesif && supplier == Supplier::Memory {
-        return Err((2, "in MESIF the cache in F gives a clean line: the supplier is \"cache\"".into()));
+        return Err((2, "the supplier must be \"cache\" in MESIF, where the cache in F supplies clean lines".into()));
     }
     Ok(Rules { family, supplier })
 }

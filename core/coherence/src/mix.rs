@@ -34,26 +34,26 @@ pub enum Pattern {
 impl Pattern {
     /// All patterns, with names and descriptions.
     pub const ALL: [(Pattern, &'static str, &'static str); 5] = [
-        (Pattern::Mixed, "mixed", "Reads and writes at random, to own data and to shared data."),
+        (Pattern::Mixed, "mixed", "Random reads and writes to private and shared data."),
         (
             Pattern::Counters,
             "counters side by side",
-            "Each processor counts in a word of its own; the words lie in one line.",
+            "Each processor increments its own counter, but the counters share a line.",
         ),
         (
             Pattern::Padded,
             "counters padded",
-            "Each processor counts in a word of its own; each word has a line of its own.",
+            "Each processor increments its own counter, and each counter is in a separate line.",
         ),
         (
             Pattern::Migratory,
             "migratory",
-            "Data that one processor after the other reads and then writes, as under a lock.",
+            "Processors take turns reading and then writing the same data, as if under a lock.",
         ),
         (
             Pattern::Producer,
             "producer and consumers",
-            "The first processor writes a ring of words, the others read them.",
+            "The first processor writes to a ring buffer, and the others read from it.",
         ),
     ];
 }

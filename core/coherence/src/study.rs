@@ -51,15 +51,17 @@ impl Cause {
     /// An explanation for the user.
     pub const fn says(self) -> &'static str {
         match self {
-            Cause::Cold => "This cache never had the line.",
+            Cause::Cold => "This cache has never held the line.",
             Cause::Replaced => {
-                "The line was here, and had to make room for another one of its set, or the cache was flushed."
+                "The line was evicted to make room for another line in its set, or the cache was flushed."
             }
             Cause::TrueSharing => {
-                "The line was here, and was taken away because another processor wrote; since then another processor has written the very word that is wanted now."
+                "Another processor's write invalidated the line, and the requested word has been written by another \
+                 processor since this cache last held it."
             }
             Cause::FalseSharing => {
-                "The line was here, and was taken away because another processor wrote; but only other words of the line were written since then, not the one that is wanted now."
+                "Another processor's write invalidated the line, but only other words in it have been written, not the \
+                 requested one."
             }
         }
     }
@@ -243,7 +245,8 @@ impl Study {
         let places = processors.max(1) * geometry.sets() * geometry.ways();
         if processors > PROCESSORS_MAX || places > PLACES_MAX {
             return Err(format!(
-                "{processors} caches of {} lines are too much: at most {PLACES_MAX} lines in all, and {PROCESSORS_MAX} caches",
+                "the caches are too large or too many ({processors} × {} lines): at most {PLACES_MAX} lines in total \
+                 and {PROCESSORS_MAX} caches are supported",
                 places / processors.max(1)
             ));
         }

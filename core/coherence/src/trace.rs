@@ -170,7 +170,7 @@ impl TraceReader {
 
     fn half(&self, start: usize, rest: &[u8]) -> Result<usize, BadLine> {
         if rest.len() > LINE_BYTES_MAX {
-            let what = format!("a line of a trace has at most {LINE_BYTES_MAX} bytes");
+            let what = format!("a trace line can be at most {LINE_BYTES_MAX} bytes long");
             return Err(BadLine { number: self.lines + 1, what });
         }
         Ok(start)
@@ -180,7 +180,8 @@ impl TraceReader {
         self.half(0, line)?;
         self.lines += 1;
         let number = self.lines;
-        let text = std::str::from_utf8(line).map_err(|_| BadLine { number, what: "this is not UTF-8".into() })?;
+        let text =
+            std::str::from_utf8(line).map_err(|_| BadLine { number, what: "this line is not valid UTF-8".into() })?;
         let words = words(text);
         if words.is_empty() {
             return Ok(());

@@ -39,7 +39,7 @@ pub fn sheet(when: &str, caches: &[String], values: bool, rows: &[Row]) -> Sheet
     Sheet {
         title: "Accesses".into(),
         says:
-            "What each access asked the bus for, the state of its line in each cache after it, and who gave the line."
+            "For each access: the resulting state of its line in each cache, the bus transaction and the data source."
                 .into(),
         columns,
         rows: rows.iter().map(Row::cells).collect(),
@@ -85,5 +85,5 @@ impl Row {
 
 /// Describes an eviction.
 pub fn gone(line: &str, state: State) -> String {
-    format!("{line} goes from {}", state.letter())
+    format!("{line} evicted from {}", state.letter())
 }
