@@ -3,7 +3,8 @@
 use crate::terminal::{Failure, did_you_mean, unusable, warn};
 use lightcone_core::base::json::repair;
 use lightcone_core::base::text::{Decoder, check_size};
-use lightcone_core::labs::{self, LABS, find};
+use lightcone_core::labs::{self, PROGRAMMABLE, find};
+use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Builtin, LabSpec};
 use lightcone_core::views::diagram::svg::scenario_in;
@@ -12,7 +13,7 @@ use std::path::Path;
 
 /// The help for every argument that [`scenario`] reads.
 pub(crate) const SCENARIO_HELP: &str =
-    "A scenario file, an exported SVG figure, a built-in scenario as LAB/ID, or - for standard input";
+    "A scenario file, a Python program, an exported SVG figure, a built-in scenario as LAB/ID, or - for standard input";
 
 /// Bytes that are read at a time.
 pub(crate) const PIECE_BYTES: usize = 64 << 10;
@@ -56,9 +57,58 @@ pub(crate) fn text(path: impl AsRef<Path>) -> Result<String, Failure> {
     }
 }
 
+// The options that vary a scenario. A doc comment would end up in the commands' help.
+#[derive(clap::Args)]
+pub(crate) struct ScenarioOptions {
+    /// Use this scenario of the program instead of its first
+    #[arg(long = "scenario", value_name = "NAME")]
+    scenario_id: Option<String>,
+    /// Turn on a switch that breaks the protocol (can be repeated)
+    #[arg(long = "break", value_name = "SWITCH")]
+    switches: Vec<String>,
+}
+
+impl ScenarioOptions {
+    /// Like [`scenario`], with the options applied.
+    pub(crate) fn read(&self, name: &str) -> Result<Scenario, Failure> {
+        let mut scenario = scenario(name)?;
+        let spec = scenario.lab.spec();
+        let unknown = |option: &str, what: &str, id: &str, known: Vec<&str>| {
+            unusable(format!("{option}: {name} has no {what} {id:?} (available: {})", known.join(", ")))
+        };
+        if let Some(id) = &self.scenario_id {
+            let builtin = spec.scenario(&id.replace('_', "-"));
+            let ids = spec.scenarios.iter().map(|builtin| builtin.id).collect();
+            let builtin = builtin.ok_or_else(|| unknown("--scenario", "scenario", id, ids))?;
+            scenario = labs::parse(&builtin.json()).expect("built-in scenarios are valid");
+        }
+        for id in &self.switches {
+            let ids = || spec.switches.iter().map(|switch| switch.name);
+            let switch =
+                ids().find(|known| known == id).ok_or_else(|| unknown("--break", "switch", id, ids().collect()))?;
+            if !scenario.setup.broken.contains(&switch) {
+                scenario.setup.broken.push(switch);
+            }
+        }
+        scenario.lab.machine(&scenario.setup).map_err(|misfit| unusable(format!("--break: {misfit}")))?;
+        Ok(scenario)
+    }
+}
+
+/// Loads a program, if `name` has the extension of one.
+pub(crate) fn program(name: &str) -> Result<Option<&'static dyn Lab>, Failure> {
+    let extension = Path::new(name).extension().unwrap_or_default();
+    let mut languages = PROGRAMMABLE.iter().filter_map(|lab| lab.language());
+    let Some(language) = languages.find(|language| extension.eq_ignore_ascii_case(language.extension)) else {
+        return Ok(None);
+    };
+    (language.load)(&text(name)?, None).map(Some).map_err(|error| unusable(format!("{name}: {error}")))
+}
+
 /// Reads a scenario in any of the forms that [`SCENARIO_HELP`] lists.
 pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
-    let mut source = match builtin(name)? {
+    let first = program(name)?.map(|lab| &lab.spec().scenarios[0]);
+    let mut source = match first.or(builtin(name)?) {
         Some(builtin) => builtin.json().to_string(),
         None => text(name)?,
     };
@@ -78,9 +128,12 @@ pub(crate) fn builtin(name: &str) -> Result<Option<&'static Builtin>, Failure> {
     if Path::new(name).metadata().is_ok_and(|file| !file.is_dir()) {
         return Ok(None);
     }
+    if let Some(example) = find(name).filter(|_| name.contains('/')) {
+        return Ok(example.spec().scenarios.first());
+    }
     let (lab, id) = name.split_once('/').unwrap_or((name, ""));
     let Some(spec) = find(lab).map(|lab| lab.spec()) else {
-        let hint = did_you_mean(lab, LABS.iter().map(|lab| lab.spec().id));
+        let hint = did_you_mean(lab, labs::all().map(|lab| lab.spec().id));
         let is_misspelt_lab = !hint.is_empty() && !name.contains('.');
         return if is_misspelt_lab { Err(unusable(format!("{name}: no such file or lab{hint}"))) } else { Ok(None) };
     };

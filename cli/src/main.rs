@@ -51,6 +51,8 @@ const GROUPS: &[usage::Group] = &[
 ];
 
 fn main() -> ExitCode {
+    #[cfg(feature = "python")]
+    lightcone_core::labs::program::install(lightcone_python::call_natively);
     dispatch().map_or_else(Failure::report, |()| ExitCode::SUCCESS)
 }
 

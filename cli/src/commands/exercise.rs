@@ -1,12 +1,12 @@
 //! `lightcone exercise`.
 
-use crate::input::scenario;
+use crate::input::{program, scenario};
 use crate::output::{check_outputs, write_file};
 use crate::picture;
 use crate::terminal::{Failure, did_you_mean, unusable};
 use crate::values::{number, one_of, theme};
 use lightcone_core::engine::run;
-use lightcone_core::labs::{LABS, find};
+use lightcone_core::labs::{self, find};
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::diagram::svg;
 use lightcone_core::views::diagram::theme::Theme;
@@ -21,7 +21,7 @@ const SHEETS_MAX: u64 = 1_000;
 #[derive(clap::Args)]
 #[command(after_help = "Example:\n  lightcone exercise vector-clocks --kind cut -o sheet.pdf --answers key.pdf")]
 pub(crate) struct Options {
-    /// Base the questions on a random run of this lab
+    /// Base the questions on a random run of this lab or Python program
     lab: Option<String>,
     /// Use the start of this scenario instead
     #[arg(long = "run", value_name = "SCENARIO", value_hint = clap::ValueHint::FilePath)]
@@ -92,8 +92,8 @@ fn draw(exercises: &[Exercise], with_answers: bool, out: &Path, options: &Option
 /// Builds an exercise from the given scenario, or else from a random run.
 fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let lab = options.lab.as_deref().map(|name| {
-        find(name).ok_or_else(|| {
-            let ids: Vec<&str> = LABS.iter().map(|lab| lab.spec().id).collect();
+        program(name)?.or_else(|| find(name)).ok_or_else(|| {
+            let ids: Vec<&str> = labs::all().map(|lab| lab.spec().id).collect();
             unusable(format!(
                 "there is no lab {name:?}; expected one of {}{}",
                 ids.join(", "),

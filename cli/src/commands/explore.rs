@@ -7,7 +7,7 @@ mod report;
 mod systematic;
 mod within;
 
-use crate::input::{SCENARIO_HELP, scenario};
+use crate::input::{SCENARIO_HELP, ScenarioOptions};
 use crate::output::{check_outputs, is_replaceable, is_stdout, print};
 use crate::terminal::{Failure, unusable};
 use crate::values::{expecting, number};
@@ -34,6 +34,11 @@ Examples:
 pub(crate) struct Options {
     #[arg(help = SCENARIO_HELP, value_hint = clap::ValueHint::FilePath)]
     scenario: Option<String>,
+    #[command(flatten)]
+    variant: ScenarioOptions,
+    /// Replace the scenario's actions with random requests and faults
+    #[arg(long)]
+    random_actions: bool,
     /// Stop after N runs
     #[arg(long, value_name = "N", value_parser = number(1, RUNS_MAX))]
     runs: Option<u64>,
@@ -99,7 +104,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.runs.is_none() && options.time.is_none() && depth.is_none() {
         return Err(unusable("explore needs --runs N or --for TIME"));
     }
-    let base = scenario(name)?;
+    let mut base = options.variant.read(name)?;
+    if options.random_actions {
+        base.acts.clear();
+    }
     let whole = report::Whole { base: &base, limits: &options.limits.limits(base.lab.spec())? };
     match depth {
         Some(depth) => systematic::explore(options, whole, depth, stream),

@@ -1,6 +1,6 @@
 //! `lightcone history`.
 
-use crate::input::{builtin, file_name, scenario, text, warn_about};
+use crate::input::{builtin, file_name, program, scenario, text, warn_about};
 use crate::output::check_outputs;
 use crate::picture;
 use crate::terminal::{Failure, printable, unusable, warn};
@@ -88,7 +88,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 
 /// Reads a history from a file or a built-in scenario's run. Guesses the model if none is given.
 fn history(name: &str, model: Option<Model>) -> Result<(Model, History), Failure> {
-    let (text, faults) = if builtin(name)?.is_some() {
+    let (text, faults) = if builtin(name)?.is_some() || program(name)?.is_some() {
         let run = run(scenario(name)?);
         let lab = run.scenario().lab;
         if !lab.capabilities().history {

@@ -1,30 +1,44 @@
 //! `lightcone labs`.
 
+use crate::input::scenario;
 use crate::output::print;
 use crate::terminal::Failure;
-use lightcone_core::labs::LABS;
+use lightcone_core::labs;
 use lightcone_core::tables::{LabSpec, Param, listing};
 use std::fmt::Write;
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
+    /// Describe only this lab, or the lab of this Python program or scenario
+    #[arg(value_hint = clap::ValueHint::FilePath)]
+    lab: Option<String>,
     /// Print JSON, including the range and default of every setting
     #[arg(long)]
     json: bool,
 }
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let labs = match &options.lab {
+        Some(name) => vec![labs::find(name).map_or_else(|| scenario(name).map(|scenario| scenario.lab), Ok)?],
+        None => labs::all().filter_map(|lab| labs::find(lab.spec().id)).collect(),
+    };
     if options.json {
-        return print(&format!("{}\n", listing(LABS.iter().map(|lab| lab.spec()))));
+        return print(&format!("{}\n", listing(labs.iter().map(|lab| lab.spec()))));
     }
     let mut text = String::new();
-    for lab in LABS {
-        describe(lab.spec(), &mut text);
+    for lab in labs {
+        let spec = lab.spec();
+        let is_own_program = spec.program.is_some() && options.lab.is_some();
+        describe(spec, &if is_own_program { String::new() } else { format!("{}/", spec.id) }, &mut text);
+        for example in lab.language().filter(|_| !is_own_program).map_or(&[][..], |language| language.examples) {
+            let _ = writeln!(text, "  example {:<32} {}", format!("{}/{}", spec.id, example.id), example.topic);
+        }
     }
     print(&text)
 }
 
-fn describe(spec: &LabSpec, text: &mut String) {
+/// `prefix` comes before the id of a scenario.
+fn describe(spec: &LabSpec, prefix: &str, text: &mut String) {
     let _ = writeln!(text, "{} – {}\n  {}\n", spec.id, spec.title, spec.says);
     for p in spec.setup {
         let _ = writeln!(text, "  setup {:<22} {}", argument(p), p.says);
@@ -40,11 +54,11 @@ fn describe(spec: &LabSpec, text: &mut String) {
         let _ = writeln!(text, "  rule  {:<22} {} ({}, {})", r.name, r.says, r.sort.name(), r.source);
     }
     for s in spec.switches {
-        let _ =
-            writeln!(text, "  break {:<22} {} (violates {}; see {}/{})", s.name, s.says, s.rule, spec.id, s.scenario);
+        let example = format!(" (violates {}; see {prefix}{})", s.rule, s.scenario);
+        let _ = writeln!(text, "  break {:<22} {}{}", s.name, s.says, if s.rule.is_empty() { "" } else { &example });
     }
     for b in spec.scenarios {
-        let _ = writeln!(text, "  scenario {:<19} {}", format!("{}/{}", spec.id, b.id), b.watch);
+        let _ = writeln!(text, "  scenario {:<19} {}", format!("{prefix}{}", b.id), b.watch);
     }
     text.push('\n');
 }

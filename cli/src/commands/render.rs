@@ -1,6 +1,6 @@
 //! `lightcone render`.
 
-use crate::input::{SCENARIO_HELP, scenario};
+use crate::input::{SCENARIO_HELP, ScenarioOptions};
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{Failure, unusable, warn};
 use crate::values::{millis, number, one_of, theme};
@@ -40,6 +40,8 @@ Examples:
 pub(crate) struct Options {
     #[arg(help = SCENARIO_HELP, value_hint = clap::ValueHint::FilePath)]
     scenario: String,
+    #[command(flatten)]
+    variant: ScenarioOptions,
     /// The file to write (- for standard output)
     #[arg(short, long, value_name = "FILE")]
     output: PathBuf,
@@ -97,7 +99,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         let option = if options.width.is_some() { "--width" } else { "--orientation down" };
         return Err(unusable(format!("{option}: cannot be used with --preset, which sets the size and orientation")));
     }
-    let run = run(scenario(name)?);
+    let run = run(options.variant.read(name)?);
     let index = match &options.story_of {
         Some(what) => Index::only_of(&run, only(&run, what).map_err(|what| unusable(format!("--story-of: {what}")))?),
         None => Index::of(&run),

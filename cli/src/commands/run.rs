@@ -4,7 +4,7 @@ mod diagram;
 mod json;
 mod summary;
 
-use crate::input::{SCENARIO_HELP, scenario};
+use crate::input::{SCENARIO_HELP, ScenarioOptions};
 use crate::output::{ResultStream, Sink, check_outputs, is_stdout, print_styled, write_file};
 use crate::terminal::{self, Failure, progress, say, unusable, warn, write_stderr};
 use crate::values::{millis, number};
@@ -31,6 +31,8 @@ Examples:
 pub(crate) struct Options {
     #[arg(help = SCENARIO_HELP, value_hint = clap::ValueHint::FilePath)]
     scenario: String,
+    #[command(flatten)]
+    variant: ScenarioOptions,
     /// Stop at this time instead of the scenario's own end
     #[arg(long = "until-ms", value_name = "MS", value_parser = millis())]
     until_us: Option<u64>,
@@ -75,7 +77,7 @@ impl Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let outputs = [&options.trace, &options.history, &options.table].map(Option::as_ref);
     let stream = check_outputs([&options.scenario], &outputs)?;
-    let mut scenario = scenario(&options.scenario)?;
+    let mut scenario = options.variant.read(&options.scenario)?;
     scenario.until_us = options.until_us.unwrap_or(scenario.until_us);
     let mut run = Run::new(scenario);
     if let Some(outlook) = run.outlook().filter(|outlook| outlook.mark == Mark::Bad) {

@@ -27,6 +27,8 @@ pub enum Purpose {
     Explore = 7,
     /// Where a loss happens on the way; key: from, to.
     LossPoint = 8,
+    /// A choice that a process makes; key: process, and a number of its own.
+    Choice = 9,
 }
 
 const fn mix(mut z: u64) -> u64 {

@@ -378,7 +378,9 @@ impl Shrinker {
         self.explicit += u32::from(self.pass() == Pass::Messages);
         let played = self.play(&draft);
         let same = played.violation.as_ref().is_some_and(|v| v.rule == self.rule);
-        if !same {
+        // A fault that the protocol does not tolerate would violate the rule for another reason.
+        let tolerated = Limits::of(draft.base.lab.spec());
+        if !same || tolerated.admits(&self.played.scenario) && !tolerated.admits(&played.scenario) {
             self.vain += 1;
             self.chunk.1 += self.chunk.0;
             return;

@@ -24,7 +24,8 @@ use lightcone_protocol::machine::{Input, Interior, Left, Machine, Outcome, Reque
 use lightcone_tables::LinkRule;
 use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::{
-    Act, Detail, DropReason, Kind, Message, MessageId, NodeId, PlannedAct, Record, RecordId, TimerId, When, Workload,
+    Act, Detail, DropReason, Kind, Message, MessageId, NONE, NodeId, PlannedAct, Record, RecordId, TimerId, When,
+    Workload,
 };
 use queue::{Due, Event, Queue};
 use std::collections::{BTreeMap, VecDeque};
@@ -264,7 +265,7 @@ impl World {
     /// The world before anything has happened.
     pub(crate) fn new(machine: &dyn Machine, seed: u64, rule: LinkRule) -> World {
         let n = machine.names().len();
-        let interior = machine.interior();
+        let interior = machine.interior(seed);
         let process = Process {
             status: Status::Crashed,
             timers: Vec::new(),
@@ -522,7 +523,7 @@ impl World {
             armed.live = false;
         }
         if self.settling.is_on() && stage.history.machine.is_progress(timer) {
-            self.settling.ran_out(self.now_us);
+            self.settling.progress(self.now_us);
         }
         let Outcome { note, left } = self.step(stage, node, Input::Timeout(timer));
         let detail = self.detail(stage, Detail::Timer(timer, note));
@@ -539,7 +540,12 @@ impl World {
 
     #[inline]
     fn step(&mut self, stage: &mut Stage<'_>, node: NodeId, input: Input<'_>) -> Outcome {
-        stage.history.machine.step(&mut *self.interior, node, self.now_us, input)
+        let machine = &mut stage.history.machine;
+        let outcome = machine.step(&mut *self.interior, node, self.now_us, input);
+        if self.settling.is_on() && outcome.note != NONE && machine.notes_progress(outcome.note) {
+            self.settling.progress(self.now_us);
+        }
+        outcome
     }
 
     /// Writes a step's first record and puts its effects at the front of the agenda.

@@ -7,6 +7,7 @@ pub use lightcone_causal_kv as causal_kv;
 pub use lightcone_causal_multicast as causal_multicast;
 pub use lightcone_kit as kit;
 pub use lightcone_mesi as mesi;
+pub use lightcone_program as program;
 pub use lightcone_queue as queue;
 pub use lightcone_raft_lock as raft_lock;
 pub use lightcone_total_order as total_order;
@@ -17,7 +18,7 @@ use lightcone_base::json::InputError;
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
 
-/// All labs, in the order in which they are shown.
+/// The labs whose tables are static, in the order in which they are shown.
 pub static LABS: &[&dyn Lab] = &[
     &vector_clocks::LAB,
     &total_order::LAB,
@@ -29,20 +30,29 @@ pub static LABS: &[&dyn Lab] = &[
     &mesi::LAB,
 ];
 
-/// A lab by its id.
-pub fn find(id: &str) -> Option<&'static dyn Lab> {
-    LABS.iter().copied().find(|lab| lab.spec().id == id)
+/// The labs whose tables come from a program. Each has a [`Lab::language`].
+pub static PROGRAMMABLE: &[&dyn Lab] = &[&program::LAB];
+
+/// All labs, in the order in which they are shown.
+pub fn all() -> impl Iterator<Item = &'static dyn Lab> {
+    LABS.iter().chain(PROGRAMMABLE).copied()
 }
 
-/// The ids of all labs.
+/// A lab by its id. A programmable lab comes with its first example, or with the one named as in `LAB/EXAMPLE`.
+pub fn find(id: &str) -> Option<&'static dyn Lab> {
+    let (id, example) = id.split_once('/').map_or((id, None), |(id, example)| (id, Some(example)));
+    let lab = all().find(|lab| lab.spec().id == id)?;
+    let Some(language) = lab.language() else { return example.is_none().then_some(lab) };
+    let example = language.examples.iter().find(|known| example.is_none_or(|id| known.id == id))?;
+    (language.load)(example.source, None).ok()
+}
+
+/// The ids of the [`LABS`].
 pub fn ids() -> Vec<&'static str> {
     LABS.iter().map(|lab| lab.spec().id).collect()
 }
 
-/// Reads a scenario of one of the [`LABS`].
-///
-/// # Errors
-/// One sentence with the JSON path of what is wrong.
+/// Reads a scenario of any lab. An error gives the JSON path of what is wrong.
 pub fn parse(text: &str) -> Result<Scenario, InputError> {
-    Scenario::parse(text, LABS)
+    Scenario::parse(text, &all().collect::<Vec<_>>())
 }

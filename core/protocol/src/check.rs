@@ -62,6 +62,20 @@ pub trait Check<P: Protocol>: DynClone {
 
 dyn_clone::clone_trait_object!(<P: Protocol> Check<P>);
 
+/// The names of violated rules, each with its evidence.
+pub type Findings = Vec<(&'static str, Broken)>;
+
+/// Checks several rules on the processes' states. It costs more per record than a [`Check`].
+pub trait StateCheck<P: Protocol>: DynClone {
+    /// Called for each new record.
+    fn observe(&mut self, watch: &Watch<'_, P>, seen: &[Seen<'_, P>], id: RecordId) -> Findings;
+
+    /// Checks liveness once the run has settled.
+    fn settled(&mut self, watch: &Watch<'_, P>, seen: &[Seen<'_, P>]) -> Findings;
+}
+
+dyn_clone::clone_trait_object!(<P: Protocol> StateCheck<P>);
+
 /// A rule and its check.
 #[derive(Clone)]
 pub struct Guard<P: Protocol> {

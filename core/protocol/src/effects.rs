@@ -1,6 +1,7 @@
 //! The inputs and effects of a step.
 
 use super::Protocol;
+use lightcone_base::random::{Purpose, draw};
 use lightcone_trace::{Kind, NodeId, RecordId};
 use std::collections::VecDeque;
 
@@ -63,11 +64,12 @@ pub struct Out<P: Protocol> {
     pub input_note: Option<P::Note>,
     pub input_write: Option<P::Write>,
     pub(crate) now_us: u64,
+    pub(crate) seed: u64,
 }
 
 impl<P: Protocol> Default for Out<P> {
     fn default() -> Out<P> {
-        Out { effects: VecDeque::new(), input_note: None, input_write: None, now_us: 0 }
+        Out { effects: VecDeque::new(), input_note: None, input_write: None, now_us: 0, seed: 0 }
     }
 }
 
@@ -75,6 +77,16 @@ impl<P: Protocol> Out<P> {
     /// The virtual time, in microseconds.
     pub fn now_us(&self) -> u64 {
         self.now_us
+    }
+
+    /// 64 random bits that depend only on the run's seed and the arguments.
+    pub fn random(&self, node: NodeId, key: u32, count: u64) -> u64 {
+        draw(self.seed, Purpose::Choice, node.into(), key, count)
+    }
+
+    /// Crashes the process once the effects so far have happened.
+    pub fn crash(&mut self, note: P::Note) {
+        self.push(What::Record(Kind::Crash), Some(note), None);
     }
 
     fn push(&mut self, what: What<P::Message, P::Timer>, note: Option<P::Note>, write: Option<P::Write>) {

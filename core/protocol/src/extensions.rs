@@ -1,6 +1,6 @@
 //! Capabilities that only a few labs need. A lab sets them in [`Story::EXTENSIONS`](crate::Story::EXTENSIONS).
 
-use crate::{Context, Crash, Out, Past, Protocol};
+use crate::{Context, Crash, Out, Past, Protocol, StateCheck};
 use lightcone_base::sheet::Sheet;
 use lightcone_trace::frame::Ballot;
 use lightcone_trace::{NodeId, RecordId};
@@ -21,6 +21,14 @@ pub struct Extensions<P: Protocol> {
     pub ballot: fn(&P::Message) -> Option<Ballot>,
     /// Computes a table from all records before the given one, such as a row for each memory access.
     pub table: Option<fn(&Context<P>, &Past<'_, P>, RecordId) -> Sheet>,
+    /// Whether a receive or timeout with this note counts as progress while a run settles.
+    pub notes_progress: fn(&P::Note) -> bool,
+    /// Ends settling after this time even if there is progress, for protocols that may never be idle.
+    pub settle_us_max: u64,
+    /// Creates a check that reads the processes' states after every record.
+    pub state_check: Option<fn() -> Box<dyn StateCheck<P>>>,
+    /// The line of the program that produced a note's record.
+    pub source_line: fn(&P::Note) -> Option<u32>,
 }
 
 impl<P: Protocol> Extensions<P> {
@@ -32,6 +40,10 @@ impl<P: Protocol> Extensions<P> {
         is_progress: |timer| !P::is_periodic(timer),
         ballot: |_| None,
         table: None,
+        notes_progress: |_| false,
+        settle_us_max: u64::MAX,
+        state_check: None,
+        source_line: |_| None,
     };
 }
 

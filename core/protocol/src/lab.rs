@@ -6,7 +6,7 @@ use super::{Context, Story};
 use lightcone_base::json::InputError;
 use lightcone_coherence::{Accesses, Shape};
 use lightcone_imports::Execution;
-use lightcone_tables::{LabSpec, Setup, Values};
+use lightcone_tables::{Example, LabSpec, ProgramError, Setup, Values};
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -60,11 +60,29 @@ pub trait Lab: Sync {
     fn machine(&self, setup: &Setup) -> Result<Box<dyn Machine>, Misfit>;
 
     fn capabilities(&self) -> &Capabilities;
+
+    /// How users write their own protocols for this lab, if they can.
+    fn language(&self) -> Option<&'static Language> {
+        None
+    }
 }
+
+/// Turns programs into labs. Each has the same id, and its own tables.
+#[derive(Debug)]
+pub struct Language {
+    /// The extension of program files, without the dot.
+    pub extension: &'static str,
+    /// The first one is the default.
+    pub examples: &'static [Example],
+    pub load: LoadProgram,
+}
+
+/// Loads a program from its source and, if the scenario has it, `setup.processes` as JSON.
+pub type LoadProgram = fn(&str, Option<&str>) -> Result<&'static dyn Lab, ProgramError>;
 
 impl PartialEq for dyn Lab {
     fn eq(&self, other: &Self) -> bool {
-        self.spec().id == other.spec().id
+        self.spec().id == other.spec().id && self.spec().program == other.spec().program
     }
 }
 
@@ -112,15 +130,25 @@ impl<P: Story> LabFor<P> {
 type NewMachine = fn(&Setup) -> Result<Box<dyn Machine>, Misfit>;
 
 fn machine<P: Story>(setup: &Setup) -> Result<Box<dyn Machine>, Misfit> {
-    Ok(Box::new(Typed::<P>::new(context(setup)?)))
+    Ok(context::<P>(setup)?.into_machine(P::spec()))
 }
 
 /// Validates the settings and builds the lab's [`Context`].
 pub fn context<P: Story>(setup: &Setup) -> Result<Context<P>, Misfit> {
-    let setup = P::setup(Values::of(P::spec().setup, &setup.fields), &setup.broken)?;
-    let processes = P::processes(&setup);
-    let roles = processes.iter().map(|p| p.role).collect();
-    Ok(Context { setup, names: processes.into_iter().map(|p| p.name).collect(), roles })
+    P::setup(Values::of(P::spec().setup, &setup.fields), &setup.broken).map(Context::new)
+}
+
+impl<P: Story> Context<P> {
+    /// The context for settings that are already validated.
+    pub fn new(setup: P::Setup) -> Context<P> {
+        let (names, roles) = P::processes(&setup).into_iter().map(|p| (p.name, p.role)).unzip();
+        Context { setup, names, roles }
+    }
+
+    /// The machine for a new run. Only a lab whose tables are built at run time needs to call this.
+    pub fn into_machine(self, spec: &'static LabSpec) -> Box<dyn Machine> {
+        Box::new(Typed::new(self, spec))
+    }
 }
 
 impl<P: Story> Lab for LabFor<P> {

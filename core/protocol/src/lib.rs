@@ -21,11 +21,11 @@ mod situation;
 mod story;
 mod typed;
 
-pub use check::{Broken, Check, Guard, Past, Watch};
+pub use check::{Broken, Check, Findings, Guard, Past, StateCheck, Watch};
 pub use effects::{Crash, Effect, Input, Out, What};
-pub use lab::{Capabilities, FromLog, FromMemoryTrace, Lab, LabFor, Misfit, context};
-// Labs outside this repository use this name.
 pub use extensions::{CrashDetector, Extensions};
+pub use lab::{Capabilities, FromLog, FromMemoryTrace, Lab, LabFor, Language, LoadProgram, Misfit, context};
+// Labs outside this repository use this name.
 #[doc(hidden)]
 pub use lab::LabFor as Of;
 pub use situation::{How, Outlook, Situation};

@@ -87,7 +87,7 @@ pub trait Machine: DynClone {
     fn contents(&self) -> Vec<(Rc<str>, String)>;
 
     /// The initial state: fresh disks, and no process booted.
-    fn interior(&self) -> Box<dyn Interior>;
+    fn interior(&self, seed: u64) -> Box<dyn Interior>;
     /// Starts a process from its disk.
     fn boot(&mut self, interior: &mut dyn Interior, node: NodeId, now_us: u64) -> Outcome;
     /// Handles one input. The process must have no pending effects.
@@ -113,6 +113,12 @@ pub trait Machine: DynClone {
     fn is_periodic(&self, timer: TimerId) -> bool;
     /// Whether the timer's expiry counts as progress while a run settles.
     fn is_progress(&self, timer: TimerId) -> bool;
+    /// Whether an input with this note counts as progress while a run settles.
+    fn notes_progress(&self, note: NoteId) -> bool;
+    /// The lab's own limit on the time that a run takes to settle.
+    fn settle_us_max(&self) -> u64;
+    /// The line of the program that produced a note's record.
+    fn source_line(&self, note: NoteId) -> Option<u32>;
 
     /// Appends the encoded message to `out`.
     fn encode_message(&self, message: MessageId, out: &mut Vec<u8>);

@@ -5,7 +5,8 @@
 
 use super::machine::{Finding, Input, Interior, Left, Machine, Outcome, Records, Request};
 use super::{
-    self as protocol, Context, Effect, Guard, Misfit, Out, Outlook, Past, Seen, Situation, Story, Watch, What,
+    self as protocol, Context, Effect, Guard, Misfit, Out, Outlook, Past, Seen, Situation, StateCheck, Story, Watch,
+    What,
 };
 use borsh::BorshSerialize;
 use lightcone_base::json::JsonObject;
@@ -22,6 +23,7 @@ use std::rc::Rc;
 /// The [`Machine`] of protocol `P`.
 #[derive(Clone)]
 pub(crate) struct Typed<P: Story> {
+    spec: &'static LabSpec,
     ctx: Context<P>,
     messages: RunLog<P::Message>,
     notes: RunLog<P::Note>,
@@ -36,10 +38,12 @@ pub(crate) struct Typed<P: Story> {
 struct Inner<P: Story> {
     processes: Vec<Process<P>>,
     guards: Vec<Guard<P>>,
+    state_check: Option<Box<dyn StateCheck<P>>>,
     /// Number of messages sent so far.
     messages: usize,
     /// Number of notes made so far.
     notes: usize,
+    seed: u64,
 }
 
 #[derive(Clone)]
@@ -84,7 +88,7 @@ impl<P: Story> Inner<P> {
 
 impl<P: Story> Interior for Inner<P> {
     fn is_watched(&self) -> bool {
-        !self.guards.is_empty()
+        !self.guards.is_empty() || self.state_check.is_some()
     }
 
     fn crash(&mut self, node: NodeId) {
@@ -104,8 +108,15 @@ fn note_down<T: Clone>(log: &mut RunLog<T>, count: &mut usize, item: T) -> u32 {
 }
 
 impl<P: Story> Typed<P> {
-    pub(crate) fn new(ctx: Context<P>) -> Typed<P> {
-        Typed { ctx, messages: RunLog::default(), notes: RunLog::default(), timers: Vec::new(), out: Out::default() }
+    pub(crate) fn new(ctx: Context<P>, spec: &'static LabSpec) -> Typed<P> {
+        Typed {
+            spec,
+            ctx,
+            messages: RunLog::default(),
+            notes: RunLog::default(),
+            timers: Vec::new(),
+            out: Out::default(),
+        }
     }
 
     fn note(&self, note: NoteId) -> &P::Note {
@@ -151,7 +162,7 @@ impl<P: Story> Typed<P> {
 
 impl<P: Story> Machine for Typed<P> {
     fn spec(&self) -> &'static LabSpec {
-        P::spec()
+        self.spec
     }
 
     fn names(&self) -> &[String] {
@@ -170,20 +181,22 @@ impl<P: Story> Machine for Typed<P> {
         (P::EXTENSIONS.initial_values)(&self.ctx.setup)
     }
 
-    fn interior(&self) -> Box<dyn Interior> {
+    fn interior(&self, seed: u64) -> Box<dyn Interior> {
         let fresh = |node| Process { state: None, durable: P::format(&self.ctx, node), undone: VecDeque::new() };
         Box::new(Inner::<P> {
             processes: (0..self.ctx.processes() as NodeId).map(fresh).collect(),
             guards: P::guards(&self.ctx),
+            state_check: P::EXTENSIONS.state_check.map(|new| new()),
             messages: 0,
             notes: 0,
+            seed,
         })
     }
 
     fn boot(&mut self, interior: &mut dyn Interior, node: NodeId, now_us: u64) -> Outcome {
         let inner = Inner::of_mut(interior);
         let process = &mut inner.processes[usize::from(node)];
-        self.out.now_us = now_us;
+        (self.out.now_us, self.out.seed) = (now_us, inner.seed);
         process.state = Some(P::boot(&self.ctx, node, &process.durable, &mut self.out));
         self.taken_in(inner, node)
     }
@@ -191,7 +204,7 @@ impl<P: Story> Machine for Typed<P> {
     fn step(&mut self, interior: &mut dyn Interior, node: NodeId, now_us: u64, input: Input<'_>) -> Outcome {
         let inner = Inner::of_mut(interior);
         let process = &mut inner.processes[usize::from(node)];
-        self.out.now_us = now_us;
+        (self.out.now_us, self.out.seed) = (now_us, inner.seed);
         let state = process.state.as_mut().expect("a running process has a state");
         let input = match input {
             Input::Message { from, message } => {
@@ -278,6 +291,18 @@ impl<P: Story> Machine for Typed<P> {
 
     fn is_progress(&self, timer: TimerId) -> bool {
         (P::EXTENSIONS.is_progress)(self.timer(timer))
+    }
+
+    fn notes_progress(&self, note: NoteId) -> bool {
+        (P::EXTENSIONS.notes_progress)(self.note(note))
+    }
+
+    fn settle_us_max(&self) -> u64 {
+        P::EXTENSIONS.settle_us_max
+    }
+
+    fn source_line(&self, note: NoteId) -> Option<u32> {
+        (P::EXTENSIONS.source_line)(self.note(note))
     }
 
     fn encode_message(&self, message: MessageId, out: &mut Vec<u8>) {
@@ -382,9 +407,14 @@ impl<P: Story> Machine for Typed<P> {
 
     fn observe(&self, interior: &mut dyn Interior, records: Records<'_>, ids: Range<RecordId>) -> Vec<Finding> {
         let mut findings = Vec::new();
-        let guards = &mut Inner::<P>::of_mut(interior).guards;
+        let inner = Inner::<P>::of_mut(interior);
         for id in ids {
-            for guard in guards.iter_mut() {
+            if let Some(check) = &mut inner.state_check {
+                let seen: Vec<Seen<'_, P>> = inner.processes.iter().map(Process::seen).collect();
+                let found = check.observe(&self.watch(records), &seen, id);
+                findings.extend(found.into_iter().map(|(rule, broken)| (id, rule, broken)));
+            }
+            for guard in &mut inner.guards {
                 if let Some(broken) = guard.check.observe(&self.watch(records), id, records.trace.record(id)) {
                     findings.push((id, guard.rule, broken));
                 }
@@ -394,12 +424,13 @@ impl<P: Story> Machine for Typed<P> {
     }
 
     fn settled(&self, interior: &mut dyn Interior, records: Records<'_>) -> Vec<Finding> {
-        let Inner { processes, guards, .. } = Inner::<P>::of_mut(interior);
+        let Inner { processes, guards, state_check, .. } = Inner::<P>::of_mut(interior);
         let seen: Vec<Seen<'_, P>> = processes.iter().map(Process::seen).collect();
         let judged = guards.iter_mut().filter_map(|guard| {
             let broken = guard.check.settled(&self.watch(records), &seen)?;
             Some((NONE, guard.rule, broken))
         });
-        judged.collect()
+        let found = state_check.iter_mut().flat_map(|check| check.settled(&self.watch(records), &seen));
+        judged.chain(found.map(|(rule, broken)| (NONE, rule, broken))).collect()
     }
 }

@@ -10,14 +10,16 @@
 mod acts;
 pub mod console;
 pub mod http;
+mod setup;
 mod suggest;
 
 pub use acts::{Cast, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_act};
+pub use setup::PROGRAM;
 
 use lightcone_base::json::{Doc, InputError, JsonObject, list, millis_text, probability_text, quote};
 use lightcone_protocol::machine::Machine;
 use lightcone_protocol::{Lab, ProcessInfo};
-use lightcone_tables::{Builtin, Fields, LinkChange, LinkRule, Operation, Param, Setup, TIME_US_MAX};
+use lightcone_tables::{Builtin, LinkChange, LinkRule, Operation, Param, Setup, TIME_US_MAX};
 use lightcone_trace::{Act, PlannedAct, When};
 
 /// The value of `format`.
@@ -111,9 +113,8 @@ impl Scenario {
         if let Some(seed) = object.take("seed") {
             scenario.seed = seed.int(0, u64::MAX)?;
         }
-        if let Some(setup) = object.take("setup") {
-            scenario.setup = read_setup(&setup, lab)?;
-        }
+        let setup = object.take("setup").map_or_else(|| Doc::parse("{}").map(|doc| doc.at("$.setup".into())), Ok)?;
+        (scenario.lab, scenario.setup) = setup::read(&setup, lab)?;
         if let Some(network) = object.take("network") {
             let mut fields = network.object()?;
             scenario.network = LinkChange::take(&mut fields, false)?.apply(scenario.network);
@@ -216,19 +217,31 @@ impl Scenario {
         for param in spec.setup.iter().filter(|p| p.name != field) {
             self.setup.fields.write_one(param, &mut given);
         }
-        given.raw(field, value.json()).list("broken", self.setup.broken.iter().map(|b| quote(b)));
-        let given = given.end();
-        let setup = read_setup(&Doc::parse(&given)?.at("$.setup".into()), self.lab)?;
-        let mut next = Scenario { setup, acts: Vec::new(), ..self.clone() };
-        let names = self.names();
-        let machine = next.machine();
+        given.raw(field, value.json());
+        let given = setup::write(spec, given, &self.setup.broken).end();
+        let (lab, setup) = setup::read(&Doc::parse(&given)?.at("$.setup".into()), self.lab)?;
+        Ok(self.moved_to(lab, setup))
+    }
+
+    /// A copy for another version of the program. Drops the settings, switches and acts that no longer fit.
+    pub fn with_lab(&self, lab: &'static dyn Lab) -> Scenario {
+        let (old, new, mut setup) = (self.lab.spec(), lab.spec(), self.setup.clone());
+        let takes = |params: &[Param], name| params.iter().find(|p| p.name == name).map(|p| p.takes);
+        for name in self.setup.fields.names().filter(|name| takes(old.setup, *name) != takes(new.setup, *name)) {
+            setup.fields.leave(name);
+        }
+        setup.broken.retain(|name| new.switches.iter().any(|switch| switch.name == *name));
+        self.moved_to(lab, setup)
+    }
+
+    fn moved_to(&self, lab: &'static dyn Lab, setup: Setup) -> Scenario {
+        let mut next = Scenario { lab, setup, acts: Vec::new(), ..self.clone() };
+        let (names, machine) = (self.names(), next.machine());
         for planned in &self.acts {
             let again = Doc::parse(&planned.act.json(&names)).and_then(|doc| read_act(&doc, &Cast::of(&*machine)));
-            if let Ok(act) = again {
-                next.acts.push(PlannedAct { when: planned.when, act });
-            }
+            next.acts.extend(again.map(|act| PlannedAct { when: planned.when, act }));
         }
-        Ok(next)
+        next
     }
 
     /// The scenario's title, or else the lab's.
@@ -243,11 +256,9 @@ impl Scenario {
             o.text("title", &self.title);
         }
         o.raw("seed", &self.seed.to_string());
-        let mut setup = JsonObject::new();
-        self.setup.fields.write(self.lab.spec().setup, &[], &mut setup);
-        if !self.setup.broken.is_empty() {
-            setup.list("broken", self.setup.broken.iter().map(|b| quote(b)));
-        }
+        let mut fields = JsonObject::new();
+        self.setup.fields.write(self.lab.spec().setup, &[], &mut fields);
+        let mut setup = setup::write(self.lab.spec(), fields, &self.setup.broken);
         if !setup.is_empty() {
             o.raw("setup", &setup.end());
         }
@@ -267,29 +278,6 @@ fn act_json(planned: &PlannedAct, names: &[String]) -> String {
         When::After(id) => o.int("after_event", id),
     };
     o.raw("act", &planned.act.json(names)).end()
-}
-
-fn read_setup(doc: &Doc<'_>, lab: &'static dyn Lab) -> Result<Setup, InputError> {
-    let mut object = doc.object()?;
-    let fields = Fields::take(&mut object, lab.spec().setup, &[], &[])?;
-    let mut broken = Vec::new();
-    if let Some(switches) = object.take("broken") {
-        for item in switches.list()? {
-            let name = item.string()?;
-            let known = || lab.spec().switches.iter().map(|s| s.name).collect::<Vec<_>>().join(", ");
-            match lab.spec().switches.iter().find(|s| s.name == name) {
-                Some(switch) if broken.contains(&switch.name) => return item.error("this switch is listed twice"),
-                Some(switch) => broken.push(switch.name),
-                None => return item.error(format!("there is no switch {} (available: {})", quote(&name), known())),
-            }
-        }
-    }
-    object.finish()?;
-    let setup = Setup { fields, broken };
-    match lab.machine(&setup) {
-        Ok(_) => Ok(setup),
-        Err(misfit) => Err(misfit.at(doc.path())),
-    }
 }
 
 fn read_acts(doc: &Doc<'_>, scenario: &Scenario) -> Result<Vec<PlannedAct>, InputError> {

@@ -57,6 +57,13 @@ impl Builtin {
         Cow::Owned(self.derived().unwrap_or_else(|e| panic!("{}: {e}", self.id)))
     }
 
+    /// Like [`Builtin::json`], without white space.
+    pub(crate) fn json_line(&self) -> String {
+        let json = self.json();
+        // Only a scenario with a long program exceeds the size of a payload, and it is on one line already.
+        Doc::parse(&json).and_then(|doc| doc.payload()).map_or_else(|_| json.to_string(), |line| line.json().into())
+    }
+
     /// Applies the switches and the title to the file.
     fn derived(&self) -> Result<String, InputError> {
         let doc = Doc::parse(self.file)?;

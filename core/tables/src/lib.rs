@@ -17,6 +17,7 @@ mod made_up;
 mod network;
 mod params;
 mod phases;
+mod program;
 mod setup;
 mod spec;
 
@@ -30,6 +31,7 @@ pub use made_up::{Asked, made_up, typed};
 pub use network::{DELAY_US_MIN, Delay, LinkChange, LinkRule, MEAN_US_MAX, TIME_US_MAX, read_range};
 pub use params::{Fields, Param, Takes, Value, Values, read_node};
 pub use phases::Phases;
+pub use program::{Example, Program, ProgramError};
 pub use setup::Setup;
 pub use spec::{Fold, LabSpec, Operation, Rule, RuleKind, Sample, Series, Step, Switch, TimerSpec, listing};
 

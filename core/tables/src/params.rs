@@ -224,6 +224,13 @@ impl<'a> Values<'a> {
         self.fields.value(self.params, name)
     }
 
+    /// The explicit values as a JSON object.
+    pub fn given_json(&self, names: &[String]) -> String {
+        let mut object = JsonObject::new();
+        self.fields.write(self.params, names, &mut object);
+        object.end()
+    }
+
     /// The first of two conflicting fields that was set explicitly.
     pub fn first_given(&self, names: [&'static str; 2]) -> &'static str {
         let is_given = |name: &&str| self.fields.given(name).is_some();

@@ -7,8 +7,8 @@ use super::labels::ClockLabels;
 use super::load::Loads;
 use super::params::Param;
 use super::phases::Phases;
-use crate::DiagramStyle;
-use lightcone_base::json::{Doc, JsonObject, list, millis_text, quote};
+use crate::{DiagramStyle, Program};
+use lightcone_base::json::{JsonObject, list, millis_text, quote};
 
 /// An operation that a user or a workload can request from a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,7 +91,7 @@ pub struct Switch {
     pub sort: RuleKind,
     /// What the broken implementation does, in one sentence.
     pub says: &'static str,
-    /// Id of a built-in scenario that shows the violation.
+    /// Id of a built-in scenario that shows the violation. A program may leave this and `rule` empty.
     pub scenario: &'static str,
 }
 
@@ -169,7 +169,7 @@ pub struct Step {
     pub says: &'static str,
 }
 
-/// The static description of a lab.
+/// The description of a lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LabSpec {
     pub id: &'static str,
@@ -209,6 +209,10 @@ pub struct LabSpec {
     pub loads: Loads,
     pub exercises: Exercises,
     pub diagram: DiagramStyle,
+    /// Names of the faults that the protocol tolerates, which a search uses by default. `None` means all.
+    pub faults: Option<&'static [&'static str]>,
+    /// The program that these tables describe, if they are not written in Rust.
+    pub program: Option<Program>,
 }
 
 impl LabSpec {
@@ -237,6 +241,8 @@ impl LabSpec {
         shows: None,
         loads: Loads::NONE,
         exercises: Exercises::USUAL,
+        faults: None,
+        program: None,
     };
 
     pub fn operation(&self, name: &str) -> Option<&'static Operation> {
@@ -276,9 +282,7 @@ impl LabSpec {
             self.switches.iter().map(|s| {
                 let mut o = JsonObject::new();
                 o.text("switch", s.name).text("rule", s.rule).text("kind", s.sort.name()).text("says", s.says);
-                let scenario = self.scenario(s.scenario).expect("a switch names a scenario");
-                o.raw("scenario", Doc::parse(&scenario.json()).and_then(|d| d.payload()).expect("a scenario").json())
-                    .end()
+                o.raw("scenario", &self.scenario(s.scenario).map_or("null".into(), Builtin::json_line)).end()
             }),
         );
         o.raw("http", &http::listing(self.http));
@@ -288,7 +292,7 @@ impl LabSpec {
             self.scenarios.iter().map(|b| {
                 let mut o = JsonObject::new();
                 o.text("id", b.id).text("watch", b.watch).raw("stop_ms", &millis_text(b.stop_us));
-                o.raw("scenario", Doc::parse(&b.json()).and_then(|d| d.payload()).expect("a scenario").json()).end()
+                o.raw("scenario", &b.json_line()).end()
             }),
         );
         o.end()

@@ -6,11 +6,15 @@ use super::clock::Clock;
 use super::outcome::Outcome;
 use super::report::{self, Whole};
 use crate::output::{ResultStream, replace_file};
-use crate::terminal::{Failure, progress};
+use crate::terminal::{Failure, progress, unusable};
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::explore::{BATCH, Found, Search, Tried};
+use rayon_core::{ThreadPool, ThreadPoolBuilder};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
+
+/// As much as the main thread has on Linux and macOS.
+const STACK_BYTES: usize = 8 << 20;
 
 struct Explorer<'a> {
     options: &'a Options,
@@ -25,6 +29,9 @@ pub(super) fn explore(options: &Options, whole: Whole<'_>, stream: ResultStream)
     let mut explorer = Explorer::new(options, whole)?;
     let mut clock = Clock::start(options)?;
     let jobs = options.jobs.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, |n| n.get() as u64));
+    // The threads live as long as the search, since each may start a Python interpreter.
+    let threads = ThreadPoolBuilder::new().num_threads(jobs.min(BATCH) as usize).stack_size(STACK_BYTES).build();
+    let threads = threads.map_err(|error| unusable(format!("--jobs: {error}")))?;
     let before = explorer.tried;
     let mut found = None;
     while found.is_none() && options.runs.is_none_or(|runs| explorer.tried < runs) && !clock.must_stop() {
@@ -32,7 +39,7 @@ pub(super) fn explore(options: &Options, whole: Whole<'_>, stream: ResultStream)
             explorer.save_state()?;
             explorer.save_report(options.interim_report(), clock.rate(explorer.tried - before), &Outcome::default())
         });
-        found = explorer.try_batch(jobs);
+        found = explorer.try_batch(&threads);
         progress(&format!("{} runs, coverage {}", explorer.tried, explorer.search.coverage().len()));
     }
     progress("");
@@ -61,11 +68,11 @@ impl<'a> Explorer<'a> {
         Ok(Explorer { options, whole, shard, search: if options.plain { search.plain() } else { search }, tried })
     }
 
-    fn try_batch(&mut self, jobs: u64) -> Option<Found> {
+    fn try_batch(&mut self, threads: &ThreadPool) -> Option<Found> {
         // A resumed search may be in the middle of a batch.
         let rest = BATCH - self.search.next() % BATCH;
         let count = self.options.runs.map_or(rest, |runs| (runs - self.tried).min(rest));
-        let batch = batch(&self.search, count, jobs);
+        let batch = batch(&self.search, count, threads);
         self.tried += batch.len() as u64;
         let found = self.search.take(batch);
         if found.is_none() && count == rest {
@@ -95,7 +102,7 @@ impl<'a> Explorer<'a> {
 }
 
 /// Tries the next runs of a search in parallel, up to the first one that fails.
-fn batch(search: &Search, runs: u64, jobs: u64) -> Vec<Tried> {
+fn batch(search: &Search, runs: u64, threads: &ThreadPool) -> Vec<Tried> {
     let from = search.next();
     let (next, best) = (AtomicU64::new(from), AtomicU64::new(from + runs));
     let work = || {
@@ -112,13 +119,7 @@ fn batch(search: &Search, runs: u64, jobs: u64) -> Vec<Tried> {
             mine.push(tried);
         }
     };
-    let mut all: Vec<Tried> = Vec::new();
-    std::thread::scope(|scope| {
-        let threads: Vec<_> = (0..jobs.min(runs)).map(|_| scope.spawn(work)).collect();
-        for thread in threads {
-            all.extend(thread.join().expect("a search that fails ends the program"));
-        }
-    });
+    let mut all: Vec<Tried> = threads.broadcast(|_| work()).into_iter().flatten().collect();
     // Which runs were tried after the first failing one depends on thread timing.
     let first = all.iter().filter(|t| t.found.is_some()).map(|t| t.number).min().unwrap_or(u64::MAX);
     all.retain(|t| t.number <= first);

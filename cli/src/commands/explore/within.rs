@@ -27,7 +27,7 @@ pub(super) struct LimitOptions {
 impl LimitOptions {
     /// Checks the options against a lab.
     pub(super) fn limits(&self, spec: &'static LabSpec) -> Result<Limits, Failure> {
-        let mut limits = Limits { most: self.most.map(|n| n as u32), ..Limits::default() };
+        let mut limits = Limits { most: self.most.map(|n| n as u32), ..Limits::of(spec) };
         if let Some(rules) = &self.watch {
             let read = |name: &str| spec.rule(name).map(|rule| rule.name);
             limits.watched = names("--watch", "rule", rules, read, spec.rules.iter().map(|rule| rule.name))?;

@@ -3,7 +3,7 @@
 use super::Condition;
 use crate::{Run, ViolationReport};
 use lightcone_scenario::Scenario;
-use lightcone_tables::{LinkChange, LinkRule};
+use lightcone_tables::{LabSpec, LinkChange, LinkRule};
 use lightcone_trace::{Act, Surgery};
 use strum::VariantArray;
 
@@ -68,6 +68,20 @@ impl Default for Limits {
 }
 
 impl Limits {
+    /// Allows the faults that a lab tolerates, and watches all its rules.
+    pub fn of(spec: &LabSpec) -> Limits {
+        let tolerated = |fault: &Fault| spec.faults.is_none_or(|names| names.contains(&fault.name()));
+        Limits { faults: Fault::ALL.into_iter().filter(tolerated).collect(), ..Limits::default() }
+    }
+
+    /// Whether a scenario has only allowed faults.
+    pub(crate) fn admits(&self, scenario: &Scenario) -> bool {
+        let mut calm = scenario.network;
+        self.calm(&mut calm);
+        LinkRule { delay: scenario.network.delay, ..calm } == scenario.network
+            && scenario.acts.iter().all(|planned| self.allows(&planned.act))
+    }
+
     /// The first violation of a watched rule.
     pub fn first(&self, run: &Run) -> Option<ViolationReport> {
         if !run.is_violated() {

@@ -57,7 +57,7 @@ impl Search {
 
     /// Sets the limits. Fault limits apply to generated runs, not to the scenario's own acts.
     pub fn within(mut self, limits: Limits) -> Search {
-        self.known.retain_mut(|known| limits.fit(known));
+        self.known = known(&self.base, &limits);
         self.limits = limits;
         self
     }
@@ -70,8 +70,8 @@ impl Search {
 
     /// Resumes a search at run `next`, with its coverage and kept runs.
     pub fn at(base: Scenario, next: u64, seen: Coverage, kept: Vec<Scenario>) -> Search {
-        let (telling, known, limits) = (telling(&base), known(&base), Limits::default());
-        Search { telling, known, base, limits, plain: false, next, seen, kept }
+        let (telling, limits) = (telling(&base), Limits::of(base.lab.spec()));
+        Search { telling, known: known(&base, &limits), base, limits, plain: false, next, seen, kept }
     }
 
     /// Runs that added coverage and serve as starting points.
@@ -220,14 +220,15 @@ fn telling(base: &Scenario) -> Vec<Telling> {
 
 /// The lab's unbroken built-in scenarios, with this search's switches set. Skips those with workloads, which are slow
 /// and reveal little.
-fn known(base: &Scenario) -> Vec<Scenario> {
+fn known(base: &Scenario, limits: &Limits) -> Vec<Scenario> {
     let read = |builtin: &Builtin| Scenario::parse(&builtin.json(), &[base.lab]).ok();
     let tells = |s: &Scenario| s.setup.broken.is_empty() && !s.acts.iter().any(|a| matches!(a.act, Act::Workload(_)));
     let ours = |scenario: Scenario| {
         Some(Scenario { setup: setup_of(base, &scenario), ..scenario.clone() })
             .filter(|ours| has_its_cast(ours, &scenario))
     };
-    base.lab.spec().scenarios.iter().filter_map(read).filter(tells).filter_map(ours).collect()
+    let fitted = |mut scenario| limits.fit(&mut scenario).then_some(scenario);
+    base.lab.spec().scenarios.iter().filter_map(read).filter(tells).filter_map(ours).filter_map(fitted).collect()
 }
 
 /// The settings of `base`, with unset fields taken from `scenario`.

@@ -44,6 +44,11 @@ impl Run {
         })
     }
 
+    /// The line of the program that produced a record.
+    pub fn source_line(&self, id: RecordId) -> Option<u32> {
+        self.history.machine.source_line(self.history.note(self.history.trace.record(id))?)
+    }
+
     /// The lab's short name for a notable record.
     pub fn milestone(&self, record: &Record) -> Option<&'static str> {
         self.history.machine.milestone(self.history.note(record)?)

@@ -97,7 +97,14 @@ impl World {
         if process.status == Status::Crashed {
             return Err(format!("{} is down already", stage.history.name(node)));
         }
-        process.status = Status::Crashed;
+        self.go_down(stage, Record { node, ..self.blank(Kind::Crash) });
+        Ok(())
+    }
+
+    /// Writes a crash record, and discards the memory, timers and pending work of its process.
+    pub(super) fn go_down(&mut self, stage: &mut Stage<'_>, crash: Record) {
+        let node = crash.node;
+        self.processes[usize::from(node)].status = Status::Crashed;
         let lost_state = stage.history.machine.lost_state(&mut *self.interior, node);
         self.interior.crash(node);
         let process = &mut self.processes[usize::from(node)];
@@ -108,7 +115,7 @@ impl World {
         let inbox = std::mem::take(&mut process.inbox);
         let mine = self.agenda.take_all_of(node);
         self.links_crash(node);
-        let cause = self.mark(stage, Kind::Crash, node);
+        let cause = self.write(stage, crash);
         for note in lost_state {
             let detail = self.note_detail(stage, note);
             let record = Record { node, cause, detail, ..self.blank(Kind::State) };
@@ -122,7 +129,6 @@ impl World {
             self.forget(stage, node, intake);
         }
         self.tell_of_crash(stage, Crash { node, just_now: true }, cause);
-        Ok(())
     }
 
     /// Notifies the crash detector. If it is down, it finds out when it restarts.

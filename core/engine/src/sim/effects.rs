@@ -19,6 +19,10 @@ impl World {
             What::Send { to, .. } => left = self.send(stage, node, cause, to, Outcome { note, left }),
             What::Arm { timer, min_us, max_us } => self.arm(stage, node, timer, min_us, max_us),
             What::Disarm(timer) => self.disarm(node, timer),
+            What::Record(Kind::Crash) => {
+                let detail = self.note_detail(stage, note);
+                return self.go_down(stage, Record { node, cause, detail, ..self.blank(Kind::Crash) });
+            }
             What::Record(kind) => self.record_effect(stage, node, cause, kind, note),
             What::Reply(request) => self.record_effect(stage, node, request, Kind::Reply, note),
         }

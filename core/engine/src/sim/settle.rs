@@ -31,8 +31,8 @@ impl Settling {
         matches!(self, Settling::On { .. })
     }
 
-    /// Counts a timeout as progress.
-    pub(super) fn ran_out(&mut self, at_us: u64) {
+    /// Counts an input as progress.
+    pub(super) fn progress(&mut self, at_us: u64) {
         if let Settling::On { news_us, .. } = self {
             *news_us = at_us;
         }
@@ -79,6 +79,7 @@ impl World {
                 let works = is_new || self.is_at_work(stage);
                 let is_quiet = !works && !self.is_busy(news_us);
                 let most_us = SETTLE_US_MAX.max(SETTLE_WAYS * way_us) * if works { SETTLE_BUSY } else { 1 };
+                let most_us = most_us.min(stage.history.machine.settle_us_max().max(SETTLE_WAYS * way_us));
                 if !is_quiet && at_us <= since_us + most_us {
                     return false;
                 }

@@ -21,6 +21,8 @@ struct Half<'a> {
     process: Rc<str>,
     op: String,
     args: &'a Datum,
+    /// The call says that it is a register's, so it needs no key.
+    is_register: bool,
     invoked: Mark,
     answer: Option<(Mark, &'a Datum)>,
 }
@@ -84,7 +86,8 @@ pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, Li
                     }
                     _ => line.word("process")?.into(),
                 };
-                halves.push(Half { process, op: op.into(), args, invoked: mark, answer: None });
+                let is_register = line.data.get("model").and_then(Datum::word) == Some("register");
+                halves.push(Half { process, op: op.into(), args, is_register, invoked: mark, answer: None });
             }
             "return" => {
                 let Some(half) = numbers.get(&line.operation()?).map(|n| &mut halves[*n]) else {
@@ -97,7 +100,14 @@ pub(super) fn read(lines: &[(usize, Datum)], model: Model) -> Result<History, Li
             }
             "start" => {
                 let answer = Some((Mark { place: mark.place + 1, ..mark }, line.data));
-                halves.push(Half { process: START.into(), op: "write".into(), args: line.data, invoked: mark, answer });
+                halves.push(Half {
+                    process: START.into(),
+                    op: "write".into(),
+                    args: line.data,
+                    is_register: false,
+                    invoked: mark,
+                    answer,
+                });
             }
             "expire" if model == Model::Lock => operations.push(expiry(&line, mark)?),
             "expire" => {}
@@ -243,7 +253,7 @@ impl Half<'_> {
 
     /// An operation on a key. Without one, `read` and `write` mean the counter that a lock guards.
     fn key(&self) -> Made {
-        if self.args.get("key").is_none() {
+        if self.args.get("key").is_none() && !self.is_register {
             return Made::Foreign;
         }
         let key = self.field("key");
@@ -295,7 +305,9 @@ impl Half<'_> {
                 Some(locks) => self.made(None, Call::Table(table(locks), hidden.to_vec()), true),
                 None => Made::Nothing,
             },
-            "increment" | "append" | "write" | "read" if self.args.get("key").is_none() => self.counter(),
+            "increment" | "append" | "write" | "read" if self.args.get("key").is_none() && !self.is_register => {
+                self.counter()
+            }
             _ => Made::Foreign,
         }
     }

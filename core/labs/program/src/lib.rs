@@ -1,0 +1,62 @@
+//! Protocols that users write in Python.
+//!
+//! Each program becomes a lab of its own (`load`), with tables built from the program's description (`tables`). Its
+//! handlers (`protocol`) and rules (`rules`) run in an interpreter that the application provides with [`install`], so that
+//! nothing else has to compile or download one.
+
+mod description;
+pub mod examples;
+mod interpreter;
+mod load;
+mod protocol;
+mod rules;
+mod tables;
+#[cfg(test)]
+mod tests;
+mod words;
+
+pub use interpreter::{Interpreter, install};
+pub use rules::{NO_ERRORS, error_in};
+
+use lightcone_protocol::machine::Machine;
+use lightcone_protocol::{Capabilities, Lab, Language, Misfit};
+use lightcone_tables::{LabSpec, Setup};
+
+/// The lab before it has a program.
+pub static LAB: Programs = Programs;
+
+/// Loads Python programs.
+pub static PYTHON: Language = Language { extension: "py", examples: examples::ALL, load: load::load };
+
+static SPEC: LabSpec = LabSpec {
+    id: "program",
+    title: "Your own protocol",
+    says: "Write a protocol in Python, or change one of the classic algorithms, and watch it run.",
+    ..LabSpec::EMPTY
+};
+
+/// The type of [`LAB`].
+#[derive(Debug)]
+pub struct Programs;
+
+impl Lab for Programs {
+    fn spec(&self) -> &'static LabSpec {
+        &SPEC
+    }
+
+    fn machine(&self, _setup: &Setup) -> Result<Box<dyn Machine>, Misfit> {
+        Err(no_program())
+    }
+
+    fn capabilities(&self) -> &Capabilities {
+        &Capabilities::NONE
+    }
+
+    fn language(&self) -> Option<&'static Language> {
+        Some(&PYTHON)
+    }
+}
+
+fn no_program() -> Misfit {
+    Misfit::new(lightcone_scenario::PROGRAM, "a program has to be loaded first")
+}

@@ -1,0 +1,132 @@
+//! Turns a program into a lab.
+//!
+//! Labs and their tables are `&'static`, which keeps the labs written in Rust simple. So each distinct program is leaked
+//! once. That costs a few times the size of its source, and the page keeps earlier versions as branches anyway.
+
+use crate::description::{self, Description};
+use crate::interpreter::Source;
+use crate::protocol::{Python, Settings};
+use crate::{PYTHON, tables};
+use lightcone_base::json::{InputError, JsonObject};
+use lightcone_base::words::grouped;
+use lightcone_protocol::machine::Machine;
+use lightcone_protocol::{Capabilities, Context, Lab, Language, Misfit};
+use lightcone_scenario::Scenario;
+use lightcone_tables::{LabSpec, ProgramError, Setup};
+use lightcone_wire::Environment;
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+
+/// About 2,000 lines. A scenario with its program has to fit into one JSON payload.
+const SOURCE_BYTES_MAX: usize = 80_000;
+
+/// The lab of one program.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ProgramLab {
+    pub(crate) source: &'static Source,
+    pub(crate) description: &'static Description,
+    pub(crate) spec: &'static LabSpec,
+}
+
+struct Entry {
+    lab: ProgramLab,
+    /// Set if one of its scenarios is invalid.
+    error: OnceLock<ProgramError>,
+}
+
+static LOADED: Mutex<Vec<&'static Entry>> = Mutex::new(Vec::new());
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn leak<T>(value: T) -> &'static T {
+    Box::leak(Box::new(value))
+}
+
+/// Leaks each distinct text once.
+pub(crate) fn intern(text: &str) -> &'static str {
+    static TEXTS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+    let mut texts = lock(&TEXTS);
+    texts.get(text).copied().unwrap_or_else(|| {
+        let text = text.to_string().leak();
+        texts.insert(text);
+        text
+    })
+}
+
+pub(crate) fn load(text: &str, processes: Option<&str>) -> Result<&'static dyn Lab, ProgramError> {
+    let matches = |entry: &&Entry| {
+        let ProgramLab { source, description, .. } = entry.lab;
+        let in_effect = description.homework.as_ref().map(|homework| homework.processes.as_str());
+        source.text == text && [source.processes.as_deref(), in_effect].contains(&processes)
+    };
+    let known = lock(&LOADED).iter().copied().rfind(matches);
+    let entry = known.map_or_else(|| add(text, processes), Ok)?;
+    entry.error.get().map_or(Ok(&entry.lab), |error| Err(error.clone()))
+}
+
+fn add(text: &str, processes: Option<&str>) -> Result<&'static Entry, ProgramError> {
+    static NEXT: AtomicU32 = AtomicU32::new(0);
+    if text.len() > SOURCE_BYTES_MAX {
+        let [size, limit] = [text.len(), SOURCE_BYTES_MAX].map(|bytes| grouped(bytes as u64));
+        return Err(ProgramError {
+            line: 1,
+            message: format!("the program has {size} bytes, but the limit is {limit}"),
+        });
+    }
+    let number = NEXT.fetch_add(1, Ordering::Relaxed);
+    let source = Source { number, text: text.into(), processes: processes.map(String::from) };
+    let json = source.load().map_err(|failure| ProgramError { line: failure.line, message: failure.error })?;
+    let too_large = |_| ProgramError { line: 1, message: "the program's settings and scenarios exceed 4 MB".into() };
+    let (description, source) = (leak(serde_json::from_str(&json).map_err(too_large)?), leak(source));
+    let lab = ProgramLab { source, description, spec: leak(tables::spec(source, description)) };
+    let entry = leak(Entry { lab, error: OnceLock::new() });
+    // Parsing a scenario looks its program up, so the entry has to be listed first.
+    lock(&LOADED).push(entry);
+    for (builtin, scenario) in lab.spec.scenarios.iter().zip(&description.scenarios) {
+        if let Err(error) = Scenario::parse(&builtin.json(), &[&entry.lab]) {
+            entry.error.get_or_init(|| blame(scenario, &error));
+        }
+        if let Some((_, rule)) = scenario.switches.iter().find(|(_, r)| !r.is_empty() && lab.spec.rule(r).is_none()) {
+            let message = format!("ValueError: there is no rule {rule:?}");
+            entry.error.get_or_init(|| ProgramError { line: scenario.line, message });
+        }
+    }
+    Ok(entry)
+}
+
+/// Finds the line that produced the invalid part of a scenario.
+fn blame(scenario: &description::Scenario, error: &InputError) -> ProgramError {
+    let act = error.path.strip_prefix("$.acts[").and_then(|rest| rest.split_once(']')?.0.parse::<usize>().ok());
+    let line = act.and_then(|act| scenario.lines.get(act)).unwrap_or(&scenario.line);
+    let field = error.path.rsplit('.').next().filter(|_| !error.what.contains(" no "));
+    let message = format!("ValueError: {}{}", field.map_or(String::new(), |field| format!("{field}: ")), error.what);
+    ProgramError { line: *line, message }
+}
+
+impl Lab for ProgramLab {
+    fn spec(&self) -> &'static LabSpec {
+        self.spec
+    }
+
+    fn machine(&self, setup: &Setup) -> Result<Box<dyn Machine>, Misfit> {
+        let mut settings = JsonObject::new();
+        setup.fields.write(self.spec.setup, &[], &mut settings);
+        let broken = setup.broken.iter().map(ToString::to_string).collect();
+        let environment = Environment { settings: settings.end(), broken, now_us: 0 };
+        Ok(Context::<Python>::new(Settings { lab: *self, environment }).into_machine(self.spec))
+    }
+
+    fn capabilities(&self) -> &Capabilities {
+        match self.description.history {
+            Some(_) => &Capabilities { history: true, ..Capabilities::NONE },
+            None => &Capabilities::NONE,
+        }
+    }
+
+    fn language(&self) -> Option<&'static Language> {
+        Some(&PYTHON)
+    }
+}

@@ -1,0 +1,315 @@
+//! Passes inputs to a program's handlers, and turns what they do into effects for the simulator.
+
+use crate::load::{ProgramLab, intern};
+use crate::tables::OTHER_TIMER;
+use crate::{SPEC, no_program, words};
+use borsh::BorshSerialize;
+use lightcone_protocol::{Context, Input, Misfit, Out, ProcessInfo, Protocol, What};
+use lightcone_tables::{LabSpec, Values};
+use lightcone_trace::frame::Band;
+use lightcone_trace::{NodeId, RecordId};
+use lightcone_wire::{self as wire, Call, Effect, Environment, Failure, Pickle, Stepped};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// Messages and timers of one process per second of virtual time. More means that they multiply without end.
+const RATE_MAX: usize = 50_000;
+/// Timers that one process has running.
+const TIMERS_MAX: usize = 10_000;
+/// Unanswered requests that a process remembers. Many operations never reply.
+const OPEN_MAX: usize = 10_000;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Python;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Settings {
+    pub(crate) lab: ProgramLab,
+    pub(crate) environment: Environment,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct State {
+    /// `None` after a handler has failed.
+    pub(crate) memory: Option<Rc<[u8]>>,
+    pub(crate) band: Option<Band>,
+    /// Handlers since the last start.
+    steps: u64,
+    /// Indexed by [`Timer::slot`].
+    timers: Vec<Option<Rc<RunningTimer>>>,
+    /// Unanswered requests, oldest first.
+    open: VecDeque<RecordId>,
+    /// The current second of virtual time, and the messages and timers in it.
+    rate: (u64, usize),
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Disk {
+    pub(crate) contents: Rc<[u8]>,
+    pub(crate) starts: u32,
+}
+
+/// A program can run several timers of one name, with different fields.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Timer {
+    name: &'static str,
+    slot: usize,
+}
+
+#[derive(Debug)]
+struct RunningTimer {
+    name: String,
+    fields: wire::Fields,
+    origin: Option<RecordId>,
+}
+
+#[derive(Debug, BorshSerialize)]
+pub(crate) struct Message {
+    pub(crate) kind: &'static str,
+    /// Names and JSON values.
+    pub(crate) fields: Vec<(String, String)>,
+    line: u32,
+    #[borsh(skip)]
+    pickle: Pickle,
+    /// The request that led to this message.
+    #[borsh(skip)]
+    origin: Option<RecordId>,
+}
+
+#[derive(Clone, Debug, BorshSerialize)]
+pub(crate) struct Note {
+    pub(crate) line: u32,
+    pub(crate) content: Content,
+    /// This is the step's last record, after which the rules are checked.
+    #[borsh(skip)]
+    pub(crate) is_last: bool,
+    /// The input changed the process's memory and is not routine.
+    #[borsh(skip)]
+    pub(crate) is_progress: bool,
+}
+
+#[derive(Clone, Debug, BorshSerialize)]
+pub(crate) enum Content {
+    Nothing,
+    Label(String),
+    /// As JSON.
+    Value(String),
+    Error(String),
+}
+
+fn note(line: u32, content: Content) -> Note {
+    Note { line, content, is_last: false, is_progress: false }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Request {
+    operation: String,
+    /// A JSON object.
+    args: String,
+}
+
+impl Protocol for Python {
+    type Setup = Settings;
+    type State = State;
+    type Durable = Disk;
+    type Write = Disk;
+    type Message = Rc<Message>;
+    type Timer = Timer;
+    type Request = Request;
+    type Note = Note;
+
+    fn spec() -> &'static LabSpec {
+        &SPEC
+    }
+
+    /// Only a [`ProgramLab`] can build the settings.
+    fn setup(_given: Values<'_>, _broken: &[&'static str]) -> Result<Settings, Misfit> {
+        Err(no_program())
+    }
+
+    fn processes(setup: &Settings) -> Vec<ProcessInfo> {
+        setup.lab.description.processes.iter().map(|(name, role)| ProcessInfo { name: name.clone(), role }).collect()
+    }
+
+    fn request(ctx: &Context<Self>, _node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, Misfit> {
+        Ok(Request { operation: operation.into(), args: args.given_json(&ctx.names) })
+    }
+
+    fn format(_ctx: &Context<Self>, _me: NodeId) -> Disk {
+        Disk::default()
+    }
+
+    fn write(durable: &mut Disk, write: Disk) {
+        *durable = write;
+    }
+
+    fn boot(ctx: &Context<Self>, me: NodeId, disk: &Disk, out: &mut Out<Self>) -> State {
+        let mut state = State::default();
+        let input = wire::Input::Start { disk: disk.contents.to_vec() };
+        let disk = Disk { starts: disk.starts + 1, ..disk.clone() };
+        Step { ctx, me, state: &mut state, origin: None, out }.run(input, Content::Nothing, disk);
+        state
+    }
+
+    fn step(
+        ctx: &Context<Self>,
+        me: NodeId,
+        state: &mut State,
+        disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Out<Self>,
+    ) {
+        let (input, content, origin) = match input {
+            Input::Message { from, message } => {
+                let (kind, fields) = (message.kind.into(), message.pickle.clone());
+                (wire::Input::Message { from, kind, fields, line: message.line }, Content::Nothing, message.origin)
+            }
+            Input::Timeout(timer) => {
+                let Some(running) = state.timers.get_mut(timer.slot).and_then(Option::take) else { return };
+                let RunningTimer { name, fields, origin } = &*running;
+                let label = Content::Label(format!("{} timeout", words::call(name, &fields.json)));
+                (wire::Input::Timeout { name: name.clone(), fields: fields.pickle.clone() }, label, *origin)
+            }
+            Input::Request { id, request } => {
+                if state.open.len() == OPEN_MAX {
+                    state.open.pop_front();
+                }
+                state.open.push_back(id);
+                let Request { operation, args } = request.clone();
+                let label = Content::Label(words::call(&operation, &words::entries(&args)));
+                (wire::Input::Request { id, operation, args }, label, Some(id))
+            }
+        };
+        Step { ctx, me, state, origin, out }.run(input, content, disk.clone());
+    }
+
+    fn timer_name(timer: Timer) -> &'static str {
+        timer.name
+    }
+
+    /// Any timer may repeat for ever. [`Note::is_progress`] says whether a run is still busy.
+    fn is_periodic(_timer: Timer) -> bool {
+        true
+    }
+}
+
+/// One call of a handler.
+struct Step<'a> {
+    ctx: &'a Context<Python>,
+    me: NodeId,
+    state: &'a mut State,
+    /// The request that led to this step, which `reply` answers by default.
+    origin: Option<RecordId>,
+    out: &'a mut Out<Python>,
+}
+
+impl Step<'_> {
+    fn run(mut self, input: wire::Input, content: Content, mut disk: Disk) {
+        let Settings { lab, environment } = &self.ctx.setup;
+        let is_routine = matches!(&input, wire::Input::Message { kind: name, .. } | wire::Input::Timeout { name, .. }
+            if lab.description.routine.contains(name));
+        let before = self.state.memory.take().unwrap_or_default();
+        self.state.steps += 1;
+        let answer = lab.source.call(Call::Step {
+            environment: Environment { now_us: self.out.now_us(), ..environment.clone() },
+            node: self.me,
+            random: self.out.random(self.me, disk.starts, self.state.steps),
+            input,
+            memory: before.to_vec(),
+        });
+        let stepped =
+            answer.unwrap_or_else(|e| Stepped { line: e.line, effects: Vec::new(), disk: None, memory: Err(e) });
+        let applied = stepped.effects.into_iter().try_for_each(|(line, effect)| {
+            self.apply(line, effect).map_err(|error| Failure { line, error: error.into() })
+        });
+        let mut first = note(stepped.line, content);
+        match applied.and(stepped.memory) {
+            Ok(memory) => {
+                first.is_progress = !is_routine && *memory != *before;
+                self.state.memory = Some(memory.into());
+            }
+            Err(Failure { line, error }) => self.out.crash(note(line, Content::Error(error))),
+        }
+        let last = self.out.effects.iter_mut().rev().find_map(|effect| effect.note.as_mut());
+        last.unwrap_or(&mut first).is_last = true;
+        disk.contents = stepped.disk.map_or(disk.contents, Rc::from);
+        self.out.with_input(Some(first), Some(disk));
+    }
+
+    fn apply(&mut self, line: u32, effect: Effect) -> Result<(), &'static str> {
+        match effect {
+            Effect::Send { to, kind, fields } => {
+                self.count(to.len())?;
+                let (kind, origin) = (intern(&kind), self.origin);
+                let message = Rc::new(Message { kind, fields: fields.json, line, pickle: fields.pickle, origin });
+                to.into_iter().for_each(|to| self.send(to, Rc::clone(&message)));
+            }
+            Effect::Timer { name, fields, min_us, max_us, restart } => {
+                self.count(1)?;
+                let running = self.slot_of(&name, &fields);
+                if restart || running.is_none() {
+                    let slot = running.map_or_else(|| self.free_slot(), Ok)?;
+                    self.out.arm(self.timer(&name, slot), min_us, max_us);
+                    self.state.timers[slot] = Some(Rc::new(RunningTimer { name, fields, origin: self.origin }));
+                }
+            }
+            Effect::Cancel { name, fields } => {
+                if let Some(slot) = self.slot_of(&name, &fields) {
+                    self.out.disarm(self.timer(&name, slot));
+                    self.state.timers[slot] = None;
+                }
+            }
+            Effect::Deliver { value } => self.out.deliver(note(line, Content::Value(value)), None),
+            Effect::Reply { value, request } => {
+                let open = &mut self.state.open;
+                let named = request.or(self.origin).and_then(|id| open.binary_search(&id).ok());
+                match named.or(request.is_none().then_some(0)).and_then(|index| open.remove(index)) {
+                    Some(id) => self.out.reply(id, note(line, Content::Value(value))),
+                    None => self.out.deliver(note(line, Content::Value(value)), None),
+                }
+            }
+            Effect::Print { text } => self.out.local(note(line, Content::Label(text)), None),
+            Effect::State { value } => {
+                self.state.band = words::band(self.ctx.setup.lab.description, &value);
+                self.out.state(note(line, Content::Value(value)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Consecutive sends are one event, and only the first can have a note.
+    fn send(&mut self, to: NodeId, message: Rc<Message>) {
+        if self.out.effects.back().is_some_and(|effect| matches!(effect.what, What::Send { .. })) {
+            self.out.send(to, message);
+        } else {
+            let note = note(message.line, Content::Nothing);
+            self.out.send_noting(to, message, note, None);
+        }
+    }
+
+    fn count(&mut self, more: usize) -> Result<(), &'static str> {
+        let (now, (second, count)) = (self.out.now_us() / 1_000_000, self.state.rate);
+        self.state.rate = (now, more + if second == now { count } else { 0 });
+        if self.state.rate.1 > RATE_MAX {
+            return Err("RuntimeError: a process is limited to 50,000 messages and timers per simulated second");
+        }
+        Ok(())
+    }
+
+    fn slot_of(&self, name: &str, fields: &wire::Fields) -> Option<usize> {
+        let is_same = |timer: &RunningTimer| timer.name == name && timer.fields.json == fields.json;
+        self.state.timers.iter().position(|timer| timer.as_deref().is_some_and(is_same))
+    }
+
+    fn free_slot(&mut self) -> Result<usize, &'static str> {
+        let timers = &mut self.state.timers;
+        let slot = timers.iter().position(Option::is_none).unwrap_or(timers.len());
+        timers.resize(timers.len().max(slot + 1), None);
+        if slot < TIMERS_MAX { Ok(slot) } else { Err("RuntimeError: a process is limited to 10,000 running timers") }
+    }
+
+    fn timer(&self, name: &str, slot: usize) -> Timer {
+        let listed = self.ctx.setup.lab.spec.timers.iter().find(|timer| timer.name == name);
+        Timer { name: listed.map_or(OTHER_TIMER, |timer| timer.name), slot }
+    }
+}

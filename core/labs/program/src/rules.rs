@@ -1,0 +1,113 @@
+//! Evaluates a program's rules, and reports its errors as violations.
+
+use crate::protocol::{Content, Python, Settings};
+use lightcone_protocol::{Broken, Context, Findings, Seen, StateCheck, Watch};
+use lightcone_tables::{ProgramError, Rule, RuleKind};
+use lightcone_trace::{Kind, NodeId, RecordId};
+use lightcone_wire::{Call, Environment, Failure, Saved, Verdict};
+use std::collections::BTreeMap;
+
+/// The rule that every program has: no handler and no rule raises an exception.
+pub const NO_ERRORS: &str = "no-errors";
+
+/// A process as the interpreter needs it.
+pub(crate) fn saved(seen: &Seen<'_, Python>) -> Saved {
+    match seen.state.and_then(|state| state.memory.as_ref()) {
+        Some(memory) => Saved::Up { memory: memory.to_vec() },
+        None => Saved::Down { disk: seen.durable.contents.to_vec() },
+    }
+}
+
+/// Checks all rules of a program.
+#[derive(Clone, Default)]
+pub(crate) struct Rules {
+    /// The rules that were violated or have failed. Evaluating them again could take seconds for each event.
+    done: Vec<&'static str>,
+    /// The latest record, with its time.
+    latest: (RecordId, u64),
+    /// For each process, its latest change of state, delivery or reply.
+    marks: BTreeMap<NodeId, RecordId>,
+}
+
+impl StateCheck<Python> for Rules {
+    fn observe(&mut self, watch: &Watch<'_, Python>, seen: &[Seen<'_, Python>], id: RecordId) -> Findings {
+        let record = watch.history.trace.record(id);
+        let note = watch.history.note(record);
+        self.latest = (id, record.at_us);
+        if matches!(record.kind, Kind::State | Kind::Deliver | Kind::Reply) {
+            self.marks.insert(record.node, id);
+        }
+        if let Some((line, Content::Error(error))) = note.map(|note| (note.line, &note.content)) {
+            let explain = format!("{} failed on line {line}: {error}", watch.ctx.name(record.node));
+            return vec![(NO_ERRORS, Broken { explain, events: vec![id] })];
+        }
+        let has_changed = record.kind == Kind::Crash || note.is_some_and(|note| note.is_last);
+        let all_started = seen.iter().all(|process| process.durable.starts > 0);
+        if has_changed && all_started { self.evaluate(watch.ctx, seen, Some(record.node)) } else { Vec::new() }
+    }
+
+    fn settled(&mut self, watch: &Watch<'_, Python>, seen: &[Seen<'_, Python>]) -> Findings {
+        self.evaluate(watch.ctx, seen, None)
+    }
+}
+
+impl Rules {
+    /// Evaluates the safety rules after a step of `actor` or, without one, the liveness rules.
+    fn evaluate(&mut self, ctx: &Context<Python>, seen: &[Seen<'_, Python>], actor: Option<NodeId>) -> Findings {
+        let Settings { lab, environment } = &ctx.setup;
+        let kind = if actor.is_some() { RuleKind::Safety } else { RuleKind::Liveness };
+        let is_due = |rule: &Rule| rule.sort == kind && rule.name != NO_ERRORS && !self.done.contains(&rule.name);
+        let (indices, rules): (Vec<u32>, Vec<&Rule>) = (0..).zip(lab.spec.rules).filter(|(_, r)| is_due(r)).unzip();
+        if rules.is_empty() {
+            return Vec::new();
+        }
+        let environment = Environment { now_us: self.latest.1, ..environment.clone() };
+        let call = Call::Check { environment, rules: indices, processes: seen.iter().map(saved).collect() };
+        let verdicts = lab.source.call(call).unwrap_or_else(|failure| vec![Verdict::Failed(failure)]);
+        let mut findings = Vec::new();
+        for (rule, verdict) in rules.into_iter().zip(verdicts) {
+            let (name, explain) = match verdict {
+                Verdict::Holds => continue,
+                Verdict::Violated(Some(sentence)) => (rule.name, sentence),
+                Verdict::Violated(None) => {
+                    let when =
+                        actor.map_or("at the end".into(), |node| format!("after this event at {}", ctx.name(node)));
+                    (rule.name, format!("This is not true {when}: {}", rule.says))
+                }
+                Verdict::Failed(Failure { line, error }) => {
+                    (NO_ERRORS, format!("The rule {} failed on line {line}: {error}", rule.name))
+                }
+            };
+            self.done.push(rule.name);
+            findings.push((name, Broken { events: self.evidence(ctx, seen, actor, &explain), explain }));
+        }
+        findings
+    }
+
+    /// The latest marks of the processes that the report names or that are in the actor's state, and the latest record.
+    fn evidence(
+        &self,
+        ctx: &Context<Python>,
+        seen: &[Seen<'_, Python>],
+        actor: Option<NodeId>,
+        report: &str,
+    ) -> Vec<RecordId> {
+        let band = |node: NodeId| seen[usize::from(node)].state?.band;
+        let is_named = |node| report.split(|c: char| !c.is_alphanumeric()).any(|word| word == ctx.name(node));
+        let others = || self.marks.iter().filter(|(node, _)| Some(**node) != actor);
+        let mut events: Vec<RecordId> = others().filter(|(node, _)| is_named(**node)).map(|(_, id)| *id).collect();
+        if let Some(own) = actor.and_then(band).filter(|_| events.is_empty()) {
+            events.extend(others().filter(|(node, _)| band(**node) == Some(own)).map(|(_, id)| *id));
+        }
+        events.push(self.latest.0);
+        events.sort_unstable();
+        events.dedup();
+        events
+    }
+}
+
+/// The line and Python's message in the report of a violation of [`NO_ERRORS`].
+pub fn error_in(report: &str) -> Option<ProgramError> {
+    let (line, message) = report.split_once(" failed on line ")?.1.split_once(": ")?;
+    Some(ProgramError { line: line.parse().ok()?, message: message.into() })
+}

@@ -1,0 +1,141 @@
+"""The names that a program can use without an import."""
+
+import builtins
+import sys
+
+import _importer
+import _native
+
+TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
+COUNTED_RANGE = 1_000_000
+
+
+def choose(items: Any) -> Any:
+    """One of the items, picked by the engine."""
+    items = list(items)
+    if not items:
+        raise IndexError("choose() needs at least one item")
+    return items[_native.random_bits() % len(items)]
+
+
+def chance(percent: float) -> bool:
+    """True in the given percentage of calls."""
+    return _native.random_bits() % 1_000_000 < percent * 10_000
+
+
+def record(*values: object, sep: str | None = " ", end: str | None = "", file: Any = None, flush: bool = False) -> None:
+    """Replaces `print`."""
+    _native.write((" " if sep is None else sep).join(map(str, values)) + (end or "").rstrip("\n"))
+
+
+def stable_hash(value: Any) -> int:
+    """Replaces `hash`, which depends on addresses and on the machine's word size."""
+    own = hash(value)
+    if isinstance(value, int | float) and value == value:
+        return own
+    if isinstance(value, tuple):
+        data = repr([stable_hash(item) for item in value])
+    elif isinstance(value, frozenset):
+        data = repr(sorted(stable_hash(item) for item in value))
+    elif getattr(getattr(value.__hash__, "__code__", None), "co_filename", "") == "<program>":
+        return own
+    elif isinstance(value, str | bytes) or hasattr(value, "_name_"):
+        data = repr(value)
+    else:
+        data = type(value).__name__
+    return int.from_bytes(_native.digest("md5", data.encode())[:7])
+
+
+class Counted:
+    """Makes each item of a long or endless iterable count as a step, even inside `sum` or `list`."""
+
+    def __init__(self, items: Any) -> None:
+        self.items = iter(items)
+
+    def __iter__(self) -> Counted:
+        return self
+
+    def __next__(self) -> Any:
+        _native.step()
+        return next(self.items)
+
+
+class LongRange:
+    """A range whose iteration counts as steps."""
+
+    def __init__(self, numbers: range) -> None:
+        self.numbers = numbers
+
+    def __iter__(self) -> Counted:
+        return Counted(self.numbers)
+
+    def __contains__(self, value: object) -> bool:
+        return isinstance(value, int) and value in self.numbers
+
+    def __getitem__(self, index: Any) -> Any:
+        return limited_range(self.numbers[index])
+
+
+def limited_range(value: Any) -> Any:
+    """Wraps the result of every call of `range`."""
+    is_long = type(value) is range and (value.stop - value.start) // value.step > COUNTED_RANGE
+    return LongRange(value) if is_long else value
+
+
+def limited_pow(base: Any, exp: Any, mod: Any = None) -> Any:
+    """Replaces `pow`."""
+    return _native.power(base, exp) if mod is None else pow(base, exp, mod)
+
+
+def evaluator(names: dict[str, Any], is_expression: bool) -> Any:
+    """Replaces `eval` or `exec` with a function whose code counts its steps."""
+
+    def evaluate(source: str, globals: Any = None, locals: Any = None) -> Any:
+        if globals is None:
+            caller = sys._getframe(1)
+            globals, locals = caller.f_globals, caller.f_locals if locals is None else locals
+        globals["__builtins__"] = names
+        code = _native.compile_snippet(source.strip() if is_expression else source, is_expression)
+        return eval(code, globals, locals)
+
+    return evaluate
+
+
+def names() -> dict[str, Any]:
+    """A new set of built-in names. Those with underscores are used by the calls that the compiler adds."""
+    result = {name: value for name, value in vars(builtins).items() if name not in ("compile", "__loader__")}
+    for name in ("send", "timer", "cancel", "deliver", "reply", "request", "now"):
+        result[name] = getattr(_native, name)
+    for name in ("step", "multiply", "power", "shift"):
+        result[f"__{name}__"] = getattr(_native, name)
+    result.update(
+        __state__=_native.report_state,
+        __range__=limited_range,
+        __import__=_importer.program_import,
+        choose=choose,
+        chance=chance,
+        print=record,
+        hash=stable_hash,
+        id=_native.identity,
+        pow=limited_pow,
+        eval=evaluator(result, is_expression=True),
+        exec=evaluator(result, is_expression=False),
+    )
+    return result
+
+
+class Output:
+    """Standard output, for modules such as `pprint` that write a line in pieces."""
+
+    def write(self, text: str) -> None:
+        if text.strip():
+            _native.write(text.rstrip("\n"))
+
+    def flush(self) -> None:
+        """Nothing is buffered."""
+
+
+sys.stdout = Output()

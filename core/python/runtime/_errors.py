@@ -1,0 +1,74 @@
+"""Turns exceptions into a line and one sentence."""
+
+import _native
+
+TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
+ONLY_IN_PROCESS = "only a process knows it, so use it inside a method"
+NAME_HINTS = {
+    "me": ONLY_IN_PROCESS,
+    "others": ONLY_IN_PROCESS,
+    "everybody": ONLY_IN_PROCESS,
+    "settings": "outside functions, use SETTINGS",
+    "open": "programs have no files, so use self.disk",
+    "input": "add a parameter to an operation instead",
+    "sleep": "use timer() to do something later",
+    "compile": "pass the text to eval() or exec() instead",
+}
+
+
+def at_line(error: BaseException, line: int | None) -> BaseException:
+    """Blames a line of the program for an error that was found outside it."""
+    vars(error)["program_line"] = line
+    return error
+
+
+def suggestion(name: str, known: Any) -> str:
+    """Python's "Did you mean" for the closest name, if one is close."""
+    scored = [(_native.distance(name.lower(), other.lower()), other) for other in known if other[:2] != "__"]
+    close = sorted(pair for pair in scored if pair[1] != name and pair[0] <= (len(name) + 1) // 3)
+    return f". Did you mean: {close[0][1]!r}?" if close else ""
+
+
+def name_hint(name: str, frame: Any) -> str:
+    if name in NAME_HINTS:
+        return "; " + NAME_HINTS[name]
+    if name in dir(frame.f_locals.get("self")):
+        return f". Did you mean: 'self.{name}'?"
+    return suggestion(name, [*frame.f_locals, *frame.f_globals, *frame.f_builtins])
+
+
+def explain(error: Any, line: int) -> tuple[int, str]:
+    """The innermost line of the program in the traceback, or else `line`, and the error's message."""
+    frame, entry = None, error.__traceback__
+    while entry:
+        if entry.tb_frame.f_code.co_filename == "<program>":
+            frame, line = entry.tb_frame, entry.tb_lineno
+        entry = entry.tb_next
+    message = str(error)
+    if isinstance(error, NameError) and frame and getattr(error, "name", None):
+        message += name_hint(error.name, frame)
+    elif isinstance(error, AttributeError) and getattr(error, "name", None):
+        message += suggestion(error.name, dir(error.obj))
+    elif isinstance(error, RecursionError) and message.startswith("maximum"):
+        message = "maximum recursion depth exceeded"
+    kind = type(error).__name__
+    return getattr(error, "program_line", None) or line, f"{kind}: {message}" if message else kind
+
+
+def no_handler(process: object, method: str, name: str) -> Exception:
+    """The error for a message, timer or operation without a method."""
+    if method in vars(process):
+        return TypeError(f"the attribute self.{method} hides the method {method}(); rename one of them")
+    what = "message" if method.startswith("on_") else "timer"
+    message = f"{type(process).__name__} has no method {method}() for the {what} {name!r}"
+    return AttributeError(message + suggestion(method, dir(process)))
+
+
+def check_result(result: Any) -> None:
+    """Rejects a handler that has not run because it is a generator or a coroutine."""
+    if type(result).__name__ in ("generator", "coroutine"):
+        result.close()
+        raise TypeError("a handler cannot use yield or async; set a timer or handle the next message instead")

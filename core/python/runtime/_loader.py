@@ -1,0 +1,277 @@
+"""Runs a program's module and describes its processes, operations, rules and scenarios."""
+
+import sys
+from types import CodeType, FunctionType, ModuleType
+
+import _builtins
+import _native
+import _scenarios
+from _errors import at_line, check_result, suggestion
+from _namespace import Namespace
+
+TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
+PROCESSES_MAX = 64
+FAULTS = ("crash", "pause", "partition", "loss", "duplication", "delay", "reordering")
+HISTORIES = ("register", "kv", "lock", "queue")
+
+
+def summary(item: object) -> str:
+    """The first paragraph of a docstring, on one line."""
+    return " ".join(str(item.__doc__ or "").strip().split("\n\n")[0].split())
+
+
+def public_name(name: str) -> str:
+    """`always_one_leader` becomes `one-leader`."""
+    return name.partition("_")[2].replace("_", "-")
+
+
+def methods(kind: type) -> dict[str, FunctionType]:
+    members = {name: value for base in reversed(kind.__mro__[:-1]) for name, value in vars(base).items()}
+    return {name: value for name, value in members.items() if isinstance(value, FunctionType)}
+
+
+def parameters(method: Any) -> list[dict[str, Any]]:
+    """The parameters after `self`, with their defaults in JSON."""
+    method = getattr(method, "__wrapped__", method)
+    code = method.__code__
+    positional = reversed(code.co_varnames[: code.co_argcount])
+    defaults = dict(zip(positional, reversed(method.__defaults__ or ()), strict=False)) | (method.__kwdefaults__ or {})
+    return [
+        {"name": name, "default": _native.to_json(defaults[name]) if name in defaults else None, "examples": []}
+        for name in code.co_varnames[1 : code.co_argcount + code.co_kwonlyargcount]
+    ]
+
+
+class Program:
+    """A loaded program. The Rust code reads its attributes and calls its methods by name."""
+
+    def __init__(
+        self, source: str, code: CodeType, processes: Any, assigned: list[str], attributes: list[str], states: list[str]
+    ) -> None:
+        self.source, self.states = source, list(dict.fromkeys(states))
+        self.builtins = _builtins.names() | {"broken": self.broken}
+        self.close_scenario()
+        self.module = ModuleType("program")
+        self.globals = vars(self.module)
+        self.globals["__builtins__"] = self.builtins
+        sys.modules["program"] = self.module
+        exec(code, self.globals)
+
+        self.settings = self.option("SETTINGS", dict, '{"timeout_ms": 100}')
+        self.switches = self.option("BREAK", dict, '{"no-wait": "Enters without waiting."}')
+        self.rule_functions = [*self.functions("always_").values(), *self.functions("finally_").values()]
+        self.homework = self.find_homework(processes)
+        self.adapter = self.homework and self.homework.bind
+        self.members = self.homework.members if self.homework else self.find_members()
+        self.names = [name for name, _, _ in self.members]
+        self.check_names()
+
+        namespace = Namespace(self.module, code, assigned, attributes)
+        self.constants, self.plain_classes = namespace.constants, namespace.plain_classes
+        self.save, self.restore, self.attach = namespace.save, namespace.restore, namespace.attach
+
+    def line_of(self, start: str) -> int | None:
+        """The first line that starts with a text."""
+        return next((n for n, line in enumerate(self.source.split("\n"), 1) if line.startswith(start)), None)
+
+    def wrong(self, option: str, problem: str) -> BaseException:
+        return at_line(ValueError(f"{option} {problem}"), self.line_of(option))
+
+    def option(self, name: str, kind: type, example: str) -> Any:
+        """A module-level list of strings, or a dict with strings as keys."""
+        value = self.globals.get(name, kind())
+        if not isinstance(value, kind) or not all(isinstance(key, str) for key in value):  # type: ignore[attr-defined]
+            raise self.wrong(name, f"must be a {kind.__name__} such as {example}")
+        return kind(value)
+
+    def functions(self, prefix: str) -> dict[str, FunctionType]:
+        found = [(name, value) for name, value in self.globals.items() if isinstance(value, FunctionType)]
+        return {public_name(name): value for name, value in found if name.startswith(prefix)}
+
+    def find_homework(self, processes: Any) -> Any:
+        classes = [value for value in self.globals.values() if isinstance(value, type)]
+        classes = [kind for kind in classes if kind.__module__ == "program" and hasattr(kind, "_anysystem_")]
+        if classes:
+            from _homework import Homework
+
+            return Homework(self.source, classes, processes)
+        if processes is not None:
+            raise ValueError("setup.processes is only for anysystem programs; set PROCESSES in the program instead")
+        return None
+
+    def find_members(self) -> list[tuple[str, str, type]]:
+        """Each process's name, role and class."""
+        if not {"Process", "PROCESSES"} & set(self.globals) and "print(" in self.source and "send(" not in self.source:
+            # An ordinary script: one lane shows its output.
+            return [("P1", "process", Script)]
+        wanted = self.globals.get("PROCESSES", 3)
+        counts = range(PROCESSES_MAX + 1)
+        if isinstance(wanted, int) and wanted in counts:
+            roles = [(f"P{i + 1}", "process") for i in range(wanted)]
+        elif isinstance(wanted, list | tuple):
+            roles = [(name, "process") for name in wanted]
+        elif isinstance(wanted, dict) and all(isinstance(n, int) and n in counts for n in wanted.values()):
+            roles = [(f"{role}{i + 1}" if n > 1 else role, str(role)) for role, n in wanted.items() for i in range(n)]
+        else:
+            example = 'a list of names, or a dict such as {"server": 1, "client": 2}'
+            raise self.wrong("PROCESSES", f"must be a number from 1 to {PROCESSES_MAX}, {example}")
+        return [(name, role, self.class_for(role)) for name, role in roles]
+
+    def class_for(self, role: str) -> type:
+        """The class that is named after a role, or else `Process`."""
+        own, general = self.globals.get(role.title().replace("_", "")), self.globals.get("Process")
+        if isinstance(own, type) and (not isinstance(general, type) or issubclass(own, general)):
+            return own
+        if not isinstance(general, type):
+            raise at_line(NameError("the program needs a class named Process"), self.line_of("class "))
+        return general
+
+    def check_names(self) -> None:
+        option = "setup.processes" if self.homework else "PROCESSES"
+        if not 1 <= len(self.names) <= PROCESSES_MAX:
+            raise self.wrong(option, f"must give between 1 and {PROCESSES_MAX} processes")
+        for name in self.names:
+            if not (isinstance(name, str) and 0 < len(name) <= 32 and all(c.isalnum() or c in "_-." for c in name)):
+                raise self.wrong(option, f"has the name {name!r}; a name is a string of up to 32 letters and digits")
+            if self.names.count(name) > 1:
+                raise self.wrong(option, f"has the name {name!r} twice")
+
+    def broken(self, name: str) -> bool:
+        is_on = _native.is_broken(name)
+        if is_on is None:
+            raise RuntimeError("broken() can only be called inside a method or a rule")
+        if name not in self.switches:
+            raise ValueError(f"BREAK has no switch {name!r}" + suggestion(name, self.switches))
+        return is_on
+
+    def create(self, node: int, disk: Any) -> Any:
+        kind: Any = self.members[node][2]
+        process = kind.__new__(kind)
+        process.disk = disk
+        return process
+
+    def start_method(self, node: int) -> Any:
+        kind: Any = self.members[node][2]
+        return kind.__init__ if self.homework else getattr(kind, "start", kind.__init__)
+
+    def start(self, process: Any, node: int) -> None:
+        if self.homework:
+            self.homework.start(process, node)
+            return
+        process.__init__()
+        if hasattr(process, "start"):
+            check_result(process.start())
+
+    def no_such_process(self, name: object) -> Exception:
+        return ValueError(f"there is no process {name!r}; the processes are {', '.join(self.names)}")
+
+    def cannot_save(self, attribute: str | None, error: Exception) -> BaseException:
+        what = f"self.{attribute}" if attribute else "the process's memory"
+        lines = [n for n, line in enumerate(self.source.split("\n"), 1) if f"{what} = " in line]
+        kind = MemoryError if isinstance(error, MemoryError) else TypeError
+        return at_line(kind(f"{what} cannot be kept for the next event: {error}"), lines[0] if len(lines) == 1 else None)
+
+    def rule_raised(self, error: BaseException, processes: dict[str, Any]) -> bool | str:
+        """A failed `assert` violates a rule. A rule about a process that is down does not apply."""
+        if isinstance(error, AssertionError):
+            return str(error) or False
+        if isinstance(error, KeyError) and any(error.args == (name,) for name in self.names if name not in processes):
+            return True
+        raise error
+
+    def close_scenario(self) -> None:
+        self.builtins.update({name: _scenarios.unavailable(name) for name in _scenarios.FUNCTIONS.split()})
+
+    def scenario(self, name: str, function: Any, operations: dict[str, Any]) -> dict[str, Any]:
+        network = _scenarios.link_rule(self.option("NETWORK", dict, '{"delay_ms": [5, 20], "fifo": True}'))
+        scenario = _scenarios.Scenario(operations, network)
+        scenario.title(name.replace("-", " ").capitalize())
+        self.builtins.update({name: getattr(scenario, name) for name in _scenarios.FUNCTIONS.split()})
+        self.builtins.update(everybody=list(self.names), settings=dict(self.settings))
+        line = function.__code__.co_firstlineno if function else self.line_of("NETWORK") or 1
+        if function and function.__code__.co_argcount > len(function.__defaults__ or ()):
+            raise at_line(TypeError(f"{function.__name__}() must not have parameters"), line)
+        if function:
+            function()
+        self.close_scenario()
+        last_ms = max((act.get("at_ms", 0) for act in scenario.file["acts"]), default=0)
+        scenario.file.setdefault("until_ms", 1000 if last_ms < 1000 else round(last_ms + 1000, 3))
+        return {
+            "id": name,
+            "says": summary(function) if function else "",
+            "line": line,
+            "lines": scenario.lines,
+            "file": [(key, _native.to_json(value)) for key, value in scenario.file.items()],
+            "settings": _native.to_json(scenario.settings),
+            "switches": list(scenario.switches.items()),
+        }
+
+    def interface(self) -> tuple[dict[str, Any], list[str], dict[str, str]]:
+        """The operations, the message kinds, and the timers with their descriptions."""
+        operations: dict[str, Any] = {}
+        kinds, timers = [], {}
+        for role, kind in {role: kind for _, role, kind in self.members}.items():
+            for name, method in methods(kind).items():
+                if name.startswith(("always_", "finally_", "scenario_")):
+                    problem = f"{name}() belongs outside the class; remove its indentation"
+                    raise at_line(IndentationError(problem), method.__code__.co_firstlineno)
+                if name.startswith("on_"):
+                    kinds.append(self.spelling(name[3:]))
+                elif name.startswith("after_"):
+                    timers[self.spelling(name[6:])] = summary(method)
+                elif name != "start" and name[0] != "_":
+                    new = {"name": name, "says": summary(method), "roles": [], "parameters": parameters(method)}
+                    operations.setdefault(name, new)["roles"].append(role)
+        return operations, list(dict.fromkeys(kinds)), timers
+
+    def spelling(self, name: str) -> str:
+        """`on_pre_commit` handles "pre-commit" if the program writes it with a hyphen."""
+        hyphens = name.replace("_", "-")
+        return hyphens if f'"{hyphens}"' in self.source or f"'{hyphens}'" in self.source else name
+
+    def rules(self, prefix: str) -> list[dict[str, Any]]:
+        rules = []
+        for name, function in self.functions(prefix).items():
+            line = function.__code__.co_firstlineno
+            if function.__code__.co_argcount not in (1, 2) and not hasattr(function, "__wrapped__"):
+                raise at_line(TypeError(f"a rule takes the processes: def {function.__name__}(processes)"), line)
+            if name == "no-errors" or (prefix == "finally_" and name in self.functions("always_")):
+                raise at_line(NameError(f"there already is a rule named {name}"), line)
+            rules.append({"name": name, "says": summary(function), "line": line})
+        return rules
+
+    def describe(self) -> dict[str, Any]:
+        """What `description.rs` of the lab reads."""
+        operations, kinds, timers = (self.homework or self).interface()
+        functions: dict[str, Any] = self.functions("scenario_") or {"start": None}
+        scenarios = [self.scenario(name, function, operations) for name, function in functions.items()]
+        # Programs may already use these names for something else, such as the number of tolerated faults.
+        faults, history = self.globals.get("FAULTS"), self.globals.get("HISTORY")
+        if isinstance(faults, list) and any(fault not in FAULTS for fault in faults):
+            raise self.wrong("FAULTS", "can only contain " + ", ".join(FAULTS))
+        if isinstance(history, str) and history not in HISTORIES:
+            raise self.wrong("HISTORY", "must be one of " + ", ".join(HISTORIES))
+        return {
+            "says": summary(self.module),
+            "processes": [(name, role) for name, role, _ in self.members],
+            "settings": [(name, _native.to_json(value)) for name, value in self.settings.items()],
+            "switches": [(name, str(says)) for name, says in self.switches.items()],
+            "operations": list(operations.values()),
+            "kinds": kinds,
+            "timers": list(timers.items()),
+            "states": self.states,
+            "safety": self.rules("always_"),
+            "liveness": self.rules("finally_"),
+            "scenarios": scenarios,
+            "routine": self.option("ROUTINE", list, '["heartbeat"]'),
+            "faults": faults if isinstance(faults, list) else None,
+            "history": history if isinstance(history, str) else None,
+            "homework": self.homework and self.homework.describe(),
+        }
+
+
+class Script:
+    """The process of a program that only prints."""

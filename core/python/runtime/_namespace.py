@@ -1,0 +1,121 @@
+"""Sorts what a module defines into constants, which all processes share, and variables, of which each has a copy."""
+
+import copyreg
+from types import CellType, CodeType, FunctionType, ModuleType
+
+import _values
+
+TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
+UNSET = object()
+CUSTOM_COPY = ("__slots__", "__reduce__", "__reduce_ex__", "__getstate__", "__setstate__")
+
+
+def code_objects(code: CodeType) -> list[CodeType]:
+    """A code object and all that are nested in it."""
+    return [code, *(inner for item in code.co_consts if isinstance(item, CodeType) for inner in code_objects(item))]
+
+
+def is_mutable(value: Any) -> bool:
+    if isinstance(value, tuple | frozenset):
+        return any(is_mutable(item) for item in value)
+    if isinstance(value, list | dict | set | bytearray) or hasattr(type(value), "__next__"):
+        return True
+    is_data = type(value).__module__ in ("program", "collections", "anysystem", "random", "types", "hashlib")
+    return is_data and not (isinstance(value, type) or any(hasattr(value, a) for a in ("_name_", "__get__", "__args__")))
+
+
+def is_plain(kind: type) -> bool:
+    """Whether an instance consists only of its `__dict__`."""
+    return all(
+        base.__module__ in ("program", "anysystem") and not any(name in vars(base) for name in CUSTOM_COPY)
+        for base in kind.__mro__[:-1]
+    )
+
+
+class Namespace:
+    """Walks a module in the order of its definitions, so that every interpreter numbers the constants alike."""
+
+    def __init__(self, module: ModuleType, code: CodeType, assigned: list[str], attributes: list[str]) -> None:
+        codes = code_objects(code)
+        helpers = [_values.lookup, _values.make_function, vars(copyreg)["__newobj__"], CellType, UNSET, vars(module)]
+        builtins = [value for value in module.__builtins__.values() if callable(value)]
+        self.constants: list[Any] = [None, True, False, ..., *helpers, *builtins, *codes]
+        self.plain_classes: list[type] = []
+        self.variables: list[tuple[Any, str]] = []
+        self.caches: list[Any] = []
+        self.seen = {id(constant) for constant in self.constants}
+        self.attributes = attributes
+        used = {name for inner in codes[1:] for name in inner.co_names}
+        mutable = [name for name, value in vars(module).items() if name in used and is_mutable(value)]
+        self.variables += [(module, name) for name in dict.fromkeys(mutable + assigned) if name[:2] != "__"]
+        for value in list(vars(module).values()):
+            self.visit(value)
+
+    def visit(self, value: Any) -> None:
+        value = value.__func__ if isinstance(value, staticmethod | classmethod) else value
+        is_constant = callable(value) or type(value) is object or hasattr(value, "_name_")
+        if id(value) in self.seen or not is_constant or is_mutable(value):
+            return
+        self.seen.add(id(value))
+        self.constants.append(value)
+        if isinstance(value, type) and is_plain(value):
+            self.plain_classes.append(value)
+        if isinstance(value, type) and value.__module__ == "program":
+            self.visit_class(value)
+        elif isinstance(value, FunctionType) and value.__code__.co_filename == "<program>":
+            self.visit_function(value)
+        elif hasattr(value, "cache_clear"):
+            self.caches.append(value)
+
+    def visit_class(self, kind: Any) -> None:
+        if "__del__" in vars(kind):
+            # Objects are copied and freed after every event.
+            del kind.__del__
+        members = {name: value for name, value in vars(kind).items() if not name[0] == "_" == name[-1]}
+        if not hasattr(kind, "_member_map_") and not issubclass(kind, tuple):
+            names = [name for name, value in members.items() if is_mutable(value)] + self.attributes
+            self.variables += [(kind, n) for n in dict.fromkeys(names) if not hasattr(vars(kind).get(n), "__get__")]
+        for value in [*members.values(), vars(kind).get("__init__")]:
+            self.visit(value)
+
+    def visit_function(self, function: FunctionType) -> None:
+        self.variables += [(function, name) for name in vars(function) if name[:2] != "__"]
+        if is_mutable(function.__defaults__):
+            self.variables.append((function, "__defaults__"))
+        if is_mutable(tuple((function.__kwdefaults__ or {}).values())):
+            self.variables.append((function, "__kwdefaults__"))
+        for cell in function.__closure__ or ():
+            if callable(cell.cell_contents):
+                self.visit(cell.cell_contents)
+            else:
+                self.variables.append((cell, "cell_contents"))
+
+    def save(self) -> list[Any] | None:
+        """The values of the variables; None if there is nothing to restore."""
+        if not self.variables and not self.caches:
+            return None
+        return [read(holder, name) for holder, name in self.variables]
+
+    def restore(self, values: list[Any]) -> None:
+        for (holder, name), value in zip(self.variables, values, strict=True):
+            if read(holder, name) is value:
+                continue
+            if value is UNSET:
+                delattr(holder, name)
+            else:
+                setattr(holder, name, value)
+        for function in self.caches:
+            function.cache_clear()
+
+    def attach(self, process: object, values: list[Any]) -> None:
+        """Turns a process's class variables into attributes, for code that reads several processes."""
+        for (holder, name), value in reversed(list(zip(self.variables, values, strict=True))):
+            if holder in type(process).__mro__ and value is not UNSET:
+                vars(process).setdefault(name, value)
+
+
+def read(holder: Any, name: str) -> Any:
+    return vars(holder).get(name, UNSET) if isinstance(holder, type) else getattr(holder, name, UNSET)

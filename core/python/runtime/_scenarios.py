@@ -1,0 +1,134 @@
+"""The functions that a `scenario_` function calls. They build the parts of a scenario file."""
+
+import _native
+
+TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
+FUNCTIONS = (
+    "act after_event at configure crash delay duplicate expire heal link lose network partition pause restart resume "
+    "seed settle switch title until workload"
+)
+
+
+class Scenario:
+    """Collects what one scenario function asks for. The simulator validates it."""
+
+    def __init__(self, operations: dict[str, Any], network: dict[str, Any]) -> None:
+        self.operations = operations
+        self.file: dict[str, Any] = {"network": dict(network), "acts": []}
+        self.lines: list[int] = []
+        self.settings: dict[str, Any] = {}
+        self.switches: dict[str, str] = {}
+
+    def act(self, ms: Any, action: dict[str, Any]) -> None:
+        if not isinstance(ms, int | float | dict):
+            raise TypeError(f"the first argument is the time in milliseconds, not {ms!r}")
+        when = ms if isinstance(ms, dict) else {"at_ms": round(ms, 3)}
+        self.file["acts"].append(when | {"act": action})
+        self.lines.append(_native.line())
+
+    def after_event(self, number: int) -> dict[str, int]:
+        return {"after_event": number}
+
+    def at(self, ms: Any, process: Any, operation: str, /, *values: Any, **named: Any) -> None:
+        parameters = self.operations[operation]["parameters"] if operation in self.operations else None
+        if parameters is not None and len(values) > len(parameters):
+            raise TypeError(f"too many arguments for {operation}({', '.join(p['name'] for p in parameters)})")
+        args = {parameter["name"]: value for parameter, value in zip(parameters or (), values, strict=False)} | named
+        for parameter in parameters or ():
+            if parameter["name"] in args:
+                parameter["examples"].append(_native.to_json(args[parameter["name"]]))
+        for node in as_list(process):
+            self.act(ms, {"request": {"node": node, "op": operation, "args": args}})
+
+    def workload(self, ms: Any, processes: Any, operation: str, /, count: int, every_ms: float, **args: Any) -> None:
+        load = {"op": operation, "nodes": as_list(processes), "count": count, "every_ms": every_ms, "args": args}
+        self.act(ms, {"workload": load})
+
+    def crash(self, ms: Any, process: str) -> None:
+        self.act(ms, {"crash": {"node": process}})
+
+    def restart(self, ms: Any, process: str) -> None:
+        self.act(ms, {"restart": {"node": process}})
+
+    def pause(self, ms: Any, process: str) -> None:
+        self.act(ms, {"pause": {"node": process}})
+
+    def resume(self, ms: Any, process: str) -> None:
+        self.act(ms, {"resume": {"node": process}})
+
+    def partition(self, ms: Any, *groups: Any) -> None:
+        if len(groups) == 1 and not any(isinstance(member, str) for member in groups[0]):
+            groups = groups[0]
+        self.act(ms, {"partition": {"groups": [as_list(group) for group in groups]}})
+
+    def heal(self, ms: Any) -> None:
+        self.act(ms, {"heal": {}})
+
+    def settle(self, ms: Any) -> None:
+        self.act(ms, {"settle": {}})
+
+    def expire(self, ms: Any, process: str, timer: str) -> None:
+        self.act(ms, {"timeout": {"node": process, "timer": timer}})
+
+    def link(self, ms: Any, sender: str, receiver: str, **rule: Any) -> None:
+        self.act(ms, {"link": {"from": sender, "to": receiver} | link_rule(rule)})
+
+    def delay(self, ms: Any, sender: str, receiver: str, delay_ms: Any, n: int | None = None) -> None:
+        if n is None:
+            self.link(ms, sender, receiver, delay_ms=delay_ms)
+        else:
+            self.act(ms, {"message": {"from": sender, "to": receiver, "n": n, "deliver_in_ms": delay_ms}})
+
+    def lose(self, ms: Any, sender: str, receiver: str, n: int | None = None, until: Any = None) -> None:
+        if n is not None:
+            self.act(ms, {"message": {"from": sender, "to": receiver, "n": n, "drop": True}})
+            return
+        self.link(ms, sender, receiver, loss=1)
+        if until is not None:
+            self.link(until, sender, receiver, loss=self.file["network"].get("loss", 0))
+
+    def duplicate(self, ms: Any, sender: str, receiver: str, n: int) -> None:
+        self.act(ms, {"message": {"from": sender, "to": receiver, "n": n, "duplicate": True}})
+
+    def network(self, ms: Any = None, **rule: Any) -> None:
+        if ms is None:
+            self.file["network"].update(link_rule(rule))
+        else:
+            self.act(ms, {"network": link_rule(rule)})
+
+    def until(self, ms: float) -> None:
+        self.file["until_ms"] = ms
+
+    def seed(self, number: int) -> None:
+        self.file["seed"] = number
+
+    def title(self, text: str) -> None:
+        self.file["title"] = text
+
+    def configure(self, **settings: Any) -> None:
+        self.settings.update(settings)
+
+    def switch(self, name: str, violates: str = "") -> None:
+        self.switches[str(name)] = str(violates)
+
+
+def as_list(processes: Any) -> list[Any]:
+    return [processes] if isinstance(processes, str | int) else list(processes)
+
+
+def link_rule(rule: dict[str, Any]) -> dict[str, Any]:
+    """Accepts a pair as a uniform delay."""
+    is_range = isinstance(rule.get("delay_ms"), list | tuple)
+    return rule | {"delay_ms": {"uniform": rule["delay_ms"]}} if is_range else rule
+
+
+def unavailable(name: str) -> Any:
+    """Stands in for a function outside scenarios."""
+
+    def fail(*args: object, **named: object) -> None:
+        raise RuntimeError(f"{name}() can only be called in a function whose name starts with scenario_")
+
+    return fail

@@ -1,0 +1,169 @@
+//! Compiles a program, with added calls that enforce the limits and report changes of `self.state`.
+
+use lightcone_wire::Failure;
+use ruff_python_ast::visitor::transformer::{self, Transformer};
+use ruff_python_ast::{self as ast, AtomicNodeIndex, Expr, ExprContext, Operator, Stmt};
+use ruff_text_size::{Ranged, TextRange};
+use rustpython_vm::builtins::PyCode;
+use rustpython_vm::compiler::core::SourceFileBuilder;
+use rustpython_vm::compiler::{CodeObject, CompileError, CompileOpts, Mode, codegen, parser};
+use rustpython_vm::{AsObject, PyRef, PyResult, VirtualMachine};
+use std::cell::{Cell, RefCell};
+
+/// The file name of a program's code, which tells it from library code in tracebacks.
+pub(crate) const FILE: &str = "<program>";
+
+/// What the source text says about a program.
+#[derive(Default)]
+pub(crate) struct Facts {
+    /// Names in `global` statements.
+    pub(crate) globals: Vec<String>,
+    /// Attributes that are assigned on anything but `self`, which may be class variables.
+    pub(crate) attributes: Vec<String>,
+    /// The string literals that are assigned to `state`.
+    pub(crate) states: Vec<String>,
+}
+
+/// Compiles a module.
+pub(crate) fn program(source: &str, vm: &VirtualMachine) -> Result<(PyRef<PyCode>, Facts), Failure> {
+    let (code, facts) = on_large_stack(|| compile(source, FILE, Mode::Exec)).map_err(|error| {
+        let exception = vm.new_syntax_error(&error, Some(source));
+        let message = exception.as_object().get_attr("msg", vm).and_then(|message| message.str(vm));
+        let message = message.map_or_else(|_| error.to_string(), |message| message.to_string());
+        let line = error.python_location().0.clamp(1, source.lines().count().max(1)) as u32;
+        Failure { line, error: format!("{}: {}", exception.class().name(), crate::json::one_line(&message)) }
+    })?;
+    Ok((vm.ctx.new_code(code), facts))
+}
+
+/// Compiles the argument of `eval` or `exec`.
+pub(crate) fn snippet(source: String, is_expression: bool, vm: &VirtualMachine) -> PyResult<PyRef<PyCode>> {
+    let mode = if is_expression { Mode::Eval } else { Mode::Exec };
+    match on_large_stack(|| compile(&source, "<string>", mode)) {
+        Ok((code, _)) => Ok(vm.ctx.new_code(code)),
+        Err(error) => Err(vm.new_syntax_error(&error, Some(&source))),
+    }
+}
+
+/// The parser recurses without a limit. In the browser an overflow is a trap, from which the page recovers.
+fn on_large_stack<T: Send>(work: impl Fn() -> T + Sync) -> T {
+    if cfg!(target_arch = "wasm32") {
+        return work();
+    }
+    std::thread::scope(|scope| match std::thread::Builder::new().stack_size(1 << 30).spawn_scoped(scope, &work) {
+        Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+        Err(_) => work(),
+    })
+}
+
+fn compile(source: &str, name: &str, mode: Mode) -> Result<(CodeObject, Facts), Box<CompileError>> {
+    let file = SourceFileBuilder::new(name, source.replace("\r\n", "\n")).finish();
+    let syntax = if matches!(mode, Mode::Eval) { parser::Mode::Expression } else { parser::Mode::Module };
+    let parsed = parser::parse(file.source_text(), syntax.into());
+    let mut tree = parsed.map_err(|error| CompileError::from_ruff_parse_error(error, &file))?.into_syntax();
+    let instrument = Instrument::default();
+    match &mut tree {
+        ast::Mod::Module(module) => instrument.visit_body(&mut module.body),
+        ast::Mod::Expression(expression) => instrument.visit_expr(&mut expression.body),
+    }
+    let code = codegen::compile::compile_top(tree, file, mode, CompileOpts::default()).map_err(CompileError::from)?;
+    Ok((code, instrument.facts.into_inner()))
+}
+
+#[derive(Default)]
+struct Instrument {
+    facts: RefCell<Facts>,
+    /// Whether the current statement assigns to an attribute named `state`.
+    sets_state: Cell<bool>,
+}
+
+fn call(function: &str, args: Vec<Expr>, range: TextRange) -> Expr {
+    let name = ast::ExprName { node_index: AtomicNodeIndex::NONE, range, id: function.into(), ctx: ExprContext::Load };
+    let arguments = ast::Arguments { node_index: AtomicNodeIndex::NONE, range, args: args.into(), keywords: [].into() };
+    ast::ExprCall { node_index: AtomicNodeIndex::NONE, range, func: Box::new(name.into()), arguments }.into()
+}
+
+fn statement(function: &str, range: TextRange) -> Stmt {
+    ast::StmtExpr { node_index: AtomicNodeIndex::NONE, range, value: Box::new(call(function, vec![], range)) }.into()
+}
+
+fn take(expr: &mut Expr) -> Expr {
+    std::mem::replace(expr, ast::ExprNoneLiteral::default().into())
+}
+
+impl Instrument {
+    fn note_states(&self, value: &Expr) {
+        match value {
+            Expr::StringLiteral(text) => self.facts.borrow_mut().states.push(text.value.to_string()),
+            Expr::If(choice) => [&choice.body, &choice.orelse].into_iter().for_each(|value| self.note_states(value)),
+            Expr::Tuple(tuple) => tuple.elts.iter().for_each(|value| self.note_states(value)),
+            _ => {}
+        }
+    }
+}
+
+impl Transformer for Instrument {
+    fn visit_stmt(&self, stmt: &mut Stmt) {
+        transformer::walk_stmt(self, stmt);
+        let (range, sets_state) = (stmt.range(), self.sets_state.take());
+        match stmt {
+            Stmt::While(ast::StmtWhile { body, .. }) | Stmt::For(ast::StmtFor { body, .. }) => {
+                body.insert(0, statement("__step__", range));
+            }
+            Stmt::FunctionDef(ast::StmtFunctionDef { body, name, .. }) => {
+                let has_docstring = matches!(body.first(), Some(Stmt::Expr(e)) if e.value.is_string_literal_expr());
+                body.insert(usize::from(has_docstring), statement("__step__", name.range));
+            }
+            Stmt::Global(global) => self.facts.borrow_mut().globals.extend(global.names.iter().map(|n| n.to_string())),
+            Stmt::Assign(ast::StmtAssign { value, .. })
+            | Stmt::AugAssign(ast::StmtAugAssign { value, .. })
+            | Stmt::AnnAssign(ast::StmtAnnAssign { value: Some(value), .. })
+                if sets_state =>
+            {
+                self.note_states(value);
+                // `if True:` turns the two statements into one, which can replace the assignment.
+                let test = ast::ExprBooleanLiteral { node_index: AtomicNodeIndex::NONE, range, value: true };
+                let (test, body) = (Box::new(test.into()), vec![stmt.clone(), statement("__state__", range)]);
+                let node_index = AtomicNodeIndex::NONE;
+                *stmt = ast::StmtIf { node_index, range, test, body, elif_else_clauses: vec![] }.into();
+            }
+            _ => {}
+        }
+    }
+
+    fn visit_expr(&self, expr: &mut Expr) {
+        transformer::walk_expr(self, expr);
+        let range = expr.range();
+        match expr {
+            Expr::Attribute(ast::ExprAttribute { value, attr, ctx: ExprContext::Store | ExprContext::Del, .. }) => {
+                self.sets_state.set(self.sets_state.get() || attr.as_str() == "state");
+                if !matches!(&**value, Expr::Name(name) if name.id == "self") {
+                    self.facts.borrow_mut().attributes.push(attr.to_string());
+                }
+            }
+            Expr::Lambda(lambda) => {
+                let values = vec![call("__step__", vec![], range), take(&mut lambda.body)];
+                let node_index = AtomicNodeIndex::NONE;
+                *lambda.body = ast::ExprBoolOp { node_index, range, op: ast::BoolOp::And, values }.into();
+            }
+            Expr::BinOp(ast::ExprBinOp { left, op, right, .. }) => {
+                let function = match op {
+                    Operator::Mult => "__multiply__",
+                    Operator::Pow => "__power__",
+                    Operator::LShift => "__shift__",
+                    _ => return,
+                };
+                *expr = call(function, vec![take(left), take(right)], range);
+            }
+            Expr::Call(ast::ExprCall { func, .. }) if matches!(&**func, Expr::Name(name) if name.id == "range") => {
+                *expr = call("__range__", vec![take(expr)], range);
+            }
+            _ => {}
+        }
+    }
+
+    fn visit_comprehension(&self, comprehension: &mut ast::Comprehension) {
+        transformer::walk_comprehension(self, comprehension);
+        comprehension.ifs.insert(0, call("__step__", vec![], comprehension.range));
+    }
+}

@@ -1,0 +1,76 @@
+//! Runs the handlers and rules of Python programs, without access to the host.
+//!
+//! This is the only crate that knows RustPython. Its interface is [`call`], with the bytes of [`lightcone_wire`].
+//! What runs for every event is written in Rust. What runs once per program or per error is Python, in `runtime/`.
+//! `modules/` replaces the standard modules that need a host.
+
+mod api;
+mod compile;
+mod json;
+mod limits;
+mod native;
+mod pickle;
+mod program;
+
+pub use limits::Host;
+
+use lightcone_wire::{Answer, Call, Request, decode, encode};
+use program::Program;
+use rustpython_vm::{Interpreter, VirtualMachine};
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::mem::ManuallyDrop;
+use std::rc::Rc;
+
+/// Programs that stay loaded. An older one is loaded again when it is needed.
+const LOADED_MAX: usize = 8;
+
+thread_local! {
+    // Never dropped: Python objects depend on RustPython's thread-locals, which may be destroyed first.
+    static INTERPRETER: ManuallyDrop<Interpreter> = ManuallyDrop::new(native::interpreter());
+    static LOADED: ManuallyDrop<RefCell<VecDeque<(u32, Rc<Program>)>>> = ManuallyDrop::default();
+}
+
+/// Answers an encoded [`Request`]. Each thread starts its own interpreter and never frees it, so reuse threads.
+///
+/// # Panics
+/// If the bytes are not a request.
+pub fn call(request: &[u8], host: Host) -> Vec<u8> {
+    let request = decode(request).expect("the simulator sends requests");
+    INTERPRETER.with(|interpreter| {
+        limits::start(host);
+        interpreter.enter(|vm| answer(request, vm))
+    })
+}
+
+/// Like [`call`], but returns `None` if the interpreter panics, as the page does when it traps.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn call_natively(request: &[u8]) -> Option<Vec<u8>> {
+    std::panic::catch_unwind(|| call(request, Host::NATIVE)).ok()
+}
+
+fn answer(Request { program: number, call }: Request, vm: &VirtualMachine) -> Vec<u8> {
+    let program = LOADED.with(|all| all.borrow().iter().find(|(n, _)| *n == number).map(|(_, p)| Rc::clone(p)));
+    match (call, program) {
+        (Call::Load { source, processes }, _) => {
+            encode(&Some(Program::load(&source, processes.as_deref(), vm).map(|(program, description)| {
+                LOADED.with(|all| {
+                    let mut all = all.borrow_mut();
+                    all.push_front((number, Rc::new(program)));
+                    all.truncate(LOADED_MAX);
+                });
+                description
+            })))
+        }
+        (_, None) => encode(&Answer::<()>::None),
+        (Call::Step { environment, node, random, input, memory }, Some(program)) => {
+            api::enter(environment, random);
+            encode(&Answer::Some(Ok(program.step(node, &input, &memory, vm))))
+        }
+        (Call::Check { environment, rules, processes }, Some(program)) => {
+            api::enter(environment, 0);
+            encode(&Answer::Some(Ok(program.check(&rules, &processes, vm))))
+        }
+        (Call::Inspect(saved), Some(program)) => encode(&Some(program.inspect(&saved, vm))),
+    }
+}

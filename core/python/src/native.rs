@@ -1,0 +1,105 @@
+//! Starts the interpreter, and provides the module `_native` on which `runtime/` and `modules/` build.
+
+use crate::{api, compile, json, limits};
+use rustpython_vm::builtins::{PyBytesRef, PyCode};
+use rustpython_vm::common::rc::PyRc;
+use rustpython_vm::compiler::Mode;
+use rustpython_vm::function::IntoPyNativeFn;
+use rustpython_vm::{Interpreter, PyObject, PyObjectRef, PyRef, PyResult, Settings, VirtualMachine, import};
+use sha2::Digest;
+
+/// Names and sources, from `build.rs`.
+const MODULES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/modules.rs"));
+
+/// An interpreter that can import only [`MODULES`] and pure built-in modules.
+pub(crate) fn interpreter() -> Interpreter {
+    let mut settings = Settings::default();
+    settings.hash_seed = Some(0);
+    settings.install_signal_handlers = false;
+    let interpreter = Interpreter::with_init(settings, |vm| {
+        // Even without the feature `host_env`, these expose the clock and the environment variables of the build.
+        let state = PyRc::get_mut(&mut vm.state).expect("nothing shares the state yet");
+        state.module_defs.retain(|name, _| !["time", "marshal"].contains(name) && !name.starts_with("_sysconfig"));
+    });
+    interpreter.enter(|vm| {
+        vm.recursion_limit.set(limits::DEPTH_MAX);
+        vm.expect_pyresult(install(vm), "the runtime starts");
+    });
+    interpreter
+}
+
+/// A function of a module in `runtime/`.
+pub(crate) fn runtime(module: &str, function: &'static str, vm: &VirtualMachine) -> PyResult {
+    vm.sys_module.get_attr("modules", vm)?.get_item(module, vm)?.get_attr(function, vm)
+}
+
+/// Adds a function to a module.
+pub(crate) fn define<Kind>(
+    module: &PyObject,
+    name: &'static str,
+    function: impl IntoPyNativeFn<Kind>,
+    vm: &VirtualMachine,
+) -> PyResult<()> {
+    module.set_attr(name, vm.new_function(name, function), vm)
+}
+
+fn install(vm: &VirtualMachine) -> PyResult<()> {
+    let module: PyObjectRef = vm.new_module("_native", vm.ctx.new_dict(), None).into();
+    api::define_all(&module, vm)?;
+    define(&module, "step", limits::step, vm)?;
+    define(&module, "multiply", limits::multiply, vm)?;
+    define(&module, "power", limits::power, vm)?;
+    define(&module, "shift", limits::shift, vm)?;
+    define(&module, "reset_clock", limits::reset_clock, vm)?;
+    define(&module, "compile_snippet", compile::snippet, vm)?;
+    define(&module, "compile_module", compile_module, vm)?;
+    define(&module, "to_json", |value: PyObjectRef, vm: &VirtualMachine| json::write(&value, vm), vm)?;
+    define(&module, "distance", |a: String, b: String| strsim::osa_distance(&a, &b), vm)?;
+    define(&module, "digest", digest, vm)?;
+    define(&module, "libm", libm, vm)?;
+    vm.sys_module.get_attr("modules", vm)?.set_item("_native", module, vm)?;
+    let importer = compile_module("_importer".into(), vm)?.expect("it is in runtime/");
+    import::import_code_obj(vm, "_importer", importer, false)?;
+    vm.import("_loader", 0).map(drop)
+}
+
+fn compile_module(name: String, vm: &VirtualMachine) -> PyResult<Option<PyRef<PyCode>>> {
+    let Some((_, source)) = MODULES.iter().find(|(known, _)| *known == name) else { return Ok(None) };
+    let code = rustpython_vm::compiler::compile(source, Mode::Exec, &name, vm.compile_opts());
+    Ok(Some(vm.ctx.new_code(code.map_err(|error| vm.new_syntax_error(&error, Some(source)))?)))
+}
+
+fn digest(algorithm: String, data: PyBytesRef) -> Option<Vec<u8>> {
+    let data = data.as_bytes();
+    Some(match algorithm.as_str() {
+        "md5" => md5::Md5::digest(data).to_vec(),
+        "sha1" => sha1::Sha1::digest(data).to_vec(),
+        "sha256" => sha2::Sha256::digest(data).to_vec(),
+        "sha512" => sha2::Sha512::digest(data).to_vec(),
+        _ => return None,
+    })
+}
+
+/// Unlike the platform's functions, these give the same digits everywhere.
+fn libm(function: String, x: f64, y: f64) -> Option<f64> {
+    Some(match function.as_str() {
+        "sqrt" => libm::sqrt(x),
+        "exp" => libm::exp(x),
+        "log" => libm::log(x),
+        "log2" => libm::log2(x),
+        "log10" => libm::log10(x),
+        "sin" => libm::sin(x),
+        "cos" => libm::cos(x),
+        "tan" => libm::tan(x),
+        "asin" => libm::asin(x),
+        "acos" => libm::acos(x),
+        "atan" => libm::atan(x),
+        "erf" => libm::erf(x),
+        "lgamma" => libm::lgamma(x),
+        "atan2" => libm::atan2(x, y),
+        "copysign" => libm::copysign(x, y),
+        "fmod" => libm::fmod(x, y),
+        "pow" => libm::pow(x, y),
+        _ => return None,
+    })
+}

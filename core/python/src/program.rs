@@ -1,0 +1,325 @@
+//! A loaded program: restores a process, runs one of its handlers or a rule, and saves the process again.
+
+use crate::api::{self, Handler};
+use crate::native::runtime;
+use crate::pickle::Pickler;
+use crate::{compile, json, limits};
+use lightcone_wire::{Effect, Failure, Input, Pickle, Saved, Stepped, Verdict};
+use rustpython_vm::builtins::{PyBaseExceptionRef, PyDictRef, PyStr, PyStrRef};
+use rustpython_vm::function::{FuncArgs, IntoFuncArgs};
+use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
+use std::rc::Rc;
+
+/// Effects that are kept of a handler that fails, which may have made thousands in a loop.
+const FAILED_EFFECTS_MAX: usize = 100;
+
+/// The parts of `Program` in `runtime/_loader.py` that every event needs.
+pub(crate) struct Program {
+    object: PyObjectRef,
+    pub(crate) pickler: Pickler,
+    /// The program's built-in names, which include `me`.
+    builtins: PyDictRef,
+    names: Vec<PyStrRef>,
+    rules: Vec<Rule>,
+    /// Handles all inputs of a program that was written for another framework.
+    adapter: Option<PyObjectRef>,
+    settings: Pickle,
+    /// The initial values of global and class variables, if the program has any. Each process has its own copy.
+    variables: Option<Pickle>,
+    /// What the module printed while it was loaded, with lines.
+    printed: Vec<(u32, String)>,
+}
+
+struct Rule {
+    function: PyObjectRef,
+    takes_disks: bool,
+}
+
+/// A process's object and its copy of the global and class variables.
+struct Process {
+    object: PyObjectRef,
+    variables: Option<PyObjectRef>,
+}
+
+/// Runs Python code, and turns an exception or an exceeded limit into a failure. `line` is the fallback.
+fn attempt<T>(result: PyResult<T>, line: u32, vm: &VirtualMachine) -> Result<T, Failure> {
+    if let Some(at) = limits::exhausted() {
+        return Err(Failure { line: at.max(1), error: format!("TimeoutError: {}", limits::EXHAUSTED) });
+    }
+    let explain = |exception: PyBaseExceptionRef| -> PyResult<Failure> {
+        let explained = runtime("_errors", "explain", vm)?.call((exception, line), vm)?;
+        let error = json::one_line(&explained.get_item(&1, vm)?.str(vm)?.to_string_lossy());
+        Ok(Failure { line: explained.get_item(&0, vm)?.try_into_value(vm)?, error })
+    };
+    // Explaining fails if the exception's own `__str__` does.
+    result.map_err(|e| explain(e.clone()).unwrap_or_else(|_| Failure { line, error: e.class().name().to_string() }))
+}
+
+/// The first line of a function or method.
+fn first_line(function: &PyObject, vm: &VirtualMachine) -> Option<u32> {
+    function.get_attr("__code__", vm).ok()?.get_attr("co_firstlineno", vm).ok()?.try_into_value(vm).ok()
+}
+
+fn method_name(prefix: &str, name: &str, vm: &VirtualMachine) -> PyStrRef {
+    vm.ctx.new_str([prefix, &name.replace(['-', ' '], "_")].concat())
+}
+
+impl Program {
+    /// Returns the program and its description.
+    pub(crate) fn load(source: &str, processes: Option<&str>, vm: &VirtualMachine) -> Result<(Self, String), Failure> {
+        let (code, facts) = compile::program(source, vm)?;
+        let list = |items: Vec<String>| vm.ctx.new_list(items.into_iter().map(|item| vm.new_pyobj(item)).collect());
+        let load = || {
+            let processes = json::read(processes.unwrap_or("null"), vm)?;
+            let args = (source, code, processes, list(facts.globals), list(facts.attributes), list(facts.states));
+            let object = runtime("_loader", "Program", vm)?.call(args, vm)?;
+            let program = Program::new(object, vm)?;
+            let description = json::write(&*program.call("describe", (), vm)?, vm)?;
+            Ok((program, description))
+        };
+        let loaded = attempt(load(), 1, vm);
+        api::leave();
+        loaded
+    }
+
+    fn new(object: PyObjectRef, vm: &VirtualMachine) -> PyResult<Program> {
+        let get = |name: &'static str| object.get_attr(name, vm);
+        let list = |name| vm.extract_elements_with(&*get(name)?, Ok);
+        let rule = |function: PyObjectRef| {
+            let parameters: u32 = function.get_attr("__code__", vm)?.get_attr("co_argcount", vm)?.try_into_value(vm)?;
+            Ok(Rule { function, takes_disks: parameters == 2 })
+        };
+        let pickler = Pickler::new(list("plain_classes")?, list("constants")?);
+        let variables = vm.option_if_none(vm.call_method(&object, "save", ())?);
+        let print = |(line, effect)| if let Effect::Print { text } = effect { Some((line, text)) } else { None };
+        Ok(Program {
+            builtins: get("builtins")?.try_into_value(vm)?,
+            names: get("names")?.try_into_value(vm)?,
+            rules: vm.extract_elements_with(&*get("rule_functions")?, rule)?,
+            adapter: vm.option_if_none(get("adapter")?),
+            settings: pickler.dump(&*get("settings")?, vm)?,
+            variables: variables.map(|values| pickler.dump(&values, vm)).transpose()?,
+            printed: api::leave().into_iter().filter_map(print).collect(),
+            pickler,
+            object,
+        })
+    }
+
+    fn call(&self, method: &str, args: impl IntoFuncArgs, vm: &VirtualMachine) -> PyResult {
+        vm.call_method(&self.object, method, args)
+    }
+
+    /// The index of a process.
+    pub(crate) fn node(&self, name: &PyObject, vm: &VirtualMachine) -> PyResult<u16> {
+        let text = name.downcast_ref::<PyStr>().map(|name| name.as_bytes());
+        match self.names.iter().position(|known| Some(known.as_bytes()) == text) {
+            Some(node) => Ok(node as u16),
+            None => Err(self.call("no_such_process", (name.to_owned(),), vm)?.try_into_value(vm)?),
+        }
+    }
+
+    /// Fails if a process has no handler for a timer.
+    pub(crate) fn require_timer(&self, process: &PyObject, name: &str, vm: &VirtualMachine) -> PyResult<()> {
+        if self.adapter.is_some() { Ok(()) } else { self.handler(process, "after_", name, vm).map(drop) }
+    }
+
+    fn handler(&self, process: &PyObject, prefix: &str, name: &str, vm: &VirtualMachine) -> PyResult {
+        let method = method_name(prefix, name, vm);
+        match vm.get_attribute_opt(process.to_owned(), &method)?.filter(|handler| handler.is_callable()) {
+            Some(handler) => Ok(handler),
+            None => {
+                let error = runtime("_errors", "no_handler", vm)?.call((process.to_owned(), method, name), vm)?;
+                Err(error.try_into_value(vm)?)
+            }
+        }
+    }
+
+    /// Gives the built-in names and the variables new values, so that nothing is left over from other code.
+    fn prepare(&self, node: Option<usize>, variables: Option<PyObjectRef>, vm: &VirtualMachine) -> PyResult<()> {
+        let settings = self.pickler.load(&self.settings, vm)?;
+        if let Some(explicit) = api::settings() {
+            vm.call_method(&settings, "update", (json::read(&explicit, vm)?,))?;
+        }
+        let names = |except: Option<usize>| {
+            let names = self.names.iter().enumerate().filter(|(i, _)| Some(*i) != except);
+            vm.ctx.new_list(names.map(|(_, name)| name.clone().into()).collect()).into()
+        };
+        let me = vm.new_pyobj(node.map(|node| self.names[node].clone()));
+        for (name, value) in [("me", me), ("others", names(node)), ("everybody", names(None)), ("settings", settings)] {
+            self.builtins.set_item(name, value, vm)?;
+        }
+        let Some(initial) = &self.variables else { return Ok(()) };
+        self.call("restore", (variables.map_or_else(|| self.pickler.load(initial, vm), Ok)?,), vm).map(drop)
+    }
+
+    fn restore(&self, memory: &[u8], vm: &VirtualMachine) -> PyResult<Process> {
+        let loaded = self.pickler.load(memory, vm)?;
+        if self.variables.is_none() {
+            return Ok(Process { object: loaded, variables: None });
+        }
+        Ok(Process { object: loaded.get_item(&0, vm)?, variables: Some(loaded.get_item(&1, vm)?) })
+    }
+
+    fn save(&self, process: &PyObject, vm: &VirtualMachine) -> PyResult<Pickle> {
+        let memory = match self.variables {
+            Some(_) => vm.new_pyobj((process.to_owned(), self.call("save", (), vm)?)),
+            None => process.to_owned(),
+        };
+        self.pickler.dump(&memory, vm).or_else(|error| {
+            let attributes = process.dict().map(|dict| dict.items_vec()).unwrap_or_default();
+            let culprit = attributes.into_iter().find(|(_, value)| self.pickler.dump(value, vm).is_err());
+            Err(self.call("cannot_save", (culprit.map(|(name, _)| name), error), vm)?.try_into_value(vm)?)
+        })
+    }
+
+    fn disk(&self, disk: &[u8], vm: &VirtualMachine) -> PyResult {
+        if disk.is_empty() { Ok(vm.ctx.new_dict().into()) } else { self.pickler.load(disk, vm) }
+    }
+
+    /// Runs one handler.
+    pub(crate) fn step(self: &Rc<Self>, node: u16, input: &Input, memory: &[u8], vm: &VirtualMachine) -> Stepped {
+        // Until a handler is found, an error belongs to the line that sent the message.
+        let mut line = if let Input::Message { line, .. } = input { *line } else { 1 };
+        let mut disk = None;
+        let result = self.begin(node, input, memory, vm).and_then(|process| {
+            let handled = self.bind(&process, node, input, vm).and_then(|(handler, args, shown)| {
+                line = first_line(&shown, vm).unwrap_or(line);
+                let result = handler.call(args, vm)?;
+                if !vm.is_none(&result) {
+                    runtime("_errors", "check_result", vm)?.call((result,), vm)?;
+                }
+                api::report_state(vm)
+            });
+            if limits::exhausted().is_none() {
+                disk = process.get_attr("disk", vm).and_then(|disk| self.pickler.dump(&disk, vm)).ok();
+            }
+            handled.and_then(|()| self.save(&process, vm))
+        });
+        let memory = attempt(result, line, vm);
+        let mut effects = api::leave();
+        effects.iter_mut().filter(|(at, _)| *at == 0).for_each(|(at, _)| *at = line);
+        if memory.is_err() {
+            effects.truncate(FAILED_EFFECTS_MAX);
+        }
+        if node == 0 && matches!(input, Input::Start { disk } if disk.is_empty()) {
+            effects.splice(..0, self.printed.iter().cloned().map(|(line, text)| (line, Effect::Print { text })));
+        }
+        Stepped { line, effects, disk, memory }
+    }
+
+    /// Creates or restores a process and makes it the current one.
+    fn begin(self: &Rc<Self>, node: u16, input: &Input, memory: &[u8], vm: &VirtualMachine) -> PyResult {
+        let is_start = matches!(input, Input::Start { .. });
+        let Process { object, variables } = match input {
+            Input::Start { disk } => {
+                Process { object: self.call("create", (node, self.disk(disk, vm)?), vm)?, variables: None }
+            }
+            _ => self.restore(memory, vm)?,
+        };
+        self.prepare(Some(node.into()), variables, vm)?;
+        let state = if is_start { "null".into() } else { api::state_of(&object, vm)? };
+        let request = if let Input::Request { id, .. } = input { Some(*id) } else { None };
+        api::begin(Handler { program: Rc::clone(self), process: object.clone(), request }, state);
+        Ok(object)
+    }
+
+    /// The function to call for an input, its arguments, and the program's method that it leads to.
+    fn bind(
+        &self,
+        process: &PyObjectRef,
+        node: u16,
+        input: &Input,
+        vm: &VirtualMachine,
+    ) -> PyResult<(PyObjectRef, FuncArgs, PyObjectRef)> {
+        let (prefix, name, sender, fields) = match input {
+            Input::Start { .. } => {
+                let shown = self.call("start_method", (node,), vm)?;
+                return Ok((self.object.get_attr("start", vm)?, (process.clone(), node).into_args(vm), shown));
+            }
+            Input::Message { from, kind, fields, .. } => {
+                ("on_", kind, Some(self.names[usize::from(*from)].clone()), self.pickler.load(fields, vm)?)
+            }
+            Input::Timeout { name, fields } => ("after_", name, None, self.pickler.load(fields, vm)?),
+            Input::Request { operation, args, .. } => ("", operation, None, json::read(args, vm)?),
+        };
+        if let Some(adapter) = &self.adapter {
+            let bound = adapter.call((process.clone(), prefix, name.as_str(), sender, fields), vm)?;
+            let mut args = vm.extract_elements_with(&bound, Ok)?;
+            let handler = args.remove(0);
+            return Ok((handler.clone(), args.into(), handler));
+        }
+        let mut args = FuncArgs::from(Vec::from_iter(sender.map(PyObjectRef::from)));
+        for (name, value) in fields.try_into_value::<PyDictRef>(vm)? {
+            args.kwargs.insert(name.try_into_value(vm)?, value);
+        }
+        let handler = self.handler(process, prefix, name, vm)?;
+        Ok((handler.clone(), args, handler))
+    }
+
+    /// Evaluates rules. Each gets its own copy of the processes, so it cannot change anything.
+    pub(crate) fn check(&self, rules: &[u32], processes: &[Saved], vm: &VirtualMachine) -> Vec<Verdict> {
+        let verdict = |rule: &Rule| {
+            limits::restart();
+            let result = self.evaluate(rule, processes, vm);
+            let line = if result.is_err() { first_line(&rule.function, vm) } else { None };
+            attempt(result, line.unwrap_or(1), vm).unwrap_or_else(Verdict::Failed)
+        };
+        let verdicts = rules.iter().filter_map(|index| self.rules.get(*index as usize)).map(verdict).collect();
+        api::leave();
+        verdicts
+    }
+
+    fn evaluate(&self, rule: &Rule, saved: &[Saved], vm: &VirtualMachine) -> PyResult<Verdict> {
+        self.prepare(None, None, vm)?;
+        let (processes, disks) = (vm.ctx.new_dict(), rule.takes_disks.then(|| vm.ctx.new_dict()));
+        for (name, saved) in self.names.iter().zip(saved) {
+            match saved {
+                Saved::Up { memory } => {
+                    let process = self.view(memory, vm)?;
+                    if let Some(disks) = &disks {
+                        disks.set_item(&**name, process.get_attr("disk", vm)?, vm)?;
+                    }
+                    processes.set_item(&**name, process, vm)?;
+                }
+                Saved::Down { disk } if let Some(disks) = &disks => {
+                    disks.set_item(&**name, self.disk(disk, vm)?, vm)?
+                }
+                Saved::Down { .. } => {}
+            }
+        }
+        let args: Vec<PyObjectRef> = [processes.clone()].into_iter().chain(disks).map(Into::into).collect();
+        let result = rule.function.call(args, vm).or_else(|error| self.call("rule_raised", (error, processes), vm))?;
+        Ok(match result.downcast_ref::<PyStr>() {
+            Some(sentence) if sentence.is_empty() => Verdict::Holds,
+            Some(sentence) => Verdict::Violated(Some(json::one_line(&sentence.to_string_lossy()))),
+            None if vm.is_none(&result) || result.clone().is_true(vm)? => Verdict::Holds,
+            None => Verdict::Violated(None),
+        })
+    }
+
+    /// A copy of a process for reading, with its own class variables as attributes.
+    fn view(&self, memory: &[u8], vm: &VirtualMachine) -> PyResult {
+        let Process { object, variables } = self.restore(memory, vm)?;
+        if let Some(variables) = variables {
+            self.call("attach", (object.clone(), variables), vm)?;
+        }
+        Ok(object)
+    }
+
+    /// The names and values of a process's attributes.
+    pub(crate) fn inspect(&self, saved: &Saved, vm: &VirtualMachine) -> Result<Vec<(String, String)>, Failure> {
+        let list = || {
+            self.prepare(None, None, vm)?;
+            let listed = match saved {
+                Saved::Up { memory } => runtime("_values", "attributes", vm)?.call((self.view(memory, vm)?,), vm)?,
+                Saved::Down { disk } => runtime("_values", "disk_entries", vm)?.call((self.disk(disk, vm)?,), vm)?,
+            };
+            let text = |value: PyObjectRef| Ok(json::one_line(&value.str(vm)?.to_string_lossy()));
+            let entries = listed.try_into_value::<PyDictRef>(vm)?.into_iter();
+            entries.map(|(name, value)| Ok((text(name)?, text(value)?))).collect()
+        };
+        let listed = attempt(list(), 1, vm);
+        api::leave();
+        listed
+    }
+}

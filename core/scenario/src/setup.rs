@@ -1,0 +1,69 @@
+//! Reads and writes a scenario's `setup`.
+//!
+//! In a programmable lab it holds the program, and the program's own fields are one level down, in `settings`.
+
+use lightcone_base::json::{Doc, InputError, JsonObject, Object, quote};
+use lightcone_protocol::{Lab, Language};
+use lightcone_tables::{Fields, LabSpec, Setup};
+
+/// The key of a program's source text.
+pub const PROGRAM: &str = "program";
+
+/// Reads a `setup`. Also returns the lab whose tables describe it.
+pub(crate) fn read(doc: &Doc<'_>, mut lab: &'static dyn Lab) -> Result<(&'static dyn Lab, Setup), InputError> {
+    let mut object = doc.object()?;
+    let mut fields = Fields::default();
+    if let Some(language) = lab.language() {
+        lab = read_program(&mut object, language)?;
+        if let Some(settings) = object.take("settings") {
+            let mut settings = settings.object()?;
+            fields = Fields::take(&mut settings, lab.spec().setup, &[], &[])?;
+            settings.finish()?;
+        }
+    } else {
+        fields = Fields::take(&mut object, lab.spec().setup, &[], &[])?;
+    }
+    let mut broken = Vec::new();
+    if let Some(switches) = object.take("broken") {
+        for item in switches.list()? {
+            let name = item.string()?;
+            let known = || lab.spec().switches.iter().map(|s| s.name).collect::<Vec<_>>().join(", ");
+            match lab.spec().switches.iter().find(|s| s.name == name) {
+                Some(switch) if broken.contains(&switch.name) => return item.error("this switch is listed twice"),
+                Some(switch) => broken.push(switch.name),
+                None => return item.error(format!("there is no switch {} (available: {})", quote(&name), known())),
+            }
+        }
+    }
+    object.finish()?;
+    let setup = Setup { fields, broken };
+    lab.machine(&setup).map_err(|misfit| misfit.at(doc.path()))?;
+    Ok((lab, setup))
+}
+
+fn read_program(object: &mut Object<'_>, language: &Language) -> Result<&'static dyn Lab, InputError> {
+    let source = object.take(PROGRAM).map(|doc| doc.string()).transpose()?;
+    let processes = object.take("processes").map(|doc| doc.payload()).transpose()?;
+    (language.load)(source.as_deref().unwrap_or(language.examples[0].source), processes.as_ref().map(|p| p.json()))
+        .map_err(|error| InputError::new(format!("{}.{PROGRAM}", object.path()), error.to_string()))
+}
+
+/// Builds a `setup` from the explicit fields and the active switches.
+pub(crate) fn write(spec: &LabSpec, mut fields: JsonObject, broken: &[&str]) -> JsonObject {
+    let mut setup = JsonObject::new();
+    if let Some(program) = spec.program {
+        setup.text(PROGRAM, program.source);
+        if let Some(processes) = program.processes {
+            setup.raw("processes", processes);
+        }
+        if !fields.is_empty() {
+            setup.raw("settings", &fields.end());
+        }
+    } else {
+        setup = fields;
+    }
+    if !broken.is_empty() {
+        setup.list("broken", broken.iter().map(|name| quote(name)));
+    }
+    setup
+}
