@@ -55,7 +55,7 @@ test('the complete page loads a scenario, acts and reads the trace', async ({ pa
   const said = page.locator('#said');
   await expect(said).toHaveText('Ready.');
   await load!.click();
-  await expect(said).toHaveText('1 message under way');
+  await expect(said).toHaveText('1 message in transit');
   await crash!.click();
   await expect(said).toHaveText('P2 is down');
   await read!.click();
@@ -71,7 +71,7 @@ test('the complete page loads a scenario, acts and reads the trace', async ({ pa
 });
 
 test('the page with the element says where the run is', async ({ page, site }) => {
-  const body = only('html', 'An element that tells where it is');
+  const body = only('html', 'The custom element');
   await page.route('**/element.html', (route) => route.fulfill({ contentType: 'text/html', body }));
   await page.goto('./element.html');
   await expect(page.locator('#where')).toHaveText(/^40 of \d+ ms$/);

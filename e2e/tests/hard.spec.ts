@@ -88,7 +88,7 @@ const holdMemory = (page: Page) =>
       return made;
     };
   });
-/** What the simulator holds, in megabytes. `docs/ARCHITECTURE.md` says how much that may be. */
+/** What the simulator holds, in megabytes. `docs/architecture.md` says how much that may be. */
 const megabytes = (page: Page) =>
   page.evaluate(() => (window as unknown as { simulator: WebAssembly.Memory }).simulator.buffer.byteLength / 2 ** 20);
 

@@ -1,5 +1,5 @@
 //! Checks that colours have enough contrast in every theme and stay distinct for colour-blind users, and that the
-//! figures in `docs/design-checks.md` are current.
+//! figures in `docs/performance.md` are current.
 
 use lightcone_core::engine::run;
 use lightcone_core::labs::{self, LABS};
@@ -191,7 +191,7 @@ fn distance(a: &str, b: &str, seen: &[Rgb; 3]) -> f64 {
 
 #[test]
 fn no_two_tones_come_too_close_and_the_document_names_the_nearest() {
-    let document = read("docs/design-checks.md");
+    let document = read("docs/performance.md");
     let (mut close, mut missing) = (Vec::new(), Vec::new());
     for (name, theme) in &THEMES[..2] {
         for (sight, seen) in &SEEN {
@@ -212,7 +212,7 @@ fn no_two_tones_come_too_close_and_the_document_names_the_nearest() {
         }
     }
     assert!(close.is_empty(), "tones that cannot be told apart:\n{}", close.join("\n"));
-    assert!(missing.is_empty(), "docs/design-checks.md must contain\n{}", missing.join("\n"));
+    assert!(missing.is_empty(), "docs/performance.md must contain\n{}", missing.join("\n"));
 }
 
 #[test]

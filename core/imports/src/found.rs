@@ -1,4 +1,6 @@
 //! The matches of an expression in a log, from this crate or from a browser's regex engine.
+//!
+//! The page uses the browser's engine so that it does not have to download a second one.
 
 use std::ops::Range;
 

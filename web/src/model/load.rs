@@ -1,4 +1,6 @@
 //! Tracks a load: seeded random requests, run until the last reply. Works for every lab.
+//!
+//! Progress is counted from the records alone, so faults during a load need no special handling.
 
 use lightcone_core::engine::Run;
 use lightcone_core::trace::{Act, Kind, NodeId, RecordId, Workload};

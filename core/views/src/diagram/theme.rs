@@ -1,6 +1,6 @@
 //! Colours. Process colours are the Okabe–Ito palette (Okabe & Ito 2008, "Color universal design"), adjusted to have a
 //! contrast of 3:1 against the background and to stay distinct for colour-blind readers. `xtask/tests/design.rs` checks
-//! both; `docs/design-checks.md` has the figures.
+//! both; `docs/performance.md` has the figures.
 
 /// A semantic colour, which a [`Theme`] resolves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,4 +1,6 @@
 //! Printable exercise sheets and answer keys. A sheet is a scene, so it can be exported in every picture format.
+//!
+//! A sheet is drawn from the exercise's data, because the run's own diagram would give the answers away.
 
 mod figure;
 mod place;

@@ -1,4 +1,7 @@
 //! Edits the action list. Each edit replays the run up to the current time, creates no branch and can be undone.
+//!
+//! A branch per edit would clutter the tree. An edit shifts later ids, so later actions are anchored to times instead
+//! of records, and name messages by their position on a link.
 
 use super::Session;
 use lightcone_core::base::json::{Doc, InputError, millis_text};

@@ -1,4 +1,6 @@
 //! Keeps the URL, the browser's history and the stored run in step with the session.
+//!
+//! Each entry in the browser's history has its own run and undo steps, which Back and Forward restore.
 
 use super::{App, Msg, SAVE_FILE};
 use crate::model::branches::Saved;

@@ -1,4 +1,6 @@
 //! The phases of a run: terms with their leaders, or whatever a lab counts.
+//!
+//! Phases are derived from changes of bands, so the engine does not need to know about them.
 
 use lightcone_tables::Phases;
 use lightcone_trace::frame::Band;
