@@ -30,3 +30,20 @@ export function run(program: string, args: string[], input?: string): string {
   if (done.status !== 0 && done.status !== 1) throw new Error(`${args.join(' ')}: ${done.stderr}`);
   return done.stdout.toString();
 }
+
+interface Lab {
+  id: string;
+  scenarios: { id: string }[];
+}
+
+/** The lab that runs the user's own program. It is listed last and has its own spec. */
+export const PROGRAM_LAB = 'program';
+
+export function allLabs(cli: string): Lab[] {
+  return JSON.parse(run(cli, ['labs', '--json'])) as Lab[];
+}
+
+/** The labs with a built-in protocol. */
+export function protocolLabs(cli: string): Lab[] {
+  return allLabs(cli).filter((lab) => lab.id !== PROGRAM_LAB);
+}

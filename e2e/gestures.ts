@@ -100,7 +100,8 @@ export const inPanel = (name: Panel, target: (page: Page) => Locator, then?: str
 export const walkTo = (entry: RegExp): Do => async (page) => {
   const item = page.getByRole('menuitem', { name: entry });
   await expect(item).toBeVisible();
-  for (let i = 0; i < 12 && !(await item.evaluate((e) => e === document.activeElement)); i++) {
+  const entries = await page.getByRole('menuitem').count();
+  for (let i = 0; i <= entries && !(await item.evaluate((e) => e === document.activeElement)); i++) {
     await page.keyboard.press('ArrowDown');
   }
   await page.keyboard.press('Enter');

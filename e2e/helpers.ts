@@ -93,7 +93,7 @@ export async function still(page: Page, scenario = 'textbook'): Promise<void> {
 /** Opens a built-in scenario at its end. */
 export async function atEnd(page: Page, scenario = 'textbook'): Promise<void> {
   await still(page, scenario);
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThan(3);
   await frames(page);
 }
@@ -192,6 +192,9 @@ export async function records(page: Page, kind: string): Promise<TraceRecord[]> 
 
 /** The console's input field. */
 export const consoleLine = (page: Page) => page.getByRole('combobox', { name: 'Command line' });
+
+/** The toolbar's Undo button. A toast may offer another. */
+export const undoButton = (page: Page) => page.getByRole('group', { name: 'Undo and redo' }).getByRole('button', { name: 'Undo' });
 
 /** The screen position of an event. */
 export async function place(page: Page, id: number): Promise<{ x: number; y: number }> {

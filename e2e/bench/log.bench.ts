@@ -82,7 +82,7 @@ test('a log of one’s own', async ({ page }) => {
         return (performance.now() - start) / frames;
       });
       moved.push(frame);
-      await page.getByRole('button', { name: '← To the simulator' }).click();
+      await page.getByRole('button', { name: '← Back to simulator' }).click();
     }
     say(`${events} events: from the file to the diagram`, Math.min(...spent), aim);
     say(`${events} events: a frame while it moves`, Math.min(...moved), 'about 17 ms');

@@ -130,7 +130,7 @@ test('100,000 events, overview and cluster in sight', async ({ page }) => {
   let inSight = '';
   for (let i = 0; i < 40; i++) {
     inSight = (await page.locator('#overview').getAttribute('aria-valuetext')) ?? '';
-    const [, first, last] = /^([\d.]+) to ([\d.]+)/.exec(inSight) ?? [];
+    const [, first, last] = /^Showing ([\d.]+) to ([\d.]+)/.exec(inSight) ?? [];
     if (Number(last) - Number(first) <= 340) break;
     await page.keyboard.press('+');
     await frames(page);
@@ -179,8 +179,8 @@ test('playing while a search goes on in the background', async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=first-election');
   await tab(page, 'explore');
   const explore = page.locator('.explore');
-  await explore.getByRole('combobox', { name: 'runs' }).selectOption({ index: -1 + (await explore.getByRole('combobox', { name: 'runs' }).locator('option').count()) });
-  await explore.getByRole('button', { name: 'Start' }).click();
+  await explore.getByRole('combobox', { name: 'Maximum runs' }).selectOption({ index: -1 + (await explore.getByRole('combobox', { name: 'Maximum runs' }).locator('option').count()) });
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
   const progress = explore.locator('[role="status"], progress').first();
   await progress.waitFor();
   const client = await page.context().newCDPSession(page);

@@ -1,6 +1,6 @@
 // Smoke tests in Firefox and WebKit; all other tests run only in Chromium. The tests share one page per engine.
 import { test as base, expect } from '@playwright/test';
-import { buildCli, run as runCli } from '../cli.ts';
+import { buildCli, protocolLabs, run as runCli } from '../cli.ts';
 import { SITE_FOLDER } from '../fixtures.ts';
 import '../helpers.ts';
 import { serve, type Site } from '../site.ts';
@@ -71,12 +71,12 @@ function text(engine: Engine, selector: string): Promise<string> {
 
 test('every lab plays to its end with the trace of the command line', async ({ engine, site, cli }) => {
   test.setTimeout(300_000);
-  const labs = JSON.parse(runCli(cli, ['labs', '--json'])) as { id: string; scenarios: { id: string }[] }[];
+  const labs = protocolLabs(cli);
   expect(labs.length).toBeGreaterThan(7);
   for (const lab of labs) {
     const scenario = `${lab.id}/${lab.scenarios[0]!.id}`;
     await open(engine, site, `#lab=${lab.id}&scenario=${lab.scenarios[0]!.id}`);
-    await click(engine, 'button', 'To the end');
+    await click(engine, 'button', 'Go to end');
     const native = JSON.parse(runCli(cli, ['run', scenario])) as { trace_hash: string };
     await expect.poll(() => engine.run(() => window.lightcone.hash()), { message: scenario }).toBe(native.trace_hash);
   }
@@ -153,5 +153,5 @@ test('a guide begins, and a search in the background finds a bad run', async ({ 
   await click(engine, '.tab[data-tab="explore"], .side-tab[data-side="explore"]');
   await click(engine, '.explore label', 'no-acks');
   await click(engine, '.explore button', 'Start');
-  await expect.poll(() => text(engine, '.explore .came'), { timeout: 60_000 }).toMatch(/^Run [\d,]+ breaks a rule\.$/);
+  await expect.poll(() => text(engine, '.explore .came'), { timeout: 60_000 }).toMatch(/^Run [\d,]+ violates a rule\.$/);
 });

@@ -29,7 +29,7 @@ test('axe finds nothing in what lies over the page', async ({ page }) => {
 
 test('axe finds nothing when things are crashed, chosen, broken and refused', async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=broken-no-merge');
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
   await page.evaluate(() => window.lightcone.act({ pause: { node: 'P2' } }));
   await page.keyboard.press('n');
@@ -48,7 +48,7 @@ test.describe('the failure panel', () => {
     await start(page);
     await provokePanic(page);
     await expect(page.getByRole('alertdialog')).toBeVisible();
-    await page.getByText('What happened').click();
+    await page.getByText('Error details').click();
     await clean(page, 'the failure panel', '#failed');
   });
 });
@@ -87,10 +87,10 @@ test('Tab reaches everything that can be used, and each stop is seen', async ({ 
 
 test('the help takes the focus, keeps it and gives it back', async ({ page }) => {
   await atEnd(page);
-  const button = await header(page, 'Keys and help', 'Help');
+  const button = await header(page, 'Help and shortcuts', 'Help');
   await button.focus();
   await page.keyboard.press('Enter');
-  const dialog = page.getByRole('dialog', { name: 'Keys and help' });
+  const dialog = page.getByRole('dialog', { name: 'Help and shortcuts' });
   await expect(dialog).toBeVisible();
   const inside = () => page.evaluate(() => !!document.activeElement?.closest('[role="dialog"]'));
   await expect.poll(inside).toBe(true);

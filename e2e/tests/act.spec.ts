@@ -32,7 +32,7 @@ async function fault(page: Page, wish: string, name: string): Promise<void> {
 }
 
 async function end(page: Page): Promise<void> {
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await expect.poll(() => shownMs(page)).toBeGreaterThanOrEqual(1000);
   await frames(page);
 }
@@ -128,7 +128,7 @@ test('a crash shows on the lane, refuses requests with a reason, and a restart u
   const card = page.locator('.card.act');
   await card.getByLabel('Process').selectOption({ label: 'P2 (crashed)' });
   await expect(card.locator('.go')).toBeDisabled();
-  await expect(card.locator('.why')).toHaveText('P2: It is down: restart it first.');
+  await expect(card.locator('.why')).toHaveText('P2: This process is down. Restart it first.');
   await fault(page, 'restart', 'P2');
   await expect(page.locator('.faults li', { hasText: 'P2' }).locator('.status')).toHaveText('up');
   await tab(page, 'act');
@@ -205,7 +205,7 @@ test('a split keeps messages from the other side until it is healed', async ({ p
   await tab(page, 'network');
   const heal = page.locator('.card.network').getByRole('button', { name: 'heal' });
   await expect(heal).toBeDisabled();
-  await expect(heal).toHaveAttribute('title', 'Nothing is cut.');
+  await expect(heal).toHaveAttribute('title', 'The network is not partitioned.');
   const before = await picture(page);
   await page.getByRole('button', { name: 'split' }).click();
   await expect(heal).toBeEnabled();
@@ -255,7 +255,7 @@ test('right click or long press on a lane: crash it there', async ({ page }) => 
   // An open menu stops the clock.
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await expect(menu.getByRole('menuitem', { name: 'restart' })).toBeDisabled();
-  await expect(menu.getByRole('menuitem', { name: 'restart' })).toHaveAttribute('title', 'It is not down.');
+  await expect(menu.getByRole('menuitem', { name: 'restart' })).toHaveAttribute('title', 'This process is not down.');
   await menu.getByRole('menuitem', { name: 'crash' }).click();
   await expect(menu).toHaveCount(0);
   expect((await only(page, 'crash')).node).toBe('P2');

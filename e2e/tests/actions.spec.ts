@@ -8,7 +8,7 @@ import {
   onToken, overDiagram, panel, press, scenarioChooser, shownTime, sight, slider, stage, svgEntry, tap, textOf, then, tokens,
   walk,
 } from '../gestures.ts';
-import { consoleLine, dragSlider, isSmall, picture, start, tab } from '../helpers.ts';
+import { consoleLine, dragSlider, isSmall, picture, start, tab, undoButton } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
@@ -36,8 +36,8 @@ const ACTIONS: Action[] = [
     name: 'to the end and to the beginning', changes: 'the time',
     from: atHalf, seen: shownTime,
     steps: [
-      { mouse: click(named('To the end')), keys: key('End'), touch: tap(named('To the end')), then: '120.000 ms' },
-      { mouse: click(named('To the beginning')), keys: key('Home'), touch: tap(named('To the beginning')), then: '0.000 ms' },
+      { mouse: click(named('Go to end')), keys: key('End'), touch: tap(named('Go to end')), then: '120.000 ms' },
+      { mouse: click(named('Go to start')), keys: key('Home'), touch: tap(named('Go to start')), then: '0.000 ms' },
     ],
   },
   {
@@ -73,7 +73,7 @@ const ACTIONS: Action[] = [
         keys: key('+', '+'),
         touch: tap(named('Zoom in')),
       },
-      { mouse: click(named('fit')), keys: key('0'), touch: tap(named('fit')), then: /^0 to 120 of 120 milliseconds in sight/ },
+      { mouse: click(named('fit')), keys: key('0'), touch: tap(named('fit')), then: /^Showing 0 to 120 of 120 milliseconds/ },
     ],
   },
   {
@@ -105,7 +105,7 @@ const ACTIONS: Action[] = [
           const { x, y } = await eventAt(page, 'receive');
           await page.touchscreen.tap(x, y);
         },
-        then: /^(Chosen|Under the pointer)/,
+        then: /^(Selected event|Under the pointer)/,
       },
       { mouse: key('Escape'), keys: key('Escape'), touch: async (page) => {
         const box = (await page.locator('#diagram').boundingBox())!;
@@ -119,7 +119,7 @@ const ACTIONS: Action[] = [
     steps: [
       {
         mouse: all(clickEvent('send', 0), clickEvent('receive', 0)),
-        keys: all(keyOn(panel('events'), 'Enter'), keyOn(named('Choose event 4'), 'Enter'), keyOn(named('Choose event 6'), 'Enter')),
+        keys: all(keyOn(panel('events'), 'Enter'), keyOn(named('Select event 4'), 'Enter'), keyOn(named('Select event 6'), 'Enter')),
         then: /[→∥]/,
       },
     ],
@@ -192,7 +192,7 @@ const ACTIONS: Action[] = [
       {
         mouse: all(click(at('#search')), (page) => page.keyboard.type('kind:send')),
         keys: all(key('/'), (page) => page.keyboard.type('kind:send')),
-        then: /^4 hits/,
+        then: /^4 matches/,
       },
     ],
   },
@@ -217,7 +217,7 @@ const ACTIONS: Action[] = [
     from: atEnd, seen: both(textOf('.console .lines'), faults),
     steps: [
       {
-        mouse: all(click(named('type it in the console')), (page) => expect(consoleLine(page)).toBeFocused(), (page) => page.keyboard.type('crash P2'), key('Enter')),
+        mouse: all(click(named('Open console')), (page) => expect(consoleLine(page)).toBeFocused(), (page) => page.keyboard.type('crash P2'), key('Enter')),
         keys: all(key('`'), (page) => expect(consoleLine(page)).toBeFocused(), (page) => page.keyboard.type('crash P2'), key('Enter')),
         then: /crash.*crashed/,
       },
@@ -269,7 +269,7 @@ const ACTIONS: Action[] = [
     name: 'undo and redo', changes: 'what was done is gone, and there again',
     from: then(atEnd, (page) => page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }))), seen: faults,
     steps: [
-      { mouse: click(named('Undo')), keys: key('Control+z'), then: 'up | up | up' },
+      { mouse: click(undoButton), keys: key('Control+z'), then: 'up | up | up' },
       { mouse: click(named('Redo')), keys: key('Control+Shift+z'), then: 'up | crashed | up' },
     ],
   },
@@ -290,9 +290,9 @@ const ACTIONS: Action[] = [
     from: branched, seen: textOf('.compare p'),
     steps: [
       {
-        mouse: all(click(panel('branches')), click(named('Compare main with the one that is shown'))),
-        keys: all(keyOn(panel('branches'), 'Enter'), keyOn(named('Compare main with the one that is shown'), 'Enter')),
-        then: /^The same until 60 ms/,
+        mouse: all(click(panel('branches')), click(named('Compare main with the current branch'))),
+        keys: all(keyOn(panel('branches'), 'Enter'), keyOn(named('Compare main with the current branch'), 'Enter')),
+        then: /^Identical until 60 ms/,
       },
     ],
     after: (page) => page.locator('.tab[data-tab="lab"]').click(),
@@ -342,7 +342,7 @@ const ACTIONS: Action[] = [
     from: atHalf, seen: textOf('section.guide > .step'),
     steps: [
       { mouse: click(at('.to-guide')), keys: keyOn(at('.to-guide'), 'Enter'), touch: tap(at('.to-guide')), then: /\w/ },
-      press(named('Leave the guide'), ''),
+      press(named('Close the guide'), ''),
     ],
   },
   {
@@ -395,8 +395,8 @@ const ACTIONS: Action[] = [
     steps: [
       press(named('Close Rules'), 'closed'),
       {
-        mouse: all(click(at('.panels-menu summary')), click(named('as at first'))),
-        keys: all(keyOn(at('.panels-menu summary'), 'Enter'), keyOn(named('as at first'), 'Enter')),
+        mouse: all(click(at('.panels-menu summary')), click(named('Reset layout'))),
+        keys: all(keyOn(at('.panels-menu summary'), 'Enter'), keyOn(named('Reset layout'), 'Enter')),
         then: 'open',
       },
     ],
@@ -410,7 +410,7 @@ const ACTIONS: Action[] = [
     name: 'look up the keys', changes: 'the list of them, and it is gone again',
     from: atHalf, seen: async (page) => ((await page.getByRole('dialog').isVisible()) ? 'shown' : 'hidden'),
     steps: [
-      { mouse: click(named('Keys and help')), keys: key('?'), touch: inHeader('Keys and help', 'Help'), then: 'shown' },
+      { mouse: click(named('Help and shortcuts')), keys: key('?'), touch: inHeader('Help and shortcuts', 'Help'), then: 'shown' },
       { mouse: click((page) => page.getByRole('dialog').locator('.close')), keys: key('Escape'), touch: tap((page) => page.getByRole('dialog').locator('.close')), then: 'hidden' },
     ],
   },

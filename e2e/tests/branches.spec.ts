@@ -2,14 +2,14 @@
 import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, clock, drag, frames, hash, header, isSmall, picture, place, ready, shownMs, start, still, tab, text, trace, toEnd } from '../helpers.ts';
+import { atEnd, clock, drag, frames, hash, header, isSmall, picture, place, ready, shownMs, start, still, tab, text, trace, toEnd, undoButton } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
 /** The form under the list; on a small screen one scrolls down to it, past the bar that lies over the page. */
 async function adderOf(page: Page) {
   await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
-  return page.getByRole('group', { name: 'Add an act' });
+  return page.getByRole('group', { name: 'Add an action' });
 }
 
 /** The names in the tree, from above to below. */
@@ -45,15 +45,15 @@ async function branched(page: Page): Promise<number> {
       new Promise<string>((done) => {
         const look = () => {
           const text = document.querySelector('.notice')?.textContent ?? '';
-          if (text.includes('A new branch')) done(text);
+          if (text.includes('Created branch')) done(text);
         };
         new MutationObserver(look).observe(document.body, { subtree: true, childList: true, characterData: true });
       }),
   );
   await page.getByRole('button', { name: 'crash P2', exact: true }).click();
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
-  expect(await said).toMatch(/A new branch, “crash P2 at 60 ms”: what came after stays in “main”\./);
-  await expect(page.locator('.notice')).toContainText('What comes of it, at 104 ms: refused: P2 is down', { timeout: 20_000 });
+  expect(await said).toMatch(/Created branch “crash P2 at 60 ms”.* kept as “main”/);
+  await expect(page.locator('.notice')).toContainText('Result at 104 ms: refused: P2 is down', { timeout: 20_000 });
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   return known;
 }
@@ -76,8 +76,8 @@ test('acting in the past keeps the old future, and says so', async ({ page }) =>
   expect(here.filter((r) => r.kind === 'crash')).toHaveLength(1);
   expect(here.length).toBeLessThan(known);
   expect(await names(page)).toEqual(['main', 'crash P2 at 60 ms']);
-  await expect(page.locator('.tree .since').nth(1)).toHaveText(/forked at 60 ms from “main”/);
-  await page.getByRole('button', { name: 'Enter main' }).click();
+  await expect(page.locator('.tree .since').nth(1)).toHaveText(/branched at 60 ms from “main”/);
+  await page.getByRole('button', { name: 'Open main' }).click();
   await expect.poll(() => shown(page)).toBe('main');
   // The same moment of the other branch, its future known as before.
   await expect(clock(page)).toHaveText(now);
@@ -121,7 +121,7 @@ test('branches are changed by menu and by key, renamed and deleted', async ({ pa
   expect(await names(page)).toEqual(['no [P2]']);
   const last = page.getByRole('button', { name: 'Delete no [P2]' });
   await expect(last).toBeDisabled();
-  await expect(last).toHaveAttribute('title', 'It is the only branch.');
+  await expect(last).toHaveAttribute('title', 'The only branch cannot be deleted.');
 });
 
 test('two branches are compared: the right first difference, both diagrams with ink', { tag: '@phone' }, async ({ page }) => {
@@ -138,9 +138,9 @@ test('two branches are compared: the right first difference, both diagrams with 
   await tab(page, 'branches');
   await page.getByRole('button', { name: 'Compare crash P2 at 60 ms' }).click();
   const said = page.locator('.compare p');
-  await expect(said).toContainText('The same until 60 ms; then in “main” ');
+  await expect(said).toContainText('Identical until 60 ms. Then, in “main”: ');
   await expect(said).toContainText(`(event ${first}, ${main[first]!.at_us / 1000} ms)`);
-  await expect(said).toContainText(`in “crash P2 at 60 ms” P2 crashes (event ${first}, 60 ms).`);
+  await expect(said).toContainText(`In “crash P2 at 60 ms”: P2 crashes (event ${first}, 60 ms).`);
   await frames(page);
   await expect.poll(() => ink(page, '#other')).toBeGreaterThan(300);
   await expect.poll(() => ink(page, '#diagram')).toBeGreaterThan(300);
@@ -161,14 +161,14 @@ test('two branches are compared: the right first difference, both diagrams with 
   await page.keyboard.press('Home');
   await frames(page);
   await expect.poll(() => ink(page, '#other')).not.toBe(before);
-  await page.getByRole('button', { name: 'to the difference' }).click();
+  await page.getByRole('button', { name: 'Go to first difference' }).click();
   await expect(clock(page)).toHaveText('60.000 ms');
   // With a clock of its own the other run stays where it is, and is moved by itself.
-  const own = page.getByRole('button', { name: 'own clock' });
+  const own = page.getByRole('button', { name: 'Separate time' });
   const below = page.locator('.other-clock output');
   await own.click();
   await expect(below).toHaveText('60 ms');
-  await page.getByRole('button', { name: 'One event back, in the other run' }).click();
+  await page.getByRole('button', { name: 'One event back in the other run' }).click();
   await expect(below).toHaveText('58 ms');
   await expect(clock(page)).toHaveText('60.000 ms');
   const stays = await ink(page, '#other');
@@ -177,11 +177,11 @@ test('two branches are compared: the right first difference, both diagrams with 
   await expect(below).toHaveText('58 ms');
   await frames(page);
   expect(await ink(page, '#other')).toBeGreaterThan(stays / 2);
-  await page.getByLabel('Time of the other run').fill('100000');
+  await page.getByLabel('Time in the other run').fill('100000');
   await expect(below).toHaveText('100 ms');
   await own.click();
   await expect(below).toHaveCount(0);
-  await page.getByRole('button', { name: 'to the difference' }).click();
+  await page.getByRole('button', { name: 'Go to first difference' }).click();
   await expect(clock(page)).toHaveText('60.000 ms');
   // Escape lets go of the event first, then of the comparison.
   await page.keyboard.press('Escape');
@@ -189,10 +189,10 @@ test('two branches are compared: the right first difference, both diagrams with 
   await expect(page.locator('#other')).toHaveCount(0);
   await page.getByRole('button', { name: 'Compare crash P2 at 60 ms' }).click();
   await expect(page.locator('#other')).toBeVisible();
-  await page.getByRole('button', { name: 'change places' }).click();
+  await page.getByRole('button', { name: 'Swap sides' }).click();
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
   await expect(page.locator('.other-name')).toHaveText('main');
-  await page.getByRole('button', { name: 'leave', exact: true }).click();
+  await page.locator('.compare').getByRole('button', { name: 'Close', exact: true }).click();
   await expect(page.locator('#other')).toHaveCount(0);
 });
 
@@ -232,7 +232,7 @@ test('the other diagram answers to the pointer: light cone and tip, and neither 
   await expect.poll(colours).toBe(plain);
   // A click leads to its moment: in both runs, or in the other one alone where that has a clock of its own.
   const now = (await clock(page).textContent())!;
-  await page.getByRole('button', { name: 'own clock' }).click();
+  await page.getByRole('button', { name: 'Separate time' }).click();
   await frames(page);
   // The bar over it may have another height now.
   const moved = (await page.locator('#other').boundingBox())!;
@@ -240,7 +240,7 @@ test('the other diagram answers to the pointer: light cone and tip, and neither 
   const own = page.locator('.other-clock output');
   await expect(own).toHaveText(`${first.at_us / 1000} ms`);
   await expect(clock(page)).toHaveText(now);
-  await page.getByRole('button', { name: 'own clock' }).click();
+  await page.getByRole('button', { name: 'Separate time' }).click();
   await expect(own).toHaveCount(0);
   await frames(page);
   await page.mouse.click(there.x, there.y);
@@ -278,10 +278,10 @@ test('a branch from here on differs in nothing until something is done in it', a
   await page.getByRole('button', { name: 'branch here' }).click();
   expect(await names(page)).toEqual(['main', 'branch 2']);
   await page.getByRole('button', { name: 'Compare main' }).click();
-  await expect(page.locator('.compare p')).toHaveText('“branch 2” and “main” do not differ until 175 ms.');
-  await expect(page.getByRole('button', { name: 'to the difference' })).toBeDisabled();
+  await expect(page.locator('.compare p')).toHaveText('“branch 2” and “main” are identical up to 175 ms.');
+  await expect(page.getByRole('button', { name: 'Go to first difference' })).toBeDisabled();
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
-  await expect(page.locator('.compare p')).toContainText('in “branch 2” P1 crashes');
+  await expect(page.locator('.compare p')).toContainText('in “branch 2”: P1 crashes');
 });
 
 test('acts are moved, changed, duplicated, deleted and added, and the cursor stays', async ({ page }) => {
@@ -291,9 +291,9 @@ test('acts are moved, changed, duplicated, deleted and added, and the cursor sta
   expect(before).toHaveLength(9);
   expect(before.every((a) => a.endsWith('scenario'))).toBe(true);
   const adder = await adderOf(page);
-  await expect(adder.getByLabel('Time of the new act')).toHaveValue('60');
-  await adder.getByLabel('Time of the new act').fill('20.5');
-  await adder.getByLabel('The new act as JSON').fill('{"crash":{"node":"P3"}}');
+  await expect(adder.getByLabel('Time of the new action')).toHaveValue('60');
+  await adder.getByLabel('Time of the new action').fill('20.5');
+  await adder.getByLabel('New action as JSON').fill('{"crash":{"node":"P3"}}');
   await adder.getByRole('button', { name: 'add' }).click();
   await expect.poll(() => acts(page)).toContain('20.5 crash P3 yours');
   await expect(clock(page)).toHaveText('60.000 ms');
@@ -327,15 +327,15 @@ test('what makes no sense is said in a sentence and changes nothing', async ({ p
   const told = await hash(page);
   const adder = await adderOf(page);
   const wrong = [
-    ['10', '{"crash":', /^\$: this is not JSON: /],
-    ['10', '{"crash":{"node":"P9"}}', /^\$\.crash\.node: there is no process "P9"; there are P1, P2, P3$/],
-    ['10', '{"explode":{}}', /this act is unknown/],
-    ['soon', '{"heal":{}}', /^time: a number of milliseconds from 0 to \d+ is needed, with at most three decimals$/],
+    ['10', '{"crash":', /^\$: this is not valid JSON: /],
+    ['10', '{"crash":{"node":"P9"}}', /^\$\.crash\.node: there is no process "P9" \(available: P1, P2, P3\)$/],
+    ['10', '{"explode":{}}', /unknown action/],
+    ['soon', '{"heal":{}}', /^time: expected milliseconds from 0 to \d+ with at most three decimals$/],
     ['-1', '{"heal":{}}', /^time: /],
   ] as const;
   for (const [time, json, sentence] of wrong) {
-    await adder.getByLabel('Time of the new act').fill(time);
-    await adder.getByLabel('The new act as JSON').fill(json);
+    await adder.getByLabel('Time of the new action').fill(time);
+    await adder.getByLabel('New action as JSON').fill(json);
     await adder.getByRole('button', { name: 'add' }).click();
     await expect(adder.getByRole('alert')).toHaveText(sentence);
   }
@@ -359,19 +359,19 @@ test('an act that waits for an event can be given its time instead', async ({ pa
     window.lightcone.run();
   }, send.id);
   expect(await acts(page)).toContain(`right after event ${send.id} pause P1 scenario`);
-  await page.getByRole('button', { name: /^Put pause P1 at/ }).click();
+  await page.getByRole('button', { name: /^Move pause P1 to/ }).click();
   await expect.poll(() => acts(page)).toContain(`${send.at_us / 1000} pause P1 yours`);
 });
 
 test('undo and redo: acts, edits, switches, settings, the seed, other scenarios, branches', { tag: '@phone' }, async ({ page }) => {
-  const undo = page.getByRole('button', { name: 'Undo', exact: true });
+  const undo = undoButton(page);
   const redo = page.getByRole('button', { name: 'Redo', exact: true });
   await atEnd(page);
   await page.keyboard.press('Home');
   await tab(page, 'branches');
   const opened = (await page.evaluate(() => window.lightcone.scenario())) as Record<string, unknown>;
   await expect(redo).toBeDisabled();
-  await expect(redo).toHaveAttribute('title', 'Nothing was taken back that could be done again.');
+  await expect(redo).toHaveAttribute('title', 'Nothing to redo.');
   const scenario = () => page.evaluate(() => JSON.stringify(window.lightcone.scenario()));
   const states: string[] = [];
   const state = async () => `${await scenario()} ${(await names(page)).join('|')} ${await shown(page)}`;
@@ -393,7 +393,7 @@ test('undo and redo: acts, edits, switches, settings, the seed, other scenarios,
     },
     async () => {
       await tab(page, 'network');
-      await page.getByRole('button', { name: 'another seed' }).click();
+      await page.getByRole('button', { name: 'new seed' }).click();
     },
     async () => {
       await tab(page, 'branches');
@@ -446,7 +446,7 @@ test('the seed can be typed, and nonsense is explained', async ({ page }) => {
   await expect(field).toHaveValue('18446744073709551615');
   await field.fill('many');
   await page.keyboard.press('Enter');
-  await expect(page.getByRole('alert').locator('span')).toHaveText('seed: a whole number from 0 to 18446744073709551615 is needed');
+  await expect(page.getByRole('alert').locator('span')).toHaveText('seed: expected a whole number from 0 to 18446744073709551615');
   await expect(field).toHaveValue('18446744073709551615');
 });
 
@@ -486,7 +486,7 @@ test('a reload brings back all branches, the cursor and the view', async ({ page
 test('a link brings the branch, the moment and the view to another browser', async ({ page, browser, site }) => {
   await branched(page);
   await page.getByRole('button', { name: 'both', exact: true }).click();
-  const view = (p: Page) => p.locator('.toolbar .menu', { hasText: 'Open lanes' });
+  const view = (p: Page) => p.locator('.toolbar .menu', { hasText: 'Expanded lanes' });
   await view(page).locator('summary').click();
   await view(page).getByRole('button', { name: 'order', exact: true }).click();
   await page.keyboard.press('Escape');
@@ -522,8 +522,8 @@ test('a run too long for a link is offered as a file', async ({ page }) => {
     window.lightcone.load({ format: 'lightcone/1', lab: 'vector-clocks', title: 'Long', acts: list, until_ms: 1000 });
   });
   await (await header(page, 'Share')).click();
-  await expect(page.locator('.notice span')).toHaveText('This run is too long for a link: save it as a file and send that.');
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save the file' }).click()]);
+  await expect(page.locator('.notice span')).toContainText('too long for a link');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save file' }).click()]);
   expect((JSON.parse(await text(download)) as { acts: unknown[] }).acts).toHaveLength(3000);
 });
 
@@ -561,7 +561,7 @@ test('a finger does the same', { tag: '@phone' }, async ({ page }) => {
   test.skip(!isSmall(page), 'on a small screen');
   await branched(page);
   await page.locator('.tab[data-tab="branches"]').tap();
-  await page.getByRole('button', { name: 'Undo', exact: true }).tap();
+  await undoButton(page).tap();
   await expect.poll(() => shown(page)).toBe('main');
   await page.getByRole('button', { name: 'Redo', exact: true }).tap();
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
@@ -570,7 +570,7 @@ test('a finger does the same', { tag: '@phone' }, async ({ page }) => {
   await expect.poll(() => shown(page)).toBe('main');
   await page.getByRole('button', { name: 'Compare crash P2 at 60 ms' }).tap();
   await expect(page.locator('#other')).toBeVisible();
-  await page.getByRole('button', { name: 'leave', exact: true }).tap();
+  await page.locator('.compare').getByRole('button', { name: 'Close', exact: true }).tap();
   await page.locator('.tab[data-tab="acts"]').tap();
   await page.getByRole('button', { name: 'Delete P3: local' }).tap();
   await expect(page.locator('.list-of-acts > li')).toHaveCount(8);

@@ -44,7 +44,8 @@ async function openMenu(page: Page, target: Locator, way: Way): Promise<void> {
 async function choose(page: Page, entry: string | RegExp, way: Way): Promise<void> {
   const item = menu(page).getByRole('menuitem', { name: entry });
   if (way === 'keyboard') {
-    for (let i = 0; i < 12 && !(await item.evaluate((e) => e === document.activeElement)); i++) {
+    const entries = await page.getByRole('menuitem').count();
+    for (let i = 0; i <= entries && !(await item.evaluate((e) => e === document.activeElement)); i++) {
       await page.keyboard.press('ArrowDown');
     }
     await expect(item).toBeFocused();
@@ -83,10 +84,10 @@ for (const way of WAYS) {
     await empty(page);
     const p2 = node(page, 'P2');
     const steps = [
-      ['crash', 'crashed', /It is not down|It is down already/],
-      ['restart', 'up', /It is not down/],
-      ['pause', 'paused', /It is paused already|It is not down/],
-      ['resume', 'up', /It is not paused/],
+      ['crash', 'crashed', /This process is not down|This process is already down/],
+      ['restart', 'up', /This process is not down/],
+      ['pause', 'paused', /This process is already paused|This process is not down/],
+      ['resume', 'up', /This process is not paused/],
     ] as const;
     for (const [wish, status, reason] of steps) {
       await openMenu(page, p2, way);
@@ -123,7 +124,7 @@ for (const way of WAYS) {
     await openMenu(page, node(page, 'node2'), way);
     const none = menu(page).getByRole('menuitem', { name: 'fire a timer' });
     await expect(none).toBeDisabled();
-    await expect(none).toHaveText(/None is running here/);
+    await expect(none).toHaveText(/No timer is running/);
   });
 
   test(`a message is delayed, duplicated, delivered now and dropped from its menu: ${way}`, async ({ page }) => {
@@ -160,7 +161,7 @@ for (const way of WAYS) {
       if (way === 'keyboard') await button.press('Enter');
       else await button.click();
     };
-    const who = card.getByLabel('Cut around');
+    const who = card.getByRole('combobox', { name: 'Isolate', exact: true });
     await who.selectOption('P3');
     await press('minority');
     await expect.poll(() => groups(page)).toEqual([0, 1, 0, 1, 1]);
@@ -173,28 +174,28 @@ for (const way of WAYS) {
     await tab(page, 'lab');
     await expect(page.locator('#cluster .zone')).toHaveCount(5);
     expect(await page.locator('#cluster .rift').count()).toBeGreaterThan(0);
-    await expect(page.locator('.cluster .sr')).toHaveText(/The network is cut: P1 P2 P3 \| P4 P5\./);
+    await expect(page.locator('.cluster .sr')).toHaveText(/The network is partitioned: P1 P2 P3 \| P4 P5\./);
     await tab(page, 'network');
     await press('heal');
     await expect.poll(() => groups(page)).toBeNull();
-    await card.getByLabel('One way to').selectOption('P5');
+    await card.getByRole('combobox', { name: 'Block one direction to' }).selectOption('P5');
     await press('one way');
     await expect(card.getByRole('button', { name: 'one way' })).toBeDisabled();
     await tab(page, 'lab');
     await expect(page.locator('#cluster .blocked')).toHaveCount(1);
-    await expect(page.locator('.cluster .sr')).toHaveText('Nothing gets from P3 to P5.');
+    await expect(page.locator('.cluster .sr')).toHaveText('The link from P3 to P5 is blocked.');
     await tab(page, 'network');
     await press('heal');
     await tab(page, 'lab');
     await expect(page.locator('#cluster .blocked')).toHaveCount(0);
     await tab(page, 'network');
-    await expect(card.getByRole('button', { name: 'heal' })).toHaveAttribute('title', 'Nothing is cut.');
+    await expect(card.getByRole('button', { name: 'heal' })).toHaveAttribute('title', 'The network is not partitioned.');
     // Groups by hand: what scissors do, for whoever has no pointer.
-    await card.getByText('groups by hand').click();
-    await expect(card.getByRole('button', { name: 'Cut into these groups' })).toBeDisabled();
+    await card.getByText('Custom partition').click();
+    await expect(card.getByRole('button', { name: 'Apply partition' })).toBeDisabled();
     await card.getByLabel('Group of P2').selectOption('B');
     await card.getByLabel('Group of P4').selectOption('C');
-    await press('Cut into these groups');
+    await press('Apply partition');
     await expect.poll(() => groups(page)).toEqual([0, 1, 0, 2, 0]);
     const kinds = ['partition', 'heal'].map(async (kind) => (await records(page, kind)).length);
     expect(await Promise.all(kinds)).toEqual([5, 2]);
@@ -203,8 +204,8 @@ for (const way of WAYS) {
   test(`one link gets settings of its own and gives them back: ${way}`, async ({ page }) => {
     await empty(page);
     await openMenu(page, node(page, 'P1'), way);
-    await menu(page).getByRole('menuitem', { name: /^settings of a link/ }).click();
-    const form = page.getByRole('dialog', { name: 'Settings of a link' });
+    await menu(page).getByRole('menuitem', { name: /^link settings/ }).click();
+    const form = page.getByRole('dialog', { name: 'Link settings' });
     await form.getByLabel('To', { exact: true }).selectOption('P3');
     await form.getByLabel('Delay model').selectOption('constant');
     await form.getByLabel('Delay', { exact: true }).fill('80');
@@ -219,14 +220,14 @@ for (const way of WAYS) {
     else await apply.click();
     await expect(form).toHaveCount(0);
     await expect(page.locator('#cluster .own-link')).toHaveCount(1);
-    await expect(page.locator('#cluster .link-label')).toHaveText('80 ms, 12.5 % lost');
+    await expect(page.locator('#cluster .link-label')).toHaveText('80 ms, 12.5 % loss');
     expect(await acts(page)).toEqual([{ link: { from: 'P1', to: 'P3', reset: true, delay_ms: 80, loss: 0.125 } }]);
-    expect((await records(page, 'act')).map((r) => r.label)).toEqual(['change link P1 to P3']);
+    expect((await records(page, 'act')).map((r) => r.label)).toEqual(['change link from P1 to P3']);
     // The form shows how the link stands; one button gives it back.
-    await page.locator('.cluster-head').getByRole('button', { name: 'link…' }).click();
+    await page.locator('.cluster-head').getByRole('button', { name: 'Link settings…' }).click();
     await form.getByLabel('To', { exact: true }).selectOption('P3');
     await expect(form.getByLabel('Loss')).toHaveValue('12.5');
-    const back = form.getByRole('button', { name: 'as in the network' });
+    const back = form.getByRole('button', { name: 'reset link' });
     if (way === 'keyboard') await back.press('Enter');
     else await back.click();
     await expect(page.locator('#cluster .own-link')).toHaveCount(0);
@@ -236,7 +237,7 @@ for (const way of WAYS) {
 test('a line cuts the cluster, a second one cuts it finer, and heal ends it', async ({ page }) => {
   await empty(page);
   await tab(page, 'lab');
-  const cut = page.locator('.cluster-head').getByRole('button', { name: 'cut apart' });
+  const cut = page.locator('.cluster-head').getByRole('button', { name: 'Partition network' });
   await page.locator('#cluster').evaluate((e) => e.scrollIntoView({ block: 'center' }));
   const across = async (first: string, second: string, shift: boolean) => {
     if (shift) await page.keyboard.down('Shift');
@@ -259,14 +260,14 @@ test('a line cuts the cluster, a second one cuts it finer, and heal ends it', as
   await across('P1', 'P2', !isSmall(page));
   expect(new Set(await groups(page)).size).toBe(3);
   expect(await records(page, 'partition')).toHaveLength(2);
-  await page.locator('.cluster-head').getByRole('button', { name: 'heal' }).click();
+  await page.locator('.cluster-head').getByRole('button', { name: 'Heal' }).click();
   await expect(page.locator('#cluster .zone')).toHaveCount(0);
   expect(await records(page, 'heal')).toHaveLength(1);
   // A line that leaves nobody on its other side does nothing, and says so.
   await cut.click();
   const box = (await page.locator('#cluster').boundingBox())!;
   await drag(page, { x: box.x + 4, y: box.y + 20 }, { x: box.x + 4, y: box.y + 120 });
-  await expect(page.locator('.cluster .says')).toHaveText(/nothing was cut/);
+  await expect(page.locator('.cluster .says')).toHaveText(/No partition was created/);
   expect(await records(page, 'partition')).toHaveLength(2);
 });
 
@@ -275,7 +276,7 @@ test('a process stays where it was put, by drag and by arrow keys, until all go 
   await tab(page, 'lab');
   const p1 = node(page, 'P1');
   await p1.evaluate((e) => e.scrollIntoView({ block: 'center' }));
-  const ring = page.locator('.cluster-head').getByRole('button', { name: 'tidy up' });
+  const ring = page.locator('.cluster-head').getByRole('button', { name: 'Tidy up' });
   await expect(ring).toHaveCount(0);
   const home = await middle(p1.locator('.disc'));
   await drag(page, home, { x: home.x + 90, y: home.y + 20 });
@@ -312,7 +313,7 @@ test('the head of a message is dragged to another time', async ({ page }) => {
   await expect.poll(async () => (await flights(page))[0]!.arriveMs).toBeLessThan(440);
   const { arriveMs } = (await flights(page))[0]!;
   expect(arriveMs).toBeGreaterThan(400);
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await expect.poll(async () => (await records(page, 'receive')).map((r) => r.at_us)).toEqual([Math.round(arriveMs * 1000)]);
 });
 
@@ -408,7 +409,7 @@ test('axe finds nothing in the cluster, its menus and the settings of a link', a
   await clean('the cluster');
   await openMenu(page, node(page, 'P2'), 'keyboard');
   await clean('the menu of a process');
-  await choose(page, /^settings of a link/, 'keyboard');
+  await choose(page, /^link settings/, 'keyboard');
   await expect(page.getByRole('dialog')).toBeVisible();
   await clean('the settings of a link');
   await page.keyboard.press('Escape');

@@ -55,7 +55,7 @@ test('Escape closes the list, then the console; Tab goes on where there is nothi
   await line(page).focus();
   await page.keyboard.press('Escape');
   await expect(line(page)).toBeHidden();
-  await page.getByRole('button', { name: 'type it in the console' }).click();
+  await page.getByRole('button', { name: 'Open console' }).click();
   await expect(line(page)).toBeFocused();
   // What is typed there is text and no key of the player.
   await page.keyboard.type('t ?');
@@ -99,7 +99,7 @@ test('the HTTP form is completed, done, and its reply comes to the line', async 
   await page.keyboard.press('Tab');
   await expect(line(page)).toHaveValue(/^POST node1 \/put \{"key":"x","value":1.*\}$/);
   await page.keyboard.press('Enter');
-  await expect(lines(page).first()).toContainText('is asked');
+  await expect(lines(page).first()).toContainText('gets a request');
   await page.evaluate(() => window.lightcone.run(200));
   await expect(lines(page).first()).toHaveClass(/reply/);
   await expect(lines(page).first()).toContainText('ok node1/1');

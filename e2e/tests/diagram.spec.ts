@@ -59,7 +59,7 @@ async function inkInStrip(page: Page, colour: string): Promise<number> {
 }
 
 async function viewMenu(page: Page): Promise<Locator> {
-  const menu = page.locator('.toolbar .menu', { hasText: 'Open lanes' });
+  const menu = page.locator('.toolbar .menu', { hasText: 'Expanded lanes' });
   if ((await menu.getAttribute('open')) === null) await menu.locator('summary').click();
   return menu;
 }
@@ -163,10 +163,10 @@ test('a search counts its hits, rings them, marks them in the strip and goes fro
   const receives = await records(page, 'receive');
   expect(await inkInStrip(page, FUTURE)).toBe(0);
   await page.keyboard.press('/');
-  await expect(page.getByLabel('Search the events')).toBeFocused();
+  await expect(page.getByLabel('Search events')).toBeFocused();
   await page.keyboard.type('kind:receive');
   const count = page.locator('.search .hits');
-  await expect(count).toHaveText(`${receives.length} hits`);
+  await expect(count).toHaveText(`${receives.length} matches`);
   await frames(page);
   expect(await inkInStrip(page, FUTURE)).toBeGreaterThan(10);
   const around = async (id: number) => {
@@ -183,20 +183,20 @@ test('a search counts its hits, rings them, marks them in the strip and goes fro
   await expect(count).toHaveText(`2 of ${receives.length}`);
   await page.keyboard.press('Shift+Enter');
   await expect(count).toHaveText(`1 of ${receives.length}`);
-  await page.getByRole('button', { name: 'Previous hit' }).click();
+  await page.getByRole('button', { name: 'Previous match' }).click();
   await expect(count).toHaveText(`${receives.length} of ${receives.length}`);
   expect(await page.evaluate(() => window.lightcone.frame().event)).toBe(receives.at(-1)!.id);
   // Words, and a process.
-  await page.getByLabel('Search the events').fill('node:P2 m1');
+  await page.getByLabel('Search events').fill('node:P2 m1');
   const m1 = (await trace(page)).filter((r) => r.node === 'P2' && r.label.includes('m1'));
-  await expect(count).toHaveText(m1.length === 1 ? '1 hit' : `${m1.length} hits`);
+  await expect(count).toHaveText(m1.length === 1 ? '1 match' : `${m1.length} matches`);
   // What is not there is said in a sentence.
-  await page.getByLabel('Search the events').fill('node:P9');
-  await expect(page.locator('.trouble')).toHaveText('node: “P9” is none of P1, P2, P3.');
-  await page.getByLabel('Search the events').focus();
+  await page.getByLabel('Search events').fill('node:P9');
+  await expect(page.locator('.trouble')).toHaveText('node: “P9” is not one of P1, P2, P3.');
+  await page.getByLabel('Search events').focus();
   await page.keyboard.press('Escape');
   await expect(page.locator('.search .hits')).toHaveCount(0);
-  await expect(page.getByLabel('Search the events')).toHaveValue('');
+  await expect(page.getByLabel('Search events')).toHaveValue('');
 });
 
 test('a long run is searched to its end', async ({ page }) => {
@@ -211,10 +211,10 @@ test('a long run is searched to its end', async ({ page }) => {
   await page.evaluate(() => window.lightcone.run());
   const sends = await records(page, 'send');
   const wanted = sends.filter((r) => r.label.includes(sends.at(-1)!.label)).length;
-  await page.getByLabel('Search the events').fill(`kind:send "${sends.at(-1)!.label}"`);
-  await expect(page.locator('.search .hits')).toHaveText(wanted === 1 ? '1 hit' : `${wanted} hits`);
-  await page.getByLabel('Search the events').fill('kind:send node:P1');
-  await expect(page.locator('.search .hits')).toHaveText(`${sends.filter((r) => r.node === 'P1').length} hits`);
+  await page.getByLabel('Search events').fill(`kind:send "${sends.at(-1)!.label}"`);
+  await expect(page.locator('.search .hits')).toHaveText(wanted === 1 ? '1 match' : `${wanted} matches`);
+  await page.getByLabel('Search events').fill('kind:send node:P1');
+  await expect(page.locator('.search .hits')).toHaveText(`${sends.filter((r) => r.node === 'P1').length} matches`);
   await expect(page.getByRole('button', { name: 'stop' })).toHaveCount(0);
 });
 
@@ -242,9 +242,9 @@ test('a cut says whether it is consistent, by mouse', async ({ page }) => {
   const now = await firstMessage(page);
   await drag(page, { x: between, y: now.s.y }, { x: now.s.x - 14, y: now.s.y });
   await expect(bar).toContainText('Consistent');
-  await expect(bar).toContainText('nothing in flight');
+  await expect(bar).toContainText('nothing in transit');
   await drag(page, { x: between, y: now.r.y }, { x: now.r.x + 14, y: now.r.y });
-  await expect(bar).toContainText('Not consistent: m1 (P1 → P2) is received inside, but sent outside.');
+  await expect(bar).toContainText('Not consistent: m1 (P1 → P2) is received inside the cut but sent outside it.');
   // Its arrow is lit.
   const along = { x: (now.s.x + now.r.x) / 2 - 3, y: (now.s.y + now.r.y) / 2 - 3, w: 6, h: 6 };
   expect(await inkIn(page, BAD, along)).toBeGreaterThan(5);
@@ -291,7 +291,7 @@ test('a cut follows a finger', async ({ page }) => {
   // From between the lanes the whole line comes along; a handle goes alone.
   const middle = (s.y + r.y) / 2;
   await drag(page, { x: s.x + 60, y: middle }, { x: s.x - 12, y: middle });
-  await expect(bar).toContainText('nothing in flight');
+  await expect(bar).toContainText('nothing in transit');
   await drag(page, { x: s.x - 12, y: r.y }, { x: r.x + 12, y: r.y });
   await expect(bar).toContainText('Not consistent: m1 (P1 → P2)');
 });
@@ -319,7 +319,7 @@ test('lanes collapse by a click on the triangle before their names and in the me
 test('a band along the lane says what a process holds', async ({ page }) => {
   await start(page, '#lab=total-order&scenario=overtaking');
   await halt(page);
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await page.keyboard.press('0');
   await frames(page);
   // The receipt of a message that waits for its turn.
@@ -331,7 +331,7 @@ test('a band along the lane says what a process holds', async ({ page }) => {
 
 test('axe finds nothing in the tools of the diagram', async ({ page }) => {
   await atEnd(page);
-  await page.getByLabel('Search the events').fill('kind:receive');
+  await page.getByLabel('Search events').fill('kind:receive');
   await page.getByRole('button', { name: 'draw a cut', exact: true }).click();
   await turnDown(page);
   await viewMenu(page);

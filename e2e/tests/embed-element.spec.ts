@@ -6,7 +6,7 @@ import { atEnd, ready } from '../helpers.ts';
 async function copied(page: Page, entry: string): Promise<string> {
   await page.locator('.actions > .menu summary').click();
   await page.locator('.drop button', { has: page.locator('b', { hasText: entry }) }).click();
-  await expect(page.locator('.notice')).toContainText('The line is on the clipboard.');
+  await expect(page.locator('.notice')).toContainText('Copied the embed code to the clipboard.');
   return page.evaluate(() => navigator.clipboard.readText());
 }
 
@@ -24,8 +24,8 @@ test('the example page shows three runs, and is told where two of them are', asy
   const second = page.frameLocator('#second iframe');
   await expect(second.locator('html')).toHaveAttribute('data-theme', 'dark');
   await expect(page.locator('#second-says')).toContainText('At 0 ms.');
-  await second.getByRole('button', { name: 'To the end' }).click();
-  await expect(page.locator('#second-says')).toContainText('Broken: causal-order.');
+  await second.getByRole('button', { name: 'Go to end' }).click();
+  await expect(page.locator('#second-says')).toContainText('Violated: causal-order.');
 });
 
 test('an element shows another run when its attributes change, and says nothing once it is gone', async ({ page }) => {
@@ -87,7 +87,7 @@ test('a page says nothing to the one around it unless it is asked, and then to n
 test('a frame that asks for a moment that is none says so', async ({ page }) => {
   await page.goto('./?embed&at-ms=noon#lab=vector-clocks&scenario=crash');
   await ready(page);
-  await expect(page.getByRole('alert')).toContainText('The frame asks for a moment that is none.');
+  await expect(page.getByRole('alert')).toContainText('start time is invalid');
 });
 
 test('the lines to copy show the run in another page', async ({ page, context, site }) => {

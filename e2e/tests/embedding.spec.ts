@@ -75,7 +75,7 @@ test('the page with the element says where the run is', async ({ page, site }) =
   await page.route('**/element.html', (route) => route.fulfill({ contentType: 'text/html', body }));
   await page.goto('./element.html');
   await expect(page.locator('#where')).toHaveText(/^40 of \d+ ms$/);
-  await page.frameLocator('#run iframe').getByRole('button', { name: 'To the end' }).click();
+  await page.frameLocator('#run iframe').getByRole('button', { name: 'Go to end' }).click();
   await expect(page.locator('#where')).toHaveText(/^(\d+(?:\.\d+)?) of \1 ms$/);
   expect(await page.locator('#run iframe').getAttribute('src')).toContain(`${site.url}lightcone/?embed=`);
 });
@@ -145,7 +145,7 @@ test('what the document says is thrown is thrown', async ({ page }) => {
   expect(await message('lightcone.load()')).toContain('an object or its JSON text');
   expect(await message('lightcone.act({ crash: { node: "P99" } })')).toMatch(/^\$\.crash\.node: /);
   for (const wrong of ['-2', '1.5', '"x"', '']) {
-    expect(await message(`lightcone.seek(${wrong})`)).toContain('seek takes the id of an event');
+    expect(await message(`lightcone.seek(${wrong})`)).toContain('seek takes an event id');
   }
   for (const fine of ['seek(-1)', 'seek(1e6)', 'run(-5)', 'locate(1e6)']) {
     expect(await message(`lightcone.${fine}`), fine).toBeNull();

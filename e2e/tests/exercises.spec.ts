@@ -10,16 +10,16 @@ test('a link asks an exercise, the page marks the answers, and the sheet is save
   await expect(fields).toHaveCount(6);
   await fields.first().fill('z');
   await dialog.getByRole('button', { name: 'Check' }).click();
-  await expect(dialog.getByRole('status')).toHaveText('0 of 6 are right.');
-  await dialog.getByRole('button', { name: 'Show the answers' }).click();
-  const answers = await dialog.getByText(/^It is .*\.$/).allTextContents();
+  await expect(dialog.getByRole('status')).toHaveText('0 of 6 correct.');
+  await dialog.getByRole('button', { name: 'Show answers' }).click();
+  const answers = await dialog.getByText(/^The answer is .*\.$/).allTextContents();
   expect(answers).toHaveLength(6);
-  for (const [i, answer] of answers.entries()) await fields.nth(i).fill(answer.slice('It is '.length, -1));
+  for (const [i, answer] of answers.entries()) await fields.nth(i).fill(answer.slice('The answer is '.length, -1));
   await dialog.getByRole('button', { name: 'Check' }).click();
-  await expect(dialog.getByRole('status')).toHaveText('6 of 6 are right.');
+  await expect(dialog.getByRole('status')).toHaveText('6 of 6 correct.');
   const [download] = await Promise.all([
     page.waitForEvent('download'),
-    dialog.getByRole('button', { name: 'Save the sheet' }).click(),
+    dialog.getByRole('button', { name: 'Save sheet' }).click(),
   ]);
   expect(download.suggestedFilename()).toBe('causal-multicast-hold-back-2-7.pdf');
   // Another kind about the same lab, from the menu.
@@ -41,7 +41,7 @@ test('a link asks an exercise, the page marks the answers, and the sheet is save
   await dialog.getByRole('button', { name: 'relation', exact: true }).click();
   await dialog.getByRole('button', { name: '∥' }).first().click();
   await dialog.getByRole('button', { name: 'Check' }).click();
-  await expect(dialog.getByRole('status')).toContainText('of 6 are right.');
+  await expect(dialog.getByRole('status')).toContainText('of 6 correct.');
 });
 
 test('clocks at the start are typed into the form, and what cannot be is refused in a sentence', async ({ page }) => {
@@ -57,7 +57,7 @@ test('clocks at the start are typed into the form, and what cannot be is refused
   expect(await shown()).toBe('(4,0,2)');
   await clocks.fill('{"P1": [4, 1, 2]}');
   await clocks.press('Enter');
-  await expect(page.getByText('P1 cannot know of 1 events of P2, which has counted 0 itself')).toBeVisible();
+  await expect(page.getByText("P1's component for P2 is 1, but P2's own is only 0")).toBeVisible();
   expect(await shown()).toBe('(4,0,2)');
 });
 

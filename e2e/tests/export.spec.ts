@@ -13,7 +13,7 @@ async function elsewhere(page: Page): Promise<void> {
 }
 
 async function toEnd(page: Page): Promise<string> {
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   return hash(page);
 }
 
@@ -118,17 +118,17 @@ test('the trace file says what the page says', async ({ page }) => {
 const SCENARIO = { format: 'lightcone/1', lab: 'vector-clocks' };
 
 const BAD: [string, string, RegExp][] = [
-  ['an empty file', '', /^This cannot be opened\. This file is empty\.$/],
-  ['text that is no JSON', 'Dear diary,', /^This cannot be opened\. \$: .+/],
-  ['JSON that breaks off', '{"format":"lightcone/1","lab":', /^This cannot be opened\. \$: .+/],
+  ['an empty file', '', /^The file cannot be opened\. This file is empty\.$/],
+  ['text that is no JSON', 'Dear diary,', /^The scenario cannot be opened\. \$: .+/],
+  ['JSON that breaks off', '{"format":"lightcone/1","lab":', /^The scenario cannot be opened\. \$: .+/],
   ['an unknown lab', JSON.stringify({ ...SCENARIO, lab: 'alchemy' }), /\$\.lab: there is no such lab/],
   ['another format', JSON.stringify({ ...SCENARIO, format: 'lightcone/9' }), /\$\.format: /],
   ['an unknown key', JSON.stringify({ ...SCENARIO, colour: 'red' }), /\$\.colour: /],
   ['an unknown process', JSON.stringify({ ...SCENARIO, acts: [{ at_ms: 1, act: { crash: { node: 'P9' } } }] }), /\$\.acts\[0\]\.act\.crash\.node: /],
   ['a number out of range', JSON.stringify({ ...SCENARIO, setup: { processes: 27 } }), /\$\.setup\.processes: /],
-  ['an SVG of somebody else', '<svg xmlns="http://www.w3.org/2000/svg"/>', /^This cannot be opened\. It is a picture without a run/],
-  ['a megabyte of noise', '\u0001\ud83d\ude00"{[' .repeat(120_000), /^This cannot be opened\. \$: .+/],
-  ['deep nesting', '['.repeat(200_000), /^This cannot be opened\. \$: .+/],
+  ['an SVG of somebody else', '<svg xmlns="http://www.w3.org/2000/svg"/>', /^The file cannot be opened\. This SVG contains no scenario/],
+  ['a megabyte of noise', '\u0001\ud83d\ude00"{[' .repeat(120_000), /^The scenario cannot be opened\. \$: .+/],
+  ['deep nesting', '['.repeat(200_000), /^The scenario cannot be opened\. \$: .+/],
 ];
 
 test('what is no scenario is refused in one sentence, and nothing is lost', async ({ page }) => {

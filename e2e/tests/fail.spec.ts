@@ -12,17 +12,17 @@ test.describe('a failure of the program', () => {
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P3' } }));
     await (await header(page, 'Share')).focus();
     await provokePanic(page);
-    const panel = page.getByRole('alertdialog', { name: 'The program has failed' });
+    const panel = page.getByRole('alertdialog', { name: 'Lightcone has crashed' });
     await expect(panel).toBeVisible();
-    await expect(panel.getByRole('button', { name: 'Save the scenario' })).toBeFocused();
-    const kept = await page.getByLabel('The scenario', { exact: true }).inputValue();
+    await expect(panel.getByRole('button', { name: 'Save scenario' })).toBeFocused();
+    const kept = await page.getByLabel('Recovered JSON', { exact: true }).inputValue();
     expect((JSON.parse(kept) as { lab: string }).lab).toBe('vector-clocks');
     expect(kept).toContain('A crash in the middle');
-    await page.getByText('What happened').click();
+    await page.getByText('Error details').click();
     await expect(page.locator('#failed-what')).toContainText('asked for a failure');
     const [download] = await Promise.all([
       page.waitForEvent('download'),
-      panel.getByRole('button', { name: 'Save the scenario' }).click(),
+      panel.getByRole('button', { name: 'Save scenario' }).click(),
     ]);
     expect(download.suggestedFilename()).toBe('rescued.lightcone.json');
     expect(await text(download)).toBe(kept);
@@ -39,7 +39,7 @@ test.describe('a failure of the program', () => {
     await page.locator('.tab[data-tab="act"]').evaluate((e: HTMLElement) => e.click());
     await page.locator('.card.act .go').click();
     await provokePanic(page);
-    const kept = JSON.parse(await page.getByLabel('The scenario', { exact: true }).inputValue()) as { acts: unknown[] };
+    const kept = JSON.parse(await page.getByLabel('Recovered JSON', { exact: true }).inputValue()) as { acts: unknown[] };
     expect(kept.acts).toHaveLength(10);
   });
 });

@@ -18,7 +18,7 @@ const history = (...operations: string[]) => Buffer.from(operations.map((o) => `
 test('a compressed UTF-16 log is read, and the page says what it skipped', async ({ page }) => {
   await open(page, 'syslog.gz', gzipSync(Buffer.from(`\ufeff${LOG}`, 'utf16le')));
   await expect(page.getByText('2 events on 2 hosts')).toBeAttached();
-  await expect(page.locator('.log-remarks')).toContainText('“Dec 24 03:44:11 pc app[12]:” in 2 lines. Skipped terminal colour codes.');
+  await expect(page.locator('.log-remarks')).toContainText('“Dec 24 03:44:11 pc app[12]:” on 2 lines. Skipped terminal colour codes.');
 });
 
 test('Windows-1252 is read with a warning', async ({ page }) => {
@@ -46,7 +46,7 @@ test('the history panel says where it differs from Knossos', async ({ page }) =>
 test('a reordering queue is a total queue but not a FIFO queue', async ({ page }) => {
   await open(page, 'history.txt', history(':enqueue\t1', ':enqueue\t2', ':dequeue\t2', ':dequeue\t1'));
   await expect(page.locator('.verdicts')).toContainText('linearizable no');
-  await page.getByLabel('held against').selectOption('total-queue');
+  await page.getByRole('combobox', { name: 'check as' }).selectOption('total-queue');
   await expect(page.locator('.verdicts')).toHaveText('valid yes');
 });
 

@@ -26,7 +26,7 @@ test('a comparison, a branch and the console leave it behind, too', async ({ pag
   await tab(page, 'branches');
   await page.getByRole('button', { name: 'branch here' }).click();
   await page.getByRole('button', { name: 'Compare main' }).click();
-  await closes(page, page.getByRole('button', { name: 'leave', exact: true }), 'Enter');
+  await closes(page, page.locator('.compare').getByRole('button', { name: 'Close', exact: true }), 'Enter');
   await closes(page, page.getByRole('button', { name: 'Delete main' }), 'Enter');
   await page.keyboard.press('`');
   const line = page.locator('.console input');

@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { clean } from '../axe.ts';
+import { PROGRAM_LAB } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, clock, frames, inkIn, isSmall, place, ready, start, tab } from '../helpers.ts';
 import { answer, wholeTrace, type Guide, type GuideStep } from '../trace.ts';
@@ -12,7 +13,7 @@ import { answer, wholeTrace, type Guide, type GuideStep } from '../trace.ts';
 test.use({ contextOptions: { reducedMotion: 'no-preference' } });
 
 const LABS = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
-  .filter((name) => name.endsWith('.md') && name !== 'glossary.md')
+  .filter((name) => name.endsWith('.md') && !['glossary.md', `${PROGRAM_LAB}.md`].includes(name))
   .map((name) => name.slice(0, -3));
 
 const guide = (page: Page) => page.locator('section.guide');
@@ -68,7 +69,7 @@ for (const lab of LABS) {
     for (const [i, step] of read.steps.entries()) {
       await expect(heading(page)).toHaveText(step.title);
       await expect(guide(page)).toContainText(`step ${i + 1} of ${read.steps.length}`);
-      await expect(guide(page).getByText('You have taken over.')).toHaveCount(0);
+      await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
       if (step.ask) {
         await give(page, await rightAnswer(page, other, step), step.ask.answer.startsWith('order '));
         await expect(guide(page).locator('.ask.over .tick')).toBeVisible();
@@ -96,7 +97,7 @@ async function nothingCovered(page: Page) {
 test('a first visit is invited, moves by itself, and comes back to the step it was at', async ({ page }) => {
   await start(page);
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThan(6);
-  await page.getByRole('button', { name: 'Take the guide' }).click();
+  await page.getByRole('button', { name: 'Start the guide' }).click();
   await expect(guide(page)).toContainText('step 1 of');
   await button(page, 'Next').click();
   await expect(guide(page)).toContainText('step 2 of');
@@ -105,10 +106,10 @@ test('a first visit is invited, moves by itself, and comes back to the step it w
   await page.reload();
   await ready(page);
   await expect(heading(page)).toHaveText(second!);
-  await button(page, 'Leave the guide').click();
+  await button(page, 'Close the guide').click();
   await expect(guide(page)).toHaveCount(0);
   await expect(page.getByRole('button', { name: 'Guide', exact: true })).toBeVisible();
-  await expect(page.getByRole('button', { name: 'Take the guide' })).toHaveCount(0);
+  await expect(page.getByRole('button', { name: 'Start the guide' })).toHaveCount(0);
 });
 
 test('a clock is covered until it is answered, and a wrong answer is explained', { tag: '@phone' }, async ({ page }) => {
@@ -126,15 +127,15 @@ test('a clock is covered until it is answered, and a wrong answer is explained',
   const more = right.map((n, i) => (i === 0 ? String(Number(n) + 1) : n));
   await give(page, more, false);
   await expect(guide(page).locator('.cross')).toContainText(more.join(', '));
-  await expect(guide(page).locator('.ask')).toContainText('Only one component grows by one');
-  await expect(guide(page).locator('.ask')).not.toContainText('First take the larger number');
+  await expect(guide(page).locator('.ask')).toContainText("Only the receiver's component");
+  await expect(guide(page).locator('.ask')).not.toContainText('First take the maximum');
   const wrong = right.map((n) => String(Number(n) + 5));
   await give(page, wrong, false);
   await expect(guide(page).locator('.cross')).toContainText(wrong.join(', '));
-  await expect(guide(page).locator('.ask')).toContainText('First take the larger number');
+  await expect(guide(page).locator('.ask')).toContainText('First take the maximum');
   await button(page, 'Show me').click();
-  await expect(guide(page).locator('.ask.over')).toContainText(`It is ${text}`);
-  await expect(guide(page).locator('.ask .why')).toContainText('larger');
+  await expect(guide(page).locator('.ask.over')).toContainText(`The answer is ${text}`);
+  await expect(guide(page).locator('.ask .why')).toContainText('maximum');
   // The run has gone on to the event, and shows it.
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().event)).toBe(7);
   await expect(page.locator('.events')).toContainText(text);
@@ -146,7 +147,7 @@ test('what is ringed is seen in the diagram', async ({ page }) => {
   const { x, y } = await place(page, 7);
   const ink = () => inkIn(page, '#2353d9', { x: x - 16, y: y - 16, w: 32, h: 32 });
   await expect.poll(ink).toBeGreaterThan(30);
-  await button(page, 'Leave the guide').click();
+  await button(page, 'Close the guide').click();
   await expect.poll(ink).toBe(0);
 });
 
@@ -154,14 +155,14 @@ test('who takes over can always come back', async ({ page }) => {
   await open(page, 'vector-clocks', 4);
   const before = await clock(page).textContent();
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }));
-  await expect(guide(page).getByText('You have taken over.')).toBeVisible();
+  await expect(guide(page).getByText('You are exploring on your own.')).toBeVisible();
   await button(page, 'Back to the guide').click();
-  await expect(guide(page).getByText('You have taken over.')).toHaveCount(0);
+  await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
   await expect(clock(page)).toHaveText(before!);
   expect(await page.evaluate(() => window.lightcone.frame().processes.map((p) => p.status))).toEqual(['up', 'up', 'up']);
   // Another lab altogether, and back again.
   await page.getByLabel('Lab', { exact: true }).selectOption('total-order');
-  await expect(guide(page).getByText('You have taken over.')).toBeVisible();
+  await expect(guide(page).getByText('You are exploring on your own.')).toBeVisible();
   await button(page, 'Back to the guide').click();
   await expect(clock(page)).toHaveText(before!);
   await expect(page.getByLabel('Lab', { exact: true })).toHaveValue('vector-clocks');
@@ -176,7 +177,7 @@ test('what the person is to do can be done by hand', async ({ page }) => {
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await expect(guide(page).locator('.task.done')).toBeVisible({ timeout: 30_000 });
   await expect(guide(page).locator('.task.done')).toContainText('Done');
-  await expect(guide(page).getByText('You have taken over.')).toHaveCount(0);
+  await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
 });
 
 test('a step looks the same from wherever one comes', async ({ page }) => {
@@ -212,7 +213,7 @@ test('whatever has changed its size, the diagram is drawn for it', { tag: '@phon
       return Math.max(off(canvas.width, canvas.clientWidth), off(canvas.height, canvas.clientHeight));
     });
   await expect.poll(drawn).toBeLessThan(2);
-  await page.getByRole('button', { name: 'Take the guide' }).click();
+  await page.getByRole('button', { name: 'Start the guide' }).click();
   await expect(heading(page)).not.toBeEmpty();
   await expect.poll(drawn).toBeLessThan(2);
   await page.locator('.card.diagram').evaluate((card) => (card.style.paddingBottom = '80px'));
@@ -243,7 +244,7 @@ test('before an audience one key does it all', { tag: '@phone' }, async ({ page 
   await expect(heading(page)).toHaveText(read.steps[2]!.title);
   // A question is answered first, and then comes the next step.
   await page.keyboard.press('PageDown');
-  await expect(guide(page).locator('.ask.over')).toContainText('It is (2,1,0)');
+  await expect(guide(page).locator('.ask.over')).toContainText('The answer is (2,1,0)');
   await page.keyboard.press('ArrowRight');
   await expect(heading(page)).toHaveText(read.steps[3]!.title);
   await page.keyboard.press('PageUp');
@@ -275,7 +276,7 @@ test('a phone has a way out of the presentation', { tag: '@phone' }, async ({ pa
   test.skip(!isSmall(page), 'a keyboard has Escape');
   await page.goto('./?present#lab=vector-clocks&scenario=concurrent');
   await ready(page);
-  await page.getByRole('button', { name: 'Leave the presentation' }).tap();
+  await page.getByRole('button', { name: 'Exit presentation' }).tap();
   await expect(page.locator('.choosers')).toBeVisible();
 });
 
@@ -304,7 +305,7 @@ test('inside another page there are the parts that were asked for, and a way to 
   await expect(page.locator('.transport')).toBeVisible();
   await page.goto('./?embed=moon');
   await ready(page);
-  await expect(page.getByRole('alert')).toContainText('no part “moon”');
+  await expect(page.getByRole('alert')).toContainText('Cannot embed “moon”');
 });
 
 test('axe finds nothing in a guide, before an audience and inside a page', { tag: '@phone' }, async ({ page }) => {
@@ -330,7 +331,7 @@ test('a site without the file says so', async ({ page }) => {
   await page.route('**/guides/*.json', (route) => route.fulfill({ status: 200, body: 'nothing like a guide' }));
   await atEnd(page);
   await page.getByRole('button', { name: /guide/i }).click();
-  await expect(page.getByRole('alert')).toContainText('The guide cannot go on');
+  await expect(page.getByRole('alert')).toContainText('The guide cannot continue');
 });
 
 test('on a narrow screen nothing of the guide is cut off', { tag: '@phone' }, async ({ page }) => {

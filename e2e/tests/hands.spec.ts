@@ -1,6 +1,7 @@
 // What is done in the diagram itself: lines from lane to lane, messages that answer a click, names that offer what can be
 // done to their process; and what of it is seen to happen.
 import type { Page } from '@playwright/test';
+import { PROGRAM_LAB } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { type Point, atEnd, clock, drag, frames, halt, isSmall, place, records, ring, shownMs, start, still, tab, trace } from '../helpers.ts';
 
@@ -30,8 +31,8 @@ test('a line that begins in the past makes a branch, plays on to the arrival and
   const [first, last] = [await ring(page, 0), await ring(page, 1)];
   const at = await place(page, (await records(page, 'receive'))[0]!.id);
   const from = { x: at.x + 30, y: first.y };
-  await pull(page, from, { x: from.x + 4, y: last.y }, 'ms on');
-  await expect(notice(page)).toContainText('What comes of it');
+  await pull(page, from, { x: from.x + 4, y: last.y }, 'sent at');
+  await expect(notice(page)).toContainText('Result at');
   await expect(notice(page)).toContainText('P2 receives "hello" from P1');
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   const arrival = (await records(page, 'receive')).at(-1)!;
@@ -60,7 +61,7 @@ test('a message that has long arrived answers a click: back to where it was sent
   await tap(page, { x: a.x * 0.4 + b.x * 0.6, y: a.y * 0.4 + b.y * 0.6 });
   await expect(page.getByRole('menu')).toContainText('message "m1"');
   await entry(page, 'go back and drop it').click();
-  await expect(notice(page)).toContainText(/no longer happens, at [0-9.]+ ms: P2 receives "m1" from P1/, { timeout: 20_000 });
+  await expect(notice(page)).toContainText(/No longer happens: P2 receives "m1" from P1 at [0-9.]+ ms/, { timeout: 20_000 });
   await expect(clock(page)).toHaveText(`${(receive.at_us / 1000).toFixed(3)} ms`);
   expect((await trace(page)).some((r) => r.kind === 'receive' && r.message === receive.message)).toBe(false);
   await expect(page.locator('.branch-menu summary')).toContainText('drop message "m1"');
@@ -77,7 +78,7 @@ test('a message that has long arrived answers a click: back to where it was sent
 test('where there is one future only, the key for the other one says so', async ({ page }) => {
   await atEnd(page);
   await page.keyboard.press('b');
-  await expect(notice(page)).toContainText('There is one future so far.');
+  await expect(notice(page)).toContainText('There is only one branch.');
   await expect(page.locator('.other')).toHaveCount(0);
 });
 
@@ -91,7 +92,7 @@ test('keys come to every message too', async ({ page }) => {
   await page.keyboard.press('Enter');
   await expect(entry(page, 'go back and drop it')).toBeFocused();
   await page.keyboard.press('Enter');
-  await expect(notice(page)).toContainText('no longer happens', { timeout: 20_000 });
+  await expect(notice(page)).toContainText('No longer happens', { timeout: 20_000 });
 });
 
 test('a name offers what can be done to its process', async ({ page }) => {
@@ -121,12 +122,12 @@ test('page keys lead from moment to moment, and each is told', async ({ page }) 
     await page.keyboard.press('PageDown');
     await expect(notice(page)).toBeVisible();
     const text = (await notice(page).locator('span').textContent())!;
-    if (text.startsWith('No moment')) break;
+    if (text.includes('no later key moment')) break;
     if (seen.at(-1) !== text) seen.push(text);
     await frames(page);
   }
   const all = seen.join('\n');
-  for (const part of ['first timer', 'leads', 'crash', 'first answer']) expect(all).toContain(part);
+  for (const part of ['first timer', 'leads', 'crash', 'first reply']) expect(all).toContain(part);
   const end = await shownMs(page);
   await page.keyboard.press('PageUp');
   await expect.poll(() => shownMs(page)).toBeLessThan(end);
@@ -162,7 +163,7 @@ test('the first stop of the keyboard leads to the diagram', async ({ page }) => 
   await still(page);
   await page.evaluate(() => (document.activeElement as HTMLElement | null)?.blur());
   await page.keyboard.press('Tab');
-  const skip = page.getByRole('button', { name: 'To the diagram' });
+  const skip = page.getByRole('button', { name: 'Skip to the diagram' });
   await expect(skip).toBeFocused();
   await expect(skip).toBeInViewport();
   await page.keyboard.press('Enter');
@@ -178,7 +179,8 @@ test('whatever is switched to, the clock runs, and no guide speaks of what is no
   const oneOf = (count: number) => (drawn = (drawn * 48_271) % 2_147_483_647) % count;
   for (let i = 0; i < 9; i++) {
     const chooser = i % 3 === 0 ? labs : scenarios;
-    const [now, count] = await chooser.evaluate((e: HTMLSelectElement) => [e.selectedIndex, e.length] as const);
+    const now = await chooser.evaluate((e: HTMLSelectElement) => e.selectedIndex);
+    const count = await chooser.locator(`option:not([value="${PROGRAM_LAB}"])`).count();
     await chooser.selectOption({ index: (now + 1 + oneOf(count - 1)) % count });
     await expect.poll(() => shownMs(page), { message: `${await labs.inputValue()} ${await scenarios.inputValue()}` }).toBeGreaterThan(0);
     if ((await guide.count()) === 0) {
@@ -187,7 +189,7 @@ test('whatever is switched to, the clock runs, and no guide speaks of what is no
       await expect(guide).toBeVisible();
     } else if (i % 4 === 1) await guide.getByRole('button', { name: 'Back to the guide' }).click();
     else await expect(guide.locator('.step')).toHaveCount(0);
-    if (i % 4 === 3) await guide.getByRole('button', { name: 'Leave the guide' }).click();
+    if (i % 4 === 3) await guide.getByRole('button', { name: 'Close the guide' }).click();
   }
 });
 
@@ -208,6 +210,6 @@ test('on a small screen what is chosen is told over the lower third, and the dia
   await page.touchscreen.tap(b.x, b.y);
   await expect(sheet.locator('.relation')).toBeInViewport({ ratio: 1 });
   await expect(sheet).toContainText('happened before');
-  await page.getByRole('button', { name: 'Let go of what is chosen' }).tap();
+  await page.getByRole('button', { name: 'Clear selection' }).tap();
   await expect(sheet).toBeHidden();
 });

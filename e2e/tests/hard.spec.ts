@@ -35,13 +35,13 @@ for (const [name, take] of Object.entries(STORAGES)) {
     const before = await page.evaluate(() => window.lightcone.scenario());
     // Whoever asks for the link has it at once, and else it is written a moment later.
     await (await header(page, 'Share')).click();
-    await expect(page.locator('.notice')).toContainText('on the clipboard');
+    await expect(page.locator('.notice')).toContainText('Copied the link');
     await page.reload();
     await ready(page);
     expect(await page.evaluate(() => window.lightcone.scenario())).toEqual(before);
     await long(page, 7);
-    await expect(page.getByRole('alert')).toContainText('a reload loses it');
-    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save the file' }).click()]);
+    await expect(page.getByRole('alert')).toContainText('lost on reload');
+    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save file' }).click()]);
     expect(file.suggestedFilename()).toMatch(/\.json$/);
   });
 }
@@ -127,7 +127,7 @@ test('a million records fit, and then the page says so and offers the file', asy
   await page.keyboard.press('End');
   await expect(page.getByRole('alert')).toContainText('1,000,000 records', { timeout: 120_000 });
   expect(await page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThanOrEqual(1_000_000);
-  await expect(page.getByRole('button', { name: 'Save the file' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Save file' })).toBeVisible();
   expect(await megabytes(page)).toBeLessThan(300);
   await page.keyboard.press('Home');
   await expect.poll(() => shownMs(page)).toBe(0);
@@ -140,7 +140,7 @@ test.describe('a failure in the midst of anything', () => {
     test.slow();
     await start(page);
     await halt(page);
-    const panel = page.getByRole('alertdialog', { name: 'The program has failed' });
+    const panel = page.getByRole('alertdialog', { name: 'Lightcone has crashed' });
     for (let after = 1; after <= 20; after++) {
       await page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }));
       const scenario = await page.evaluate(() => window.lightcone.scenario());
@@ -149,8 +149,8 @@ test.describe('a failure in the midst of anything', () => {
       for (const key of ['.', 'n', ',', 'End', 'Home', '?']) if (!(await panel.isVisible())) await page.keyboard.press(key);
       await expect(panel, `after ${after}`).toBeVisible();
       await expect(page.locator('#failed-what')).toContainText('asked for a failure');
-      expect(JSON.parse(await page.getByLabel('The scenario', { exact: true }).inputValue()), `after ${after}`).toEqual(scenario);
-      await panel.getByRole('button', { name: 'Go on with it' }).click();
+      expect(JSON.parse(await page.getByLabel('Recovered JSON', { exact: true }).inputValue()), `after ${after}`).toEqual(scenario);
+      await panel.getByRole('button', { name: 'Reopen scenario' }).click();
       await page.waitForFunction(() => document.querySelector<HTMLElement>('#failed')?.hidden === true);
       await ready(page);
       expect(await page.evaluate(() => window.lightcone.scenario()), `after ${after}`).toEqual(scenario);

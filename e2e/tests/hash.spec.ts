@@ -2,14 +2,9 @@
 // last record.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { run } from '../cli.ts';
+import { allLabs, protocolLabs, run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, ready } from '../helpers.ts';
-
-interface Listing {
-  id: string;
-  scenarios: { id: string }[];
-}
 
 interface Summary {
   trace_hash: string;
@@ -23,8 +18,7 @@ test.describe('every built-in scenario', () => {
   for (let shard = 0; shard < SHARDS; shard++) {
     test(`has one trace everywhere (${shard + 1} of ${SHARDS})`, async ({ page, cli }, info) => {
       test.setTimeout(300_000);
-      const labs = JSON.parse(run(cli, ['labs', '--json'])) as Listing[];
-      const all = labs.flatMap((lab) => lab.scenarios.map((s) => ({ lab: lab.id, id: s.id })));
+      const all = protocolLabs(cli).flatMap((lab) => lab.scenarios.map((s) => ({ lab: lab.id, id: s.id })));
       const each = Math.ceil(all.length / SHARDS);
       const mine = all.slice(shard * each, (shard + 1) * each);
       expect(mine.length).toBeGreaterThan(0);
@@ -57,13 +51,12 @@ test.describe('every built-in scenario', () => {
   }
 
   test('is offered in the page as the program lists them', async ({ page, cli }) => {
-    const labs = JSON.parse(run(cli, ['labs', '--json'])) as Listing[];
     await page.goto('./');
     await ready(page);
     const values = (label: string) =>
       page.getByLabel(label, { exact: true }).evaluate((e: HTMLSelectElement) => [...e.options].map((o) => o.value));
-    expect(await values('Lab')).toEqual(labs.map((lab) => lab.id));
-    for (const lab of labs) {
+    expect(await values('Lab')).toEqual(allLabs(cli).map((lab) => lab.id));
+    for (const lab of protocolLabs(cli)) {
       await page.getByLabel('Lab', { exact: true }).selectOption(lab.id);
       await expect.poll(() => values('Scenario')).toEqual(lab.scenarios.map((s) => s.id));
     }

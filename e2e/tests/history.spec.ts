@@ -16,10 +16,10 @@ const file = (text: string, name: string) => ({ name, mimeType: 'text/plain', bu
 test('the history of a run has three verdicts, and an operation leads to its event', async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=concurrent');
   await page.getByRole('tab', { name: 'History' }).click();
-  const verdicts = page.getByRole('group', { name: 'Is this history' });
+  const verdicts = page.getByRole('group', { name: 'Consistency models' });
   await expect(verdicts.getByRole('button', { name: 'linearizable no' })).toHaveAttribute('aria-pressed', 'true');
   await expect(verdicts.getByRole('button', { name: 'causally consistent yes' })).toBeVisible();
-  await expect(page.locator('.because')).toContainText('fits nowhere');
+  await expect(page.locator('.because')).toContainText('fits no order');
   // The first operation that an arrow key chooses is the one that breaks it.
   await page.locator('.history-chart').focus();
   await page.keyboard.press('ArrowRight');
@@ -47,11 +47,11 @@ test('an opened history is judged, by a helper where it takes long, and that can
   const history = page.locator('.history');
   await expect(history.locator('.what')).toContainText('small.edn · 4 operations');
   await expect(history.getByRole('button', { name: 'linearizable no' })).toBeVisible();
-  await expect(history.locator('.because')).toContainText('“read → 777” by 99 fits nowhere');
+  await expect(history.locator('.because')).toContainText('“read → 777” by 99 fits no order');
   await open.setInputFiles(file(hard(40), 'hard.edn'));
   await expect(history.getByRole('progressbar')).toBeVisible();
   await history.getByRole('button', { name: 'Stop' }).click();
   await expect(history.getByRole('alert')).toContainText('stopped');
   await open.setInputFiles(file('{:process 1, :type :invoke, :f :read}\n{:process 2, :type :ok, :f :read}\n', 'broken.edn'));
-  await expect(history.getByRole('alert')).toContainText('line 2: process 2 returns, but has not called');
+  await expect(history.getByRole('alert')).toContainText('line 2: process 2 returns without a matching call');
 });

@@ -142,7 +142,7 @@ const ACTIONS: Action[] = [
       { mouse: all(nines, click(named('Check'))), touch: all(nines, tap(named('Check'))), keys: all(nines, key('Enter')), then: 'wrong' },
       press(showMe, 'answered'),
     ],
-    after: (page) => page.getByRole('button', { name: 'Leave the guide' }).click(),
+    after: (page) => page.getByRole('button', { name: 'Close the guide' }).click(),
   },
   {
     name: 'leave the diagram alone for a picture', changes: 'there is nothing else',

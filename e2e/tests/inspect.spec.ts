@@ -109,7 +109,7 @@ test('a click keeps an event, Escape lets go of it', { tag: '@phone' }, async ({
   const first = (await events(page))[0]!;
   await choose(page, first.id);
   await lookAway(page);
-  await expect(heading(page)).toHaveText('Chosen');
+  await expect(heading(page)).toHaveText('Selected event');
   await expect(page.locator('.inspector .facts')).toContainText(`event ${first.id} ·`);
   expect(await picture(page)).not.toBe(nothing);
   await page.keyboard.press('Escape');
@@ -119,7 +119,7 @@ test('a click keeps an event, Escape lets go of it', { tag: '@phone' }, async ({
   // The same click again lets go as well.
   await choose(page, first.id);
   await lookAway(page);
-  await expect(heading(page)).toHaveText('Chosen');
+  await expect(heading(page)).toHaveText('Selected event');
   await choose(page, first.id);
   await lookAway(page);
   await expect(heading(page)).toHaveText('Last event');
@@ -166,7 +166,7 @@ test('all pairs of events: the page says what the stamps say', async ({ page }) 
     const relation = () => document.querySelector('.inspector .relation');
     // A busy machine may need more than one frame until the panel is drawn.
     const click = async (id: number, compares: boolean) => {
-      document.querySelector<HTMLElement>(`[aria-label="Choose event ${id}"]`)!.click();
+      document.querySelector<HTMLElement>(`[aria-label="Select event ${id}"]`)!.click();
       await frame();
       for (let i = 0; i < 200 && (relation() !== null) !== compares; i++) await frame();
     };
@@ -205,11 +205,11 @@ test('a row of the table chooses its event', { tag: '@phone' }, async ({ page })
   await atEnd(page);
   const event = (await events(page))[1]!;
   await tab(page, 'events');
-  await page.getByRole('button', { name: `Choose event ${event.id}`, exact: true }).click();
+  await page.getByRole('button', { name: `Select event ${event.id}`, exact: true }).click();
   await expect(page.locator('.events tr.chosen')).toHaveCount(1);
   await expect(page.locator('.events tr.chosen')).toContainText('"m1" to P2');
   await tab(page, 'inspect');
-  await expect(heading(page)).toHaveText('Chosen');
+  await expect(heading(page)).toHaveText('Selected event');
   await expect(page.locator('.inspector .facts')).toContainText(`event ${event.id} ·`);
 });
 
@@ -234,9 +234,9 @@ test('a refusal says why at both ends of its message', { tag: '@phone' }, async 
     const { id } = refused.find((r) => r.kind === kind)!;
     await page.keyboard.press('Escape');
     await tab(page, 'events');
-    await page.getByRole('button', { name: `Choose event ${id}`, exact: true }).click();
+    await page.getByRole('button', { name: `Select event ${id}`, exact: true }).click();
     await tab(page, 'inspect');
-    const why = page.locator('.inspector .why', { hasText: 'might lack what is committed' });
+    const why = page.locator('.inspector .why', { hasText: 'might be missing committed' });
     await expect(why).toContainText('§5.4.1');
     // The receiver has it from the other end, one click away.
     await expect(why.locator('button.link')).toHaveCount(kind === 'receive' ? 1 : 0);

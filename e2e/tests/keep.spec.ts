@@ -65,7 +65,7 @@ test('Share puts that link on the clipboard', async ({ page, context, site }) =>
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await atEnd(page);
   await (await header(page, 'Share')).click();
-  await expect(page.locator('.notice')).toContainText('The link is on the clipboard.');
+  await expect(page.locator('.notice')).toContainText('Copied the link to the clipboard.');
   const link = await page.evaluate(() => navigator.clipboard.readText());
   expect(link.startsWith(`${site.url}#v=2&lab=vector-clocks&z=`)).toBe(true);
   expect(link).toContain('&t=175000');
@@ -76,7 +76,7 @@ test('where there is no clipboard, as on a page without encryption, Share says w
   await atEnd(page);
   await (await header(page, 'Share')).click();
   await expect(page.locator('.notice')).toContainText('Copy the link from the address bar.');
-  await page.getByRole('button', { name: 'To the beginning' }).click();
+  await page.getByRole('button', { name: 'Go to start' }).click();
   await expect(clock(page)).toHaveText('0.000 ms');
 });
 
@@ -123,7 +123,7 @@ for (const [name, link, says = /^The link cannot be opened[.:] .{5,200}$/] of [
   [
     'a scenario that does not exist',
     '#lab=vector-clocks&scenario=nope',
-    /^The link cannot be opened: there is no scenario “nope” in vector-clocks\. There are: [a-z, -]+\. Its lab, Vector clocks, is open instead\.$/,
+    /^The link cannot be opened: there is no scenario “nope” in vector-clocks\. Available scenarios: [a-z, -]+\. Opened the Vector clocks lab instead\.$/,
   ],
   ['something else', '#section-3'],
 ] as [string, string, RegExp?][]) {
@@ -159,7 +159,7 @@ test('a link that lost its end says so, and opens what came through', async ({ p
   await expect(clock(page)).toHaveText('175.000 ms');
   await page.goto('about:blank');
   await start(page, link.slice(0, 80));
-  await expect(alert).toHaveText('The link cannot be opened. It is not whole: its end is missing. Its lab, Vector clocks, is open instead.');
+  await expect(alert).toHaveText('The link cannot be opened. It is incomplete: the end is missing. Opened the Vector clocks lab instead.');
 });
 
 test('a link can name a built-in scenario', async ({ page }) => {

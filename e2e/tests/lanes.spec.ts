@@ -58,7 +58,7 @@ test('a lane is moved by its menu and by keys', async ({ page }) => {
   await page.keyboard.press('Enter');
   const menu = page.getByRole('menu', { name: 'P1' });
   await expect(menu.getByRole('menuitem', { name: /^move lane up/ })).toBeDisabled();
-  await expect(menu).toContainText('It is the first lane.');
+  await expect(menu).toContainText('already the first lane');
   await menu.getByRole('menuitem', { name: 'move lane down' }).focus();
   await page.keyboard.press('Enter');
   await expect.poll(() => lanes(page)).toEqual(['P2', 'P1', 'P3']);
@@ -77,13 +77,13 @@ test('a lane is moved by its menu and by keys', async ({ page }) => {
 
 test('direction, collapsed lanes and the search come back by a link', async ({ page, browser, site }) => {
   await atEnd(page);
-  const menu = page.locator('.toolbar .menu', { hasText: 'Open lanes' });
+  const menu = page.locator('.toolbar .menu', { hasText: 'Expanded lanes' });
   await menu.locator('summary').click();
   await menu.getByRole('button', { name: 'down' }).click();
   await menu.getByLabel('P2', { exact: true }).focus();
   await page.keyboard.press('Space');
   await page.keyboard.press('Escape');
-  await page.getByLabel('Search the events').fill('kind:send "m1"');
+  await page.getByLabel('Search events').fill('kind:send "m1"');
   const said = () => page.evaluate(() => decodeURIComponent(location.hash));
   await expect.poll(said).toContain('&d=down&c=2&q=kind:send "m1"');
   // The link is written after the page: what was found stands there by now.
@@ -92,11 +92,11 @@ test('direction, collapsed lanes and the search come back by a link', async ({ p
   const fresh = await other.newPage();
   await fresh.goto(`${site.url}${await page.evaluate(() => location.hash)}`);
   await ready(fresh);
-  await expect(fresh.getByLabel('Search the events')).toHaveValue('kind:send "m1"');
+  await expect(fresh.getByLabel('Search events')).toHaveValue('kind:send "m1"');
   await expect(fresh.locator('.search .hits')).toHaveText(hits!);
   await expect(fresh.locator('#diagram')).toHaveClass(/down/);
   await expect(menu.locator('summary')).toHaveText('view (1 hidden)');
-  await expect(fresh.locator('.toolbar .menu', { hasText: 'Open lanes' }).locator('summary')).toHaveText('view (1 hidden)');
+  await expect(fresh.locator('.toolbar .menu', { hasText: 'Expanded lanes' }).locator('summary')).toHaveText('view (1 hidden)');
   await other.close();
 });
 
@@ -106,7 +106,7 @@ test('what makes no sense in a link is said in a sentence, and the rest is opene
   const link = await page.evaluate(() => location.hash.replace('&a=time', '&a=sideways').replace(/&k=.*/, ''));
   await start(page, `${link}&o=3,9&c=x&d=down`);
   await expect(page.getByRole('alert').locator('span')).toHaveText(
-    'The link is damaged. It is not whole: its end is missing. The link says “a=sideways”, “o=3,9”, “c=x”, which makes no sense here; the rest is as it says.',
+    'The link is damaged. It is incomplete: the end is missing. Part of the link is invalid and was ignored: “a=sideways”, “o=3,9”, “c=x”.',
   );
   await expect(page.locator('#diagram')).toHaveClass(/down/);
   await expect.poll(() => page.evaluate(() => decodeURIComponent(location.hash))).toContain('&o=3,1,2');

@@ -123,7 +123,7 @@ for (const [name, message] of LONG) {
     await tab(page, 'act');
     await page.getByLabel('message', { exact: true }).fill(message);
     await page.locator('.card.act .go').click();
-    await page.getByRole('button', { name: 'To the end' }).click();
+    await page.getByRole('button', { name: 'Go to end' }).click();
     const sends = await page.evaluate(() => window.lightcone.trace().filter((r) => r.kind === 'send').length);
     expect(sends).toBe(1);
     const kept = await page.evaluate(() => {
@@ -242,7 +242,7 @@ test.describe('the division of the screen', () => {
   test('a line is moved by keys, within bounds, and back', async ({ page }) => {
     await atEnd(page);
     const [diagram, right] = [await height(page, '.card.diagram'), await width(page, '.right')];
-    await page.getByRole('separator', { name: 'Height of the views' }).focus();
+    await page.getByRole('separator', { name: 'Height of the panels' }).focus();
     await page.keyboard.press('ArrowUp');
     await expect.poll(() => height(page, '.card.diagram')).toBeLessThan(diagram);
     const edge = page.getByRole('separator', { name: 'Width of the right column' });
@@ -271,12 +271,12 @@ test.describe('the division of the screen', () => {
     await page.getByLabel('Inspector', { exact: true }).check();
     await expect(page.locator('.inspector')).toBeVisible();
     const diagram = await height(page, '#diagram');
-    for (const name of ['Views below the diagram', 'Inspector', 'Rules', 'Act', 'Network', 'Faults', 'Set-up']) {
-      await page.getByLabel(name, { exact: true }).uncheck();
+    for (const name of ['Panels below the diagram', 'Inspector', 'Rules', 'Actions', 'Network', 'Faults', 'Settings']) {
+      await page.getByRole('checkbox', { name, exact: true }).uncheck();
     }
     await expect(page.locator('.card.below')).toBeHidden();
     await expect.poll(() => height(page, '#diagram')).toBeGreaterThan(diagram + 150);
-    await page.getByRole('button', { name: 'as at first' }).click();
+    await page.getByRole('button', { name: 'Reset layout' }).click();
     await expect(page.locator('.card.below')).toBeVisible();
     await expect.poll(() => width(page, '.views')).toBe(before);
   });
@@ -287,7 +287,7 @@ test('on a wide screen only what is in the page scrolls, and the way to a panel 
   for (const lab of ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'zk-lock', 'raft-lock', 'mesi']) {
     await start(page, `#lab=${lab}`);
     await frames(page);
-    const chips = page.getByRole('navigation', { name: 'Panels of this lab' }).getByRole('button');
+    const chips = page.getByRole('navigation', { name: 'Lab panels' }).getByRole('button');
     await expect(page.locator('.below .panel').first()).toBeVisible();
     if ((await chips.count()) > 0) await chips.last().click();
     await frames(page);

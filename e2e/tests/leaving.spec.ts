@@ -28,7 +28,7 @@ async function saved(page: Page, ...names: string[]): Promise<Download> {
   await pick(page, ...names);
   const [download] = await Promise.all([
     page.waitForEvent('download'),
-    dialog(page).getByRole('button', { name: 'Save the file' }).click(),
+    dialog(page).getByRole('button', { name: 'Save file' }).click(),
   ]);
   await expect(dialog(page)).toHaveCount(0);
   return download;
@@ -65,10 +65,10 @@ test('a picture plays in whatever shows an SVG: messages move, and nothing else 
   await atEnd(page);
   await open(page);
   await pick(page, 'SVG');
-  await dialog(page).getByLabel(/^it plays/).check();
+  await dialog(page).getByRole('checkbox', { name: 'Animated' }).check();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
-    dialog(page).getByRole('button', { name: 'Save the file' }).click(),
+    dialog(page).getByRole('button', { name: 'Save file' }).click(),
   ]);
   const moved = await page.evaluate(async (source) => {
     const frame = document.body.appendChild(document.createElement('div'));
@@ -92,10 +92,10 @@ test('a picture has the size, the colours and the caption that were chosen', asy
   await open(page);
   await pick(page, 'Column, 85 mm', 'Dark');
   await dialog(page).getByLabel('lab, title and seed').check();
-  await dialog(page).getByLabel('and the link').check();
+  await dialog(page).getByRole('checkbox', { name: 'include link' }).check();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
-    dialog(page).getByRole('button', { name: 'Save the file' }).click(),
+    dialog(page).getByRole('button', { name: 'Save file' }).click(),
   ]);
   const svg = await text(download);
   const seen = await page.evaluate((source) => {
@@ -146,13 +146,13 @@ test('a stretch has what happens in it, and the past what led to what is chosen'
   await atEnd(page);
   const all = await trace(page);
   await open(page);
-  await pick(page, 'JSON lines', 'A stretch');
-  const save = dialog(page).getByRole('button', { name: 'Save the file' });
+  await pick(page, 'JSON lines', 'Time range');
+  const save = dialog(page).getByRole('button', { name: 'Save file' });
   await dialog(page).getByLabel('From').fill('90');
   await dialog(page).getByLabel('to', { exact: false }).last().fill('40');
   await page.keyboard.press('Enter');
   await expect(save).toBeDisabled();
-  await expect(dialog(page).getByRole('alert')).toHaveText('The stretch must end after it begins.');
+  await expect(dialog(page).getByRole('alert')).toHaveText('The range must end after it starts.');
   // Letter by letter, as one types.
   await dialog(page).getByLabel('From').fill('');
   await dialog(page).getByLabel('From').pressSequentially('20.05');
@@ -167,7 +167,7 @@ test('a stretch has what happens in it, and the past what led to what is chosen'
   // An event is chosen by the keyboard.
   await page.evaluate(() => window.lightcone.seek(12));
   await page.keyboard.press('n');
-  const past = ids(await text(await saved(page, 'JSON lines', 'The past of what is chosen')));
+  const past = ids(await text(await saved(page, 'JSON lines', 'Causes of the selected event')));
   expect(past.length).toBeGreaterThan(1);
   expect(past.length).toBeLessThan(all.length);
 });
@@ -178,13 +178,13 @@ test('pictures and texts go to the clipboard', async ({ page, context }) => {
   await open(page);
   await pick(page, 'Mermaid');
   await dialog(page).getByRole('button', { name: 'Copy as text' }).click();
-  await expect(page.locator('.notice')).toContainText('The text is on the clipboard.');
+  await expect(page.locator('.notice')).toContainText('Copied the text to the clipboard.');
   expect(await page.evaluate(() => navigator.clipboard.readText())).toMatch(/^%% Lightcone/);
   await open(page);
   await pick(page, 'PDF');
   await expect(dialog(page).getByRole('button', { name: 'Copy as text' })).toHaveCount(0);
-  await dialog(page).getByRole('button', { name: 'Copy as a picture' }).click();
-  await expect(page.locator('.notice')).toContainText('The picture is on the clipboard.');
+  await dialog(page).getByRole('button', { name: 'Copy as image' }).click();
+  await expect(page.locator('.notice')).toContainText('Copied the image to the clipboard.');
   const size = await page.evaluate(async () => {
     const [item] = await navigator.clipboard.read();
     const image = await createImageBitmap(await item!.getType('image/png'));
@@ -218,7 +218,7 @@ test('the dialog keeps the keyboard, shows what comes, and Escape closes it with
   await page.keyboard.press('Escape');
   await expect(dialog(page)).toHaveCount(0);
   await open(page);
-  await expect(dialog(page).getByRole('button', { name: 'The past of what is chosen' })).toBeVisible();
+  await expect(dialog(page).getByRole('button', { name: 'Causes of the selected event' })).toBeVisible();
 });
 
 test('one key leaves the diagram alone, and the same key or Escape brings the rest back', async ({ page }) => {
@@ -243,7 +243,7 @@ test('one key leaves the diagram alone, and the same key or Escape brings the re
     await expect.poll(() => hand.boundingBox()).toEqual(ring);
   }
   await page.keyboard.press('?');
-  await expect(page.getByRole('dialog')).toContainText('the diagram alone');
+  await expect(page.getByRole('dialog')).toContainText('show only the diagram');
 });
 
 test('on paper there are a figure, its caption and a legend', async ({ page }, info) => {

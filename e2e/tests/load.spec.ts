@@ -2,7 +2,7 @@
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, halt, isSmall, load, records, start, tab, trace } from '../helpers.ts';
+import { clock, frames, halt, isSmall, load, records, start, tab, trace, undoButton } from '../helpers.ts';
 
 /** A scenario of the caches without anything planned, standing still. */
 async function caches(page: Page, setup: Record<string, unknown> = {}): Promise<void> {
@@ -15,7 +15,7 @@ async function form(page: Page): Promise<Locator> {
   await tab(page, 'act');
   const many = page.locator('.card.act details.fold');
   if (!(await many.evaluate((e: HTMLDetailsElement) => e.open))) await many.locator('summary').click();
-  await expect(many.getByRole('button', { name: 'Run to its end' })).toBeVisible();
+  await expect(many.getByRole('button', { name: 'Run to the end' })).toBeVisible();
   return many;
 }
 
@@ -33,10 +33,10 @@ test('a load runs to its last answer, and its numbers are those of the run', { t
   await caches(page);
   const many = await form(page);
   await many.getByLabel('count', { exact: true }).fill('300');
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
   await expect(card(page)).toContainText('300 of 300 answered');
-  await expect(card(page).getByRole('status')).toHaveText('All are answered.');
+  await expect(card(page).getByRole('status')).toHaveText('All requests were answered.');
   const bar = card(page).getByRole('progressbar');
   expect(await bar.evaluate((e: HTMLProgressElement) => [e.value, e.max])).toEqual([300, 300]);
   expect(await records(page, 'reply')).toHaveLength(300);
@@ -80,15 +80,15 @@ test('ten thousand accesses: the bar moves, the page answers, Stop keeps what ha
     };
     requestAnimationFrame(tick);
   });
-  await page.getByRole('button', { name: 'Run to its end' }).click();
+  await page.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
-  await expect(card(page)).toContainText('It stands still here');
+  await expect(card(page)).toContainText('Stopped.');
   const far = async () => (await card(page).locator('.count').textContent())!;
   const [stopped, position] = [await far(), await page.evaluate(() => window.lightcone.frame().position)];
   expect(stopped).toMatch(/^[\d,]+ of 10,000 answered$/);
   await frames(page);
   expect([await far(), await page.evaluate(() => window.lightcone.frame().position)]).toEqual([stopped, position]);
-  await card(page).getByRole('button', { name: 'Go on' }).click();
+  await card(page).getByRole('button', { name: 'Continue' }).click();
   await over(page, 120_000);
   await expect(card(page)).toContainText('10,000 of 10,000 answered');
   const bars = await page.evaluate(() => new Set((window as any).bars as number[]).size);
@@ -105,11 +105,11 @@ test('writers and readers are groups of one load', async ({ page }) => {
   expect(await ticked(2)).toEqual([false, true, true]);
   await group(1).getByLabel('count', { exact: true }).fill('40');
   await group(2).getByLabel('count', { exact: true }).fill('60');
-  await many.getByRole('button', { name: 'one more group' }).click();
-  await group(3).getByLabel('ask for').selectOption('write');
+  await many.getByRole('button', { name: 'add group' }).click();
+  await group(3).getByRole('combobox', { name: 'operation', exact: true }).selectOption('write');
   await group(3).getByLabel('count', { exact: true }).fill('10');
   await group(3).getByLabel('C2', { exact: true }).uncheck();
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
   await expect(card(page)).toContainText('110 of 110 answered');
   const replies = await records(page, 'reply');
@@ -122,9 +122,9 @@ test('writers and readers are groups of one load', async ({ page }) => {
   expect(counters.map(([, cells]) => [Number(cells[0]!.text) > 0, Number(cells[2]!.text)])).toEqual([[false, 40], [true, 0], [true, 10]]);
   // Two that are too few are said to be so, where they stand.
   await card(page).getByRole('button', { name: 'Close the load test' }).click();
-  await many.getByRole('button', { name: 'without group 3' }).click();
+  await many.getByRole('button', { name: 'remove group 3' }).click();
   await group(1).getByLabel('count', { exact: true }).fill('0');
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await expect(page.getByRole('alert')).toContainText('count');
 });
 
@@ -133,7 +133,7 @@ test('what is asked of a cache that is down is refused, and the bar still ends',
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'C2' } }));
   const many = await form(page);
   await many.getByLabel('count', { exact: true }).fill('200');
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
   const [refused, answered] = [await records(page, 'refused'), await records(page, 'reply')];
   expect(refused.length).toBeGreaterThan(20);
@@ -146,9 +146,9 @@ test('requests that nobody answers end, too', async ({ page }) => {
   await load(page, { format: 'lightcone/1', lab: 'vector-clocks', until_ms: 100 });
   const many = await form(page);
   await many.getByLabel('count', { exact: true }).fill('25');
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
-  await expect(card(page)).toContainText('25 of 25 asked');
+  await expect(card(page)).toContainText('25 of 25 sent');
   await card(page).getByRole('button', { name: 'Close the load test' }).click();
   await expect(card(page)).toBeHidden();
 });
@@ -157,10 +157,10 @@ test('a load that needs other settings says so and sets them', async ({ page }) 
   await caches(page);
   const many = await form(page);
   await named(page, 'false sharing').click();
-  await many.getByRole('button', { name: 'Set it and start again' }).click();
-  await expect(many.getByRole('button', { name: 'Set it and start again' })).toBeHidden();
+  await many.getByRole('button', { name: 'Apply and restart' }).click();
+  await expect(many.getByRole('button', { name: 'Apply and restart' })).toBeHidden();
   for (const n of [1, 2]) await many.getByRole('group', { name: `group ${n}`, exact: true }).getByLabel('count', { exact: true }).fill('50');
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
   expect(await number(page, 'invalidations')).toBeGreaterThan(60);
 });
@@ -200,7 +200,7 @@ test('a click on a line shows it on the lanes, at the same moment of the same ru
   expect(await state()).toEqual(before);
   expect(await bands()).toEqual(['I', 'M', 'I']);
   await expect(clock(page)).toHaveText('130.000 ms');
-  if (!isSmall(page)) await expect(page.getByRole('button', { name: 'Undo' })).toBeDisabled();
+  if (!isSmall(page)) await expect(undoButton(page)).toBeDisabled();
   // In all caches alike, and by the keyboard.
   await things('c').first().focus();
   await page.keyboard.press('Enter');
@@ -230,7 +230,7 @@ for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
     await start(page, `#lab=${lab}`);
     await halt(page);
     await tab(page, 'lab');
-    const chips = page.getByRole('navigation', { name: 'Panels of this lab' }).getByRole('button');
+    const chips = page.getByRole('navigation', { name: 'Lab panels' }).getByRole('button');
     const titles = await page.evaluate(() => (window.lightcone.frame() as any).panels.map((p: any) => p.title));
     await expect(chips).toHaveText(titles);
     for (const title of titles.toReversed()) {
@@ -277,7 +277,7 @@ test('the form and the card have nothing against them for a screen reader', asyn
   const many = await form(page);
   await named(page, 'one writer').click();
   for (const n of [1, 2]) await many.getByRole('group', { name: `group ${n}`, exact: true }).getByLabel('count', { exact: true }).fill('60');
-  await many.getByRole('button', { name: 'Run to its end' }).click();
+  await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
   await clean(page, 'the form and the card');
   const wide = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);

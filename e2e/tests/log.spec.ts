@@ -27,8 +27,8 @@ test('logs of two programs are one diagram, in which events are chosen, compared
   await start(page);
   await open(page, ANNA, BEN);
   await expect(page.getByText('6 events on 2 hosts')).toBeAttached();
-  const side = page.getByRole('complementary', { name: 'What is chosen' });
-  await expect(side).toContainText('ben.log, line 5: the entry of anna is 9, and anna never had more than 3');
+  const side = page.getByRole('complementary', { name: 'Selected event' });
+  await expect(side).toContainText("ben.log, line 5: the entry for anna is 9, but anna's own entry never exceeds 3");
   await clean(page, 'a log', '.logs');
 
   await click(page, 1);
@@ -40,15 +40,15 @@ test('logs of two programs are one diagram, in which events are chosen, compared
   await page.keyboard.type('host=anna answered');
   await expect(page.locator('.search .hits')).toHaveText('1 event');
   await page.keyboard.press('Enter');
-  await expect(side).toContainText('It has heard of');
+  await expect(side).toContainText('Vector clock');
   await expect(side.getByRole('button', { name: 'ben: answers' })).toBeVisible();
 
-  await page.getByText('Save picture').click();
+  await page.getByText('Save image').click();
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: /^SVG/ }).click()]);
   expect(download.suggestedFilename()).toBe('anna.svg');
   expect((await text(download)).match(/data-event=/g)).toHaveLength(6);
 
-  await page.getByRole('button', { name: '← To the simulator' }).click();
+  await page.getByRole('button', { name: '← Back to simulator' }).click();
   await expect(page.getByRole('region', { name: 'Space-time diagram' })).toBeVisible();
   await page.waitForFunction(() => window.lightcone.locate(0) !== null);
 });
@@ -61,26 +61,26 @@ test('a reload comes back to the log that was open, and to none that was closed'
     await page.reload();
     await expect(page.getByText('6 events on 2 hosts')).toBeAttached();
   }
-  await expect(page.getByRole('complementary', { name: 'What is chosen' })).toContainText('ben.log, line 5');
-  await page.getByRole('button', { name: '← To the simulator' }).click();
+  await expect(page.getByRole('complementary', { name: 'Selected event' })).toContainText('ben.log, line 5');
+  await page.getByRole('button', { name: '← Back to simulator' }).click();
   await page.reload();
   await expect(page.getByRole('region', { name: 'Space-time diagram' })).toBeVisible();
 
   // With an expression of one's own.
   await open(page, file('own.log', '12:00 [a] <1> x\n12:01 [a] <2> y\n'));
   await page.getByLabel('Expression').fill(String.raw`^\S+ \[(?<host>\w+)\] <(?<clock>\d+)> (?<event>.*)$`);
-  await page.getByRole('button', { name: 'Read the log' }).click();
+  await page.getByRole('button', { name: 'Parse log' }).click();
   await expect(page.getByText('2 events on 1 host')).toBeAttached();
   await page.reload();
   await expect(page.getByText('2 events on 1 host')).toBeAttached();
 
   // One that is too long for a tab is named.
   const long = Array.from({ length: 130_000 }, (_, i) => `anna {"anna":${i + 1}}\nthinks of it\n`).join('');
-  await page.getByRole('button', { name: '← To the simulator' }).click();
+  await page.getByRole('button', { name: '← Back to simulator' }).click();
   await open(page, file('long.log', long));
   await expect(page.getByText('130,000 events on 1 host')).toBeAttached();
   await page.reload();
-  await expect(page.getByRole('alert')).toContainText('“long.log” was open here.');
+  await expect(page.getByRole('alert')).toContainText('“long.log” was too large to keep');
 });
 
 test('a log in a form of its own is read with an expression, and one that never ends is stopped', async ({ page }) => {
@@ -89,14 +89,14 @@ test('a log in a form of its own is read with an expression, and one that never 
   await open(page, file('own.log', lines.join('\n') + '\n'));
   const expression = page.getByLabel('Expression');
   await expression.fill(String.raw`^\S+ \[(?<host>\w+)\] <(?<clock>\d+)> (?<event>(x+x+)+y)$`);
-  await expect(page.getByText('it was stopped after 2 seconds')).toBeVisible();
-  await page.getByRole('button', { name: 'Read the log' }).click();
+  await expect(page.getByText('stopped after 2 seconds')).toBeVisible();
+  await page.getByRole('button', { name: 'Parse log' }).click();
   await page.getByRole('button', { name: 'Stop' }).click();
-  await expect(page.getByRole('alert')).toHaveText('It was stopped.');
+  await expect(page.getByRole('alert')).toHaveText('Parsing was stopped.');
   await expression.fill(String.raw`^\S+ \[(?<host>\w+)\] <(?<clock>\d+)> (?<event>.*)$`);
-  await expect(page.getByRole('region', { name: 'The first lines' })).toContainText('3 events');
-  await page.getByRole('button', { name: 'Read the log' }).click();
-  await expect(page.getByText('This log has Lamport clocks alone.')).toBeVisible();
+  await expect(page.getByRole('region', { name: 'Preview' })).toContainText('3 events');
+  await page.getByRole('button', { name: 'Parse log' }).click();
+  await expect(page.getByText('This log has only Lamport clocks')).toBeVisible();
 });
 
 test('a log is told as a story, and a line over its lanes says whether a state can have been', async ({ page }) => {
@@ -108,7 +108,7 @@ test('a log is told as a story, and a line over its lanes says whether a state c
   const at = (n: number) => page.evaluate((event) => window.lightcone.locate(event), n);
   await expect.poll(() => at(9)).toBeNull();
   // What is found is no longer folded.
-  await page.getByLabel('Search the events').fill('thinks 10');
+  await page.getByLabel('Search events').fill('thinks 10');
   await page.keyboard.press('Enter');
   await expect.poll(() => at(9)).not.toBeNull();
 
@@ -127,7 +127,7 @@ test('a log is told as a story, and a line over its lanes says whether a state c
   await page.mouse.down();
   await page.mouse.move(first.x - 12, first.y, { steps: 4 });
   await page.mouse.up();
-  await expect(says).toContainText('✕ Not consistent: “is asked” at ben, inside, knows of “asks” at anna, outside.');
+  await expect(says).toContainText('✕ Not consistent: “is asked” at ben is inside the cut but depends on “asks” at anna, which is outside.');
   await clean(page, 'a cut through a log', '.logs');
   await page.keyboard.press('c');
   await expect(says).toHaveCount(0);

@@ -19,7 +19,7 @@ const file = (text: string, name = 'mine.trace') => ({ name, mimeType: 'text/pla
 async function desk(page: Page): Promise<void> {
   await start(page, '#lab=mesi');
   await page.getByRole('tab', { name: 'Memory trace' }).click();
-  await expect(page.getByText('A line for each access')).toBeVisible();
+  await expect(page.getByText('A trace has one line per access')).toBeVisible();
 }
 
 async function open(page: Page, text: string): Promise<void> {
@@ -73,7 +73,7 @@ test('a trace file has the counters that the command line prints, also with othe
   await expect.poll(() => shown(page)).toEqual(msi);
   await field(page, 'line').fill('48');
   await field(page, 'line').press('Enter');
-  await expect(page.getByRole('alert')).toContainText('a power of two of bytes, not 48');
+  await expect(page.getByRole('alert')).toContainText('a power of two, not 48');
   expect(await shown(page)).toEqual(msi);
 });
 
@@ -104,24 +104,24 @@ test('one goes to any access, by slider, number and button', { tag: '@phone' }, 
   await ran(page);
   const access = page.locator('.access');
   await expect(access).toContainText('C1 writes 0x0');
-  await page.getByLabel('What to go to').selectOption('false sharing');
-  await page.getByRole('button', { name: 'To the next one: false sharing' }).click();
+  await page.getByRole('combobox', { name: 'Kind of access to find' }).selectOption('false sharing');
+  await page.getByRole('button', { name: 'Next: false sharing' }).click();
   await expect(access).toContainText('4.C2 reads 0x8, line 0x0, set 0');
   await expect(access).toContainText('miss: false sharing');
   await expect(access).toContainText('BusRd · C1 M → S · C2 I → S');
   const letter = (name: string) => page.getByRole('table', { name: new RegExp(`^${name}`) }).locator('.letter');
   await expect(letter('C1')).toHaveText('S');
   await expect(letter('C2')).toHaveText('S');
-  await expect(page.getByRole('button', { name: 'There is none after this: false sharing' })).toBeDisabled();
-  await page.getByLabel('Number of the access').fill('7');
-  await page.getByLabel('Number of the access').press('Enter');
+  await expect(page.getByRole('button', { name: 'No later match: false sharing' })).toBeDisabled();
+  await page.getByLabel('Access number').fill('7');
+  await page.getByLabel('Access number').press('Enter');
   await expect(access).toContainText('miss: true sharing');
-  const slider = page.getByRole('slider', { name: 'Access of the trace' });
+  const slider = page.getByRole('slider', { name: 'Position in the trace' });
   await slider.press('ArrowLeft');
   await expect(access).toContainText('C2 writes 0x8');
   await expect(letter('C1')).toHaveText('I');
   await expect(letter('C2')).toHaveText('M');
-  await page.getByRole('button', { name: 'until here' }).click();
+  await page.getByRole('button', { name: 'so far', exact: true }).click();
   expect((await shown(page)).map((c) => c['reads']! + c['writes']!)).toEqual([3, 3]);
   await slider.press('Home');
   await expect(page.getByText('Before the first access')).toBeVisible();
@@ -139,15 +139,15 @@ test('false sharing is marked, with the words that lie side by side', async ({ p
   for (const [i, address] of ['0x10000', '0x10008', '0x10010', '0x10018'].entries()) {
     await expect(words).toContainText(`${address}: C${i + 1} 1250 r 1250 w`);
   }
-  await expect(words).toContainText('Words that lie 64 bytes apart are in different lines');
+  await expect(words).toContainText('Place the words 64 bytes apart');
   // The buttons go through that line alone, as long as one likes.
-  await page.getByLabel('What to go to').selectOption('any access');
+  await page.getByRole('combobox', { name: 'Kind of access to find' }).selectOption('any access');
   await expect(page.getByLabel('only line 0x10000')).toBeChecked();
-  await page.getByRole('button', { name: 'To the next one: any access' }).click();
+  await page.getByRole('button', { name: 'Next: any access' }).click();
   await expect(page.locator('.access')).toContainText('2.C1 writes 0x10000');
   await page.locator('.memory-trace summary').click();
   await page.getByLabel('pattern').selectOption('counters padded');
-  await page.getByRole('button', { name: 'Make it' }).click();
+  await page.getByRole('button', { name: 'Generate', exact: true }).click();
   await expect(page.locator('.causes')).toContainText('false sharing 0');
 });
 
@@ -157,7 +157,7 @@ test('the beginning of a trace can be seen on the bus, with the same counters', 
   await open(page, text);
   await ran(page);
   const counted = await shown(page);
-  await page.getByRole('button', { name: 'See its beginning on the bus' }).click();
+  await page.getByRole('button', { name: 'Simulate the first accesses' }).click();
   await expect(page.getByRole('tab', { name: 'Caches' })).toHaveAttribute('aria-selected', 'true');
   await page.evaluate(() => window.lightcone.run(11_000));
   const panel = await page.evaluate(() => (window.lightcone.frame() as any).panels.find((p: any) => p.title === 'Counters'));
@@ -170,7 +170,7 @@ test('the beginning of a trace can be seen on the bus, with the same counters', 
 test('a mistake is named with its line, and what stands before it is kept', async ({ page }) => {
   await desk(page);
   await open(page, '0 r 10\n1 w 20\n0 x 30\n1 r 40\n');
-  await expect(page.getByRole('alert')).toHaveText('mine.trace, line 3: expected r or w, found "x". The 2 accesses before it are kept.');
+  await expect(page.getByRole('alert')).toHaveText('mine.trace, line 3: expected r or w, found "x". The 2 accesses before that line were loaded.');
   await ran(page);
   await expect(page.locator('.walk')).toContainText('of 2');
   await open(page, 'nothing of the sort');
@@ -193,19 +193,19 @@ test('a million accesses show how far they are, can be stopped, and leave the pa
     requestAnimationFrame(look);
   });
   await open(page, line.repeat(1_000));
-  await expect(page.getByRole('progressbar', { name: 'How far it is' })).toBeVisible();
+  await expect(page.getByRole('progressbar', { name: 'Progress', exact: true })).toBeVisible();
   await page.getByRole('button', { name: 'Stop' }).click();
   await expect(page.getByRole('alert')).toContainText('Stopped');
   await open(page, line.repeat(1_001));
   await ran(page);
   await expect(page.locator('.memory-trace .what')).toContainText('1,000,000 accesses');
-  await expect(page.getByRole('alert')).toContainText('is longer: these are its first 1,000,000 accesses.');
+  await expect(page.getByRole('alert')).toContainText('only its first 1,000,000 accesses');
   expect(await page.evaluate(() => (window as any).painted)).toBeGreaterThan(10);
   const all = await shown(page);
   expect(all).toEqual(told(cli, line.repeat(1_000), ...USUAL));
-  const slider = page.getByRole('slider', { name: 'Access of the trace' });
+  const slider = page.getByRole('slider', { name: 'Position in the trace' });
   await slider.press('End');
-  await page.getByRole('button', { name: 'until here' }).click();
+  await page.getByRole('button', { name: 'so far', exact: true }).click();
   expect(await shown(page)).toEqual(all);
 });
 
@@ -226,7 +226,7 @@ test('the file menu and dropping tell a trace from a scenario, in whatever lab o
   await expect(page.locator('.memory-trace .what')).toHaveText('dropped.txt: 2 accesses, 2 processors');
   // Several are one machine's, a processor each.
   await page.locator('header input[type="file"]').setInputFiles([file('r 10\nr 20\n', 'first.txt'), file('w 10\n', 'second.txt')]);
-  await expect(page.locator('.memory-trace .what')).toHaveText('2 files, a processor each: 3 accesses, 2 processors');
+  await expect(page.locator('.memory-trace .what')).toHaveText('2 files, one per processor: 3 accesses, 2 processors');
   await page.getByLabel('Lab', { exact: true }).selectOption('causal-kv');
   await expect(page.getByRole('tab', { name: 'Memory trace' })).toHaveCount(0);
   await expect(page.locator('#diagram')).toBeVisible();

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from '@playwright/test';
-import { run } from '../cli.ts';
+import { protocolLabs, run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 
 interface Mermaid {
@@ -24,7 +24,7 @@ async function withMermaid(page: Page): Promise<void> {
 
 test('Mermaid reads a run of every lab as a sequence diagram', async ({ page, cli }, info) => {
   await withMermaid(page);
-  const labs = JSON.parse(run(cli, ['labs', '--json'])) as { id: string; scenarios: { id: string }[] }[];
+  const labs = protocolLabs(cli);
   expect(labs.length).toBeGreaterThan(7);
   for (const { id, scenarios } of labs) {
     for (const scenario of [scenarios[0]!, scenarios.at(-1)!]) {

@@ -43,7 +43,7 @@ test('a line has its state by letter and shape, and memory says what is stale', 
   await expect(letter(page, 'C1', 'user_1')).toHaveText('M');
   await expect(letter(page, 'C1', 'user_1')).toHaveClass(/is-M/);
   await expect(line(page, 'C1', 'user_1')).toContainText('dirty');
-  await expect(memory(page).getByRole('row').filter({ hasText: 'Ada' })).toContainText('stale: C1 has it newer');
+  await expect(memory(page).getByRole('row').filter({ hasText: 'Ada' })).toContainText('stale: C1 has a newer value');
   await to(page, 70);
   for (const name of ['C1', 'C2']) await expect(letter(page, name, 'user_1')).toHaveText('S');
   await expect(memory(page)).toContainText('Ada L.');
@@ -67,7 +67,7 @@ test('the bus says what it serves, who has answered and who waits', async ({ pag
   const now = await page.evaluate(() => (window.lightcone.frame() as any).panels[0].bus);
   await expect(bus(page)).toContainText(`${now.now.what} ${now.now.line} by ${now.now.by}`);
   // C3 is paused and has not answered.
-  await expect(bus(page).getByRole('listitem').filter({ hasText: 'C3 has not answered yet' })).toHaveCount(1);
+  await expect(bus(page).getByRole('listitem').filter({ hasText: /C3\W+no reply yet/ })).toHaveCount(1);
   expect(now.queue.length).toBe(1);
   await expect(bus(page).locator('ol')).toContainText(`${now.queue[0].what} ${now.queue[0].line} by ${now.queue[0].by}`);
   await to(page, 400);
@@ -79,7 +79,7 @@ test('the log of the bus has what took place, the newest first, and goes back wi
   const cells = () => rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
   await at(page, 'all-states', 70);
   expect(await cells()).toEqual([
-    ['2', 'BusRd user_1', 'C2', 'from C1, and into memory', '59 ms'],
+    ['2', 'BusRd user_1', 'C2', 'from C1, also to memory', '59 ms'],
     ['1', 'BusRd user_1', 'C1', 'from memory', '22 ms'],
   ]);
   await to(page, 30);
@@ -91,7 +91,7 @@ test('the log of the bus has what took place, the newest first, and goes back wi
 test('a line that waits for the bus says in which state', async ({ page }) => {
   await at(page, 'all-states', 93);
   await expect(line(page, 'C2', 'user_1')).toContainText('S→M');
-  await expect(cache(page, 'C2')).toContainText('waits for BusUpgr user_1');
+  await expect(cache(page, 'C2')).toContainText('waiting for BusUpgr user_1');
 });
 
 test('the picture of the states lights the way that was just taken', async ({ page }) => {
@@ -103,7 +103,7 @@ test('the picture of the states lights the way that was just taken', async ({ pa
   await to(page, 135);
   expect(await taken()).toEqual([{ way: 'MI', label: 'C2: BusRdX / flush', mark: 'own' }]);
   await expect(page.locator('.panel').filter({ has: transitions(page) }).locator('.says')).toHaveText(
-    'The line user_1, last: C2 M → I by BusRdX, flush.',
+    'Latest transitions of line user_1: C2 M → I on BusRdX, flush.',
   );
   // All ways of the table are there, whether taken or not.
   const ways = (await edges(page)).map((e) => e.way).sort();

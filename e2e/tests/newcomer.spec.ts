@@ -69,7 +69,7 @@ test('a search for a term of the field says what it means', async ({ page }) => 
   await start(page, '#lab=mesi');
   await page.locator('#search').fill('snoop');
   await expect(page.locator('.search .meaning')).toContainText('snoop');
-  await expect(page.locator('.search .hits')).toContainText('hit');
+  await expect(page.locator('.search .hits')).toContainText('match');
 });
 
 test('a press anywhere else closes a menu', async ({ page }) => {

@@ -22,11 +22,11 @@ test('a page once opened works without a network', async ({ page, context }) => 
   await context.setOffline(true);
   await page.reload();
   await ready(page);
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await expect.poll(() => hash(page)).toBe(before);
   // Guides come later than the page, and are there all the same.
   await page.goto('./#guide=raft-lock');
-  await expect(page.locator('section.guide')).toContainText('Nobody leads yet');
+  await expect(page.locator('section.guide')).toContainText('No leader yet');
 });
 
 test('a host that redirects index.html can be visited again', async ({ browser }) => {
@@ -63,7 +63,7 @@ test('a newer version is offered, and other tabs keep their files until they loa
   for (const tab of tabs) {
     await expect(tab.locator('html[data-newer]')).toHaveCount(0);
     expect(await getsNewFiles(tab)).toBe(false);
-    await tab.getByRole('button', { name: 'Load it' }).click();
+    await tab.getByRole('button', { name: 'Update', exact: true }).click();
     await expect(tab.locator('html[data-newer]')).toHaveCount(1);
     await ready(tab);
     expect(await getsNewFiles(tab)).toBe(true);

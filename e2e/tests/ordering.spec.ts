@@ -33,9 +33,9 @@ for (const lab of LABS) {
     await start(page);
     await page.getByLabel('Lab', { exact: true }).selectOption(lab);
     await expect.poll(() => page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThan(8);
-    await page.getByRole('button', { name: 'To the end' }).click();
+    await page.getByRole('button', { name: 'Go to end' }).click();
     await tab(page, 'inspect');
-    await expect(page.locator('.rules h2')).toHaveText('Rules hold');
+    await expect(page.locator('.rules h2')).toHaveText('All rules hold');
     await tab(page, 'lab');
     await expect(page.locator('.panel').first()).toBeVisible();
     expect(await page.locator('.panel h2').count()).toBeGreaterThanOrEqual(2);
@@ -51,8 +51,8 @@ for (const lab of LABS) {
 test('total order: a head says whose acknowledgement is missing, then all deliver the same', async ({ page }) => {
   await at(page, 'total-order', 'overtaking', 60);
   await tab(page, 'lab');
-  await expect(panel(page, 'Hold-back queues').locator('.missing').first()).toContainText('waits for P3');
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await expect(panel(page, 'Hold-back queues').locator('.missing').first()).toContainText('waiting for P3');
+  await page.getByRole('button', { name: 'Go to end' }).click();
   const lists = panel(page, 'Deliveries').locator('.list');
   await expect(lists).toHaveCount(3);
   for (const list of await lists.all()) await expect(list.locator('li')).toHaveText(['1. P1#1', '2. P2#1']);
@@ -71,7 +71,7 @@ test('total order: receipt and delivery are two marks, and a bar stands between 
 test('total order: the replicated account changes in cents on every copy', async ({ page }) => {
   await empty(page, 'total-order');
   await ask(page, 'multicast', { payload: '{"add":2550}' });
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await tab(page, 'lab');
   for (const row of await panel(page, 'Accounts').locator('tbody tr').all()) await expect(row).toContainText('1025.50');
   const balances = (await records(page, 'deliver')).map((r) => r.data['balance']);
@@ -84,7 +84,7 @@ test('causal multicast: what is held back marks the component that it waits for'
   const held = panel(page, 'Held back').locator('.list').nth(2);
   await expect(held.locator('.held')).toContainText('Yes, P2 is.');
   await expect(held.locator('.missing')).toContainText('P1');
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await expect(held).toContainText('empty');
 });
 
@@ -108,9 +108,9 @@ test('causal store: a clock given by hand is buffered until it fits', async ({ p
   await at(page, 'causal-kv', 'by-hand', 60);
   await tab(page, 'lab');
   await expect(panel(page, 'Buffers').locator('.missing, .held').first()).toBeVisible();
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await tab(page, 'inspect');
-  await expect(page.locator('.rules h2')).toHaveText('Rules hold');
+  await expect(page.locator('.rules h2')).toHaveText('All rules hold');
 });
 
 test('the settings of every kind have a field, and a field changes the run', async ({ page }) => {
@@ -162,7 +162,7 @@ test('settling ends all faults and delivers what was held', async ({ page }) => 
   await page.evaluate(() => window.lightcone.run(150));
   expect(await records(page, 'deliver')).toHaveLength(0);
   await tab(page, 'network');
-  await page.getByRole('button', { name: 'end all faults and settle' }).click();
+  await page.getByRole('button', { name: 'Clear all faults and run until idle' }).click();
   const faster = page.getByRole('button', { name: 'Faster' });
   while (await faster.isEnabled()) await faster.click();
   await expect.poll(async () => (await records(page, 'deliver')).length).toBe(3);
@@ -208,7 +208,7 @@ for (const [name, typed, meant] of PAYLOADS) {
     test(`${lab} carries ${name}`, async ({ page }) => {
       await empty(page, lab);
       await ask(page, 'multicast', { payload: typed });
-      await page.getByRole('button', { name: 'To the end' }).click();
+      await page.getByRole('button', { name: 'Go to end' }).click();
       const delivered = await records(page, 'deliver');
       expect(delivered.map((r) => r.data['payload'])).toEqual([meant, meant, meant]);
       for (const record of delivered) expect(record.label.length).toBeLessThan(200);
@@ -219,7 +219,7 @@ for (const [name, typed, meant] of PAYLOADS) {
   test(`the causal store keeps ${name}`, async ({ page }) => {
     await empty(page, 'causal-kv');
     await ask(page, 'put', { node: 'node1', key: 'k', value: typed });
-    await page.getByRole('button', { name: 'To the end' }).click();
+    await page.getByRole('button', { name: 'Go to end' }).click();
     const reply = (await records(page, 'reply'))[0]!;
     expect([reply.data['ok'], reply.data['value']]).toEqual([true, meant]);
     await tab(page, 'lab');
@@ -268,7 +268,7 @@ for (const [lab, scenario, rule] of [
   test(`${lab}/${scenario} stops at the first bad event and names it`, async ({ page }) => {
     await open(page, lab, scenario);
     for (let i = 0; i < 4; i++) await page.getByRole('button', { name: 'Faster' }).click();
-    await expect(page.getByRole('alert')).toContainText(`Stopped: ${rule} is broken.`);
+    await expect(page.getByRole('alert')).toContainText(`Stopped: ${rule} is violated.`);
     await expect(page.locator('.watch .broken')).toContainText('Broken on purpose');
     await tab(page, 'inspect');
     await expect(page.locator('.rules li.violated b').first()).toContainText(rule);

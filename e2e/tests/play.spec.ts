@@ -123,9 +123,9 @@ test('Home and End, arrows, and their buttons', async ({ page }) => {
   await expect(clock(page)).toHaveText('175.000 ms');
   await page.keyboard.press('Home');
   await expect(clock(page)).toHaveText('0.000 ms');
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await expect(clock(page)).toHaveText('175.000 ms');
-  await page.getByRole('button', { name: 'To the beginning' }).click();
+  await page.getByRole('button', { name: 'Go to start' }).click();
   await expect(clock(page)).toHaveText('0.000 ms');
 });
 

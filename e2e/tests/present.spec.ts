@@ -2,6 +2,7 @@
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { frames, start } from '../helpers.ts';
+import type { Guide } from '../trace.ts';
 
 const position = (page: Page) => page.evaluate(() => window.lightcone.frame().event);
 
@@ -41,7 +42,10 @@ test('in a guide, ← hides the answer again and Home goes to the first step', a
 });
 
 test('a task names only controls that a presentation has', async ({ page }) => {
-  await start(page, '?present#guide=raft-lock.8');
+  const { steps } = (await (await page.request.get('guides/raft-lock.json')).json()) as Guide;
+  const step = steps.findIndex((s) => s.check?.until === 'violated commit-current-term') + 1;
+  expect(step).toBeGreaterThan(0);
+  await start(page, `?present#guide=raft-lock.${step}`);
   const task = page.locator('.task');
   await task.getByRole('button', { name: await task.locator('strong').innerText() }).click();
   await expect(task).toHaveClass(/done/);
@@ -56,6 +60,6 @@ for (const keys of ['wd', 'vd', 'wdw', 'dw']) {
       await expect.poll(async () => (await page.locator('#diagram').boundingBox())?.height).toBeGreaterThan(800);
       await page.getByRole('button', { name: 'Show all panels' }).click();
     }
-    await expect(page.getByRole('button', { name: 'Whole window' })).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Maximise panels' })).toBeVisible();
   });
 }

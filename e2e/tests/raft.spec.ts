@@ -33,7 +33,7 @@ test('votes are signs at the candidate: what it has, what is on its way, what is
   const signs = node(page, 'S2').locator('.signs');
   await expect(signs.locator('.coming')).toHaveCount(4);
   await expect(signs.locator('.have')).toHaveCount(1);
-  await expect(node(page, 'S2')).toHaveAccessibleName(/candidate 1.*vote of S1: coming, vote of S2: has/);
+  await expect(node(page, 'S2')).toHaveAccessibleName(/candidate 1.*vote from S1: coming, vote from S2: has/);
   await expect(page.locator('.cluster .legend')).toContainText('coming');
   await page.evaluate(() => window.lightcone.run(216));
   await frames(page);
@@ -50,7 +50,7 @@ test('a refused vote is a cross', async ({ page }) => {
   // Seven servers, three clients and all their signs want some room.
   if (!isSmall(page)) await page.keyboard.press('w');
   await expect(node(page, 'S1').locator('.signs .refused')).toHaveCount(2);
-  await expect(node(page, 'S1')).toHaveAccessibleName(/vote of S4: refused, vote of S5: refused/);
+  await expect(node(page, 'S1')).toHaveAccessibleName(/vote from S4: refused, vote from S5: refused/);
 });
 
 test('an election timer is a ring that shrinks as the frame says', async ({ page }) => {
@@ -78,7 +78,7 @@ test('the logs tell committed, uncommitted and overwritten apart, by look and by
   await at(page, 'minority-leader', 890);
   expect((await looks(page, 'S1')).slice(0, 6)).toEqual(['solid', 'solid', 'struck', 'open', 'open', 'none']);
   expect((await looks(page, 'S3')).slice(0, 4)).toEqual(['solid', 'solid', 'solid', 'none']);
-  await expect(row(page, 'S1').locator('td').nth(2)).toHaveAccessibleName(/1, the leader has another: client_A acquires a/);
+  await expect(row(page, 'S1').locator('td').nth(2)).toHaveAccessibleName(/1, conflicts with the leader: client_A acquires a/);
   await expect(row(page, 'S1').locator('th')).toContainText('commitIndex 2');
   await expect(row(page, 'S3').locator('th')).toContainText('matchIndex 3');
   await expect(row(page, 'S3').locator('th')).toContainText('nextIndex 4');
@@ -133,7 +133,7 @@ test('a circle is lit up with its victim, and nothing is drawn over anything', a
   await expect(graph.locator('.edge.wrong path')).toHaveCount(3);
   await expect(graph.locator('.vertex.wrong')).toContainText(victim);
   const panel = page.locator('.panel').filter({ has: graph });
-  await expect(panel).toContainText(`${victim} was aborted, the youngest in it.`);
+  await expect(panel).toContainText(`${victim} was aborted, as it is the youngest.`);
   await expect(panel.getByRole('listitem').filter({ hasText: `${victim}, age` })).toContainText('victim');
   await expect(panel.getByRole('listitem').filter({ hasText: '→' })).toHaveCount(3);
   // Labels of arrows keep off the nodes, and all of it is inside.
@@ -165,13 +165,13 @@ test('the tape has a stretch for each term and leader, and the slider says the s
   const wanted = [...new Set(led.map((r) => `term ${r.data['term']}, ${r.node} leads`))];
   expect(wanted.length).toBe(2);
   const titles = await page.locator('.tape li').evaluateAll((all) => all.map((e) => (e as HTMLElement).title));
-  expect(titles.filter((t) => !t.includes('nobody'))).toEqual(wanted);
+  expect(titles.filter((t) => !t.includes('no leader'))).toEqual(wanted);
   await expect(page.locator('.tape li').last()).toContainText('2');
   const slider = page.getByRole('slider', { name: 'Time', exact: true });
   await expect(slider).toHaveAttribute('aria-valuetext', new RegExp(wanted[1]!));
   await slider.focus();
   await page.keyboard.press('Home');
-  await expect(slider).toHaveAttribute('aria-valuetext', /term 0, nobody leads/);
+  await expect(slider).toHaveAttribute('aria-valuetext', /term 0, no leader/);
   await page.evaluate(() => window.lightcone.run(300));
   await frames(page);
   await expect(slider).toHaveAttribute('aria-valuetext', new RegExp(wanted[0]!));
@@ -188,7 +188,7 @@ test('faults, broken rules and acts are marked on the time line, each with a sha
   await expect(page.locator('.scrubber .marks .parted')).not.toHaveCount(0);
   await page.keyboard.press('?');
   const help = page.getByRole('dialog');
-  for (const word of ['your act', 'crash', 'back again', 'pause or cut', 'broken rule']) await expect(help).toContainText(word);
+  for (const word of ['your action', 'crash', 'restart, resume or heal', 'pause or partition', 'violation']) await expect(help).toContainText(word);
 });
 
 test('pointing at the time line tells the time, the term and what happened there', async ({ page }) => {

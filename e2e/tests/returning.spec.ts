@@ -17,7 +17,7 @@ async function back(page: Page, lab: string): Promise<void> {
   await page.keyboard.press('ControlOrMeta+z');
   await expect(labOf(page)).toHaveValue(lab);
   await frames(page);
-  await expect(page.getByRole('heading', { name: 'The program has failed' })).toBeHidden();
+  await expect(page.getByRole('heading', { name: 'Lightcone has crashed' })).toBeHidden();
   await expect(page.locator('#diagram')).toBeVisible();
   await toEnd(page);
 }
@@ -58,14 +58,14 @@ test('what the keys are at goes with its run', async ({ page }) => {
   await expect(page.locator('.overlay .key-mark')).toHaveCount(1);
   await page.keyboard.press('ControlOrMeta+z');
   await frames(page);
-  await expect(page.getByRole('heading', { name: 'The program has failed' })).toBeHidden();
+  await expect(page.getByRole('heading', { name: 'Lightcone has crashed' })).toBeHidden();
 });
 
 test('what was found is found anew in the run that comes back', async ({ page }) => {
   await start(page);
   await halt(page);
   await toEnd(page);
-  await page.getByLabel('Search the events').fill('kind:send');
+  await page.getByLabel('Search events').fill('kind:send');
   const found = page.locator('.search .found');
   await expect(found).toContainText('4');
   await choose(page, 'total-order');
@@ -98,12 +98,12 @@ test('what the browser would do with a key is held back at once, however busy th
 test('what was found in one branch is none of another one', async ({ page }) => {
   await branched(page);
   await toEnd(page);
-  await page.getByLabel('Search the events').fill('kind:crash');
+  await page.getByLabel('Search events').fill('kind:crash');
   const found = page.locator('.search .found');
-  await expect(found).toContainText('1 hit');
+  await expect(found).toContainText('1 match');
   await page.locator('#diagram').focus();
   await page.keyboard.press('[');
-  await expect(found).toContainText('no hits');
+  await expect(found).toContainText('no matches');
 });
 
 test('a step back from a memory trace leads to a diagram', async ({ page }) => {
@@ -135,13 +135,13 @@ test('what is opened beside a log is shown', async ({ page }) => {
 test('a search that goes on says which lab it is about', async ({ page }) => {
   await start(page, '#lab=raft-lock');
   await tab(page, 'explore');
-  await page.getByLabel('Runs at most').selectOption('1000000');
+  await page.getByRole('combobox', { name: 'Maximum runs' }).selectOption('1000000');
   await page.getByRole('button', { name: 'Start', exact: true }).click();
   const search = page.getByRole('region', { name: 'Search' });
   await expect(search.getByRole('button', { name: 'Stop' })).toBeVisible();
-  await expect(search).not.toContainText('where it was begun');
+  await expect(search).not.toContainText('where this search was started');
   await choose(page, 'mesi');
-  await expect(search).toContainText('Raft lock manager, where it was begun');
+  await expect(search).toContainText('Raft lock manager, where this search was started');
   await search.getByRole('button', { name: 'Stop' }).click();
 });
 
@@ -149,13 +149,13 @@ test('before an audience no other key does anything', async ({ page }) => {
   await start(page, '?present#guide=raft-lock.2');
   await ready(page);
   const heading = page.locator('section.guide > .step');
-  await expect(heading).toHaveText('The first one to lose patience');
+  await expect(heading).toHaveText('The first timeout');
   await expect(page.locator('#cluster')).toBeVisible();
   const before = await page.evaluate(() => [JSON.stringify(window.lightcone.scenario()), window.lightcone.frame().position]);
   for (const key of ['7', '1', 'w', 'v', 'b', 'c', '?', ':']) await page.keyboard.press(key);
   await frames(page);
   expect(await page.evaluate(() => [JSON.stringify(window.lightcone.scenario()), window.lightcone.frame().position])).toEqual(before);
-  await expect(heading).toHaveText('The first one to lose patience');
+  await expect(heading).toHaveText('The first timeout');
   await expect(page.locator('#diagram')).toBeVisible();
 });
 

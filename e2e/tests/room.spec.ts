@@ -76,7 +76,7 @@ test.describe('on a wide screen', () => {
     await expect(page.locator('#diagram')).toBeVisible();
     await page.getByLabel('Lab', { exact: true }).selectOption('mesi');
     await expect(page.locator('#diagram')).toBeHidden();
-    await page.getByRole('button', { name: 'Whole window' }).click();
+    await page.getByRole('button', { name: 'Maximise panels' }).click();
     await expect(page.locator('#diagram')).toBeVisible();
   });
 
@@ -84,11 +84,11 @@ test.describe('on a wide screen', () => {
     await start(page, '#lab=vector-clocks');
     const explained = page.locator('.below .panel:not(.cluster) .says').first();
     await expect(explained).toBeVisible();
-    await page.getByRole('button', { name: /^What .* shows$/ }).first().click();
+    await page.getByRole('button', { name: /^Explain the .* panel$/ }).first().click();
     await expect(explained).toBeHidden();
     await page.reload();
-    await expect(page.getByRole('button', { name: /^What .* shows$/ }).first()).toHaveAttribute('aria-expanded', 'false');
-    await page.getByRole('button', { name: /^What .* shows$/ }).first().click();
+    await expect(page.getByRole('button', { name: /^Explain the .* panel$/ }).first()).toHaveAttribute('aria-expanded', 'false');
+    await page.getByRole('button', { name: /^Explain the .* panel$/ }).first().click();
     await expect(page.locator('.below .panel:not(.cluster) .says').first()).toBeVisible();
   });
 });
@@ -187,9 +187,9 @@ const SIZES = [
 for (const lab of LABS) {
   test(`nothing is cut off in any scenario of ${lab}`, async ({ page }) => {
     test.skip(isSmall(page), 'the sizes are set here');
-    test.setTimeout(180_000);
     await start(page, `#lab=${lab}`);
     const ids = await page.getByLabel('Scenario', { exact: true }).locator('option').evaluateAll((all) => all.map((o) => (o as HTMLOptionElement).value));
+    test.setTimeout(180_000 + 5_000 * ids.length);
     for (const id of ids) {
       await page.getByLabel('Scenario', { exact: true }).selectOption(id);
       await toEnd(page);

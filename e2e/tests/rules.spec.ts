@@ -17,12 +17,12 @@ for (const [scenario, name] of [
     const first = violations[0]!;
     expect(await page.evaluate(() => window.lightcone.frame().event)).toBe(first.id);
     await expect(clock(page)).toHaveText(`${(first.at_us / 1000).toFixed(3)} ms`);
-    await expect(page.getByRole('alert')).toContainText('Stopped: clock-matches-causality is broken.');
+    await expect(page.getByRole('alert')).toContainText('Stopped: clock-matches-causality is violated.');
     await expect(page.getByRole('alert')).toContainText(String(first.data['explain']));
     await expect(page.locator('.watch .broken')).toHaveText(`Broken on purpose: ${name}`);
     await tab(page, 'inspect');
     const rules = page.locator('.rules');
-    await expect(rules.locator('h2')).toHaveText('A rule is broken');
+    await expect(rules.locator('h2')).toHaveText('A rule is violated');
     await expect(rules.locator('li.violated')).toContainText('clock-matches-causality violated');
     await expect(rules.locator('li.violated p:not(.rule)')).toHaveText(String(first.data['explain']));
     // The bad event is chosen; once let go of, it is ringed in red.
@@ -32,7 +32,7 @@ for (const [scenario, name] of [
     const { x, y } = await place(page, bad);
     expect(await inkIn(page, LIGHT.bad, { x: x - 13, y: y - 13, w: 26, h: 26 })).toBeGreaterThan(15);
     await rules.getByRole('button', { name: `show event ${bad}` }).click();
-    await expect(page.locator('.inspector > h2')).toHaveText('Chosen');
+    await expect(page.locator('.inspector > h2')).toHaveText('Selected event');
     await expect(page.locator('.inspector .facts')).toContainText(`event ${bad} ·`);
   });
 }
@@ -50,7 +50,7 @@ test('after a violation the run can go on', async ({ page }) => {
 test('in a sound protocol every rule holds', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'inspect');
-  await expect(page.locator('.rules h2')).toHaveText('Rules hold');
+  await expect(page.locator('.rules h2')).toHaveText('All rules hold');
   await expect(page.locator('.rules li.holds')).toContainText('clock-matches-causality holds');
   await expect(page.locator('.watch .broken')).toHaveCount(0);
 });
@@ -62,21 +62,21 @@ test('a switch breaks a rule, with a plain sign, and mends it again', async ({ p
   await box.check();
   await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no-merge');
   await expect(box).toBeChecked();
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await tab(page, 'inspect');
-  await expect(page.locator('.rules h2')).toHaveText('A rule is broken');
+  await expect(page.locator('.rules h2')).toHaveText('A rule is violated');
   await tab(page, 'rules');
   await box.uncheck();
   await expect(page.locator('.watch .broken')).toHaveCount(0);
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await tab(page, 'inspect');
-  await expect(page.locator('.rules h2')).toHaveText('Rules hold');
+  await expect(page.locator('.rules h2')).toHaveText('All rules hold');
 });
 
 test('each switch offers a scenario in which it shows', async ({ page }) => {
   await start(page);
   await tab(page, 'rules');
-  await page.getByRole('button', { name: 'see no-tick-on-receive break' }).click();
+  await page.getByRole('button', { name: 'Show an example of no-tick-on-receive' }).click();
   await expect(page.getByLabel('Scenario', { exact: true })).toHaveValue('broken-no-tick');
   await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no-tick-on-receive');
 });

@@ -19,7 +19,7 @@ async function open(page: Page, scenario: string): Promise<void> {
 
 test('the leader is cut off with a click and crashed with a key', async ({ page }) => {
   await open(page, 'first-election');
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await page.getByRole('button', { name: 'Isolate leader' }).click();
   await expect.poll(() => acts(page)).toContain('partition');
   await page.locator('body').click({ position: { x: 3, y: 300 } });
@@ -63,14 +63,14 @@ test('the network panel says what the timing leads to', async ({ page }) => {
   await expect(timing).toContainText('broadcast time');
   await page.evaluate(() => window.lightcone.act({ network: { delay_ms: { uniform: [50, 400] } } }));
   await expect(timing).toContainText('unstable');
-  await expect(timing).toContainText('elections fail again and again');
+  await expect(timing).toContainText('Elections fail repeatedly');
   await page.evaluate(() => window.lightcone.act({ network: { delay_ms: 2 } }));
   await expect(timing).toContainText('steady');
 });
 
 test('the console takes a timer, a transfer and the forms of the lock service', async ({ page }) => {
   await open(page, 'first-election');
-  await page.getByRole('button', { name: 'To the end' }).click();
+  await page.getByRole('button', { name: 'Go to end' }).click();
   await page.keyboard.press('`');
   const line = page.getByRole('combobox', { name: 'Command line' });
   const leader = await page.evaluate(

@@ -68,9 +68,9 @@ test('what a notice offers is gone when something else was done', async ({ page 
   test.skip(isSmall(page), 'the same there');
   await atEnd(page);
   await setFour(page);
-  const back = page.getByRole('button', { name: 'Back to it' });
+  const back = notice(page).getByRole('button', { name: 'Undo' });
   await expect(back).toBeVisible();
-  await page.getByRole('button', { name: 'end all faults and settle' }).click();
+  await page.getByRole('button', { name: 'Clear all faults and run until idle' }).click();
   await expect(back).toHaveCount(0);
 });
 
@@ -109,8 +109,8 @@ test('a line that begins in the past does so with the cursor out of sight, too',
     await frames(page);
   }
   await expect(page.locator('.hand')).toHaveCount(0);
-  await drag(page, { x: first.x, y: lanes[0]! }, { x: first.x + 4, y: lanes[1]! }, () => expect(page.locator('.overlay text')).toContainText('ms on'));
-  await expect(notice(page)).toContainText('What comes of it');
+  await drag(page, { x: first.x, y: lanes[0]! }, { x: first.x + 4, y: lanes[1]! }, () => expect(page.locator('.overlay text')).toContainText('sent at'));
+  await expect(notice(page)).toContainText('Result at');
 });
 
 test('a process that was down there is not asked, and no branch is made for it', async ({ page }) => {
@@ -122,7 +122,7 @@ test('a process that was down there is not asked, and no branch is made for it',
   const from = await place(page, crash.id);
   const [before, at] = [(await trace(page)).length, await shownMs(page)];
   await drag(page, { x: from.x + 24, y: from.y }, { x: from.x + 26, y: (await ring(page, (lane + 1) % 3)).y });
-  await expect(notice(page)).toContainText(`Nothing can be asked of ${name} there. It is down`);
+  await expect(notice(page)).toContainText(`${name} cannot take a request at that time. This process is down`);
   expect((await trace(page)).length).toBe(before);
   expect(await shownMs(page)).toBe(at);
   await expect(page.locator('.branch-menu summary')).not.toContainText('send');
@@ -135,5 +135,5 @@ test('a condition that is typed while the run plays is the one that is searched 
   await field.pressSequentially('2 down', { delay: 60 });
   await expect(field).toHaveValue('2 down');
   await page.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(notice(page)).toContainText('The search has found a run. Here this holds: 2 down.', { timeout: 60_000 });
+  await expect(notice(page)).toContainText('The search found a run. The condition “2 down” is met', { timeout: 60_000 });
 });

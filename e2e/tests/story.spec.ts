@@ -49,20 +49,20 @@ test('a break of the axis opens on a click and on a key, and closes again', asyn
 
 test('two runs stand side by side, and what is broken beside what is whole', { tag: '@phone' }, async ({ page }) => {
   await at(page, '#lab=mesi&scenario=broken-no-invalidate', 150);
-  await page.getByRole('button', { name: 'compare with all rules' }).click();
+  await page.getByRole('button', { name: 'compare with correct run' }).click();
   await expect(page.locator('#other')).toBeVisible();
-  await expect(page.locator('.compare p')).toContainText('with all rules');
+  await expect(page.locator('.compare p')).toContainText('correct protocol');
   if (!isSmall(page)) {
     const [a, b] = await Promise.all([page.locator('#diagram').boundingBox(), page.locator('#other').boundingBox()]);
     expect(Math.abs(a!.y - b!.y)).toBeLessThan(4);
     expect(b!.x).toBeGreaterThanOrEqual(a!.x + a!.width - 2);
     expect(Math.abs(a!.height - b!.height)).toBeLessThan(4);
   }
-  await page.locator('.compare').getByRole('button', { name: 'leave' }).click();
+  await page.locator('.compare').getByRole('button', { name: 'Close', exact: true }).click();
   await expect(page.locator('#other')).toHaveCount(0);
   await tab(page, 'branches');
-  await page.getByLabel('Put another run beside this one').selectOption('scenario false-sharing-cured');
-  await expect(page.locator('.other-name')).toHaveText('False sharing, cured');
+  await page.getByRole('combobox', { name: 'Compare with another run' }).selectOption('scenario false-sharing-cured');
+  await expect(page.locator('.other-name')).toHaveText('False sharing, fixed');
   await expect(page.locator('.tree li')).toHaveCount(3);
   // It is one step back.
   await page.keyboard.press('Control+z');
@@ -79,7 +79,7 @@ test('at a first visit one thing after the other asks to be touched, and never a
   const hint = page.locator('.hint');
   await expect(hint).toHaveClass(/at-message/);
   await expect(hint).toBeVisible();
-  await expect(hint).toContainText('A message on its way.');
+  await expect(hint).toContainText('Message in transit.');
   await tab(page, 'lab');
   await page.locator('#cluster .token').first().focus();
   await page.keyboard.press('Enter');
@@ -104,7 +104,7 @@ test('hints are closed for good with one click', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await page.evaluate(() => window.lightcone.seek(20));
   await frames(page);
-  await page.getByRole('button', { name: 'No hints' }).click();
+  await page.getByRole('button', { name: 'Hide hints' }).click();
   await expect(page.locator('.hint')).toHaveCount(0);
   await page.reload();
   await expect(page.locator('.page')).toBeVisible();
