@@ -89,7 +89,7 @@ export const test = base.extend<Options & Guards, PerWorker>({
       context.on('request', onRequest).on('console', onConsole).on('weberror', onError);
       await use();
       context.off('request', onRequest).off('console', onConsole).off('weberror', onError);
-      expect(foreign, 'the page asks no other host').toEqual([]);
+      expect(foreign, 'the page contacts no other host').toEqual([]);
       const surprising = errors.filter((text) => !expectedErrors.some((e) => e.test(text)));
       expect(surprising, 'the page reports no errors').toEqual([]);
     },

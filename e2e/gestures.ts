@@ -55,7 +55,7 @@ export async function reach(page: Page, target: Locator): Promise<void> {
     if (away === 0) return;
     for (let i = 0; i < Math.abs(away); i++) await page.keyboard.press(away > 0 ? 'Tab' : 'Shift+Tab');
   }
-  throw new Error('Tab goes round in a circle');
+  throw new Error('Tab never reaches the target');
 }
 
 export const named = (name: string | RegExp) => (page: Page) => page.getByRole('button', { name, exact: true });
@@ -211,7 +211,7 @@ export const moving = async (page: Page) => {
   await frames(page);
   await frames(page);
   await frames(page);
-  return (await shownTime(page)) === before ? 'stands still' : 'moves';
+  return (await shownTime(page)) === before ? 'paused' : 'playing';
 };
 /** The process names in lane order, from top to bottom. */
 export const lanes = async (page: Page) => {

@@ -39,7 +39,7 @@ declare global {
   }
 }
 
-test('the memory of a log', async ({ page }) => {
+test('memory use of a log', async ({ page }) => {
   test.setTimeout(600_000);
   await page.addInitScript(() => {
     const own = WebAssembly.instantiateStreaming.bind(WebAssembly);
@@ -59,7 +59,7 @@ test('the memory of a log', async ({ page }) => {
   console.log(`${events} events: memory of each beyond its text`.padEnd(58), `${each.toFixed(0)} bytes`.padStart(22), '  (aim: under 200 bytes)');
 });
 
-test('a log of one’s own', async ({ page }) => {
+test('opening and panning a log', async ({ page }) => {
   test.setTimeout(600_000);
   await start(page);
   const say = (what: string, ms: number, aim: string) => {

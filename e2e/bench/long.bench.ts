@@ -103,7 +103,7 @@ async function watchMemory(page: Page): Promise<void> {
   });
 }
 
-test('100,000 events, overview and cluster in sight', async ({ page }) => {
+test('100,000 events with the overview and cluster visible', async ({ page }) => {
   await watchMemory(page);
   await start(page);
   await page.evaluate(async (scenario) => {
@@ -175,7 +175,7 @@ test('100,000 events, overview and cluster in sight', async ({ page }) => {
   await client.detach();
 });
 
-test('playing while a search goes on in the background', async ({ page }) => {
+test('playback during a background search', async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=first-election');
   await tab(page, 'explore');
   const explore = page.locator('.explore');
@@ -190,7 +190,7 @@ test('playing while a search goes on in the background', async ({ page }) => {
   await client.detach();
 });
 
-test('ten minutes of simulated time, played', async ({ page }) => {
+test('playing ten minutes of simulated time', async ({ page }) => {
   await watchMemory(page);
   await start(page);
   const minute = 60_000;

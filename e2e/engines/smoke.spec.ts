@@ -69,7 +69,7 @@ function text(engine: Engine, selector: string): Promise<string> {
   return engine.run((s) => document.querySelector(s)?.textContent ?? '', selector);
 }
 
-test('every lab plays to its end with the trace of the command line', async ({ engine, site, cli }) => {
+test('every lab produces the same trace as the command line', async ({ engine, site, cli }) => {
   test.setTimeout(300_000);
   const labs = protocolLabs(cli);
   expect(labs.length).toBeGreaterThan(7);
@@ -82,7 +82,7 @@ test('every lab plays to its end with the trace of the command line', async ({ e
   }
 });
 
-test('a person plays, acts, steps by key, and touches an event', async ({ engine, site }) => {
+test('playback, requests, keyboard stepping and touch work', async ({ engine, site }) => {
   await open(engine, site, '#lab=vector-clocks&scenario=textbook');
   // Playback starts automatically.
   await expect.poll(() => engine.run(() => window.lightcone.frame().at_us)).toBeGreaterThan(0);
@@ -145,7 +145,7 @@ test('a figure is saved, and a link opens the same run', async ({ engine, site }
   expect(await engine.run(() => window.lightcone.hash())).toBe(seen.hash);
 });
 
-test('a guide begins, and a search in the background finds a bad run', async ({ engine, site }) => {
+test('a guide opens, and a background search finds a failing run', async ({ engine, site }) => {
   await open(engine, site, '#guide=raft-lock');
   await expect.poll(() => text(engine, 'section.guide')).not.toBe('');
   await open(engine, site, '#lab=total-order&scenario=concurrent');

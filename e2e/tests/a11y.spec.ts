@@ -1,9 +1,9 @@
-// For everybody: axe finds nothing wherever it looks, everything is reached by Tab, the focus is seen.
+// Accessibility: axe checks, tab order and visible focus.
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { PANIC_ERRORS, atEnd, header, isSmall, place, provokePanic, records, start, tab } from '../helpers.ts';
 
-test('axe finds nothing in any panel', async ({ page }) => {
+test('every panel passes axe', async ({ page }) => {
   await atEnd(page);
   for (const name of ['act', 'network', 'lab', 'inspect', 'events', 'explore'] as const) {
     await tab(page, name);
@@ -11,7 +11,7 @@ test('axe finds nothing in any panel', async ({ page }) => {
   }
 });
 
-test('axe finds nothing in what lies over the page', async ({ page }) => {
+test('menus and dialogs pass axe', async ({ page }) => {
   await atEnd(page);
   await page.locator('.actions > .menu summary').click();
   await clean(page, 'the File menu');
@@ -27,7 +27,7 @@ test('axe finds nothing in what lies over the page', async ({ page }) => {
   await page.keyboard.press('Escape');
 });
 
-test('axe finds nothing when things are crashed, chosen, broken and refused', async ({ page }) => {
+test('crashes, selections, violations and errors pass axe', async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=broken-no-merge');
   await page.getByRole('button', { name: 'Go to end' }).click();
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
@@ -44,7 +44,7 @@ test('axe finds nothing when things are crashed, chosen, broken and refused', as
 test.describe('the failure panel', () => {
   test.use({ expectedErrors: PANIC_ERRORS });
 
-  test('has nothing for axe either', async ({ page }) => {
+  test('passes axe', async ({ page }) => {
     await start(page);
     await provokePanic(page);
     await expect(page.getByRole('alertdialog')).toBeVisible();
@@ -53,9 +53,9 @@ test.describe('the failure panel', () => {
   });
 });
 
-test('Tab reaches everything that can be used, and each stop is seen', async ({ page }) => {
+test('Tab reaches every control and shows a focus ring', async ({ page }) => {
   await atEnd(page);
-  // What a person can use and sees, by the page's own account; a name for each, to read in a failure.
+  // All visible, enabled controls, with names for the failure message.
   const wanted = await page.evaluate(() => {
     const list = [...document.querySelectorAll<HTMLElement>('button, select, input, summary, canvas, [tabindex="0"]')];
     const usable = list.filter((e) => e.checkVisibility() && !e.matches(':disabled') && e.tabIndex >= 0);
@@ -85,7 +85,7 @@ test('Tab reaches everything that can be used, and each stop is seen', async ({ 
   expect(unseen, 'no ring around the focus').toEqual([]);
 });
 
-test('the help takes the focus, keeps it and gives it back', async ({ page }) => {
+test('the help dialog traps focus and restores it', async ({ page }) => {
   await atEnd(page);
   const button = await header(page, 'Help and shortcuts', 'Help');
   await button.focus();
@@ -119,14 +119,14 @@ test('the menu of a lane can be opened and used by keyboard', async ({ page }) =
   await expect.poll(async () => (await records(page, 'pause')).length).toBe(1);
 });
 
-test('the canvas says in words what it shows', async ({ page }) => {
+test('the canvas has a text description', async ({ page }) => {
   await atEnd(page);
   const label = page.locator('#diagram');
   await expect(label).toHaveAttribute('aria-label', /3 processes, \d+ events so far, at 175 milliseconds/);
   await expect(label).toHaveAttribute('role', 'img');
 });
 
-test('nothing moves by transitions where motion is not wanted', async ({ page }) => {
+test('reduced motion turns off transitions and animations', async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await start(page);
   const moving = await page.evaluate(() =>

@@ -1,5 +1,4 @@
-// What a person does to a run: requests, faults, the network, messages under way. Every test clicks
-// what a person clicks and looks at what is to be seen: the table, the panels, the pixels.
+// Requests, faults, network settings and messages in transit, driven through the user interface.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import {
@@ -42,20 +41,19 @@ async function only(page: Page, kind: string): Promise<TraceRecord> {
   return (await records(page, kind))[0]!;
 }
 
-/** A row of the table of events that shows these words. */
+/** The event table's rows of this kind that contain all the words. */
 function row(page: Page, kind: string, ...words: string[]) {
   let rows = page.locator('.events tbody tr').filter({ has: page.locator('td:nth-child(4)', { hasText: new RegExp(`^${kind}$`) }) });
   for (const word of words) rows = rows.filter({ hasText: word });
   return rows;
 }
 
-/** The lab's clock of a process, as the panel shows it. */
 async function shownClock(page: Page, name: string): Promise<string[]> {
   await tab(page, 'lab');
   return page.locator('.matrix tbody tr', { hasText: name }).locator('td').allTextContents();
 }
 
-/** The height of a lane on the screen, and a place along it. */
+/** A point on a lane, at a fraction of the diagram's width. */
 async function lane(page: Page, process: number, share = 0.5): Promise<{ x: number; y: number }> {
   const boots = await records(page, 'boot');
   const { y } = await place(page, boots[process]!.id);
@@ -63,7 +61,7 @@ async function lane(page: Page, process: number, share = 0.5): Promise<{ x: numb
   return { x: box.x + box.width * share, y };
 }
 
-test('send: a row, an arrow, and both clocks', async ({ page }) => {
+test('a send adds a row and an arrow and updates both clocks', async ({ page }) => {
   await empty(page);
   expect(await shownClock(page, 'P1')).toEqual(['0', '0', '0']);
   const before = await picture(page);
@@ -84,7 +82,7 @@ test('send: a row, an arrow, and both clocks', async ({ page }) => {
   expect(await inkAlong(page, await place(page, send.id), await place(page, receive.id), P1)).toBe(1);
 });
 
-test('multicast: one event, an arrow to each of the others', async ({ page }) => {
+test('a multicast is one event with an arrow to each receiver', async ({ page }) => {
   await empty(page);
   await ask(page, 'multicast', { Process: 'P2', message: '{"add":100}' });
   await end(page);
@@ -99,7 +97,7 @@ test('multicast: one event, an arrow to each of the others', async ({ page }) =>
   expect(await shownClock(page, 'P1')).toEqual(['1', '1', '0']);
 });
 
-test('local: an event that nobody else hears of', async ({ page }) => {
+test('a local event gets a mark, a row and a clock tick', async ({ page }) => {
   await empty(page);
   await ask(page, 'local', { Process: 'P3' });
   await frames(page);
@@ -111,10 +109,10 @@ test('local: an event that nobody else hears of', async ({ page }) => {
   await expect(row(page, 'local', 'P3')).toHaveCount(1);
 });
 
-test('a crash shows on the lane, refuses requests with a reason, and a restart undoes it', async ({ page }) => {
+test('a crashed process is marked and refuses requests until it restarts', async ({ page }) => {
   await empty(page);
   const red = async () => {
-    // Asked for anew each time: a click on a small screen scrolls.
+    // Measure each time, because a click may scroll a small screen.
     const { y } = await lane(page, 1);
     const box = (await page.locator('#diagram').boundingBox())!;
     return inkIn(page, LIGHT.bad, { x: box.x + box.width * 0.4, y: y - 6, w: box.width * 0.5, h: 12 }, 200);
@@ -138,7 +136,7 @@ test('a crash shows on the lane, refuses requests with a reason, and a restart u
   expect(kinds.filter((k) => k === 'crash' || k === 'restart')).toEqual(['crash', 'restart']);
 });
 
-test('what is sent to a paused process waits for it', async ({ page }) => {
+test('messages to a paused process wait until it resumes', async ({ page }) => {
   await empty(page);
   await fault(page, 'pause', 'P3');
   await ask(page, 'send', { Process: 'P1', to: 'P3' });
@@ -155,7 +153,7 @@ test('what is sent to a paused process waits for it', async ({ page }) => {
   expect(receive.at_us).toBeGreaterThan(400_000);
 });
 
-test('the delay slider: what is sent from then on takes that long', async ({ page }) => {
+test('the delay slider applies to later messages', async ({ page }) => {
   await empty(page);
   await tab(page, 'network');
   const slider = page.getByRole('slider', { name: 'delay', exact: true });
@@ -171,7 +169,7 @@ test('the delay slider: what is sent from then on takes that long', async ({ pag
   expect(flights.map((f) => f.arrive_us - f.sent_us)).toEqual([1_000_000]);
 });
 
-test('a slider of the network answers to keys as well', async ({ page }) => {
+test('network sliders respond to the arrow keys', async ({ page }) => {
   await empty(page);
   await tab(page, 'network');
   const slider = page.getByRole('slider', { name: 'delay', exact: true });
@@ -179,11 +177,11 @@ test('a slider of the network answers to keys as well', async ({ page }) => {
   await page.keyboard.press('ArrowRight');
   await expect(slider).toHaveAttribute('aria-valuetext', '150 ms');
   await only(page, 'network');
-  // Keys on a slider are the slider's: the run has not moved.
+  // The slider consumes the key, so the time does not change.
   await expect(clock(page)).toHaveText('0.000 ms');
 });
 
-test('with a loss of 100 % the next message is lost, and a cross says where', async ({ page }) => {
+test('at 100% loss the next message is dropped and marked with a cross', async ({ page }) => {
   await empty(page);
   await tab(page, 'network');
   const slider = page.getByRole('slider', { name: 'loss', exact: true });
@@ -200,7 +198,7 @@ test('with a loss of 100 % the next message is lost, and a cross says where', as
   await expect(row(page, 'drop', 'network')).toHaveCount(1);
 });
 
-test('a split keeps messages from the other side until it is healed', async ({ page }) => {
+test('a partition blocks messages until it heals', async ({ page }) => {
   await empty(page);
   await tab(page, 'network');
   const heal = page.locator('.card.network').getByRole('button', { name: 'heal' });
@@ -220,11 +218,11 @@ test('a split keeps messages from the other side until it is healed', async ({ p
   await expect(heal).toBeDisabled();
   await only(page, 'heal');
   await ask(page, 'send', { Process: 'P1', to: 'P3', message: 'again' });
-  // A finished run goes on, so that what was asked for can be seen.
+  // A finished run resumes to show the result of a request.
   await expect.poll(async () => (await records(page, 'receive')).length, { timeout: 20_000 }).toBe(1);
 });
 
-test('isolating one process cuts only it off', async ({ page }) => {
+test('isolating a process leaves the others connected', async ({ page }) => {
   await empty(page);
   await tab(page, 'network');
   await page.getByRole('button', { name: 'isolate P1' }).click();
@@ -234,7 +232,7 @@ test('isolating one process cuts only it off', async ({ page }) => {
   expect((await only(page, 'receive')).node).toBe('P2');
 });
 
-/** Opens the menu of a place: right click, or a long press where there is no mouse. */
+/** Opens a context menu by right-click, or by long press on a small screen. */
 async function menuAt(page: Page, at: { x: number; y: number }): Promise<void> {
   if (!isSmall(page)) {
     await page.mouse.click(at.x, at.y, { button: 'right' });
@@ -246,13 +244,13 @@ async function menuAt(page: Page, at: { x: number; y: number }): Promise<void> {
   await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
 }
 
-test('right click or long press on a lane: crash it there', async ({ page }) => {
+test("a lane's context menu can crash its process", async ({ page }) => {
   await empty(page);
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await menuAt(page, await lane(page, 1, 0.6));
   const menu = page.getByRole('menu', { name: 'P2' });
   await expect(menu).toBeVisible();
-  // An open menu stops the clock.
+  // Opening a menu pauses playback.
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await expect(menu.getByRole('menuitem', { name: 'restart' })).toBeDisabled();
   await expect(menu.getByRole('menuitem', { name: 'restart' })).toHaveAttribute('title', 'This process is not down.');
@@ -261,7 +259,7 @@ test('right click or long press on a lane: crash it there', async ({ page }) => 
   expect((await only(page, 'crash')).node).toBe('P2');
 });
 
-test('the menu of a lane closes by Escape and by a click elsewhere', async ({ page }) => {
+test("Escape or a click outside closes a lane's menu", async ({ page }) => {
   await empty(page);
   await menuAt(page, await lane(page, 0, 0.6));
   await expect(page.getByRole('menu', { name: 'P1' })).toBeVisible();
@@ -274,7 +272,7 @@ test('the menu of a lane closes by Escape and by a click elsewhere', async ({ pa
   expect(await records(page, 'crash')).toHaveLength(0);
 });
 
-/** A message from P1 to P3, on its way. */
+/** Sends a slow message from P1 to P3 and returns a point on its arrow. */
 async function underWay(page: Page): Promise<{ x: number; y: number }> {
   await empty(page, { network: { delay_ms: 600 } });
   await ask(page, 'send', { Process: 'P1', to: 'P3', message: 'slow' });
@@ -290,7 +288,7 @@ async function underWay(page: Page): Promise<{ x: number; y: number }> {
   return { x: (from.x + head.x) / 2, y: (from.y + head.y) / 2 };
 }
 
-test('a message under way can be dropped', async ({ page }) => {
+test('a message in transit can be dropped', async ({ page }) => {
   await menuAt(page, await underWay(page));
   const menu = page.locator('.context');
   await expect(menu.locator('b')).toHaveText(/message.*slow/);
@@ -302,7 +300,7 @@ test('a message under way can be dropped', async ({ page }) => {
   expect(await inkIn(page, LIGHT.bad)).toBeGreaterThan(12);
 });
 
-test('a message under way can be delivered at once, later, and twice', async ({ page }) => {
+test('a message in transit can be duplicated and delivered immediately', async ({ page }) => {
   const at = await underWay(page);
   await menuAt(page, at);
   await page.getByRole('menuitem', { name: 'duplicate' }).click();
@@ -316,7 +314,7 @@ test('a message under way can be delivered at once, later, and twice', async ({ 
   expect(ms).toBeLessThan(450);
 });
 
-test('an act in the past makes the run anew from there, without what was done later', async ({ page }) => {
+test("acting at an earlier time leaves out the user's later actions", async ({ page }) => {
   await empty(page);
   await ask(page, 'local', { Process: 'P1' });
   await dragSlider(page, page.getByRole('slider', { name: 'Time' }), 0.8);

@@ -1,6 +1,5 @@
-// Forty things that a person does, as a table: what it is called, how it is done with the mouse, how with the keyboard
-// alone, with a finger where that is common, and what of it is to be seen. What is seen decides: text, pixels, the
-// address. `window.lightcone` only sets the stage. What is done in the diagram itself stands in in-diagram.spec.ts.
+// Forty common actions, each by mouse and keyboard and many by touch. Only visible results count: text, pixels and the URL.
+// `window.lightcone` is used only for setup. See in-diagram.spec.ts for actions inside the diagram.
 import { expect, test } from '../fixtures.ts';
 import {
   type Do, type Action, TALK, TOTAL, address, all, at, atEnd, atHalf, attribute, both, branched, click, clickEvent, drag,
@@ -12,20 +11,20 @@ import { consoleLine, dragSlider, isSmall, picture, start, tab, undoButton } fro
 
 test.use({ colorScheme: 'light' });
 
-/** The address of a run that a link is taken from. */
+/** The name of the last downloaded file. */
 let saved = '';
 
 const ACTIONS: Action[] = [
   {
-    name: 'play and pause', changes: 'the time moves, and stands still again',
+    name: 'play and pause', changes: 'whether time advances',
     from: stage(0, { ...TALK, until_ms: 9_000 }), seen: moving,
     steps: [
-      { mouse: click(named('Play')), keys: key('k'), touch: tap(named('Play')), then: 'moves' },
-      { mouse: click(named('Pause')), keys: key('k'), touch: tap(named('Pause')), then: 'stands still' },
+      { mouse: click(named('Play')), keys: key('k'), touch: tap(named('Play')), then: 'playing' },
+      { mouse: click(named('Pause')), keys: key('k'), touch: tap(named('Pause')), then: 'paused' },
     ],
   },
   {
-    name: 'one event on, and back', changes: 'the number of events so far',
+    name: 'step forward and back', changes: 'the event count',
     from: atHalf, seen: textOf('.now span'),
     steps: [
       { mouse: click(named('One event forward')), keys: key('.'), touch: tap(named('One event forward')), then: /^10 of/ },
@@ -33,7 +32,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'to the end and to the beginning', changes: 'the time',
+    name: 'go to the end and the start', changes: 'the time',
     from: atHalf, seen: shownTime,
     steps: [
       { mouse: click(named('Go to end')), keys: key('End'), touch: tap(named('Go to end')), then: '120.000 ms' },
@@ -41,12 +40,12 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'change the speed', changes: 'the number between minus and plus',
+    name: 'change the speed', changes: 'the speed display',
     from: atHalf, seen: textOf('.speed output'),
     steps: [{ mouse: click(named('Faster')), keys: key('>') }, { mouse: click(named('Slower')), keys: key('<') }],
   },
   {
-    name: 'go to an instant', changes: 'the time, and the line that says now',
+    name: 'seek', changes: 'the time and the cursor',
     from: atEnd, seen: both(shownTime, picture),
     steps: [
       {
@@ -61,7 +60,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'zoom in, and show everything again', changes: 'the frame in the strip, and the diagram',
+    name: 'zoom in and zoom to fit', changes: 'the overview and the diagram',
     from: atEnd, seen: both(sight, picture),
     steps: [
       {
@@ -77,7 +76,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'move along the run, and back to now', changes: 'the stretch in sight, and a button that leads back',
+    name: 'pan and return to the current time', changes: 'the visible range and the follow button',
     from: then(atEnd, key('+', '+', '+')), seen: both(sight, textOf('.follow')),
     steps: [
       {
@@ -96,7 +95,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'light up the cones of an event', changes: 'the inspector says which, the rest of the diagram fades',
+    name: "show an event's light cone", changes: 'the inspector and the diagram',
     from: atEnd, seen: both(textOf('.inspector h2'), picture),
     steps: [
       {
@@ -114,7 +113,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'compare two events', changes: 'the inspector says how they stand to each other',
+    name: 'compare two events', changes: 'the relation in the inspector',
     from: atEnd, seen: textOf('.inspector .relation'),
     steps: [
       {
@@ -126,7 +125,7 @@ const ACTIONS: Action[] = [
     after: (page) => page.locator('.tab[data-tab="lab"]').click(),
   },
   {
-    name: 'draw a cut', changes: 'a line over the lanes, and whether it is consistent',
+    name: 'draw a cut', changes: 'the diagram and the consistency verdict',
     from: atEnd, seen: both(textOf('.cut-bar p'), picture),
     steps: [
       { mouse: all((page) => page.mouse.move(900, 300), click(named('draw a cut'))), keys: key('c'), then: /Consistent/ },
@@ -134,17 +133,17 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'other clocks at the events', changes: 'the labels in the diagram',
+    name: 'change the clock labels', changes: 'the diagram',
     from: atEnd, seen: both(textOf('.toolbar > .segmented [aria-pressed="true"]'), picture),
     steps: [overDiagram('Lamport', /^Lamport/)],
   },
   {
-    name: 'the axis by order', changes: 'the diagram, and the address',
+    name: 'select the order axis', changes: 'the diagram and the URL',
     from: atEnd, seen: both(picture, address),
     steps: [{ ...inView(named('order')), then: /&a=order/ }],
   },
   {
-    name: 'time downwards', changes: 'lanes are columns, and the address says so',
+    name: 'make time run downwards', changes: 'the orientation and the URL',
     from: atEnd, seen: both(attribute(at('#diagram'), 'class'), address),
     steps: [
       { ...inView(named('down')), then: /^down .*&d=down/ },
@@ -152,12 +151,12 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'hide a sort of messages', changes: 'their arrows are gone, and the menu counts what is left out',
+    name: 'hide a kind of message', changes: 'the diagram and the hidden count',
     from: stage(undefined, TOTAL), seen: both(textOf('.toolbar .menu > summary'), picture),
     steps: [{ ...inView((page) => page.getByLabel('acknowledgement', { exact: true }), 'Space'), then: /^view \(1 hidden\)/ }],
   },
   {
-    name: 'collapse a lane, and open it', changes: 'the lane is a thin line, and the menu counts it',
+    name: 'collapse and expand a lane', changes: 'the diagram and the hidden count',
     from: atEnd, seen: both(textOf('.toolbar .menu > summary'), picture),
     steps: [
       {
@@ -186,7 +185,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'search', changes: 'the number of hits, and rings around them',
+    name: 'search', changes: 'the match count and the diagram',
     from: atEnd, seen: both(textOf('.search .hits'), picture),
     steps: [
       {
@@ -197,12 +196,12 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'ask a process for something', changes: 'the run has more events, and the diagram another arrow',
+    name: 'send a request', changes: 'the event count and the diagram',
     from: atEnd, seen: both(textOf('.now span'), picture),
     steps: [inPanel('act', at('.card.act .go'), /^(?!12 of)\d+ of/)],
   },
   {
-    name: 'ask for many things at once', changes: 'the list of acts has one more, and the run goes on',
+    name: 'generate load', changes: 'the event count',
     from: atEnd, seen: textOf('.now span'),
     steps: [
       {
@@ -213,7 +212,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'type a line into the console', changes: 'what came of it stands below the line',
+    name: 'run a console command', changes: 'the console output and the process status',
     from: atEnd, seen: both(textOf('.console .lines'), faults),
     steps: [
       {
@@ -225,12 +224,12 @@ const ACTIONS: Action[] = [
     after: key('Escape'),
   },
   {
-    name: 'crash a process and restart it from the menu of its lane', changes: 'its state, and its lane',
+    name: 'crash and restart a process from its lane menu', changes: 'its status and lane',
     from: atEnd, seen: both(faults, picture),
     steps: [onLane(/^crash/, /^up \| crashed \| up/), onLane(/^restart/, /^up \| up \| up/)],
   },
   {
-    name: 'pause a process, and let it go on', changes: 'its state, and its lane',
+    name: 'pause and resume a process', changes: 'its status and lane',
     from: atHalf, seen: both(faults, picture),
     steps: [
       inPanel('network', named('pause P3'), /^up \| up \| paused/),
@@ -238,7 +237,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'cut the network and heal it', changes: 'the words for the network, and the hatching',
+    name: 'partition and heal the network', changes: 'the network description and the hatching',
     from: atHalf, seen: both(textOf('.cluster p.sr'), picture),
     steps: [inPanel('network', inCard('network', 'isolate P1')), inPanel('network', inCard('network', 'heal'))],
   },
@@ -254,19 +253,19 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'drop a message under way', changes: 'it is gone from the cluster',
+    name: 'drop a message in transit', changes: 'the messages in the cluster',
     from: flying, seen: both(tokens, picture), steps: [onToken(/^drop/, /^ \//)],
   },
   {
-    name: 'duplicate a message under way', changes: 'there are two of it',
+    name: 'duplicate a message in transit', changes: 'the messages in the cluster',
     from: flying, seen: tokens, steps: [onToken(/^duplicate/, / \| /)],
   },
   {
-    name: 'delay a message under way', changes: 'when it arrives',
+    name: 'delay a message in transit', changes: 'its arrival time',
     from: flying, seen: tokens, steps: [onToken(/^delay by 50 ms/, /arrives at 660 ms/)],
   },
   {
-    name: 'undo and redo', changes: 'what was done is gone, and there again',
+    name: 'undo and redo', changes: 'the process status',
     from: then(atEnd, (page) => page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }))), seen: faults,
     steps: [
       { mouse: click(undoButton), keys: key('Control+z'), then: 'up | up | up' },
@@ -274,7 +273,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'go to another branch', changes: 'its name at the foot',
+    name: 'switch branches', changes: 'the branch name',
     from: branched, seen: textOf('.branch-menu summary'),
     steps: [
       {
@@ -286,7 +285,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'compare two branches', changes: 'both diagrams, and the first difference in a sentence',
+    name: 'compare two branches', changes: 'the description of the first difference',
     from: branched, seen: textOf('.compare p'),
     steps: [
       {
@@ -298,7 +297,7 @@ const ACTIONS: Action[] = [
     after: (page) => page.locator('.tab[data-tab="lab"]').click(),
   },
   {
-    name: 'delete an act from the list', changes: 'the list is shorter, and the run another one',
+    name: 'delete an action', changes: 'the action list and the diagram',
     from: atEnd, seen: both(textOf('.list-of-acts .words'), picture),
     steps: [
       {
@@ -310,7 +309,7 @@ const ACTIONS: Action[] = [
     after: (page) => page.locator('.tab[data-tab="lab"]').click(),
   },
   {
-    name: 'break a rule', changes: 'the page says that it is broken on purpose',
+    name: 'turn on a switch', changes: 'the warning about the broken protocol',
     from: then(atEnd, (page) => tab(page, 'rules')), seen: textOf('.broken'),
     steps: [
       {
@@ -321,15 +320,15 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'open another scenario', changes: 'what to watch for, and the diagram',
+    name: 'open another scenario', changes: 'the scenario and its summary',
     from: async (page) => {
-      // On a page that is open already the chooser may have the focus, which has a use of its own for Home.
+      // Avoid pressing Home: the scenario menu may have focus and would handle it.
       await start(page, '#lab=vector-clocks&scenario=textbook');
     },
     seen: async (page) => `${await scenarioChooser(page).inputValue()} ${await textOf('.watch span')(page)}`,
     steps: [
       {
-        // What a browser shows of a list belongs to the system: the choice is made as the list would report it.
+        // Tests cannot click in a native drop-down list.
         mouse: (page) => scenarioChooser(page).selectOption({ index: 1 }),
         keys: keyOn(scenarioChooser, 'ArrowDown'),
         touch: (page) => scenarioChooser(page).selectOption({ index: 1 }),
@@ -338,7 +337,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'take the guide, and leave it', changes: 'its first step beside the diagram',
+    name: 'start and close the guide', changes: 'the step heading',
     from: atHalf, seen: textOf('section.guide > .step'),
     steps: [
       { mouse: click(at('.to-guide')), keys: keyOn(at('.to-guide'), 'Enter'), touch: tap(at('.to-guide')), then: /\w/ },
@@ -346,7 +345,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'take the diagram away as SVG', changes: 'the browser offers a file',
+    name: 'export the diagram as SVG', changes: 'the downloaded file',
     from: async (page) => {
       await atHalf(page);
       saved = '';
@@ -363,7 +362,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'open a file', changes: 'the chooser says what is open',
+    name: 'open a file', changes: 'the title in the scenario menu',
     from: atHalf, seen: async (page) => (await scenarioChooser(page).locator('option:checked').textContent()) ?? '',
     steps: [
       (() => {
@@ -381,7 +380,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'light or dark', changes: 'the colours',
+    name: 'toggle the theme', changes: 'the colours',
     from: atHalf, seen: both(attribute(at('html'), 'data-theme'), picture),
     steps: [
       { mouse: click(named('Dark theme')), keys: key('t'), touch: inHeader('Dark theme'), then: /^dark/ },
@@ -389,7 +388,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'close a panel, and open it', changes: 'it is gone, and there again',
+    name: 'close and reopen a panel', changes: 'its visibility',
     from: atHalf,
     seen: async (page) => ((await page.locator('.card.rules').isVisible()) ? 'open' : 'closed'),
     steps: [
@@ -402,12 +401,12 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'share a link', changes: 'a sentence about it, and the address has the run',
+    name: 'share a link', changes: 'the toast',
     from: atHalf, seen: textOf('.notice span'),
     steps: [{ ...press(named('Share')), touch: inHeader('Share'), ...link }],
   },
   {
-    name: 'look up the keys', changes: 'the list of them, and it is gone again',
+    name: 'open and close the help', changes: "the dialog's visibility",
     from: atHalf, seen: async (page) => ((await page.getByRole('dialog').isVisible()) ? 'shown' : 'hidden'),
     steps: [
       { mouse: click(named('Help and shortcuts')), keys: key('?'), touch: inHeader('Help and shortcuts', 'Help'), then: 'shown' },
@@ -416,7 +415,7 @@ const ACTIONS: Action[] = [
   },
 ];
 
-test('there are forty of them, and fifteen are done with a finger as well', () => {
+test('the table has forty actions, at least fifteen of them with touch gestures', () => {
   expect(ACTIONS).toHaveLength(40);
   expect(new Set(ACTIONS.map((a) => a.name)).size).toBe(40);
   expect(ACTIONS.filter((a) => a.steps.every((s) => s.touch)).length).toBeGreaterThanOrEqual(15);
@@ -426,13 +425,13 @@ const half = ACTIONS.length / 2;
 for (const [part, list] of [ACTIONS.slice(0, half), ACTIONS.slice(half)].entries()) {
   for (const way of ['mouse', 'keys'] as const) {
     test(`by ${way}, part ${part + 1}`, async ({ page }) => {
-      test.skip(isSmall(page), 'a small screen is for fingers');
+      test.skip(isSmall(page), 'desktop only');
       await walk(page, way, list);
     });
   }
 }
 
 test('by touch', async ({ page }) => {
-  test.skip(!isSmall(page), 'a large screen is for a mouse and keys');
+  test.skip(!isSmall(page), 'phone only');
   await walk(page, 'touch', ACTIONS.filter((a) => a.steps.every((s) => s.touch)));
 });

@@ -1,4 +1,4 @@
-// Branches, the list of acts, undo and redo, and what a reload and a link bring back.
+// Branches, the action list, undo and redo, and restoring them from a reload or link.
 import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
@@ -6,19 +6,19 @@ import { atEnd, clock, drag, frames, hash, header, isSmall, picture, place, read
 
 test.use({ colorScheme: 'light' });
 
-/** The form under the list; on a small screen one scrolls down to it, past the bar that lies over the page. */
+/** The form for adding an action. Scrolls down, since the playback bar covers it on small screens. */
 async function adderOf(page: Page) {
   await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
   return page.getByRole('group', { name: 'Add an action' });
 }
 
-/** The names in the tree, from above to below. */
+/** The branch names, from top to bottom. */
 async function names(page: Page): Promise<string[]> {
   await tab(page, 'branches');
   return page.locator('.tree .name').evaluateAll((list) => list.map((e) => (e as HTMLInputElement).value));
 }
 
-/** The acts as the list shows them: time (or what they wait for), words, whose. */
+/** Each row of the action list: time or anchor event, description and origin. */
 async function acts(page: Page): Promise<string[]> {
   await tab(page, 'acts');
   return page.locator('.list-of-acts > li').evaluateAll((rows) =>
@@ -33,13 +33,13 @@ async function shown(page: Page): Promise<string> {
   return ((await page.locator('.branch-menu summary').textContent()) ?? '').trim();
 }
 
-/** Played to its end, back at 60 ms, where a click crashes P2: two branches. The new one plays on to what comes of it. */
+/** Creates a second branch by crashing P2 at 60 ms. Returns the length of the original trace. */
 async function branched(page: Page): Promise<number> {
   await atEnd(page);
   const known = (await trace(page)).length;
   await page.evaluate(() => window.lightcone.run(60));
   await tab(page, 'network');
-  // All that is said, since the next sentence may come before anybody looks.
+  // Observe the toast, because the next one may replace it between polls.
   const said = page.evaluate(
     () =>
       new Promise<string>((done) => {
@@ -58,7 +58,7 @@ async function branched(page: Page): Promise<number> {
   return known;
 }
 
-/** The number of pixels of a canvas that are not paper. */
+/** Counts the dark pixels of a canvas. */
 async function ink(page: Page, id: string): Promise<number> {
   return page.evaluate((name) => {
     const canvas = document.querySelector<HTMLCanvasElement>(name)!;
@@ -69,7 +69,7 @@ async function ink(page: Page, id: string): Promise<number> {
   }, id);
 }
 
-test('acting in the past keeps the old future, and says so', async ({ page }) => {
+test('acting at an earlier time creates a branch and keeps the original run', async ({ page }) => {
   const known = await branched(page);
   const now = (await clock(page).textContent())!;
   const here = await trace(page);
@@ -79,13 +79,13 @@ test('acting in the past keeps the old future, and says so', async ({ page }) =>
   await expect(page.locator('.tree .since').nth(1)).toHaveText(/branched at 60 ms from “main”/);
   await page.getByRole('button', { name: 'Open main' }).click();
   await expect.poll(() => shown(page)).toBe('main');
-  // The same moment of the other branch, its future known as before.
+  // Switching keeps the time, and the original trace is still complete.
   await expect(clock(page)).toHaveText(now);
   expect(await trace(page)).toHaveLength(known);
   expect((await trace(page)).filter((r) => r.kind === 'crash')).toHaveLength(0);
 });
 
-test('acting at the newest moment goes on with the branch, and acts that are planned stay', async ({ page }) => {
+test('acting at the latest time extends the branch and keeps scheduled actions', async ({ page }) => {
   await still(page);
   await page.evaluate(() => window.lightcone.run(60));
   await tab(page, 'network');
@@ -94,7 +94,7 @@ test('acting at the newest moment goes on with the branch, and acts that are pla
   expect(await page.evaluate(() => window.lightcone.scenario()['acts'])).toHaveLength(10);
 });
 
-test('branches are changed by menu and by key, renamed and deleted', async ({ page }) => {
+test('branches can be switched, renamed and deleted', async ({ page }) => {
   await branched(page);
   await page.locator('.branch-menu summary').click();
   await page.locator('.branch-menu .drop button', { hasText: 'main' }).first().click();
@@ -102,12 +102,11 @@ test('branches are changed by menu and by key, renamed and deleted', async ({ pa
   await expect(page.locator('.branch-menu .drop')).toBeHidden();
   await page.keyboard.press(']');
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
-  // There is nothing below the last one.
   await page.keyboard.press(']');
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
   await page.keyboard.press('[');
   await expect.poll(() => shown(page)).toBe('main');
-  // A name is typed over; brackets are text there.
+  // Brackets are not shortcuts in a text field.
   await tab(page, 'branches');
   const name = page.getByLabel('Name of crash P2 at 60 ms');
   await name.focus();
@@ -124,7 +123,7 @@ test('branches are changed by menu and by key, renamed and deleted', async ({ pa
   await expect(last).toHaveAttribute('title', 'The only branch cannot be deleted.');
 });
 
-test('two branches are compared: the right first difference, both diagrams with ink', { tag: '@phone' }, async ({ page }) => {
+test('a comparison draws both branches and finds the first difference', { tag: '@phone' }, async ({ page }) => {
   await branched(page);
   await toEnd(page);
   const crashed = await trace(page);
@@ -151,19 +150,19 @@ test('two branches are compared: the right first difference, both diagrams with 
       return { left, width, top, bottom, fits: Math.abs(canvas.height / canvas.width - height / width) < 0.02 };
     }),
   );
-  // Side by side where there is room, else one above the other.
+  // Stacked on small screens, otherwise side by side.
   if (isSmall(page)) expect(boxes[1]!.top).toBeGreaterThanOrEqual(boxes[0]!.bottom);
   else expect(boxes[1]!.left).toBeGreaterThanOrEqual(boxes[0]!.left + boxes[0]!.width);
   expect(Math.abs(boxes[1]!.width - boxes[0]!.width)).toBeLessThan(3);
   expect(boxes.every((b) => b.fits), 'neither picture is stretched').toBe(true);
-  // Both are painted again as the cursor moves.
+  // Moving the cursor repaints the other diagram too.
   const before = await ink(page, '#other');
   await page.keyboard.press('Home');
   await frames(page);
   await expect.poll(() => ink(page, '#other')).not.toBe(before);
   await page.getByRole('button', { name: 'Go to first difference' }).click();
   await expect(clock(page)).toHaveText('60.000 ms');
-  // With a clock of its own the other run stays where it is, and is moved by itself.
+  // With separate times, the runs move independently.
   const own = page.getByRole('button', { name: 'Separate time' });
   const below = page.locator('.other-clock output');
   await own.click();
@@ -183,7 +182,7 @@ test('two branches are compared: the right first difference, both diagrams with 
   await expect(below).toHaveCount(0);
   await page.getByRole('button', { name: 'Go to first difference' }).click();
   await expect(clock(page)).toHaveText('60.000 ms');
-  // Escape lets go of the event first, then of the comparison.
+  // Escape first clears the selection, then closes the comparison.
   await page.keyboard.press('Escape');
   await page.keyboard.press('Escape');
   await expect(page.locator('#other')).toHaveCount(0);
@@ -196,8 +195,8 @@ test('two branches are compared: the right first difference, both diagrams with 
   await expect(page.locator('#other')).toHaveCount(0);
 });
 
-test('the other diagram answers to the pointer: light cone and tip, and neither in the first one', async ({ page }) => {
-  test.skip(isSmall(page), 'there is no pointer without a finger there');
+test('hovering over the second diagram shows a light cone and tooltip only there', async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await branched(page);
   await tab(page, 'branches');
   await page.locator('.tree li').filter({ hasNot: page.locator('.current') }).getByRole('button', { name: /^compare/i }).first().click();
@@ -213,7 +212,7 @@ test('the other diagram answers to the pointer: light cone and tip, and neither 
       return sum >>> 0;
     });
   const [plain, above] = [await colours(), await picture(page)];
-  // Both diagrams have the same stretch and the same lanes: an event that both have stands in the same place.
+  // The diagrams share their range and lanes, so a common event has the same position in both.
   const first = (await trace(page)).find((r) => r.kind === 'send')!;
   const at = await place(page, first.id);
   const [upper, lower] = [(await page.locator('#diagram').boundingBox())!, (await page.locator('#other').boundingBox())!];
@@ -230,11 +229,11 @@ test('the other diagram answers to the pointer: light cone and tip, and neither 
   await page.mouse.move(4, 4);
   await expect(tip).toHaveCount(0);
   await expect.poll(colours).toBe(plain);
-  // A click leads to its moment: in both runs, or in the other one alone where that has a clock of its own.
+  // A click seeks in both runs, or only in the second if it has a separate time.
   const now = (await clock(page).textContent())!;
   await page.getByRole('button', { name: 'Separate time' }).click();
   await frames(page);
-  // The bar over it may have another height now.
+  // The comparison bar may have changed height.
   const moved = (await page.locator('#other').boundingBox())!;
   await page.mouse.click(there.x, there.y + moved.y - lower.y);
   const own = page.locator('.other-clock output');
@@ -247,8 +246,8 @@ test('the other diagram answers to the pointer: light cone and tip, and neither 
   await expect(clock(page)).toHaveText(`${(first.at_us / 1000).toFixed(3)} ms`);
 });
 
-test('where time runs down, the other diagram is moved and zoomed along it', async ({ page }) => {
-  test.skip(isSmall(page), 'there is no wheel without a mouse there');
+test('the second diagram pans and zooms vertically when time runs downwards', async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await branched(page);
   await page.locator('.toolbar .menu > summary').click();
   await page.getByRole('button', { name: 'down', exact: true }).click();
@@ -262,7 +261,7 @@ test('where time runs down, the other diagram is moved and zoomed along it', asy
   const apart = async () => (await at(1)) - (await at(0));
   const other = (await page.locator('#other').boundingBox())!;
   const middle = { x: other.x + other.width / 2, y: other.y + other.height / 2 };
-  // Closer, around the first event: it stays where it is, in both.
+  // Zooming keeps the event under the pointer in place.
   const [first, wide] = [await at(0), await apart()];
   await page.mouse.move(middle.x, first);
   await page.mouse.wheel(0, -150);
@@ -272,7 +271,7 @@ test('where time runs down, the other diagram is moved and zoomed along it', asy
   await expect.poll(async () => Math.abs((await at(0)) - first + 40)).toBeLessThan(3);
 });
 
-test('a branch from here on differs in nothing until something is done in it', async ({ page }) => {
+test('a new branch is identical to its parent until an action is added', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'branches');
   await page.getByRole('button', { name: 'branch here' }).click();
@@ -284,7 +283,7 @@ test('a branch from here on differs in nothing until something is done in it', a
   await expect(page.locator('.compare p')).toContainText('in “branch 2”: P1 crashes');
 });
 
-test('acts are moved, changed, duplicated, deleted and added, and the cursor stays', async ({ page }) => {
+test('actions can be added, moved, edited, duplicated and deleted without moving the cursor', async ({ page }) => {
   await atEnd(page);
   await page.evaluate(() => window.lightcone.run(60));
   const before = await acts(page);
@@ -298,12 +297,10 @@ test('acts are moved, changed, duplicated, deleted and added, and the cursor sta
   await expect.poll(() => acts(page)).toContain('20.5 crash P3 yours');
   await expect(clock(page)).toHaveText('60.000 ms');
   expect((await trace(page)).find((r) => r.kind === 'crash')?.at_us).toBe(20_500);
-  // Moved, with the keyboard.
   await page.getByLabel('Time of crash P3').fill('40');
   await page.keyboard.press('Enter');
   await expect.poll(() => acts(page)).toContain('40 crash P3 yours');
   expect((await trace(page)).find((r) => r.kind === 'crash')?.at_us).toBe(40_000);
-  // Changed.
   await page.getByRole('button', { name: 'Edit crash P3' }).click();
   await page.getByLabel('crash P3 as JSON').fill('{"pause":{"node":"P1"}}');
   await page.keyboard.press('Enter');
@@ -311,17 +308,16 @@ test('acts are moved, changed, duplicated, deleted and added, and the cursor sta
   await page.getByRole('button', { name: 'Duplicate pause P1' }).click();
   await expect.poll(async () => (await acts(page)).filter((a) => a === '40 pause P1 yours').length).toBe(2);
   await page.getByRole('button', { name: 'Delete pause P1' }).first().click();
-  // What is typed stays with its act, though that is another one of the list now.
+  // An unsaved edit stays with its action when the rows shift.
   await page.getByRole('button', { name: 'Edit P3: local' }).click();
   await page.getByLabel('P3: local as JSON').fill('{"heal":{}}');
   await page.getByRole('button', { name: 'Delete pause P1' }).click();
   await expect.poll(() => acts(page)).toEqual(before);
   await expect(page.getByLabel('P3: local as JSON')).toHaveValue('{"heal":{}}');
-  // None of this made a branch.
   expect(await names(page)).toEqual(['main']);
 });
 
-test('what makes no sense is said in a sentence and changes nothing', async ({ page }) => {
+test('an invalid action shows an error and changes nothing', async ({ page }) => {
   await atEnd(page);
   const before = await acts(page);
   const told = await hash(page);
@@ -349,7 +345,7 @@ test('what makes no sense is said in a sentence and changes nothing', async ({ p
   expect(await hash(page)).toBe(told);
 });
 
-test('an act that waits for an event can be given its time instead', async ({ page }) => {
+test('an action anchored to an event can be moved to a fixed time', async ({ page }) => {
   await atEnd(page);
   const send = (await trace(page)).find((r) => r.kind === 'send' && r.at_us > 20_000)!;
   await page.evaluate((id) => {
@@ -363,7 +359,7 @@ test('an act that waits for an event can be given its time instead', async ({ pa
   await expect.poll(() => acts(page)).toContain(`${send.at_us / 1000} pause P1 yours`);
 });
 
-test('undo and redo: acts, edits, switches, settings, the seed, other scenarios, branches', { tag: '@phone' }, async ({ page }) => {
+test('undo and redo cover actions, edits, switches, settings, seeds, scenarios and branches', { tag: '@phone' }, async ({ page }) => {
   const undo = undoButton(page);
   const redo = page.getByRole('button', { name: 'Redo', exact: true });
   await atEnd(page);
@@ -435,14 +431,14 @@ test('undo and redo: acts, edits, switches, settings, the seed, other scenarios,
   await expect(redo).toBeDisabled();
 });
 
-test('the seed can be typed, and nonsense is explained', async ({ page }) => {
+test('the seed field accepts 64-bit numbers and rejects text', async ({ page }) => {
   await still(page);
   await tab(page, 'network');
   const field = page.getByLabel('seed', { exact: true });
   await expect(field).toHaveValue('7');
   await field.fill('18446744073709551615');
   await page.keyboard.press('Enter');
-  // No browser reads such a number; the file has it as it was typed.
+  // This exceeds JavaScript's precision, so it must not pass through a number.
   await expect(field).toHaveValue('18446744073709551615');
   await field.fill('many');
   await page.keyboard.press('Enter');
@@ -450,7 +446,7 @@ test('the seed can be typed, and nonsense is explained', async ({ page }) => {
   await expect(field).toHaveValue('18446744073709551615');
 });
 
-/** Waits until the address says the time that is shown and what else it is to say, and until that was kept. */
+/** Waits until the URL contains the current time and `parts`, and has been saved to session storage. */
 async function settled(page: Page, ...parts: string[]): Promise<void> {
   const wanted = [`t=${Math.round((await shownMs(page)) * 1000)}`, ...parts];
   const missing = () =>
@@ -463,7 +459,7 @@ async function settled(page: Page, ...parts: string[]): Promise<void> {
   await expect.poll(missing).toEqual([]);
 }
 
-test('a reload brings back all branches, the cursor and the view', async ({ page }) => {
+test('a reload restores all branches, the cursor and the view', async ({ page }) => {
   const known = await branched(page);
   await page.getByRole('button', { name: 'Lamport', exact: true }).click();
   await page.evaluate(() => window.lightcone.run(90));
@@ -483,7 +479,7 @@ test('a reload brings back all branches, the cursor and the view', async ({ page
   expect((await acts(page)).every((a) => a.endsWith('scenario'))).toBe(true);
 });
 
-test('a link brings the branch, the moment and the view to another browser', async ({ page, browser, site }) => {
+test('a link restores the branch, time and view in another browser', async ({ page, browser, site }) => {
   await branched(page);
   await page.getByRole('button', { name: 'both', exact: true }).click();
   const view = (p: Page) => p.locator('.toolbar .menu', { hasText: 'Expanded lanes' });
@@ -504,7 +500,7 @@ test('a link brings the branch, the moment and the view to another browser', asy
   for (const pressed of ['both', 'order']) {
     await expect(fresh.getByRole('button', { name: pressed, exact: true })).toHaveAttribute('aria-pressed', 'true');
   }
-  // Zoomed in by hand, it does not follow now.
+  // After manual zooming, the view no longer follows the current time.
   await expect(fresh.getByRole('button', { name: '→ now' })).toBeVisible();
   expect(await fresh.evaluate(() => window.lightcone.frame())).toEqual(await page.evaluate(() => window.lightcone.frame()));
   expect((await acts(fresh)).filter((a) => a.endsWith('yours'))).toEqual(['60 crash P2 yours']);
@@ -514,7 +510,7 @@ test('a link brings the branch, the moment and the view to another browser', asy
 test('a run too long for a link is offered as a file', async ({ page }) => {
   await start(page);
   await page.evaluate(() => {
-    // At times of no pattern, which no packing makes short.
+    // Random times compress badly.
     let at = 1;
     const times = Array.from({ length: 3000 }, () => (at = (at * 48_271) % 2_147_483_647) % 900_000);
     times.sort((a, b) => a - b);
@@ -527,7 +523,7 @@ test('a run too long for a link is offered as a file', async ({ page }) => {
   expect((JSON.parse(await text(download)) as { acts: unknown[] }).acts).toHaveLength(3000);
 });
 
-test('what was kept by another version of the page, or is cut off, does no harm', async ({ page }) => {
+test('truncated storage is ignored', async ({ page }) => {
   await branched(page);
   await settled(page, 'n=crash P2 at 60 ms');
   await page.evaluate(() => {
@@ -538,11 +534,11 @@ test('what was kept by another version of the page, or is cut off, does no harm'
   });
   await page.reload();
   await ready(page);
-  // The address alone has the branch that was shown.
+  // The URL contains only the current branch.
   expect(await names(page)).toEqual(['crash P2 at 60 ms']);
 });
 
-test('axe finds nothing in the tree, the list and the comparison', { tag: '@phone' }, async ({ page }) => {
+test('the branch tree, action list and comparison pass axe', { tag: '@phone' }, async ({ page }) => {
   await branched(page);
   await tab(page, 'branches');
   await clean(page, 'the tree');
@@ -557,8 +553,8 @@ test('axe finds nothing in the tree, the list and the comparison', { tag: '@phon
   await clean(page, 'the menu of branches');
 });
 
-test('a finger does the same', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'on a small screen');
+test('branches and the action list work by touch', { tag: '@phone' }, async ({ page }) => {
+  test.skip(!isSmall(page), 'phone only');
   await branched(page);
   await page.locator('.tab[data-tab="branches"]').tap();
   await undoButton(page).tap();
@@ -574,7 +570,6 @@ test('a finger does the same', { tag: '@phone' }, async ({ page }) => {
   await page.locator('.tab[data-tab="acts"]').tap();
   await page.getByRole('button', { name: 'Delete P3: local' }).tap();
   await expect(page.locator('.list-of-acts > li')).toHaveCount(8);
-  // Nothing is wider than the screen.
   const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
   expect(wide).toBeLessThanOrEqual(0);
 });

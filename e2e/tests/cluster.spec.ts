@@ -1,5 +1,4 @@
-// The cluster and what can be done in it: menus of processes and messages, cuts, links, heads of messages.
-// Each deed by mouse (on a small screen by touch) and by keyboard; each is seen in the picture and in the trace.
+// The cluster panel: process and message menus, partitions and link settings, by pointer and by keyboard.
 import type { Locator, Page } from '@playwright/test';
 import { clean as faultless } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
@@ -7,7 +6,7 @@ import { type Point, drag, empty, frames, isSmall, load, nowX, place, records, s
 
 test.use({ colorScheme: 'light' });
 
-/** Ways to open a menu: the pointer is a mouse, or a finger on a small screen. */
+/** The pointer is a mouse, or a finger on small screens. */
 const WAYS = ['pointer', 'keyboard'] as const;
 type Way = (typeof WAYS)[number];
 
@@ -26,7 +25,7 @@ async function openMenu(page: Page, target: Locator, way: Way): Promise<void> {
     await target.focus();
     await page.keyboard.press('Enter');
   } else {
-    // Not under what is fixed at the foot of a small screen.
+    // Keep it clear of the playback bar on small screens.
     await target.evaluate((e) => e.scrollIntoView({ block: 'center' }));
     const at = await middle(target.locator('.disc, path').first());
     if (isSmall(page)) {
@@ -56,7 +55,7 @@ async function choose(page: Page, entry: string | RegExp, way: Way): Promise<voi
   await expect(menu(page)).toHaveCount(0);
 }
 
-/** Three processes and a message from P1 to P3 on its way: sent at 0 ms, arriving at 600 ms, seen at 240 ms. */
+/** Pauses at 240 ms with a message in transit from P1 to P3, due at 600 ms. */
 async function underWay(page: Page): Promise<void> {
   await empty(page, { network: { delay_ms: 600 } });
   await page.evaluate(() => {
@@ -96,7 +95,6 @@ for (const way of WAYS) {
       await expect(p2).toHaveAttribute('aria-label', new RegExp(`^P2, ${status}`));
       await expect(p2.locator('.state')).toHaveText(status === 'up' ? [] : [status]);
       await expect.poll(async () => (await records(page, wish)).map((r) => r.node)).toEqual(['P2']);
-      // What makes no sense now cannot be chosen, and the menu says why.
       await openMenu(page, p2, way);
       const refused = menu(page).getByRole('menuitem', { name: new RegExp(`^${wish}`) });
       await expect(refused).toBeDisabled();
@@ -138,7 +136,7 @@ for (const way of WAYS) {
     await choose(page, 'duplicate', way);
     await expect(token(page, 2)).toHaveCount(1);
     expect(await flights(page)).toHaveLength(2);
-    // The copy is meant, and not the message that it is a copy of.
+    // Dropping the copy must leave the original.
     await openMenu(page, token(page, 2), way);
     await expect(menu(page)).toHaveAccessibleName(/copy 2/);
     await choose(page, 'drop', way);
@@ -152,7 +150,7 @@ for (const way of WAYS) {
     await expect(token(page)).toHaveCount(0);
   });
 
-  test(`the network is cut without scissors and healed: ${way}`, async ({ page }) => {
+  test(`the network panel partitions and heals the network: ${way}`, async ({ page }) => {
     await empty(page, { setup: { processes: 5 } });
     await tab(page, 'network');
     const card = page.locator('.card.network');
@@ -190,7 +188,7 @@ for (const way of WAYS) {
     await expect(page.locator('#cluster .blocked')).toHaveCount(0);
     await tab(page, 'network');
     await expect(card.getByRole('button', { name: 'heal' })).toHaveAttribute('title', 'The network is not partitioned.');
-    // Groups by hand: what scissors do, for whoever has no pointer.
+    // A custom partition is the keyboard alternative to drawing a line.
     await card.getByText('Custom partition').click();
     await expect(card.getByRole('button', { name: 'Apply partition' })).toBeDisabled();
     await card.getByLabel('Group of P2').selectOption('B');
@@ -201,7 +199,7 @@ for (const way of WAYS) {
     expect(await Promise.all(kinds)).toEqual([5, 2]);
   });
 
-  test(`one link gets settings of its own and gives them back: ${way}`, async ({ page }) => {
+  test(`a link's settings can be changed and reset: ${way}`, async ({ page }) => {
     await empty(page);
     await openMenu(page, node(page, 'P1'), way);
     await menu(page).getByRole('menuitem', { name: /^link settings/ }).click();
@@ -213,7 +211,7 @@ for (const way of WAYS) {
     const apply = form.getByRole('button', { name: 'apply' });
     if (way === 'keyboard') await form.getByLabel('Loss').press('Enter');
     else await apply.click();
-    // What cannot be read is said, and can be put right where it stands.
+    // Invalid input shows an error and leaves the form open.
     await expect(page.getByRole('alert')).toHaveText(/loss/);
     await form.getByLabel('Loss').fill('12.5');
     if (way === 'keyboard') await form.getByLabel('Loss').press('Enter');
@@ -223,7 +221,7 @@ for (const way of WAYS) {
     await expect(page.locator('#cluster .link-label')).toHaveText('80 ms, 12.5 % loss');
     expect(await acts(page)).toEqual([{ link: { from: 'P1', to: 'P3', reset: true, delay_ms: 80, loss: 0.125 } }]);
     expect((await records(page, 'act')).map((r) => r.label)).toEqual(['change link from P1 to P3']);
-    // The form shows how the link stands; one button gives it back.
+    // The reopened form shows the link's current settings.
     await page.locator('.cluster-head').getByRole('button', { name: 'Link settings…' }).click();
     await form.getByLabel('To', { exact: true }).selectOption('P3');
     await expect(form.getByLabel('Loss')).toHaveValue('12.5');
@@ -234,7 +232,7 @@ for (const way of WAYS) {
   });
 }
 
-test('a line cuts the cluster, a second one cuts it finer, and heal ends it', async ({ page }) => {
+test('each drawn line partitions the cluster further, until it is healed', async ({ page }) => {
   await empty(page);
   await tab(page, 'lab');
   const cut = page.locator('.cluster-head').getByRole('button', { name: 'Partition network' });
@@ -263,7 +261,7 @@ test('a line cuts the cluster, a second one cuts it finer, and heal ends it', as
   await page.locator('.cluster-head').getByRole('button', { name: 'Heal' }).click();
   await expect(page.locator('#cluster .zone')).toHaveCount(0);
   expect(await records(page, 'heal')).toHaveLength(1);
-  // A line that leaves nobody on its other side does nothing, and says so.
+  // A line with all processes on one side creates no partition.
   await cut.click();
   const box = (await page.locator('#cluster').boundingBox())!;
   await drag(page, { x: box.x + 4, y: box.y + 20 }, { x: box.x + 4, y: box.y + 120 });
@@ -271,7 +269,7 @@ test('a line cuts the cluster, a second one cuts it finer, and heal ends it', as
   expect(await records(page, 'partition')).toHaveLength(2);
 });
 
-test('a process stays where it was put, by drag and by arrow keys, until all go back to the ring', async ({ page }) => {
+test('a process can be moved by dragging or arrow keys, and Tidy up resets it', async ({ page }) => {
   await empty(page);
   await tab(page, 'lab');
   const p1 = node(page, 'P1');
@@ -296,7 +294,7 @@ test('a process stays where it was put, by drag and by arrow keys, until all go 
   await expect.poll(() => middle(p1.locator('.disc'))).toEqual(home);
 });
 
-test('the head of a message is dragged to another time', async ({ page }) => {
+test('dragging an arrowhead changes the arrival time', async ({ page }) => {
   await underWay(page);
   await page.locator('#diagram').scrollIntoViewIfNeeded();
   const box = (await page.locator('#diagram').boundingBox())!;
@@ -334,7 +332,7 @@ test('the menu of a lane or a message in the diagram opens by keyboard', async (
   expect((await records(page, 'drop')).map((r) => r.data['reason'])).toEqual(['act']);
 });
 
-test('a menu in the cluster stops the clock and gives the focus back', async ({ page }) => {
+test('a cluster menu pauses playback and restores focus', async ({ page }) => {
   await underWay(page);
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await openMenu(page, node(page, 'P3'), 'keyboard');
@@ -342,7 +340,7 @@ test('a menu in the cluster stops the clock and gives the focus back', async ({ 
   await page.keyboard.press('Escape');
   await expect(menu(page)).toHaveCount(0);
   await expect(node(page, 'P3')).toBeFocused();
-  // The one that was dropped cannot take it back: the picture does.
+  // The dropped message is gone, so the cluster gets the focus.
   await openMenu(page, token(page), 'keyboard');
   await choose(page, 'drop', 'keyboard');
   await expect(page.locator('#cluster')).toBeFocused();
@@ -357,7 +355,7 @@ test('messages move from frame to frame', async ({ page }) => {
   };
   expect(await share()).toBeGreaterThan(0.3);
   expect(await share()).toBeLessThan(0.5);
-  // Every frame has a place of its own, though the panels are drawn only some ten times a second.
+  // Messages move on every frame, although panels render only about ten times a second.
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   const places = await page.evaluate(async () => {
     const seen = new Set<string | null>();
@@ -374,7 +372,7 @@ test('messages move from frame to frame', async ({ page }) => {
   expect(places.seen).toBeGreaterThan(places.drawn + 3);
 });
 
-test('each sort of messages has its shape in the legend, and what is hidden is not drawn', async ({ page }) => {
+test('each kind of message has its own shape, and hidden kinds are not drawn', async ({ page }) => {
   await start(page, '#lab=total-order&scenario=overtaking');
   await page.evaluate(() => window.lightcone.run(60));
   await tab(page, 'lab');
@@ -395,7 +393,7 @@ test('each sort of messages has its shape in the legend, and what is hidden is n
   await expect(acks).toHaveCount(0);
 });
 
-test('axe finds nothing in the cluster, its menus and the settings of a link', async ({ page }) => {
+test('the cluster, its menus and the link settings pass axe', async ({ page }) => {
   const clean = async (where: string) =>
     faultless(page, where, (await page.locator('.veil').count()) > 0 ? '.veil' : '.cluster');
   await underWay(page);

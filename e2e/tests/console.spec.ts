@@ -1,4 +1,4 @@
-// The console: by keyboard alone, with completion, history, the HTTP form, refusals with their column, and replies.
+// The console: completion, history, HTTP forms, errors and replies.
 import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
@@ -8,7 +8,7 @@ const line = (page: Page) => page.getByRole('combobox', { name: 'Command line' }
 const options = (page: Page) => page.getByRole('listbox', { name: 'Completions' }).getByRole('option');
 const lines = (page: Page) => page.locator('.console .lines li');
 
-/** On a small screen it stands under the Act tab; else a key opens it. */
+/** Focuses the console, which is in the Actions tab on small screens. */
 async function open(page: Page): Promise<void> {
   if (isSmall(page)) {
     await page.locator('.tab[data-tab="act"]').click();
@@ -19,7 +19,7 @@ async function open(page: Page): Promise<void> {
   await expect(line(page)).toBeFocused();
 }
 
-test('a line is completed and done by keyboard alone', async ({ page }) => {
+test('a command can be completed and run by keyboard', async ({ page }) => {
   await empty(page);
   await open(page);
   await expect(line(page)).toHaveAttribute('aria-expanded', 'false');
@@ -41,7 +41,7 @@ test('a line is completed and done by keyboard alone', async ({ page }) => {
   await expect(lines(page)).toHaveText([/crash P2.*P2 crashes/]);
 });
 
-test('Escape closes the list, then the console; Tab goes on where there is nothing to complete', async ({ page }) => {
+test('Escape closes the completions, then the console; Tab moves on if there are none', async ({ page }) => {
   await empty(page);
   await open(page);
   await page.keyboard.press('ArrowDown');
@@ -57,13 +57,13 @@ test('Escape closes the list, then the console; Tab goes on where there is nothi
   await expect(line(page)).toBeHidden();
   await page.getByRole('button', { name: 'Open console' }).click();
   await expect(line(page)).toBeFocused();
-  // What is typed there is text and no key of the player.
+  // Shortcuts are off while typing.
   await page.keyboard.type('t ?');
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await expect(line(page)).toHaveValue('t ?');
 });
 
-test('what is wrong is named with its column, what is refused with its reason', async ({ page }) => {
+test('errors give a column, and refusals give a reason', async ({ page }) => {
   await empty(page);
   await open(page);
   for (const text of ['crash P9', 'P1 send P2 "hi"', 'crash P1', 'P1 local']) {
@@ -81,7 +81,7 @@ test('what is wrong is named with its column, what is refused with its reason', 
   expect((await records(page, 'refused')).length).toBe(1);
 });
 
-test('the HTTP form is completed, done, and its reply comes to the line', async ({ page }) => {
+test('an HTTP request is completed, sent and shown with its reply', async ({ page }) => {
   await start(page);
   await page.evaluate(() => window.lightcone.load({ format: 'lightcone/1', lab: 'causal-kv', network: { delay_ms: 10 }, until_ms: 500 }));
   await open(page);
@@ -110,7 +110,7 @@ test('the HTTP form is completed, done, and its reply comes to the line', async 
   expect((await records(page, 'reply')).length).toBe(2);
 });
 
-test('lines come back with the arrow keys, also on the next visit', async ({ page }) => {
+test('the arrow keys recall commands, even after a reload', async ({ page }) => {
   await empty(page);
   await open(page);
   for (const text of ['P1 local', 'heal', 'P1 local']) {
@@ -131,7 +131,7 @@ test('lines come back with the arrow keys, also on the next visit', async ({ pag
   await expect(line(page)).toHaveValue('half');
 });
 
-test('help lists what there is to type, and clear takes the lines away', async ({ page }) => {
+test('help lists the commands, and clear empties the console', async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=session');
   await open(page);
   await page.keyboard.type('hel');
@@ -148,7 +148,7 @@ test('help lists what there is to type, and clear takes the lines away', async (
   await expect(lines(page)).toHaveCount(0);
 });
 
-test('a completion is chosen with a finger or a mouse as well', { tag: '@phone' }, async ({ page }) => {
+test('a completion can be clicked', { tag: '@phone' }, async ({ page }) => {
   await empty(page);
   await open(page);
   await page.keyboard.type('pau');
@@ -160,7 +160,7 @@ test('a completion is chosen with a finger or a mouse as well', { tag: '@phone' 
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes[2]!.status)).toBe('paused');
 });
 
-test('axe finds nothing in the console', { tag: '@phone' }, async ({ page }) => {
+test('the console passes axe', { tag: '@phone' }, async ({ page }) => {
   await empty(page);
   await open(page);
   for (const text of ['crash P9', 'crash P1', 'P1 local', 'help']) {

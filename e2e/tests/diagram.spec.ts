@@ -1,4 +1,4 @@
-// The diagram as a tool: which way time runs, the strip with the whole run, search, cuts, lanes, bands.
+// Diagram tools: time direction, overview, search, cuts, lanes and bands.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
@@ -27,12 +27,12 @@ function overview(page: Page): Locator {
   return page.getByRole('slider', { name: 'Overview of the whole run' });
 }
 
-/** Looks, two frames apart, after which nothing more is on its way. */
+/** The number of equal readings, two frames apart, after which a value counts as stable. */
 const SAME_FRAMES = 6;
 
-/** What is in sight, as the strip says it: from, to and the end of the run. */
+/** The overview's values: the start and end of the visible range, and the end of the run. */
 async function sight(page: Page): Promise<[number, number, number]> {
-  // What stands around the diagram follows it only so many times a second: wait until it stays the same.
+  // Panel updates are throttled, so wait for a stable value.
   let text = '';
   for (let same = 0; same < SAME_FRAMES; ) {
     await frames(page);
@@ -44,7 +44,7 @@ async function sight(page: Page): Promise<[number, number, number]> {
   return [numbers[0]!, numbers[1]!, numbers[2]!];
 }
 
-/** How many pixels of the strip come close to a colour. */
+/** Counts the overview's pixels that are close to a colour. */
 async function inkInStrip(page: Page, colour: string): Promise<number> {
   return page.evaluate((hex) => {
     const want = [1, 3, 5].map((i) => Number.parseInt(hex.slice(i, i + 2), 16));
@@ -70,7 +70,7 @@ async function turnDown(page: Page): Promise<void> {
   await frames(page);
 }
 
-/** Events of processes with where they stand. */
+/** Local, send and receive events with their screen positions. */
 async function places(page: Page): Promise<(TraceRecord & { x: number; y: number })[]> {
   const found = [];
   for (const record of await trace(page)) {
@@ -80,9 +80,9 @@ async function places(page: Page): Promise<(TraceRecord & { x: number; y: number
   return found;
 }
 
-test('time runs downwards when it is asked to, and lanes are columns', async ({ page }) => {
+test('when time runs downwards, lanes are columns', async ({ page }) => {
   await atEnd(page);
-  // Marks that would lie on one another stand across their lane, and nearer to it than to any other.
+  // Overlapping marks are offset across their lane, so compare ranges.
   const apart = (list: { node: string | null; x: number; y: number }[], axis: 'x' | 'y') => {
     const nodes = [...new Set(list.map((e) => e.node))];
     const spans = nodes.map((node) => list.filter((e) => e.node === node).map((e) => e[axis]));
@@ -96,11 +96,11 @@ test('time runs downwards when it is asked to, and lanes are columns', async ({ 
   expect(down.map((e) => e.id)).toEqual(right.map((e) => e.id));
   expect(apart(down, 'x'), 'each lane is a column').toBe(true);
   for (let i = 1; i < down.length; i++) expect(down[i]!.y).toBeGreaterThanOrEqual(down[i - 1]!.y);
-  // What is pointed at is found there.
+  // Hit testing follows the orientation.
   const middle = down[Math.floor(down.length / 2)]!;
   await page.mouse.click(middle.x, middle.y);
   await expect.poll(() => inkIn(page, '#2353d9', { x: middle.x - 14, y: middle.y - 14, w: 28, h: 28 })).toBeGreaterThan(10);
-  // A drag along the time moves the picture along it.
+  // So does panning.
   if (isSmall(page)) return;
   const [from] = await sight(page);
   await page.mouse.move(middle.x + 60, middle.y);
@@ -110,7 +110,7 @@ test('time runs downwards when it is asked to, and lanes are columns', async ({ 
   expect((await sight(page))[0]).toBeGreaterThan(from);
 });
 
-test('the strip moves and sizes what is in sight by mouse or finger', async ({ page }) => {
+test('dragging in the overview moves and resizes the visible range', async ({ page }) => {
   await atEnd(page);
   await page.evaluate(() => window.lightcone.run(60));
   for (let i = 0; i < 4; i++) await page.getByRole('button', { name: 'Zoom in' }).click();
@@ -127,13 +127,13 @@ test('the strip moves and sizes what is in sight by mouse or finger', async ({ p
   const wider = await sight(page);
   expect(wider[0]).toBeLessThan(moved[0] - before[2] / 12);
   expect(Math.abs(wider[1] - moved[1])).toBeLessThan(0.5);
-  // Beside the frame: what is in sight comes there.
+  // Pressing outside the frame moves it there.
   await drag(page, { x: x(before[2] * 0.02), y }, { x: x(before[2] * 0.02) + 1, y });
   expect((await sight(page))[0]).toBe(0);
   await expect(page.getByRole('button', { name: '→ now' })).toBeVisible();
 });
 
-test('the strip is moved by keys, which leave the time alone', async ({ page }) => {
+test('keys pan and zoom the overview without changing the time', async ({ page }) => {
   await atEnd(page);
   const shown = await clock(page).textContent();
   await overview(page).focus();
@@ -151,14 +151,14 @@ test('the strip is moved by keys, which leave the time alone', async ({ page }) 
   expect(wider[1] - wider[0]).toBeGreaterThan(moved[1] - moved[0]);
 });
 
-test('crashes stand in the strip', async ({ page }) => {
+test('the overview marks crashes', async ({ page }) => {
   await atEnd(page);
   const without = await inkInStrip(page, BAD);
   await atEnd(page, 'crash');
   expect(await inkInStrip(page, BAD)).toBeGreaterThan(without + 8);
 });
 
-test('a search counts its hits, rings them, marks them in the strip and goes from one to the next', async ({ page }) => {
+test('a search counts, highlights and steps through its matches', async ({ page }) => {
   await atEnd(page);
   const receives = await records(page, 'receive');
   expect(await inkInStrip(page, FUTURE)).toBe(0);
@@ -175,7 +175,7 @@ test('a search counts its hits, rings them, marks them in the strip and goes fro
   };
   expect(await around(receives[0]!.id)).toBeGreaterThan(20);
   expect(await around((await records(page, 'send'))[0]!.id)).toBeLessThan(20);
-  // From the end of the run the next hit is the first one.
+  // The search wraps around at the end of the run.
   await page.keyboard.press('Enter');
   await expect(count).toHaveText(`1 of ${receives.length}`);
   expect(await page.evaluate(() => window.lightcone.frame().event)).toBe(receives[0]!.id);
@@ -186,11 +186,9 @@ test('a search counts its hits, rings them, marks them in the strip and goes fro
   await page.getByRole('button', { name: 'Previous match' }).click();
   await expect(count).toHaveText(`${receives.length} of ${receives.length}`);
   expect(await page.evaluate(() => window.lightcone.frame().event)).toBe(receives.at(-1)!.id);
-  // Words, and a process.
   await page.getByLabel('Search events').fill('node:P2 m1');
   const m1 = (await trace(page)).filter((r) => r.node === 'P2' && r.label.includes('m1'));
   await expect(count).toHaveText(m1.length === 1 ? '1 match' : `${m1.length} matches`);
-  // What is not there is said in a sentence.
   await page.getByLabel('Search events').fill('node:P9');
   await expect(page.locator('.trouble')).toHaveText('node: “P9” is not one of P1, P2, P3.');
   await page.getByLabel('Search events').focus();
@@ -218,15 +216,15 @@ test('a long run is searched to its end', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'stop' })).toHaveCount(0);
 });
 
-/** The first message between two processes: its send and receive, and where they stand. */
+/** The first message's send and receive events and their positions. */
 async function firstMessage(page: Page) {
   const send = (await records(page, 'send'))[0]!;
   const receive = (await records(page, 'receive')).find((r) => r.message === send.messages![0]!.id)!;
   return { send, receive, s: await place(page, send.id), r: await place(page, receive.id) };
 }
 
-test('a cut says whether it is consistent, by mouse', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger comes in a test of its own');
+test('a cut dragged by mouse reports whether it is consistent', async ({ page }) => {
+  test.skip(isSmall(page), 'touch has its own test');
   await atEnd(page);
   const { s, r } = await firstMessage(page);
   const between = (s.x + r.x) / 2;
@@ -238,24 +236,24 @@ test('a cut says whether it is consistent, by mouse', async ({ page }) => {
   await expect(bar.locator('li')).toHaveText(['m1 (P1 → P2)']);
   await page.keyboard.press('Escape');
   await expect(bar).toBeVisible();
-  // The bar stands above the diagram: everything has moved.
+  // The cut bar has pushed the diagram down.
   const now = await firstMessage(page);
   await drag(page, { x: between, y: now.s.y }, { x: now.s.x - 14, y: now.s.y });
   await expect(bar).toContainText('Consistent');
   await expect(bar).toContainText('nothing in transit');
   await drag(page, { x: between, y: now.r.y }, { x: now.r.x + 14, y: now.r.y });
   await expect(bar).toContainText('Not consistent: m1 (P1 → P2) is received inside the cut but sent outside it.');
-  // Its arrow is lit.
+  // The offending arrow is highlighted.
   const along = { x: (now.s.x + now.r.x) / 2 - 3, y: (now.s.y + now.r.y) / 2 - 3, w: 6, h: 6 };
   expect(await inkIn(page, BAD, along)).toBeGreaterThan(5);
-  // A press elsewhere begins a new line there.
+  // A click elsewhere starts a new cut.
   await page.mouse.click(now.r.x + 40, (now.s.y + now.r.y) / 2);
   await expect(bar).toContainText('Consistent');
   await page.getByRole('button', { name: 'draw a cut', exact: true }).click();
   await expect(bar).toHaveCount(0);
 });
 
-test('a cut is moved event by event by keys', async ({ page }) => {
+test('the arrow keys move a cut one event at a time', async ({ page }) => {
   await still(page);
   await page.keyboard.press('c');
   await expect(page.locator('#diagram')).toBeFocused();
@@ -264,7 +262,7 @@ test('a cut is moved event by event by keys', async ({ page }) => {
   await expect(bar).toContainText('P1 up to event');
   await page.keyboard.press('Tab');
   await expect(bar).toContainText('P2');
-  // Only what is known can be parted.
+  // A cut can only include events that have been simulated.
   await page.evaluate(() => window.lightcone.run());
   await frames(page);
   const { receive } = await firstMessage(page);
@@ -280,15 +278,15 @@ test('a cut is moved event by event by keys', async ({ page }) => {
   await expect(bar).toHaveCount(0);
 });
 
-test('a cut follows a finger', async ({ page }) => {
-  test.skip(!isSmall(page), 'for screens to touch');
+test('a cut can be dragged by touch', async ({ page }) => {
+  test.skip(!isSmall(page), 'phone only');
   await atEnd(page);
   await page.getByRole('button', { name: 'draw a cut', exact: true }).click();
   const bar = page.locator('.cut-bar');
   await expect(bar).toContainText('Consistent');
   await frames(page);
   const { s, r } = await firstMessage(page);
-  // From between the lanes the whole line comes along; a handle goes alone.
+  // Dragging between lanes moves the whole cut; dragging a handle moves only that handle.
   const middle = (s.y + r.y) / 2;
   await drag(page, { x: s.x + 60, y: middle }, { x: s.x - 12, y: middle });
   await expect(bar).toContainText('nothing in transit');
@@ -296,7 +294,7 @@ test('a cut follows a finger', async ({ page }) => {
   await expect(bar).toContainText('Not consistent: m1 (P1 → P2)');
 });
 
-test('lanes collapse by a click on the triangle before their names and in the menu, and open again', async ({ page }) => {
+test('a lane collapses from its triangle and expands from the view menu', async ({ page }) => {
   await atEnd(page);
   const { s, receive } = await firstMessage(page);
   const whole = await picture(page);
@@ -316,20 +314,20 @@ test('lanes collapse by a click on the triangle before their names and in the me
   await expect.poll(() => picture(page)).toBe(whole);
 });
 
-test('a band along the lane says what a process holds', async ({ page }) => {
+test("a lane's band shows how many messages are held back", async ({ page }) => {
   await start(page, '#lab=total-order&scenario=overtaking');
   await halt(page);
   await page.getByRole('button', { name: 'Go to end' }).click();
   await page.keyboard.press('0');
   await frames(page);
-  // The receipt of a message that waits for its turn.
+  // This message is held back on receipt.
   const holds = (await records(page, 'receive')).find((e) => e.label.startsWith('ack') === false)!;
   const { x, y } = await place(page, holds.id);
   await page.mouse.move(x, y);
   await expect(page.locator('.tip .band')).toHaveText(/^holds \d+$/);
 });
 
-test('axe finds nothing in the tools of the diagram', async ({ page }) => {
+test('the diagram tools pass axe', async ({ page }) => {
   await atEnd(page);
   await page.getByLabel('Search events').fill('kind:receive');
   await page.getByRole('button', { name: 'draw a cut', exact: true }).click();

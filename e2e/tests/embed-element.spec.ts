@@ -1,4 +1,4 @@
-// <lightcone-run>: a run in another page, which is told where it is; the example page; and the lines to copy.
+// The <lightcone-run> element, the example page and the embed codes.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, ready } from '../helpers.ts';
@@ -10,7 +10,7 @@ async function copied(page: Page, entry: string): Promise<string> {
   return page.evaluate(() => navigator.clipboard.readText());
 }
 
-test('the example page shows three runs, and is told where two of them are', async ({ page }) => {
+test('the example page embeds three runs and receives events from two', async ({ page }) => {
   test.slow();
   await page.goto('./embed.html');
   await expect(page.frameLocator('body > iframe').locator('#diagram')).toBeVisible();
@@ -20,7 +20,7 @@ test('the example page shows three runs, and is told where two of them are', asy
   await frame.getByRole('button', { name: 'One event forward' }).click();
   await expect(first).not.toContainText('At 40 ms.');
   await expect(first).toContainText('Last event:');
-  // The second is dark, whatever the person's system has, and tells of the rule that breaks.
+  // The second element forces the dark theme and reports a violation.
   const second = page.frameLocator('#second iframe');
   await expect(second.locator('html')).toHaveAttribute('data-theme', 'dark');
   await expect(page.locator('#second-says')).toContainText('At 0 ms.');
@@ -28,7 +28,7 @@ test('the example page shows three runs, and is told where two of them are', asy
   await expect(page.locator('#second-says')).toContainText('Violated: causal-order.');
 });
 
-test('an element shows another run when its attributes change, and says nothing once it is gone', async ({ page }) => {
+test('the element follows its attributes and can be removed', async ({ page }) => {
   await page.goto('./embed.html');
   await expect(page.locator('#first-says')).toContainText('At 40 ms.');
   const said = await page.evaluate(async () => {
@@ -43,7 +43,7 @@ test('an element shows another run when its attributes change, and says nothing 
   });
   expect(said).toMatchObject({ lab: 'vector-clocks', version: expect.stringMatching(/^\d/) as unknown as string });
   expect(said['title']).toMatch(/crash/i);
-  // What is no address that shows a page is not shown: it would run in this one.
+  // A javascript: URL must be rejected, because it would run in the host page.
   const src = await page.evaluate(() => {
     const run = document.querySelector('#first')!;
     run.setAttribute('href', 'javascript:parent.hacked=1');
@@ -54,7 +54,7 @@ test('an element shows another run when its attributes change, and says nothing 
   await expect(page.locator('#first')).toHaveCount(0);
 });
 
-test('a page says nothing to the one around it unless it is asked, and then to nobody else', async ({ page, site }) => {
+test('an embedded page posts messages only when asked to', async ({ page, site }) => {
   await page.goto('./embed.html');
   const heard = (query: string) =>
     page.evaluate(async (address) => {
@@ -71,7 +71,7 @@ test('a page says nothing to the one around it unless it is asked, and then to n
       await inner.lightcone!.ready;
       inner.lightcone!.run(50);
       while (inner.lightcone!.frame().at_us === 0) await soon();
-      // What it says comes with its picture.
+      // Messages are posted when a frame is painted.
       await new Promise((done) => inner.requestAnimationFrame(() => inner.requestAnimationFrame(done)));
       await soon();
       window.removeEventListener('message', listen);
@@ -84,13 +84,13 @@ test('a page says nothing to the one around it unless it is asked, and then to n
   expect(await heard(`?embed&tell=${encodeURIComponent(origin)}`)).toContain('time');
 });
 
-test('a frame that asks for a moment that is none says so', async ({ page }) => {
+test('an invalid start time shows an error', async ({ page }) => {
   await page.goto('./?embed&at-ms=noon#lab=vector-clocks&scenario=crash');
   await ready(page);
   await expect(page.getByRole('alert')).toContainText('start time is invalid');
 });
 
-test('the lines to copy show the run in another page', async ({ page, context, site }) => {
+test('the copied embed codes show the run in another page', async ({ page, context, site }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await atEnd(page);
   const frame = await copied(page, '<iframe>');

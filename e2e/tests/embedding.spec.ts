@@ -1,4 +1,4 @@
-// docs/embedding.md is true: its page works beside the built one, and each of its pieces of JavaScript runs.
+// Runs the example pages and scripts in docs/embedding.md.
 import type { Page } from '@playwright/test';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ interface Violation {
 
 const DOCUMENT = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'embedding.md'), 'utf8').replaceAll('\r\n', '\n');
 
-/** The fenced blocks of one language, from a heading on. */
+/** The code blocks of one language in a section. */
 function blocks(language: string, heading: string): string[] {
   const start = DOCUMENT.indexOf(`\n## ${heading}\n`);
   if (start < 0) throw new Error(`docs/embedding.md has no heading ${heading}`);
@@ -31,7 +31,7 @@ function only(language: string, heading: string): string {
   return found[0]!;
 }
 
-/** The document's page, with the built site in a folder beside it. */
+/** Serves the documented page with the built site in a subfolder. */
 const test = base.extend<object, { site: Site }>({
   site: [
     async ({}, use) => {
@@ -60,7 +60,7 @@ test('the complete page loads a scenario, acts and reads the trace', async ({ pa
   await expect(said).toHaveText('P2 is down');
   await read!.click();
   await expect(said).toHaveText('lost: crashed');
-  // What is drawn is Lightcone's own, and it shows this run.
+  // The frame shows the same run.
   await expect(page.frameLocator('#lab').locator('#diagram')).toBeVisible();
   const inside = page.frames().find((frame) => frame.url().includes('/lightcone/'))!;
   expect(await inside.evaluate(() => window.lightcone.scenario()['title'])).toBe('A lost message');
@@ -70,8 +70,8 @@ test('the complete page loads a scenario, acts and reads the trace', async ({ pa
   await expect(said).toHaveText('received after 50 ms');
 });
 
-test('the page with the element says where the run is', async ({ page, site }) => {
-  const body = only('html', 'The custom element');
+test('the element example shows the current time', async ({ page, site }) => {
+  const body = only('html', 'An element that tells where it is');
   await page.route('**/element.html', (route) => route.fulfill({ contentType: 'text/html', body }));
   await page.goto('./element.html');
   await expect(page.locator('#where')).toHaveText(/^40 of \d+ ms$/);
@@ -80,7 +80,7 @@ test('the page with the element says where the run is', async ({ page, site }) =
   expect(await page.locator('#run iframe').getAttribute('src')).toContain(`${site.url}lightcone/?embed=`);
 });
 
-test('the iframe waits until the simulator is there', async ({ page }) => {
+test('the iframe example waits for the simulator', async ({ page }) => {
   await page.goto('./');
   const code = only('js', 'Waiting until it is ready');
   const version = await page.evaluate(
@@ -90,16 +90,16 @@ test('the iframe waits until the simulator is there', async ({ page }) => {
   expect(version).toMatch(/^\d+\.\d+\.\d+$/);
 });
 
-/** Opens the site alone, as somebody in its console has it. */
+/** Opens Lightcone without a host page. */
 async function open(page: Page): Promise<void> {
   await page.goto('./lightcone/');
   await ready(page);
 }
 
-test('the examples of all calls run, and say what they say', async ({ page }) => {
+test('the API examples produce the documented output', async ({ page }) => {
   await open(page);
   const examples = blocks('js', 'The calls');
-  // One after the other: later ones use what earlier ones have found.
+  // Run them together, since later examples use earlier results.
   const said = await page.evaluate((code) => {
     const lines: unknown[] = [];
     new Function('console', code)({ log: (value: unknown) => lines.push(value) });
@@ -115,7 +115,7 @@ test('the examples of all calls run, and say what they say', async ({ page }) =>
   expect((await trace(page)).filter((record) => record.kind === 'refused')).toHaveLength(1);
 });
 
-test('every call is in the document, and every call of the document is there', async ({ page }) => {
+test('the documentation lists exactly the calls in the API', async ({ page }) => {
   await open(page);
   const there = await page.evaluate(() => Object.keys(window.lightcone).sort());
   const typed = /interface Lightcone \{([^]*?)\n\}/.exec(DOCUMENT)![1]!;
@@ -125,7 +125,7 @@ test('every call is in the document, and every call of the document is there', a
   expect([...headings, 'ready', 'version'].sort()).toEqual(named.sort());
 });
 
-test('what the document says is thrown is thrown', async ({ page }) => {
+test('invalid calls throw the documented errors', async ({ page }) => {
   await open(page);
   const message = (code: string) =>
     page.evaluate((text) => {
@@ -136,7 +136,7 @@ test('what the document says is thrown is thrown', async ({ page }) => {
         return (error as Error).message;
       }
     }, code);
-  // At its end a run stands still.
+  // Run to the end, so that playback cannot change the hash.
   const before = await page.evaluate(() => {
     window.lightcone.run();
     return window.lightcone.hash();

@@ -1,8 +1,8 @@
-// Exercises: those that the page asks and marks, and those of textbooks set up in it: clocks that start anywhere, messages to oneself.
+// Generated exercises, and features that textbook exercises need: initial clocks and messages to self.
 import { expect, test } from '../fixtures.ts';
 import { empty, load, start, tab } from '../helpers.ts';
 
-test('a link asks an exercise, the page marks the answers, and the sheet is saved', async ({ page }) => {
+test('an exercise opens from a link, checks answers and saves its sheet', async ({ page }) => {
   await start(page, '#lab=causal-multicast&x=hold-back.2.7');
   const dialog = page.getByRole('dialog', { name: 'Exercise' });
   await expect(dialog.getByRole('heading', { name: 'The hold-back queue' })).toBeVisible();
@@ -22,7 +22,6 @@ test('a link asks an exercise, the page marks the answers, and the sheet is save
     dialog.getByRole('button', { name: 'Save sheet' }).click(),
   ]);
   expect(download.suggestedFilename()).toBe('causal-multicast-hold-back-2-7.pdf');
-  // Another kind about the same lab, from the menu.
   const open = async () => {
     await page.locator('.actions > .menu summary').click();
     await page.getByRole('button', { name: /^Exercise…/ }).click();
@@ -30,7 +29,7 @@ test('a link asks an exercise, the page marks the answers, and the sheet is save
   await dialog.getByRole('button', { name: 'Close' }).click();
   await expect(dialog).toHaveCount(0);
   await open();
-  // Keys are for the exercise, and not for the run behind it.
+  // Shortcuts must not reach the run behind the dialog.
   const acts = () => page.evaluate(() => (window.lightcone.scenario()['acts'] as unknown[]).length);
   const before = await acts();
   await dialog.getByRole('button', { name: 'relation', exact: true }).press('1');
@@ -44,7 +43,7 @@ test('a link asks an exercise, the page marks the answers, and the sheet is save
   await expect(dialog.getByRole('status')).toContainText('of 6 correct.');
 });
 
-test('clocks at the start are typed into the form, and what cannot be is refused in a sentence', async ({ page }) => {
+test('initial clocks can be set, and impossible ones are rejected', async ({ page }) => {
   await empty(page);
   await tab(page, 'network');
   const clocks = page.locator('.card.setup').getByLabel('clocks', { exact: true });
@@ -61,7 +60,7 @@ test('clocks at the start are typed into the form, and what cannot be is refused
   expect(await shown()).toBe('(4,0,2)');
 });
 
-test('a message to oneself is a send and a receive of one lane', async ({ page }) => {
+test('a message to self is sent and received on the same lane', async ({ page }) => {
   await start(page);
   await load(page, {
     format: 'lightcone/1',

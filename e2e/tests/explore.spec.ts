@@ -1,4 +1,4 @@
-// The search for a run that breaks a rule: asked for, watched, paused, stopped, and what it finds opened.
+// The Explore panel: searching for failing runs, minimising them, and challenges.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { halt, records, start, tab } from '../helpers.ts';
@@ -10,18 +10,18 @@ async function panel(page: Page, hash: string): Promise<Locator> {
   return page.locator('.explore');
 }
 
-/** The first record that breaks a rule, and the one that the cursor stands behind. */
+/** The first violation's rule and id, and the event at the cursor. */
 async function broken(page: Page): Promise<{ rule: unknown; id: number; event: number | null }> {
   const first = (await records(page, 'violation'))[0]!;
   return { rule: first.data['rule'], id: first.id, event: await page.evaluate(() => window.lightcone.frame().event) };
 }
 
-/** The scenario as the address has it. */
+/** The compressed scenario in the URL. */
 function packed(page: Page): Promise<string> {
   return page.evaluate(() => /&z=([^&]*)/.exec(location.hash)?.[1] ?? '');
 }
 
-test('a search finds a bad run, makes it small, and opens it at its first bad event', async ({ page }) => {
+test('a search finds a failing run, minimises it and opens it at the violation', async ({ page }) => {
   const fetched: string[] = [];
   page.on('request', (r) => fetched.push(r.url()));
   const explore = await panel(page, '#lab=total-order&scenario=concurrent');
@@ -41,12 +41,12 @@ test('a search finds a bad run, makes it small, and opens it at its first bad ev
   await expect(page.getByRole('alert')).toContainText(`${rule} is violated.`);
   const shown = await broken(page);
   expect(shown.rule).toBe(rule);
-  // Rules that break at the same record stand behind it together.
+  // One event may violate several rules, each with its own record.
   expect(shown.event).toBeGreaterThanOrEqual(shown.id);
   expect(shown.event).toBeLessThan(shown.id + 4);
   expect(shown.id + 1).toBe(Number(after));
   expect(await page.evaluate(() => window.lightcone.scenario()['setup'])).toMatchObject({ broken: ['no-acks'] });
-  // The address holds the whole run: a reload breaks the same rule at the same record.
+  // The URL contains the whole run, so a reload reproduces the violation.
   await expect.poll(() => packed(page)).not.toBe(open);
   await page.reload();
   await page.waitForFunction(() => window.lightcone && document.querySelector('.page'));
@@ -55,7 +55,7 @@ test('a search finds a bad run, makes it small, and opens it at its first bad ev
   expect([again.rule, again.id]).toEqual([shown.rule, shown.id]);
 });
 
-test('a sound protocol gives nothing, and a search without a rule is refused', async ({ page }) => {
+test('a search needs a rule and finds nothing in a correct protocol', async ({ page }) => {
   const explore = await panel(page, '#lab=vector-clocks&scenario=textbook');
   const rule = explore.getByRole('checkbox', { name: 'clock-matches-causality' });
   await rule.uncheck();
@@ -67,7 +67,7 @@ test('a sound protocol gives nothing, and a search without a rule is refused', a
   await expect(explore.locator('.came')).toHaveText('No run violates a selected rule (100 tried).');
 });
 
-test('the page answers while a search goes on, and the search can be paused and stopped', async ({ page }) => {
+test('a search keeps the page responsive and can be paused and stopped', async ({ page }) => {
   const explore = await panel(page, '#lab=zk-lock');
   await explore.getByRole('combobox', { name: 'Maximum runs' }).selectOption('1000000');
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
@@ -85,7 +85,7 @@ test('the page answers while a search goes on, and the search can be paused and 
   await expect(explore.getByRole('button', { name: 'Start', exact: true })).toBeEnabled();
 });
 
-test('every order of a small run is tried, and a run is looked for by a condition', async ({ page }) => {
+test('a search can try all message orders or look for a condition', async ({ page }) => {
   const explore = await panel(page, '#lab=causal-multicast');
   const result = explore.getByRole('region', { name: 'Search' });
   await page.evaluate(() => {
@@ -108,7 +108,7 @@ test('every order of a small run is tried, and a run is looked for by a conditio
   await expect.poll(async () => (await records(page, 'crash')).length).toBe(2);
 });
 
-test('a card is solved by hand, with hints on the way, and remembered', async ({ page }) => {
+test('a challenge gives hints, can be solved and stays solved', async ({ page }) => {
   const explore = await panel(page, '#lab=vector-clocks&scenario=textbook');
   const card = explore.locator('.task-card', { hasText: 'no-tick-on-receive' });
   await card.getByRole('button', { name: 'Try it' }).click();
@@ -128,7 +128,7 @@ test('a card is solved by hand, with hints on the way, and remembered', async ({
   await page.waitForFunction(() => window.lightcone && document.querySelector('.page'));
   await tab(page, 'explore');
   await expect(card).toHaveClass(/solved/);
-  // The other way round: the rule holds, and without it the same run goes wrong.
+  // The reverse challenge: the run passes with the rule and fails without it.
   await card.getByRole('button', { name: 'Show the rule is needed' }).click();
   const without = card.getByRole('button', { name: 'Replay without the rule' });
   await without.click();

@@ -1,10 +1,10 @@
-// Taking a run away and bringing it back: pictures, files, links between them, and files that are no good.
+// Exporting and reopening runs, and rejecting invalid files.
 import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, empty, hash, openFile, ready, save, still, text, trace } from '../helpers.ts';
 
-/** Another visit, from nothing: what comes back can only come out of the file. */
+/** Starts a fresh visit, so that only a file can restore the run. */
 async function elsewhere(page: Page): Promise<void> {
   await page.evaluate(() => localStorage.clear());
   await page.goto('about:blank');
@@ -17,7 +17,7 @@ async function toEnd(page: Page): Promise<string> {
   return hash(page);
 }
 
-/** A run that no built-in scenario has: an act by hand in it. */
+/** Adds a crash, so that the run differs from every built-in scenario. Returns its hash. */
 async function byHand(page: Page): Promise<string> {
   await atEnd(page);
   await page.evaluate(() => window.lightcone.seek(12));
@@ -25,7 +25,7 @@ async function byHand(page: Page): Promise<string> {
   return toEnd(page);
 }
 
-test('the SVG is a picture with its text as text, and opens the run again', { tag: '@phone' }, async ({ page }) => {
+test('an SVG has real text and reopens the run', { tag: '@phone' }, async ({ page }) => {
   const before = await byHand(page);
   const download = await save(page, 'SVG');
   expect(download.suggestedFilename()).toBe('textbook.svg');
@@ -71,7 +71,7 @@ test('the print SVG has no colours', async ({ page }) => {
   for (const colour of colours) expect(colour).toMatch(/^#([0-9a-f]{2})\1\1$/);
 });
 
-test('the PNG has twice the size of what is seen and is not blank', async ({ page }) => {
+test('a PNG has double resolution and is not blank', async ({ page }) => {
   await atEnd(page);
   const download = await save(page, 'PNG');
   expect(download.suggestedFilename()).toBe('textbook.png');
@@ -103,11 +103,10 @@ test('the scenario file opens the same run', async ({ page }) => {
   await elsewhere(page);
   await openFile(page, 'mine.lightcone.json', json);
   await expect.poll(() => toEnd(page)).toBe(before);
-  // The menu has done its work.
   await expect(page.locator('.drop:visible')).toHaveCount(0);
 });
 
-test('the trace file says what the page says', async ({ page }) => {
+test("the trace file matches the page's trace", async ({ page }) => {
   await atEnd(page, 'lost');
   const download = await save(page, 'Trace');
   expect(download.suggestedFilename()).toBe('lost.jsonl');
@@ -119,19 +118,19 @@ const SCENARIO = { format: 'lightcone/1', lab: 'vector-clocks' };
 
 const BAD: [string, string, RegExp][] = [
   ['an empty file', '', /^The file cannot be opened\. This file is empty\.$/],
-  ['text that is no JSON', 'Dear diary,', /^The scenario cannot be opened\. \$: .+/],
-  ['JSON that breaks off', '{"format":"lightcone/1","lab":', /^The scenario cannot be opened\. \$: .+/],
+  ['text that is not JSON', 'Dear diary,', /^The scenario cannot be opened\. \$: .+/],
+  ['truncated JSON', '{"format":"lightcone/1","lab":', /^The scenario cannot be opened\. \$: .+/],
   ['an unknown lab', JSON.stringify({ ...SCENARIO, lab: 'alchemy' }), /\$\.lab: there is no such lab/],
   ['another format', JSON.stringify({ ...SCENARIO, format: 'lightcone/9' }), /\$\.format: /],
   ['an unknown key', JSON.stringify({ ...SCENARIO, colour: 'red' }), /\$\.colour: /],
   ['an unknown process', JSON.stringify({ ...SCENARIO, acts: [{ at_ms: 1, act: { crash: { node: 'P9' } } }] }), /\$\.acts\[0\]\.act\.crash\.node: /],
   ['a number out of range', JSON.stringify({ ...SCENARIO, setup: { processes: 27 } }), /\$\.setup\.processes: /],
-  ['an SVG of somebody else', '<svg xmlns="http://www.w3.org/2000/svg"/>', /^The file cannot be opened\. This SVG contains no scenario/],
+  ['an SVG from another program', '<svg xmlns="http://www.w3.org/2000/svg"/>', /^The file cannot be opened\. This SVG contains no scenario/],
   ['a megabyte of noise', '\u0001\ud83d\ude00"{[' .repeat(120_000), /^The scenario cannot be opened\. \$: .+/],
   ['deep nesting', '['.repeat(200_000), /^The scenario cannot be opened\. \$: .+/],
 ];
 
-test('what is no scenario is refused in one sentence, and nothing is lost', async ({ page }) => {
+test('invalid files show a short error and leave the run unchanged', async ({ page }) => {
   const before = await byHand(page);
   for (const [name, content, sentence] of BAD) {
     await test.step(name, async () => {
@@ -148,7 +147,7 @@ test('what is no scenario is refused in one sentence, and nothing is lost', asyn
   }
 });
 
-test('a file that was put right can be opened again under its name', async ({ page }) => {
+test('a corrected file can be reopened under the same name', async ({ page }) => {
   await still(page);
   await openFile(page, 'mine.json', '{');
   await expect(page.locator('.notice.bad')).toBeVisible();

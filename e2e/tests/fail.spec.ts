@@ -1,13 +1,13 @@
-// When something is wrong with the page itself: never a white one.
+// Crashes and loading failures must never leave a blank page.
 import { pathToFileURL } from 'node:url';
 import { join } from 'node:path';
 import { SITE_FOLDER, expect, test } from '../fixtures.ts';
 import { PANIC_ERRORS, header, provokePanic, ready, start, text } from '../helpers.ts';
 
-test.describe('a failure of the program', () => {
+test.describe('a panic', () => {
   test.use({ expectedErrors: PANIC_ERRORS });
 
-  test('shows a panel that keeps the scenario, saves it and starts again', async ({ page }) => {
+  test('shows a dialog that can save the scenario or start again', async ({ page }) => {
     await start(page, '#lab=vector-clocks&scenario=crash');
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P3' } }));
     await (await header(page, 'Share')).focus();
@@ -34,7 +34,7 @@ test.describe('a failure of the program', () => {
     await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   });
 
-  test('right after an act keeps that act too', async ({ page }) => {
+  test('keeps the most recent action', async ({ page }) => {
     await start(page);
     await page.locator('.tab[data-tab="act"]').evaluate((e: HTMLElement) => e.click());
     await page.locator('.card.act .go').click();
@@ -44,21 +44,21 @@ test.describe('a failure of the program', () => {
   });
 });
 
-test.describe('a site that was copied incompletely', () => {
+test.describe('an incomplete site', () => {
   test.use({ expectedErrors: [/.*/] });
 
-  test('says so in words', async ({ page }) => {
+  test('reports missing wasm', async ({ page }) => {
     await page.route(/\.wasm$/, (route) => route.fulfill({ status: 404, body: 'not found' }));
     await page.goto('./');
     await expect(page.locator('#cannot')).toBeVisible();
     await expect(page.locator('#cannot')).toContainText('could not be loaded');
-    // Scripts that wait are told, too.
+    // Scripts that wait for the API get the error too.
     const told = await page.evaluate(() => window.lightcone.ready.then(() => 'ready', (e: Error) => e.message));
     expect(told).toContain('could not be loaded');
     expect(await page.evaluate(() => { try { return window.lightcone.hash(); } catch (e) { return (e as Error).message; } })).toBe(told);
   });
 
-  test('says so when its script is missing', async ({ page }) => {
+  test('reports a missing script', async ({ page }) => {
     await page.route(/lightcone-web.*\.js$/, (route) => route.fulfill({ status: 404, body: 'not found' }));
     await page.goto('./');
     await expect(page.locator('#cannot')).toBeVisible();
@@ -66,11 +66,11 @@ test.describe('a site that was copied incompletely', () => {
   });
 });
 
-test.describe('opened from a folder', () => {
-  // A browser refuses modules and wasm there, and says so on the console.
+test.describe('opened as a local file', () => {
+  // Browsers block modules and wasm on file: URLs and log errors.
   test.use({ expectedErrors: [/.*/] });
 
-  test('the page says why it cannot run and what to type', async ({ page }) => {
+  test('the page explains how to serve it', async ({ page }) => {
     await page.goto(pathToFileURL(join(SITE_FOLDER, 'index.html')).href);
     const words = page.locator('#cannot');
     await expect(words).toBeVisible();

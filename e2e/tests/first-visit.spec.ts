@@ -1,14 +1,14 @@
-// What a first visit loads, and that it answers at once.
+// The first visit: download size, responsiveness and layout shifts.
 
 import { expect, test } from '../fixtures.ts';
 import { clock, start, tab } from '../helpers.ts';
 import { brotliCompressSync, constants } from 'node:zlib';
 
-/** Most that the whole program (wasm, scripts, styles, page) may weigh with all labs, in bytes with brotli: a leash, no goal. Quality 9 takes two seconds where 11, which hosts send, takes thirty; that is an eighth less. */
+/** Size limit for wasm, scripts, styles and HTML, in bytes at brotli quality 9. Quality 11 is an eighth smaller but 15 times slower. */
 const PROGRAM_MAX = 1_850_000;
 const QUICK = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
 
-test('a first visit runs, and everything of the first screen works', { tag: '@phone' }, async ({ page }) => {
+test('a first visit starts playing, and its controls work', { tag: '@phone' }, async ({ page }) => {
   await page.goto('./');
   const time = clock(page);
   await expect(time).toBeVisible();
@@ -43,14 +43,14 @@ test('a first visit runs, and everything of the first screen works', { tag: '@ph
   expect(await page.evaluate(() => window.lightcone.scenario().lab)).toBe('causal-kv');
 });
 
-test('the program is one file of wasm, and all of the program is within its budget', async ({ page }) => {
+test('the app has one wasm file and fits its size budget', async ({ page }) => {
   test.slow();
   const bodies = new Map<string, Promise<Buffer>>();
   page.on('response', (response) => bodies.set(response.url(), response.body()));
   await page.goto('./');
   await page.waitForFunction(() => window.lightcone?.version !== undefined);
-  // Packed only now: this process serves the page, too.
-  // What the words mean comes behind it, as guides do.
+  // Compress only after loading, because this process also serves the page.
+  // Guides and the glossary load later, so they do not count.
   const program = [...bodies].filter(([url]) => !url.endsWith('.woff2') && !url.includes('/guides/'));
   const sizes = await Promise.all(program.map(async ([, body]) => brotliCompressSync(await body, QUICK).length));
   expect([...bodies.keys()].filter((url) => url.endsWith('.wasm'))).toHaveLength(1);
@@ -62,21 +62,20 @@ test('a link to another lab opens it', async ({ page }) => {
   expect(await page.evaluate(() => window.lightcone.scenario().lab)).toBe('causal-multicast');
 });
 
-test('while a link loads, the page shows no picture of another run', async ({ page }) => {
+test('the placeholder diagram is hidden while a link loads', async ({ page }) => {
   await page.route('**/*.wasm', () => new Promise<void>(() => {}));
   await page.goto('./#lab=raft-lock');
   await expect(page.getByRole('status')).toBeVisible();
   await expect(page.locator('.first')).toBeHidden();
 });
 
-/** What a browser says of something that moved. */
+/** A layout-shift performance entry. */
 interface Shift {
   startTime: number;
   value: number;
   sources: { node: Node | null }[];
 }
 
-/** What the window shows of the diagram, as the browser painted it. */
 const SIZES = [
   { width: 1440, height: 900 },
   { width: 1920, height: 1080 },
@@ -85,13 +84,13 @@ const SIZES = [
   { width: 390, height: 844 },
 ];
 
-test('the page comes with the picture that the program goes on from, and nothing moves', async ({ page }) => {
+test('the placeholder diagram matches the first frame, with no layout shift', async ({ page }) => {
   test.slow();
   await page.addInitScript(() => {
     const seen = { shifts: [] as string[], at: -1 };
     Object.assign(window, { seen });
     new PerformanceObserver((list) => {
-      // What moves once the run plays on is no shift of the page.
+      // Ignore movement after playback starts.
       for (const entry of list.getEntries() as unknown as Shift[]) {
         const moved = entry.sources.map((source) => (source.node as Element | null)?.className ?? 'text');
         if (seen.at < 0 || entry.startTime <= seen.at) seen.shifts.push(`${entry.value} by ${moved.join(', ')}`);
@@ -100,7 +99,7 @@ test('the page comes with the picture that the program goes on from, and nothing
     const look = () => {
       const canvas = document.querySelector('#diagram');
       if (canvas === null) return requestAnimationFrame(look);
-      // Two frames: the first with the page in it, and the one in which it has been measured.
+      // Wait one frame for rendering and one for measuring.
       return requestAnimationFrame(() => requestAnimationFrame((now) => (seen.at = now)));
     };
     look();
@@ -130,14 +129,14 @@ test('the page comes with the picture that the program goes on from, and nothing
     for (const [i, side] of [box.x, box.y, box.width, box.height].entries()) {
       expect.soft(Math.abs(side - marks.box[i]!), `${name}: side ${i} of the diagram`).toBeLessThanOrEqual(1);
     }
-    // Back to the moment of the picture, which has passed meanwhile.
+    // Go back to the time that the placeholder shows.
     await page.getByRole('button', { name: 'Pause', exact: true }).or(page.locator('button[aria-label="Pause"]')).first().click();
     const last = Math.max(...marks.marks.map((mark) => mark.id));
     await page.evaluate((id) => window.lightcone.seek(id), last);
     for (const mark of marks.marks) {
       const at = await page.evaluate((id) => window.lightcone.locate(id), mark.id);
       expect.soft(Math.abs(at!.x - mark.x), `${name}: event ${mark.id} to the right`).toBeLessThanOrEqual(1);
-      // What a person asks for stands above the lane, where it can be pointed at.
+      // A request's hit target is above the lane.
       expect.soft(Math.abs(at!.y - mark.y), `${name}: event ${mark.id} downwards`).toBeLessThanOrEqual(mark.high + 5);
     }
   }

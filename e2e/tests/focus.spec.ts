@@ -1,13 +1,13 @@
-// What a key has closed leaves the focus beside it, and not nowhere.
+// Closing something by keyboard must not lose the focus.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, isSmall, tab } from '../helpers.ts';
 
-test.beforeEach(({ page }) => test.skip(isSmall(page), 'there are no keys'));
+test.beforeEach(({ page }) => test.skip(isSmall(page), 'desktop only'));
 
 const focused = (page: Page) => page.evaluate(() => document.activeElement?.tagName ?? 'BODY');
 
-/** Presses a button by a key: it goes, and the focus is somewhere. */
+/** Activates a button by keyboard and expects the focus to survive its removal. */
 async function closes(page: Page, button: Locator, key: 'Enter' | 'Space') {
   await button.focus();
   await page.keyboard.press(key);
@@ -15,13 +15,13 @@ async function closes(page: Page, button: Locator, key: 'Enter' | 'Space') {
   await expect.poll(() => focused(page)).not.toBe('BODY');
 }
 
-test('parts of the screen are closed by keys, and the focus is beside them', async ({ page }) => {
+test('closing a panel moves the focus to another control', async ({ page }) => {
   await atEnd(page);
   await closes(page, page.getByRole('button', { name: /^Close inspector/i }), 'Enter');
   await closes(page, page.getByRole('button', { name: /^Close rules/i }), 'Space');
 });
 
-test('a comparison, a branch and the console leave it behind, too', async ({ page }) => {
+test('focus survives closing a comparison, deleting a branch and closing the console', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'branches');
   await page.getByRole('button', { name: 'branch here' }).click();
@@ -34,7 +34,7 @@ test('a comparison, a branch and the console leave it behind, too', async ({ pag
   await page.keyboard.press('Escape');
   await expect(line).toBeHidden();
   await expect.poll(() => focused(page)).not.toBe('BODY');
-  // And the keys of the run work from there.
+  // Shortcuts still work.
   await page.keyboard.press('Home');
   await expect(page.locator('.now b')).toHaveText('0.000 ms');
 });

@@ -1,5 +1,4 @@
-// Guides: every one from beginning to end; answers right, wrong and shown; taking over and coming back; before an
-// audience and inside another page.
+// Guides: walkthroughs, questions, free exploration, presentations and embedding.
 import type { Page } from '@playwright/test';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +8,7 @@ import { expect, test } from '../fixtures.ts';
 import { atEnd, clock, frames, inkIn, isSmall, place, ready, start, tab } from '../helpers.ts';
 import { answer, wholeTrace, type Guide, type GuideStep } from '../trace.ts';
 
-// A guide plays what it speaks of.
+// Guides animate their steps.
 test.use({ contextOptions: { reducedMotion: 'no-preference' } });
 
 const LABS = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
@@ -27,7 +26,7 @@ async function open(page: Page, lab = 'vector-clocks', step = 1): Promise<Guide>
   return read;
 }
 
-/** A second page that works runs out; the first one stays as it is. */
+/** A second page for computing answers without disturbing the first. */
 async function helper(page: Page): Promise<Page> {
   const other = await page.context().newPage();
   await start(other);
@@ -59,9 +58,9 @@ async function give(page: Page, given: string[], isOrder: boolean): Promise<void
 }
 
 for (const lab of LABS) {
-  test(`the guide of ${lab} is walked from beginning to end`, async ({ page }) => {
+  test(`the ${lab} guide can be completed`, async ({ page }) => {
     test.slow();
-    // What would be played is there at once.
+    // Skip the animations.
     await page.emulateMedia({ reducedMotion: 'reduce' });
     const read = await open(page, lab);
     const other = await helper(page);
@@ -86,7 +85,7 @@ for (const lab of LABS) {
   });
 }
 
-/** The parts of the guide stand below one another: a part over another one would hide it, and a click would still go through. */
+/** Expects no overlap between the guide's parts. Clicks alone would not detect it. */
 async function nothingCovered(page: Page) {
   const parts = await guide(page).evaluate((card) =>
     [...card.children].map((part) => ({ name: part.className || part.tagName, top: part.getBoundingClientRect().top, bottom: part.getBoundingClientRect().bottom })),
@@ -94,7 +93,7 @@ async function nothingCovered(page: Page) {
   for (const [i, part] of parts.slice(1).entries()) expect(part.top, `${part.name} lies over ${parts[i]!.name}`).toBeGreaterThanOrEqual(parts[i]!.bottom - 0.5);
 }
 
-test('a first visit is invited, moves by itself, and comes back to the step it was at', async ({ page }) => {
+test('a first visit offers the guide, and a reload restores the step', async ({ page }) => {
   await start(page);
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThan(6);
   await page.getByRole('button', { name: 'Start the guide' }).click();
@@ -112,18 +111,18 @@ test('a first visit is invited, moves by itself, and comes back to the step it w
   await expect(page.getByRole('button', { name: 'Start the guide' })).toHaveCount(0);
 });
 
-test('a clock is covered until it is answered, and a wrong answer is explained', { tag: '@phone' }, async ({ page }) => {
+test('a clock is hidden until the question is answered, and wrong answers are explained', { tag: '@phone' }, async ({ page }) => {
   const read = await open(page, 'vector-clocks', 3);
   const step = read.steps[2]!;
   const right = await rightAnswer(page, await helper(page), step);
   await frames(page);
-  // The one that is asked for stands as a question mark, and no table gives it away.
+  // The event table must not reveal the answer.
   await tab(page, 'events');
   if (!isSmall(page)) await page.locator('.tab[data-tab="events"]').click();
   const text = `(${right.join(',')})`;
   await expect(page.locator('.events')).toBeVisible();
   await expect(page.locator('.events')).not.toContainText(text);
-  // A wrong answer that comes of a known misconception is answered with it, any other with the rule.
+  // A known misconception gets specific feedback; other wrong answers get the general rule.
   const more = right.map((n, i) => (i === 0 ? String(Number(n) + 1) : n));
   await give(page, more, false);
   await expect(guide(page).locator('.cross')).toContainText(more.join(', '));
@@ -136,12 +135,12 @@ test('a clock is covered until it is answered, and a wrong answer is explained',
   await button(page, 'Show me').click();
   await expect(guide(page).locator('.ask.over')).toContainText(`The answer is ${text}`);
   await expect(guide(page).locator('.ask .why')).toContainText('maximum');
-  // The run has gone on to the event, and shows it.
+  // The run advances to the event and reveals its clock.
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().event)).toBe(7);
   await expect(page.locator('.events')).toContainText(text);
 });
 
-test('what is ringed is seen in the diagram', async ({ page }) => {
+test('a guide circles events in the diagram', async ({ page }) => {
   await open(page, 'vector-clocks', 3);
   await frames(page);
   const { x, y } = await place(page, 7);
@@ -151,7 +150,7 @@ test('what is ringed is seen in the diagram', async ({ page }) => {
   await expect.poll(ink).toBe(0);
 });
 
-test('who takes over can always come back', async ({ page }) => {
+test('the user can return to the guide after exploring', async ({ page }) => {
   await open(page, 'vector-clocks', 4);
   const before = await clock(page).textContent();
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }));
@@ -160,7 +159,6 @@ test('who takes over can always come back', async ({ page }) => {
   await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
   await expect(clock(page)).toHaveText(before!);
   expect(await page.evaluate(() => window.lightcone.frame().processes.map((p) => p.status))).toEqual(['up', 'up', 'up']);
-  // Another lab altogether, and back again.
   await page.getByLabel('Lab', { exact: true }).selectOption('total-order');
   await expect(guide(page).getByText('You are exploring on your own.')).toBeVisible();
   await button(page, 'Back to the guide').click();
@@ -171,7 +169,7 @@ test('who takes over can always come back', async ({ page }) => {
   await expect(guide(page).locator('.numbers input').first()).toBeEnabled();
 });
 
-test('what the person is to do can be done by hand', async ({ page }) => {
+test('a task can be completed with the normal controls', async ({ page }) => {
   await open(page, 'vector-clocks', 8);
   await expect(guide(page).locator('.task')).toContainText('Your turn');
   await page.getByRole('button', { name: 'Play', exact: true }).click();
@@ -180,7 +178,7 @@ test('what the person is to do can be done by hand', async ({ page }) => {
   await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
 });
 
-test('a step looks the same from wherever one comes', async ({ page }) => {
+test('a step has the same state however it is reached', async ({ page }) => {
   const state = () => page.evaluate(() => [window.lightcone.hash(), window.lightcone.frame().position, window.lightcone.trace().length]);
   const read = await open(page, 'causal-multicast', 4);
   const direct = await state();
@@ -195,7 +193,7 @@ test('a step looks the same from wherever one comes', async ({ page }) => {
   expect(await state()).toEqual(direct);
 });
 
-test('words of the text show what they speak of', async ({ page }) => {
+test('links in a guide select events and point at panels', async ({ page }) => {
   await open(page, 'vector-clocks', 2);
   await button(page, 'P1\'s very first event').click();
   await tab(page, 'inspect');
@@ -204,7 +202,7 @@ test('words of the text show what they speak of', async ({ page }) => {
   await expect(page.locator('.page')).toHaveAttribute('data-point', 'inspect');
 });
 
-test('whatever has changed its size, the diagram is drawn for it', { tag: '@phone' }, async ({ page }) => {
+test('the diagram is redrawn whenever its size changes', { tag: '@phone' }, async ({ page }) => {
   await start(page, '#lab=queue');
   const drawn = () =>
     page.locator('#diagram').evaluate((c) => {
@@ -220,7 +218,7 @@ test('whatever has changed its size, the diagram is drawn for it', { tag: '@phon
   await expect.poll(drawn).toBeLessThan(2);
 });
 
-test('the moment stays in sight when the diagram becomes narrower', async ({ page }) => {
+test('the current event stays visible when the diagram narrows', async ({ page }) => {
   await open(page, 'raft-lock', 2);
   await button(page, 'Present').click();
   await expect(page.locator('.page.present')).toBeVisible();
@@ -232,7 +230,7 @@ test('the moment stays in sight when the diagram becomes narrower', async ({ pag
   await expect.poll(seen).toBe(true);
 });
 
-test('before an audience one key does it all', { tag: '@phone' }, async ({ page }) => {
+test('a presentation advances with a single key', { tag: '@phone' }, async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const read = await open(page, 'vector-clocks', 2);
   await button(page, 'Present').click();
@@ -242,7 +240,7 @@ test('before an audience one key does it all', { tag: '@phone' }, async ({ page 
   expect(await heading(page).evaluate((e) => Number.parseFloat(getComputedStyle(e).fontSize))).toBeGreaterThan(20);
   await page.keyboard.press('Space');
   await expect(heading(page)).toHaveText(read.steps[2]!.title);
-  // A question is answered first, and then comes the next step.
+  // The first press reveals the answer; the second goes to the next step.
   await page.keyboard.press('PageDown');
   await expect(guide(page).locator('.ask.over')).toContainText('The answer is (2,1,0)');
   await page.keyboard.press('ArrowRight');
@@ -257,7 +255,7 @@ test('before an audience one key does it all', { tag: '@phone' }, async ({ page 
   await expect(heading(page)).toHaveText(read.steps[3]!.title);
 });
 
-test('before an audience without a guide the key goes from event to event', async ({ page }) => {
+test('a presentation without a guide steps through events', async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto('./?present#lab=total-order&scenario=concurrent');
   await ready(page);
@@ -272,15 +270,15 @@ test('before an audience without a guide the key goes from event to event', asyn
   expect(new URL(page.url()).search).toBe('');
 });
 
-test('a phone has a way out of the presentation', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'a keyboard has Escape');
+test('a presentation has an exit button on phones', { tag: '@phone' }, async ({ page }) => {
+  test.skip(!isSmall(page), 'phone only');
   await page.goto('./?present#lab=vector-clocks&scenario=concurrent');
   await ready(page);
   await page.getByRole('button', { name: 'Exit presentation' }).tap();
   await expect(page.locator('.choosers')).toBeVisible();
 });
 
-test('inside another page there are the parts that were asked for, and a way to the whole', async ({ page }) => {
+test('an embed shows the requested parts and links to the full page', async ({ page }) => {
   await page.goto('./?embed=diagram,transport,inspect#lab=vector-clocks&scenario=concurrent');
   await ready(page);
   await expect(page.locator('#diagram')).toBeVisible();
@@ -289,7 +287,7 @@ test('inside another page there are the parts that were asked for, and a way to 
   for (const hidden of ['.choosers', '.toolbar', '.act', '.network', '.card.below', '.rules', '.console']) {
     await expect(page.locator(hidden).first(), hidden).toBeHidden();
   }
-  // It keeps nothing that the whole page would find: no run, and not how the screen is divided.
+  // An embed must not store its run or layout, since the full page would load them.
   await page.keyboard.press('w');
   await page.keyboard.press('w');
   const kept = () => Object.keys(localStorage).filter((key) => /^lightcone\.(run|layout)/.test(key));
@@ -308,7 +306,7 @@ test('inside another page there are the parts that were asked for, and a way to 
   await expect(page.getByRole('alert')).toContainText('Cannot embed “moon”');
 });
 
-test('axe finds nothing in a guide, before an audience and inside a page', { tag: '@phone' }, async ({ page }) => {
+test('guides, presentations and embeds pass axe', { tag: '@phone' }, async ({ page }) => {
   test.slow();
   await open(page, 'vector-clocks', 3);
   await clean(page, 'a question');
@@ -327,14 +325,14 @@ test('axe finds nothing in a guide, before an audience and inside a page', { tag
   await clean(page, 'embed');
 });
 
-test('a site without the file says so', async ({ page }) => {
+test('an invalid guide file shows an error', async ({ page }) => {
   await page.route('**/guides/*.json', (route) => route.fulfill({ status: 200, body: 'nothing like a guide' }));
   await atEnd(page);
   await page.getByRole('button', { name: /guide/i }).click();
   await expect(page.getByRole('alert')).toContainText('The guide cannot continue');
 });
 
-test('on a narrow screen nothing of the guide is cut off', { tag: '@phone' }, async ({ page }) => {
+test('a guide fits a narrow screen', { tag: '@phone' }, async ({ page }) => {
   for (const step of [1, 3, 5]) {
     await open(page, 'causal-kv', step);
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);

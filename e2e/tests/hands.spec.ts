@@ -1,5 +1,4 @@
-// What is done in the diagram itself: lines from lane to lane, messages that answer a click, names that offer what can be
-// done to their process; and what of it is seen to happen.
+// Direct manipulation in the diagram: dragging between lanes, and clicking messages and process names.
 import type { Page } from '@playwright/test';
 import { PROGRAM_LAB } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
@@ -8,15 +7,14 @@ import { type Point, atEnd, clock, drag, frames, halt, isSmall, place, records, 
 const notice = (page: Page) => page.locator('.notice');
 const entry = (page: Page, name: string | RegExp) => page.getByRole('menuitem', { name });
 
-/** Draws a line; what it would mean stands at its end. */
+/** Drags a line and checks its preview label. */
 const pull = (page: Page, from: Point, to: Point, seen: string) => drag(page, from, to, () => expect(page.locator('.overlay text')).toContainText(seen));
 
-/** Taps or clicks. */
 async function tap(page: Page, at: Point): Promise<void> {
   await (isSmall(page) ? page.touchscreen.tap(at.x, at.y) : page.mouse.click(at.x, at.y));
 }
 
-test('a line from lane to lane sends', async ({ page }) => {
+test('dragging between lanes sends a message', async ({ page }) => {
   await atEnd(page);
   const before = (await records(page, 'send')).length;
   await pull(page, await ring(page, 0), await ring(page, 2), 'P1 → P3');
@@ -25,8 +23,8 @@ test('a line from lane to lane sends', async ({ page }) => {
   expect([sent.node, sent.messages?.[0]?.to ?? sent.peer]).toEqual(['P1', 'P3']);
 });
 
-test('a line that begins in the past makes a branch, plays on to the arrival and says so', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger that moves across a lane scrolls the page; the ring at the cursor is for it');
+test('dragging from an earlier time creates a branch and plays until the message arrives', async ({ page }) => {
+  test.skip(isSmall(page), 'a touch drag across a lane scrolls the page');
   await atEnd(page);
   const [first, last] = [await ring(page, 0), await ring(page, 1)];
   const at = await place(page, (await records(page, 'receive'))[0]!.id);
@@ -40,7 +38,7 @@ test('a line that begins in the past makes a branch, plays on to the arrival and
   await expect(page.locator('.branch-menu summary')).toContainText(/send/);
 });
 
-test('between a client and a server a line offers what the client can ask', async ({ page }) => {
+test("dragging from a client to a server offers the client's requests", async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=first-election');
   await halt(page);
   await page.evaluate(() => window.lightcone.seek(400));
@@ -53,7 +51,7 @@ test('between a client and a server a line offers what the client can ask', asyn
   await expect.poll(async () => (await records(page, 'request')).filter((r) => r.node === 'client_A').length).toBeGreaterThan(0);
 });
 
-test('a message that has long arrived answers a click: back to where it was sent, and lost there', async ({ page }) => {
+test('a message that has already arrived can be dropped in a new branch', async ({ page }) => {
   await atEnd(page);
   const receive = (await records(page, 'receive'))[0]!;
   const send = (await records(page, 'send')).find((r) => r.message === receive.message || r.messages?.some((m) => m.id === receive.message))!;
@@ -65,7 +63,7 @@ test('a message that has long arrived answers a click: back to where it was sent
   await expect(clock(page)).toHaveText(`${(receive.at_us / 1000).toFixed(3)} ms`);
   expect((await trace(page)).some((r) => r.kind === 'receive' && r.message === receive.message)).toBe(false);
   await expect(page.locator('.branch-menu summary')).toContainText('drop message "m1"');
-  // The old future is one click away, and one key: below the new one, with the first difference told.
+  // The toast and the b key both compare with the original run.
   await notice(page).getByRole('button', { name: 'Show both' }).click();
   await expect(page.locator('.other')).toBeVisible();
   await expect(page.locator('.compare [role="status"]')).toContainText('main');
@@ -75,15 +73,15 @@ test('a message that has long arrived answers a click: back to where it was sent
   await expect.poll(async () => (await trace(page)).some((r) => r.kind === 'receive' && r.message === receive.message)).toBe(true);
 });
 
-test('where there is one future only, the key for the other one says so', async ({ page }) => {
+test('pressing b with only one branch shows an explanation', async ({ page }) => {
   await atEnd(page);
   await page.keyboard.press('b');
   await expect(notice(page)).toContainText('There is only one branch.');
   await expect(page.locator('.other')).toHaveCount(0);
 });
 
-test('keys come to every message too', async ({ page }) => {
-  test.skip(isSmall(page), 'keys are the same at every size');
+test('the arrow keys reach messages that have already arrived', async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await atEnd(page);
   await page.locator('#diagram').focus();
   const said = page.locator('.stage [role="status"]');
@@ -95,7 +93,7 @@ test('keys come to every message too', async ({ page }) => {
   await expect(notice(page)).toContainText('No longer happens', { timeout: 20_000 });
 });
 
-test('a name offers what can be done to its process', async ({ page }) => {
+test("clicking a process's name opens its menu", async ({ page }) => {
   await atEnd(page);
   const box = (await page.locator('#diagram').boundingBox())!;
   const at = { x: box.x + 28, y: (await ring(page, 1)).y };
@@ -114,7 +112,7 @@ test('a name offers what can be done to its process', async ({ page }) => {
   await expect(page.locator('.toolbar .menu > summary').first()).not.toContainText('hidden');
 });
 
-test('page keys lead from moment to moment, and each is told', async ({ page }) => {
+test('the page keys step through key moments and describe each', async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=leader-crash');
   await halt(page);
   const seen: string[] = [];
@@ -147,8 +145,8 @@ test('zooming keeps the cursor where it is, by button and by key', async ({ page
   expect(Math.abs((await x()) - before)).toBeLessThanOrEqual(2);
 });
 
-test('the strip of terms seeks where it is clicked', async ({ page }) => {
-  test.skip(isSmall(page), 'as on a wide screen, and narrower');
+test('clicking the term strip seeks to that time', async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await start(page, '#lab=raft-lock&scenario=leader-crash');
   await halt(page);
   await page.evaluate(() => window.lightcone.run());
@@ -159,7 +157,7 @@ test('the strip of terms seeks where it is clicked', async ({ page }) => {
   await expect.poll(async () => Math.abs((await shownMs(page)) - until * 0.25)).toBeLessThan(until * 0.02);
 });
 
-test('the first stop of the keyboard leads to the diagram', async ({ page }) => {
+test('the first keyboard stop skips to the diagram', async ({ page }) => {
   await still(page);
   await page.evaluate(() => (document.activeElement as HTMLElement | null)?.blur());
   await page.keyboard.press('Tab');
@@ -170,7 +168,7 @@ test('the first stop of the keyboard leads to the diagram', async ({ page }) => 
   await expect(page.locator('#diagram')).toBeFocused();
 });
 
-test('whatever is switched to, the clock runs, and no guide speaks of what is not there', async ({ page }) => {
+test('switching labs or scenarios keeps playback running and hides stale guide steps', async ({ page }) => {
   await start(page, '#guide=vector-clocks&step=2');
   const guide = page.locator('section.guide');
   await expect(guide).toBeVisible();
@@ -185,7 +183,7 @@ test('whatever is switched to, the clock runs, and no guide speaks of what is no
     await expect.poll(() => shownMs(page), { message: `${await labs.inputValue()} ${await scenarios.inputValue()}` }).toBeGreaterThan(0);
     if ((await guide.count()) === 0) {
       await page.locator('.to-guide').click();
-      // It is fetched first, and opens its own scenario then.
+      // Wait for the guide to load and open its scenario.
       await expect(guide).toBeVisible();
     } else if (i % 4 === 1) await guide.getByRole('button', { name: 'Back to the guide' }).click();
     else await expect(guide.locator('.step')).toHaveCount(0);
@@ -193,8 +191,8 @@ test('whatever is switched to, the clock runs, and no guide speaks of what is no
   }
 });
 
-test('on a small screen what is chosen is told over the lower third, and the diagram stays', async ({ page }) => {
-  test.skip(!isSmall(page), 'a larger one has room for it beside the diagram');
+test('on a phone the inspector opens as a sheet without moving the diagram', async ({ page }) => {
+  test.skip(!isSmall(page), 'phone only');
   await atEnd(page);
   await tab(page, 'act');
   const receive = (await records(page, 'receive'))[0]!;

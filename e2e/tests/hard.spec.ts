@@ -1,9 +1,9 @@
-// A page that stays open for long, in a browser that keeps nothing, beside another one, and while it fails: nothing is lost.
+// Robustness: long sessions, unavailable storage, several tabs and panics.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { PANIC_ERRORS, breakRendering, halt, hash, header, ready, shownMs, start, toEnd } from '../helpers.ts';
 
-/** A run that is too long for a link, since no compression makes its words shorter. */
+/** Loads a run with incompressible payloads, which is too long for a link. */
 const long = (page: Page, salt: number) =>
   page.evaluate((salt) => {
     const word = (i: number) => [1, 2, 3].map((k) => (Math.abs(Math.sin(i * salt + k)) * 1e9).toString(36)).join('');
@@ -12,28 +12,28 @@ const long = (page: Page, salt: number) =>
     window.lightcone.run();
   }, salt);
 
-/** What a browser does that has no room, or lets a page keep nothing. */
+/** Init scripts that simulate full or blocked storage. */
 const STORAGES: Record<string, () => void> = {
-  'has no room': () => {
+  'is full': () => {
     Storage.prototype.setItem = () => {
       throw new DOMException('The quota has been exceeded.', 'QuotaExceededError');
     };
   },
-  'keeps nothing': () => {
+  'is blocked': () => {
     const denied = { get: () => { throw new DOMException('Access is denied.', 'SecurityError'); } };
     Object.defineProperties(window, { localStorage: denied, sessionStorage: denied });
   },
 };
 
 for (const [name, take] of Object.entries(STORAGES)) {
-  test(`where a browser ${name}, the address keeps the run, and a longer one is offered as a file`, async ({ page, context }) => {
+  test(`when storage ${name}, the URL keeps short runs and long ones are offered as a file`, async ({ page, context }) => {
     await context.grantPermissions(['clipboard-read', 'clipboard-write']);
     await page.addInitScript(take);
     await start(page, '#lab=vector-clocks&scenario=crash');
     await halt(page);
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
     const before = await page.evaluate(() => window.lightcone.scenario());
-    // Whoever asks for the link has it at once, and else it is written a moment later.
+    // Share updates the URL without the usual delay.
     await (await header(page, 'Share')).click();
     await expect(page.locator('.notice')).toContainText('Copied the link');
     await page.reload();
@@ -65,7 +65,7 @@ test('two tabs of one browser each keep their own run', async ({ page, context, 
   }
 });
 
-test('after an hour of sleep a run goes on where it was', async ({ page }) => {
+test('playback resumes where it was after an hour of sleep', async ({ page }) => {
   await page.clock.install();
   await start(page, '#lab=raft-lock&scenario=first-election');
   await expect.poll(() => shownMs(page)).toBeGreaterThan(0);
@@ -77,7 +77,7 @@ test('after an hour of sleep a run goes on where it was', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
 });
 
-/** Keeps hold of the simulator's memory as it is made. */
+/** Exposes the wasm memory as `window.simulator`. */
 const holdMemory = (page: Page) =>
   page.addInitScript(() => {
     const instantiate = WebAssembly.instantiateStreaming;
@@ -88,11 +88,11 @@ const holdMemory = (page: Page) =>
       return made;
     };
   });
-/** What the simulator holds, in megabytes. `docs/architecture.md` says how much that may be. */
+/** Wasm memory in megabytes. The budget is in `docs/ARCHITECTURE.md`. */
 const megabytes = (page: Page) =>
   page.evaluate(() => (window as unknown as { simulator: WebAssembly.Memory }).simulator.buffer.byteLength / 2 ** 20);
 
-test('two hundred branches take little memory, and the first one is as it was', async ({ page }) => {
+test('two hundred branches use little memory and leave the first unchanged', async ({ page }) => {
   test.slow();
   await holdMemory(page);
   await start(page, '#lab=causal-multicast');
@@ -114,7 +114,7 @@ test('two hundred branches take little memory, and the first one is as it was', 
   await expect.poll(() => hash(page)).toBe(first);
 });
 
-test('a million records fit, and then the page says so and offers the file', async ({ page }) => {
+test('a run stops at a million records and is offered as a file', async ({ page }) => {
   test.slow();
   await holdMemory(page);
   await start(page);
@@ -133,10 +133,10 @@ test('a million records fit, and then the page says so and offers the file', asy
   await expect.poll(() => shownMs(page)).toBe(0);
 });
 
-test.describe('a failure in the midst of anything', () => {
+test.describe('a panic during rendering', () => {
   test.use({ expectedErrors: PANIC_ERRORS });
 
-  test('keeps the scenario and goes on with it, at twenty places', async ({ page }) => {
+  test('is recoverable at twenty different points', async ({ page }) => {
     test.slow();
     await start(page);
     await halt(page);

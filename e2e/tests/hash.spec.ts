@@ -1,5 +1,4 @@
-// The same scenario makes the same run everywhere: in the page, which is optimised, and in the program with every assertion, to the
-// last record.
+// The optimised page and the debug command line must produce identical traces.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { allLabs, protocolLabs, run } from '../cli.ts';
@@ -11,12 +10,12 @@ interface Summary {
   events: number;
 }
 
-// Tests are declared before any program runs, so the scenarios are dealt out to a fixed number of them.
+// Tests are declared before the scenarios are known, so use a fixed number of shards.
 const SHARDS = 4;
 
 test.describe('every built-in scenario', () => {
   for (let shard = 0; shard < SHARDS; shard++) {
-    test(`has one trace everywhere (${shard + 1} of ${SHARDS})`, async ({ page, cli }, info) => {
+    test(`has the same trace in the page and the command line (${shard + 1} of ${SHARDS})`, async ({ page, cli }, info) => {
       test.setTimeout(300_000);
       const all = protocolLabs(cli).flatMap((lab) => lab.scenarios.map((s) => ({ lab: lab.id, id: s.id })));
       const each = Math.ceil(all.length / SHARDS);
@@ -34,7 +33,7 @@ test.describe('every built-in scenario', () => {
           const native = JSON.parse(run(cli, ['run', `${lab}/${id}`, '--trace', file])) as Summary;
           expect(native.trace_hash).toMatch(/^[0-9a-f]{16}$/);
           await expect.poll(() => hash(page)).toBe(native.trace_hash);
-          // A hash of the texts stands for them: to carry so many out of the page takes longer than all the rest.
+          // Compare digests, because transferring the records from the page is slow.
           const written = readFileSync(file, 'utf8').trimEnd().split('\n').map((line) => JSON.stringify(JSON.parse(line)));
           expect(written.length).toBe(native.events);
           const shown = await page.evaluate(async () => {
@@ -50,7 +49,7 @@ test.describe('every built-in scenario', () => {
     });
   }
 
-  test('is offered in the page as the program lists them', async ({ page, cli }) => {
+  test('is listed in the same order by the page and the command line', async ({ page, cli }) => {
     await page.goto('./');
     await ready(page);
     const values = (label: string) =>
@@ -62,8 +61,8 @@ test.describe('every built-in scenario', () => {
     }
   });
 
-  test('differs from the same with another seed', async ({ page, cli }) => {
-    // So that equal hashes above cannot come from a hash that never changes.
+  test('has a hash that depends on the seed', async ({ page, cli }) => {
+    // Otherwise a constant hash would pass the tests above.
     const scenario = await page.goto('./').then(async () => {
       await ready(page);
       return page.evaluate(() => window.lightcone.scenario());

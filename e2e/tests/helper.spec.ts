@@ -1,8 +1,8 @@
-// The helper in the background writes what takes long; explore.spec.ts has it search.
+// Exports in the background worker. See explore.spec.ts for searches.
 import { expect, test } from '../fixtures.ts';
 import { empty, load, save, text } from '../helpers.ts';
 
-test('a long trace is written in the background, whole', async ({ page }) => {
+test('a long trace is exported completely in the background', async ({ page }) => {
   await empty(page);
   await load(page, {
     format: 'lightcone/1',

@@ -1,8 +1,8 @@
-// Histories of operations: the run's own, and those that one opens. What is judged at once, and what a helper works on.
+// Consistency checks of a run's history and of imported histories.
 import { expect, test } from '../fixtures.ts';
 import { start } from '../helpers.ts';
 
-/** Many writes at once and a read of none of them: every order has to be tried. */
+/** Concurrent writes and a read of an unwritten value, which forces the checker to try every order. */
 function hard(writers: number): string {
   const clients = [...Array(writers).keys()];
   const line = (client: number, type: string, f: string, value: string) => `{:process ${client}, :type :${type}, :f :${f}, :value ${value}}\n`;
@@ -13,25 +13,25 @@ function hard(writers: number): string {
 
 const file = (text: string, name: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
 
-test('the history of a run has three verdicts, and an operation leads to its event', async ({ page }) => {
+test("a run's history shows verdicts and links operations to events", async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=concurrent');
   await page.getByRole('tab', { name: 'History' }).click();
   const verdicts = page.getByRole('group', { name: 'Consistency models' });
   await expect(verdicts.getByRole('button', { name: 'linearizable no' })).toHaveAttribute('aria-pressed', 'true');
   await expect(verdicts.getByRole('button', { name: 'causally consistent yes' })).toBeVisible();
   await expect(page.locator('.because')).toContainText('fits no order');
-  // The first operation that an arrow key chooses is the one that breaks it.
+  // The first arrow key press selects the offending operation.
   await page.locator('.history-chart').focus();
   await page.keyboard.press('ArrowRight');
   await expect(page.locator('.history .told')).toContainText(/by client/);
-  // The diagram stands behind its answer.
+  // The cursor moves to its reply.
   const kind = () => page.evaluate(() => window.lightcone.trace()[window.lightcone.frame().position - 1]?.kind);
   await expect.poll(kind).toBe('reply');
   await verdicts.getByRole('button', { name: 'causally consistent' }).click();
   await expect(page.locator('.because')).toContainText('without its causes');
 });
 
-test('a lab without histories has none of the last one in front', async ({ page }) => {
+test('switching to a lab without histories closes the History tab', async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=concurrent');
   await page.getByRole('tab', { name: 'History' }).click();
   await expect(page.locator('.because')).toBeVisible();
@@ -40,7 +40,7 @@ test('a lab without histories has none of the last one in front', async ({ page 
   await expect(page.locator('.because')).toHaveCount(0);
 });
 
-test('an opened history is judged, by a helper where it takes long, and that can be stopped', async ({ page }) => {
+test('an imported history is checked, and a slow check can be stopped', async ({ page }) => {
   await start(page, '#lab=vector-clocks');
   const open = page.locator('header .file input[type="file"]');
   await open.setInputFiles(file(hard(3), 'small.edn'));

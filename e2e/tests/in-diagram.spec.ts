@@ -1,4 +1,4 @@
-// What a person does in the diagram itself and with what stands around it, told as in actions.spec.ts.
+// Actions in and around the diagram, in the table format of actions.spec.ts.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import {
@@ -9,17 +9,17 @@ import { consoleLine, frames, isSmall, picture, ring, start, tab, toEnd } from '
 
 test.use({ colorScheme: 'light' });
 
-/** From the ring of P1 at the cursor to that of P3. */
+/** Drags from P1's handle to P3's. */
 const fromLaneToLane: Do = async (page) => {
   await drag(await ring(page, 0), await ring(page, 2))(page);
 };
-/** A place on the line of the first message. */
+/** A point on the first message's arrow. */
 const onArrow = async (page: Page) => {
   const [a, b] = [await eventAt(page, 'send'), await eventAt(page, 'receive')];
   return { x: a.x * 0.4 + b.x * 0.6, y: a.y * 0.4 + b.y * 0.6 };
 };
 const word = (page: Page) => page.locator('.right .word').first();
-/** After an election, standing still. */
+/** Pauses after a Raft election. */
 const election: Do = async (page) => {
   await start(page, '#lab=raft-lock&scenario=first-election');
   await toEnd(page);
@@ -32,7 +32,7 @@ const inTape = async (page: Page) => {
 
 const nextMoment = (page: Page) => page.locator('.moments-menu').getByRole('button', { name: 'Next moment' });
 const showMe = (page: Page) => page.locator('section.guide .ask').getByRole('button', { name: 'Show me' });
-/** A wrong clock, typed from field to field. */
+/** Types the wrong answer (9,9,9). */
 const nines: Do = async (page) => {
   await page.locator('section.guide .numbers input').first().focus();
   for (const one of ['9', 'Tab', '9', 'Tab', '9']) await page.keyboard.press(one);
@@ -45,13 +45,13 @@ const ACTIONS: Action[] = [
     steps: [
       {
         mouse: fromLaneToLane, touch: fromLaneToLane,
-        // The console is the way by keys to whatever can be asked for.
+        // Keyboard users send through the console.
         keys: all(key('`'), (page) => expect(consoleLine(page)).toBeFocused(), (page) => page.keyboard.type('P1 send P3 "hello"'), key('Enter', 'Escape')),
       },
     ],
   },
   {
-    name: 'lose a message that has arrived, and see both futures', changes: 'a branch that says so, and the old future under it',
+    name: 'drop a received message and compare the branches', changes: 'the branch names',
     from: atEnd, seen: both(textOf('.branch-menu summary'), textOf('.other-name')),
     steps: [
       {
@@ -81,7 +81,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'go from moment to moment', changes: 'the time, and a sentence on what happens there',
+    name: 'go to the next key moment', changes: 'the time and the toast',
     from: stage(0), seen: both(shownTime, textOf('.notice span')),
     steps: [
       {
@@ -93,7 +93,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'have a word explained', changes: 'a sentence beside it',
+    name: 'look up a term', changes: 'the tooltip',
     from: then(atEnd, (page) => tab(page, 'inspect')), seen: textOf('.word-says'),
     steps: [
       {
@@ -104,7 +104,7 @@ const ACTIONS: Action[] = [
     after: key('Escape'),
   },
   {
-    name: 'bring out what is routine', changes: 'heartbeats have their arrows',
+    name: 'show and hide routine messages', changes: 'the heartbeat arrows',
     from: election, seen: both(attribute(at('.toolbar > .routine'), 'aria-pressed'), picture),
     steps: [{ ...overDiagram('routine', /^true/), keys: key('r') }, { ...overDiagram('routine', /^false/), keys: key('r') }],
   },
@@ -120,7 +120,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'give the lab’s views the room of the diagram', changes: 'they change places',
+    name: 'swap the diagram and panels', changes: 'the height of the panels',
     from: atEnd, seen: (page) => page.locator('.views').evaluate((e) => (e.getBoundingClientRect().height > 380 ? 'large' : 'small')),
     steps: [
       { mouse: click(named('Swap with the diagram')), keys: key('v'), then: 'large' },
@@ -128,7 +128,7 @@ const ACTIONS: Action[] = [
     ],
   },
   {
-    name: 'answer a question of the guide', changes: 'what the answer is',
+    name: 'answer a guide question', changes: 'the feedback',
     from: async (page) => {
       await start(page, '#guide=vector-clocks.3');
       await expect(page.locator('section.guide .ask')).toBeVisible();
@@ -145,7 +145,7 @@ const ACTIONS: Action[] = [
     after: (page) => page.getByRole('button', { name: 'Close the guide' }).click(),
   },
   {
-    name: 'leave the diagram alone for a picture', changes: 'there is nothing else',
+    name: 'show only the diagram', changes: "the playback bar's visibility",
     from: atEnd, seen: async (page) => ((await page.locator('.transport').isVisible()) ? 'all' : 'alone'),
     steps: [{ mouse: key('d'), keys: key('d'), then: 'alone' }, { mouse: key('Escape'), keys: key('Escape'), then: 'all' }],
   },
@@ -153,12 +153,12 @@ const ACTIONS: Action[] = [
 
 for (const way of ['mouse', 'keys'] as const) {
   test(`by ${way}`, async ({ page }) => {
-    test.skip(isSmall(page), 'a small screen is for fingers');
+    test.skip(isSmall(page), 'desktop only');
     await walk(page, way, ACTIONS);
   });
 }
 
 test('by touch', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'a large screen is for a mouse and keys');
+  test.skip(!isSmall(page), 'phone only');
   await walk(page, 'touch', ACTIONS.filter((a) => a.steps.every((s) => s.touch)));
 });

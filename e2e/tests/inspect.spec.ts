@@ -1,4 +1,3 @@
-// Understanding: an event under the pointer, its cones, two events and how they stand to each other.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import {
@@ -25,7 +24,7 @@ async function events(page: Page): Promise<TraceRecord[]> {
   return (await trace(page)).filter((r) => TICKING.includes(r.kind));
 }
 
-/** How two stamps stand: computed here from the trace, not by the page. */
+/** Compares two vector timestamps independently of the page. */
 function relation(a: TraceRecord, b: TraceRecord): string {
   const names = Object.keys({ ...a.vector, ...b.vector });
   const at = (r: TraceRecord, name: string) => r.vector?.[name] ?? 0;
@@ -41,7 +40,7 @@ async function choose(page: Page, id: number): Promise<void> {
   await page.mouse.click(x, y);
 }
 
-/** Away from every event, so that what was chosen is what is shown. */
+/** Moves the pointer off the diagram, so that the inspector shows the selection. */
 async function lookAway(page: Page): Promise<void> {
   const box = (await page.locator('.transport').boundingBox())!;
   await page.mouse.move(box.x + 3, box.y + 3);
@@ -50,7 +49,7 @@ async function lookAway(page: Page): Promise<void> {
 
 const heading = (page: Page) => page.locator('.inspector > h2');
 
-test('pointing at an event shows its clock before and after', { tag: '@phone' }, async ({ page }) => {
+test('hovering over an event shows its clock before and after', { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
   await tab(page, 'inspect');
   await expect(heading(page)).toHaveText('Last event');
@@ -77,7 +76,7 @@ test('pointing at an event shows its clock before and after', { tag: '@phone' },
   await expect(heading(page)).toHaveText('Last event');
 });
 
-test('what is in neither cone fades, what is in one does not', async ({ page }) => {
+test('only events outside the light cone fade', async ({ page }) => {
   await atEnd(page, 'concurrent');
   const all = await events(page);
   const [a, outside] = [all.find((r) => r.node === 'P1')!, all.find((r) => r.node === 'P3')!];
@@ -95,13 +94,13 @@ test('what is in neither cone fades, what is in one does not', async ({ page }) 
   await page.mouse.move(x, y);
   await expect.poll(async () => strength(page, await around(outside))).toBeLessThan(full * 0.6);
   expect(await strength(page, await around(later))).toBeGreaterThan(fullLater * 0.8);
-  // A ring in the accent colour says which event it is.
+  // The hovered event is circled.
   expect(await inkIn(page, LIGHT.accent, { x: x - 12, y: y - 12, w: 24, h: 24 })).toBeGreaterThan(20);
   await lookAway(page);
   await expect.poll(async () => strength(page, await around(outside))).toBeGreaterThan(full * 0.9);
 });
 
-test('a click keeps an event, Escape lets go of it', { tag: '@phone' }, async ({ page }) => {
+test('a click selects an event, and Escape deselects it', { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
   await tab(page, 'inspect');
   await lookAway(page);
@@ -116,7 +115,7 @@ test('a click keeps an event, Escape lets go of it', { tag: '@phone' }, async ({
   await expect(heading(page)).toHaveText('Last event');
   await frames(page);
   expect(await picture(page)).toBe(nothing);
-  // The same click again lets go as well.
+  // A second click also deselects it.
   await choose(page, first.id);
   await lookAway(page);
   await expect(heading(page)).toHaveText('Selected event');
@@ -143,7 +142,6 @@ for (const wanted of ['a → b', 'b → a', 'a ∥ b']) {
       const sign = va < vb ? '<' : va > vb ? '>' : '=';
       await expect(rows.nth(i).locator('td')).toHaveText([String(va), sign, String(vb)]);
     }
-    // One way from one to the other, where there is one.
     const steps = page.locator('.inspector .path li');
     if (wanted === 'a ∥ b') {
       await expect(steps).toHaveCount(0);
@@ -156,11 +154,11 @@ for (const wanted of ['a → b', 'b → a', 'a ∥ b']) {
   });
 }
 
-test('all pairs of events: the page says what the stamps say', async ({ page }) => {
+test('the relation shown for each pair of events matches their timestamps', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'events');
   const all = await events(page);
-  // Through the table, which is quicker than the pointer and never covers another event.
+  // Use the table: it is faster than the diagram, and its rows never overlap.
   const shown = await page.evaluate(async (ids) => {
     const frame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 0)));
     const relation = () => document.querySelector('.inspector .relation');
@@ -201,7 +199,7 @@ test('n and p go from event to event', async ({ page }) => {
   await expect(facts).toContainText(`event ${all[3]!.id} ·`);
 });
 
-test('a row of the table chooses its event', { tag: '@phone' }, async ({ page }) => {
+test('a table row selects its event', { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
   const event = (await events(page))[1]!;
   await tab(page, 'events');
@@ -213,7 +211,7 @@ test('a row of the table chooses its event', { tag: '@phone' }, async ({ page })
   await expect(page.locator('.inspector .facts')).toContainText(`event ${event.id} ·`);
 });
 
-test('the cause of a receive is one click away', async ({ page }) => {
+test('a receive links to its send', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'inspect');
   const receive = (await events(page)).find((r) => r.kind === 'receive')!;
@@ -223,7 +221,7 @@ test('the cause of a receive is one click away', async ({ page }) => {
   await expect(page.locator('.inspector .facts')).toContainText(`event ${receive.cause} · send`);
 });
 
-test('a refusal says why at both ends of its message', { tag: '@phone' }, async ({ page }) => {
+test('a refused vote is explained at both the send and the receive', { tag: '@phone' }, async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=who-may-win');
   await halt(page);
   await page.keyboard.press('End');
@@ -238,12 +236,12 @@ test('a refusal says why at both ends of its message', { tag: '@phone' }, async 
     await tab(page, 'inspect');
     const why = page.locator('.inspector .why', { hasText: 'might be missing committed' });
     await expect(why).toContainText('§5.4.1');
-    // The receiver has it from the other end, one click away.
+    // The receive links to the sender's explanation.
     await expect(why.locator('button.link')).toHaveCount(kind === 'receive' ? 1 : 0);
   }
 });
 
-test('clocks that are switched off step back in the inspector too', async ({ page }) => {
+test('the inspector follows the clock label setting', async ({ page }) => {
   await atEnd(page);
   const event = (await events(page))[3]!;
   await choose(page, event.id);
@@ -266,7 +264,7 @@ test('clocks that are switched off step back in the inspector too', async ({ pag
   await expect(rows.first()).toBeVisible();
 });
 
-test('the table says the same as the trace', async ({ page }) => {
+test('the event table matches the trace', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'events');
   const all = await trace(page);
@@ -283,7 +281,7 @@ test('the table says the same as the trace', async ({ page }) => {
   });
 });
 
-test('keys choose a pair, and whoever does not see it hears how it stands', async ({ page }) => {
+test('selecting a pair by keyboard announces its relation to screen readers', async ({ page }) => {
   await atEnd(page);
   const spoken = page.locator('p.sr[role="status"]').first();
   await expect(spoken).toHaveText(/, at \d+(\.\d+)? ms$/);

@@ -1,9 +1,9 @@
-// What stays: across a reload, in a link, and between visits.
+// Persistence across reloads, links and visits.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, clock, dragSlider, hash, header, ready, shownMs, start, still, tab, toEnd } from '../helpers.ts';
 
-/** The address is written a moment after the last change. */
+/** Waits for the URL, which updates with a delay, and returns its fragment. */
 async function address(page: Page): Promise<string> {
   let last = '';
   await expect
@@ -19,7 +19,7 @@ async function address(page: Page): Promise<string> {
   return last;
 }
 
-/** Crashes a process in the middle of a run, by hand. */
+/** Crashes P2 halfway through the run. */
 async function actInTheMiddle(page: Page): Promise<void> {
   await still(page);
   await dragSlider(page, page.getByRole('slider', { name: 'Time' }), 0.5);
@@ -28,7 +28,7 @@ async function actInTheMiddle(page: Page): Promise<void> {
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes[1]!.status)).toBe('crashed');
 }
 
-test('a reload comes back to the same run and the same moment', async ({ page }) => {
+test('a reload restores the run and the time', async ({ page }) => {
   await actInTheMiddle(page);
   await address(page);
   const ms = await clock(page).textContent();
@@ -39,11 +39,10 @@ test('a reload comes back to the same run and the same moment', async ({ page })
   await expect(clock(page)).toHaveText(ms!);
   expect(await page.evaluate(() => window.lightcone.scenario())).toEqual(before);
   expect(await page.evaluate(() => window.lightcone.frame())).toEqual(frame);
-  // It stands still where it was left.
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
 });
 
-test('the address holds the run: another browser opens the same', async ({ page, browser, site }) => {
+test('the URL opens the same run in another browser', async ({ page, browser, site }) => {
   await actInTheMiddle(page);
   const link = `${site.url}${await address(page)}`;
   const frame = await page.evaluate(() => window.lightcone.frame());
@@ -61,7 +60,7 @@ test('the address holds the run: another browser opens the same', async ({ page,
   await other.close();
 });
 
-test('Share puts that link on the clipboard', async ({ page, context, site }) => {
+test('Share copies the link', async ({ page, context, site }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await atEnd(page);
   await (await header(page, 'Share')).click();
@@ -71,7 +70,7 @@ test('Share puts that link on the clipboard', async ({ page, context, site }) =>
   expect(link).toContain('&t=175000');
 });
 
-test('where there is no clipboard, as on a page without encryption, Share says what to do', async ({ page }) => {
+test('without a clipboard, Share points to the address bar', async ({ page }) => {
   await page.addInitScript(() => Object.defineProperty(Navigator.prototype, 'clipboard', { get: () => undefined }));
   await atEnd(page);
   await (await header(page, 'Share')).click();
@@ -80,14 +79,14 @@ test('where there is no clipboard, as on a page without encryption, Share says w
   await expect(clock(page)).toHaveText('0.000 ms');
 });
 
-test('the way back of the browser leads to all branches', async ({ page }) => {
+test("the browser's Back button restores all branches", async ({ page }) => {
   await atEnd(page);
   await page.evaluate(() => {
     window.lightcone.run(60);
     window.lightcone.act({ crash: { node: 'P2' } });
   });
   await expect(page.locator('.branch-menu summary')).toContainText('crash P2');
-  // A browser counts no more than fifty entries, so their number says nothing.
+  // Wait for the URL rather than history.length, which is capped at 50.
   const before = await address(page);
   await page.getByLabel('Scenario', { exact: true }).selectOption('concurrent');
   await expect.poll(() => page.evaluate(() => location.hash)).not.toBe(before);
@@ -101,7 +100,7 @@ test('the way back of the browser leads to all branches', async ({ page }) => {
 test('a run too long for a link is still there after a reload', async ({ page }) => {
   await start(page);
   await page.evaluate(() => {
-    // Words that no compression makes shorter.
+    // Incompressible payloads.
     const word = (i: number) => [1, 2, 3].map((k) => (Math.abs(Math.sin(i * 7 + k)) * 1e9).toString(36)).join('');
     const acts = Array.from({ length: 900 }, (_, i) => ({ at_ms: i, act: { request: { node: 'P1', op: 'multicast', args: { message: word(i) } } } }));
     window.lightcone.load({ format: 'lightcone/1', lab: 'vector-clocks', title: 'Long', acts, until_ms: 1000 });
@@ -127,7 +126,7 @@ for (const [name, link, says = /^The link cannot be opened[.:] .{5,200}$/] of [
   ],
   ['something else', '#section-3'],
 ] as [string, string, RegExp?][]) {
-  test(`a link that is ${name} is explained, and the first scenario opens`, async ({ page }) => {
+  test(`an invalid link (${name}) shows an error and opens the first scenario`, async ({ page }) => {
     await start(page, link);
     const alert = page.getByRole('alert').locator('span');
     await expect(alert).toHaveText(says);
@@ -136,20 +135,20 @@ for (const [name, link, says = /^The link cannot be opened[.:] .{5,200}$/] of [
   });
 }
 
-test('the way back in the browser leads to the scenario that was open', async ({ page }) => {
+test("the browser's Back button returns to the previous scenario", async ({ page }) => {
   await atEnd(page);
   const before = await address(page);
   const scenario = page.getByLabel('Scenario', { exact: true });
   await scenario.selectOption('partition');
   await expect(page).toHaveTitle(/Two sides of a partition/);
-  // The address follows a moment later.
+  // The URL updates with a delay.
   await expect.poll(() => page.evaluate(() => location.hash)).not.toBe(before);
   await page.goBack();
   await expect(scenario).toHaveValue('textbook');
   await expect.poll(() => shownMs(page)).toBe(175);
 });
 
-test('a link that lost its end says so, and opens what came through', async ({ page }) => {
+test('a truncated link shows an error and opens as much as possible', async ({ page }) => {
   await atEnd(page);
   const link = await address(page);
   await page.goto('about:blank');
@@ -166,14 +165,14 @@ test('a link can name a built-in scenario', async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=partition');
   await expect(page.getByLabel('Scenario', { exact: true })).toHaveValue('partition');
   await expect(page).toHaveTitle(/Two sides of a partition/);
-  // And one that is typed into the address of an open page works too.
+  // Editing the URL of an open page works too.
   await page.evaluate(() => {
     location.hash = '#lab=vector-clocks&scenario=crash';
   });
   await expect(page.getByLabel('Scenario', { exact: true })).toHaveValue('crash');
 });
 
-test('the first visit follows the system, a choice is kept', async ({ page }) => {
+test('the theme follows the system until the user selects one', async ({ page }) => {
   await page.emulateMedia({ colorScheme: 'dark' });
   await start(page);
   const theme = () => page.evaluate(() => document.documentElement.dataset['theme']);
@@ -194,7 +193,7 @@ test('the first visit follows the system, a choice is kept', async ({ page }) =>
   await expect.poll(theme).toBe('dark');
 });
 
-test('Reset takes back what was done by hand', async ({ page }) => {
+test("Reset removes the user's actions", async ({ page }) => {
   await actInTheMiddle(page);
   await (await header(page, 'Reset')).click();
   await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();

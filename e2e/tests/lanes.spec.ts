@@ -1,4 +1,4 @@
-// The order of the lanes: by mouse, finger, menu and key; and what of the view goes into a link.
+// Reordering lanes, and view settings in links.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { type Point, atEnd, drag, frames, isSmall, place, ready, records, start, trace } from '../helpers.ts';
@@ -7,7 +7,7 @@ test.use({ colorScheme: 'light' });
 
 const grip = (page: Page) => page.locator('.grip');
 
-/** The processes from above to below, by where their events stand. */
+/** The process names in lane order, from top to bottom. */
 async function lanes(page: Page): Promise<string[]> {
   const at = new Map<string, number>();
   for (const { id, node } of (await trace(page)).filter((r) => ['local', 'send', 'receive'].includes(r.kind))) {
@@ -17,17 +17,16 @@ async function lanes(page: Page): Promise<string[]> {
   return [...at].sort((a, b) => a[1] - b[1]).map(([name]) => name);
 }
 
-/** Moves a lane: the line where it would come is seen meanwhile. */
+/** Drags a lane and expects a drop indicator. */
 const move = (page: Page, from: Point, to: Point) => drag(page, from, to, () => expect(page.locator('.overlay .lane-goal')).toHaveCount(1));
 
-/** Where the name of a process stands. */
 async function nameOf(page: Page, node: string): Promise<{ x: number; y: number }> {
   const event = (await records(page, 'send')).concat(await records(page, 'receive')).find((r) => r.node === node)!;
   const box = (await page.locator('#diagram').boundingBox())!;
   return { x: box.x + 26, y: (await place(page, event.id)).y };
 }
 
-test('a lane is dragged by its name to where it is let go, and a reload keeps it there', async ({ page }) => {
+test("dragging a lane's name reorders the lanes, and a reload keeps the order", async ({ page }) => {
   await atEnd(page);
   await expect(grip(page)).toHaveCount(1);
   const [first, third] = [await nameOf(page, 'P1'), await nameOf(page, 'P3')];
@@ -35,7 +34,7 @@ test('a lane is dragged by its name to where it is let go, and a reload keeps it
   await move(page, first, { x: first.x + 4, y: third.y + 14 });
   expect(await page.evaluate(() => scrollY), 'the page stays where it is').toBe(scrolled);
   await expect.poll(() => lanes(page)).toEqual(['P2', 'P3', 'P1']);
-  // What is pointed at is found there.
+  // Hit testing follows the new order.
   const send = (await records(page, 'send')).find((r) => r.node === 'P1')!;
   const at = await place(page, send.id);
   await page.mouse.move(at.x, at.y);
@@ -45,7 +44,7 @@ test('a lane is dragged by its name to where it is let go, and a reload keeps it
   await ready(page);
   await frames(page);
   await expect.poll(() => lanes(page)).toEqual(['P2', 'P3', 'P1']);
-  // Back in its place: then there is nothing to say about it.
+  // The default order is omitted from the URL.
   await move(page, await nameOf(page, 'P1'), { x: first.x, y: (await nameOf(page, 'P2')).y - 14 });
   await expect.poll(() => lanes(page)).toEqual(['P1', 'P2', 'P3']);
   await expect.poll(() => page.evaluate(() => location.hash)).not.toContain('&o=');
@@ -62,7 +61,7 @@ test('a lane is moved by its menu and by keys', async ({ page }) => {
   await menu.getByRole('menuitem', { name: 'move lane down' }).focus();
   await page.keyboard.press('Enter');
   await expect.poll(() => lanes(page)).toEqual(['P2', 'P1', 'P3']);
-  // The keys are still at P1, and go on from lane to lane as they stand.
+  // The arrow keys follow the new lane order.
   await page.locator('#diagram').focus();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('ArrowDown');
@@ -75,7 +74,7 @@ test('a lane is moved by its menu and by keys', async ({ page }) => {
   await expect.poll(() => lanes(page)).toEqual(['P1', 'P2', 'P3']);
 });
 
-test('direction, collapsed lanes and the search come back by a link', async ({ page, browser, site }) => {
+test('a link restores the direction, collapsed lanes and search', async ({ page, browser, site }) => {
   await atEnd(page);
   const menu = page.locator('.toolbar .menu', { hasText: 'Expanded lanes' });
   await menu.locator('summary').click();
@@ -86,7 +85,7 @@ test('direction, collapsed lanes and the search come back by a link', async ({ p
   await page.getByLabel('Search events').fill('kind:send "m1"');
   const said = () => page.evaluate(() => decodeURIComponent(location.hash));
   await expect.poll(said).toContain('&d=down&c=2&q=kind:send "m1"');
-  // The link is written after the page: what was found stands there by now.
+  // The URL updates after rendering, so the match count is ready.
   const hits = await page.locator('.search .hits').textContent();
   const other = await browser.newContext({ viewport: page.viewportSize(), colorScheme: 'light' });
   const fresh = await other.newPage();
@@ -100,7 +99,7 @@ test('direction, collapsed lanes and the search come back by a link', async ({ p
   await other.close();
 });
 
-test('what makes no sense in a link is said in a sentence, and the rest is opened', async ({ page }) => {
+test('invalid parts of a link are reported and ignored', async ({ page }) => {
   await atEnd(page);
   await expect.poll(() => page.evaluate(() => location.hash)).toContain('&h=');
   const link = await page.evaluate(() => location.hash.replace('&a=time', '&a=sideways').replace(/&k=.*/, ''));

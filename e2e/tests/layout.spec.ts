@@ -1,4 +1,4 @@
-// Room: nothing is cut off, nothing lies over anything else, whatever is shown.
+// Layout: no clipping or overlap, and resizable panels.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, empty, frames, inkIn, isSmall, load, picture, start, tab } from '../helpers.ts';
@@ -13,7 +13,7 @@ async function noSideways(page: Page, where: string): Promise<void> {
   expect.soft(scroll, where).toBeLessThanOrEqual(width);
 }
 
-/** Buttons and the like whose words do not fit into them. */
+/** Controls and headings whose text overflows. */
 async function clipped(page: Page): Promise<string[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll<HTMLElement>('button, summary, .tab, output, h1, h2, .now b, .now span')]
@@ -23,7 +23,7 @@ async function clipped(page: Page): Promise<string[]> {
   );
 }
 
-/** Controls that stand partly outside the window or of a card. */
+/** Controls that extend beyond their card or the window. */
 async function outside(page: Page): Promise<string[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll<HTMLElement>('.page button, .page select, .page input, .page summary')]
@@ -48,8 +48,8 @@ test('nothing is cut off in any panel', async ({ page }) => {
   }
 });
 
-test('what is to be touched can be hit with a thumb, and with a mouse', async ({ page }) => {
-  // 24 pixels is what WCAG 2.2 asks for everywhere.
+test('controls are large enough for touch and mouse', async ({ page }) => {
+  // WCAG 2.2 requires 24 pixels.
   const [high, wide] = isSmall(page) ? [36, 32] : [24, 24];
   await atEnd(page);
   const small = await page
@@ -65,13 +65,13 @@ test('what is to be touched can be hit with a thumb, and with a mouse', async ({
   expect(small).toEqual([]);
 });
 
-test('the transport is in sight wherever the page is scrolled to', async ({ page }) => {
+test('the playback bar stays visible when the page scrolls', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'network');
   await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
   await frames(page);
   await expect(page.getByRole('slider', { name: 'Time' })).toBeInViewport({ ratio: 1 });
-  // And it covers nothing for good: the last control can be scrolled above it.
+  // The last control can still be scrolled clear of it.
   const [last, bar] = await page.evaluate(() => {
     const all = [...document.querySelectorAll('.card.setup button')].filter((e) => e.checkVisibility());
     const pick = all.at(-1)!;
@@ -82,7 +82,7 @@ test('the transport is in sight wherever the page is scrolled to', async ({ page
   expect(last).toBeLessThanOrEqual(bar! + 1);
 });
 
-test('no card lies over another', async ({ page }) => {
+test('cards do not overlap', async ({ page }) => {
   await atEnd(page);
   for (const name of TABS) {
     await tab(page, name);
@@ -92,7 +92,7 @@ test('no card lies over another', async ({ page }) => {
       for (const a of cards) {
         for (const b of cards) {
           if (a === b || a.contains(b) || b.contains(a)) continue;
-          // Columns scroll: what is scrolled away is not seen.
+          // Ignore parts that are scrolled out of their column.
           const cut = (e: Element) => {
             const box = e.getBoundingClientRect();
             const port = e.closest('.left, .right')?.getBoundingClientRect();
@@ -111,14 +111,14 @@ test('no card lies over another', async ({ page }) => {
 
 const LONG: [string, string][] = [
   ['ten thousand bytes', 'x'.repeat(10_000)],
-  ['words without end', 'lorem ipsum '.repeat(800)],
+  ['many words', 'lorem ipsum '.repeat(800)],
   ['from right to left', 'שלום עולם مرحبا بالعالم '.repeat(20)],
   ['quotes and markup', '"<script>alert(1)</script>&amp;\' \\" \\\\'],
   ['emoji', '👩‍👩‍👧‍👦🏳️‍🌈'.repeat(60)],
 ];
 
 for (const [name, message] of LONG) {
-  test(`a payload of ${name} spoils nothing`, async ({ page }) => {
+  test(`an awkward payload (${name}) is kept intact and does not break the layout`, async ({ page }) => {
     await empty(page);
     await tab(page, 'act');
     await page.getByLabel('message', { exact: true }).fill(message);
@@ -137,12 +137,12 @@ for (const [name, message] of LONG) {
       await noSideways(page, panel);
       expect.soft(await outside(page), panel).toEqual([]);
     }
-    // Text is text and never markup.
+    // Payloads must not be parsed as HTML.
     expect(await page.locator('.page script').count()).toBe(0);
   });
 }
 
-test('a long title stays in its place', async ({ page }) => {
+test('a long title does not overflow', async ({ page }) => {
   await start(page);
   await load(page, { format: 'lightcone/1', lab: 'vector-clocks', title: 'A very long title '.repeat(50) });
   await noSideways(page, 'title');
@@ -168,13 +168,13 @@ test('twenty-six processes have a lane each', async ({ page }) => {
   }
 });
 
-test('the canvas follows the window', async ({ page }) => {
+test('the canvas resizes with the window', async ({ page }) => {
   await atEnd(page);
   const before = await picture(page);
   const size = page.viewportSize()!;
   await page.setViewportSize({ width: size.width - 60, height: size.height - 100 });
   await expect.poll(() => picture(page)).not.toBe(before);
-  // It is painted anew in the frame after the one that has learned of the new size.
+  // The canvas is repainted one frame after the resize.
   const off = () =>
     page.evaluate(() => {
       const canvas = document.querySelector<HTMLCanvasElement>('#diagram')!;
@@ -204,11 +204,11 @@ test('zoom, pan and fit by wheel, keys and buttons', async ({ page }) => {
   await expect(page.getByRole('button', { name: '→ now' })).toHaveCount(0);
 });
 
-test('clocks and axis are chosen by their buttons', async ({ page }) => {
+test('toolbar buttons select the clock labels and the axis', async ({ page }) => {
   await atEnd(page);
   const seen = new Set<string>();
   for (const name of ['none', 'Lamport', 'vector', 'both', 'order', 'time']) {
-    // On a small screen the clocks stand in the menu too.
+    // On small screens the clock buttons are in the menu too.
     if (name === (isSmall(page) ? 'none' : 'order')) await page.locator('.toolbar .menu summary').click();
     await page.locator('.toolbar').getByRole('button', { name, exact: true }).click();
     await expect(page.locator('.toolbar').getByRole('button', { name, exact: true })).toHaveAttribute('aria-pressed', 'true');
@@ -218,7 +218,7 @@ test('clocks and axis are chosen by their buttons', async ({ page }) => {
   expect(seen.size).toBeGreaterThanOrEqual(5);
 });
 
-test.describe('the division of the screen', () => {
+test.describe('panel layout', () => {
   test.beforeEach(({ page }) => {
     test.skip(isSmall(page), 'on a small screen the panels are tabs');
   });
@@ -226,7 +226,7 @@ test.describe('the division of the screen', () => {
   const width = (page: Page, selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().width);
   const height = (page: Page, selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().height);
 
-  test('a line is dragged, and stays where it was put', async ({ page }) => {
+  test('a dragged splitter keeps its position after a reload', async ({ page }) => {
     await atEnd(page);
     const before = await width(page, '.left');
     const line = (await page.locator('.left-edge').boundingBox())!;
@@ -239,7 +239,7 @@ test.describe('the division of the screen', () => {
     await expect.poll(() => width(page, '.left')).toBe(before + 60);
   });
 
-  test('a line is moved by keys, within bounds, and back', async ({ page }) => {
+  test('keys move a splitter within its limits, and a double click resets it', async ({ page }) => {
     await atEnd(page);
     const [diagram, right] = [await height(page, '.card.diagram'), await width(page, '.right')];
     await page.getByRole('separator', { name: 'Height of the panels' }).focus();
@@ -255,7 +255,7 @@ test.describe('the division of the screen', () => {
     await expect.poll(() => width(page, '.right')).toBe(right);
   });
 
-  test('panels are closed and opened again, and what is beside takes the room', async ({ page }) => {
+  test('closing a panel gives its space to its neighbours', async ({ page }) => {
     await atEnd(page);
     const before = await width(page, '.views');
     for (const name of ['Inspector', 'Rules']) {
@@ -282,7 +282,7 @@ test.describe('the division of the screen', () => {
   });
 });
 
-test('on a wide screen only what is in the page scrolls, and the way to a panel moves its pane alone', async ({ page }) => {
+test('on a wide screen, jumping to a panel scrolls only its pane', async ({ page }) => {
   test.skip(isSmall(page), 'a phone scrolls the page');
   for (const lab of ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'zk-lock', 'raft-lock', 'mesi']) {
     await start(page, `#lab=${lab}`);

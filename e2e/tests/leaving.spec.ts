@@ -1,4 +1,4 @@
-// Every form in which a run leaves the page, as a person chooses it: the dialog behind File → Export…
+// The Export dialog and its formats.
 import type { Download, Locator, Page } from '@playwright/test';
 import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -34,20 +34,20 @@ async function saved(page: Page, ...names: string[]): Promise<Download> {
   return download;
 }
 
-/** Width and height in the head of a PNG. */
+/** Reads the width and height from a PNG header. */
 function sizeOf(png: Buffer): [number, number] {
   expect([...png.subarray(0, 8)]).toEqual([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a]);
   return [png.readUInt32BE(16), png.readUInt32BE(20)];
 }
 
-test('a PDF is a page whose text is text', async ({ page }, info) => {
+test('a PDF has the selected width and real text', async ({ page }, info) => {
   await atEnd(page);
   const download = await saved(page, 'PDF', 'Page, 170 mm');
   expect(download.suggestedFilename()).toBe('textbook-page.pdf');
   const bytes = await readFile(await download.path());
   expect(bytes.subarray(0, 5).toString()).toBe('%PDF-');
   expect(bytes.subarray(-7).toString()).toContain('%%EOF');
-  // 170 mm are 481.89 points.
+  // A width of 170 mm is 481.89 points.
   expect(bytes.toString('latin1')).toMatch(/\/MediaBox ?\[0 0 481\.89 /);
   const file = info.outputPath('x.pdf');
   await writeFile(file, bytes);
@@ -61,7 +61,7 @@ test('a PDF is a page whose text is text', async ({ page }, info) => {
   for (const word of ['P1', 'P2', 'P3', 'm1']) expect(words).toContain(word);
 });
 
-test('a picture plays in whatever shows an SVG: messages move, and nothing else is needed', async ({ page }) => {
+test('an animated SVG plays without scripts or external files', async ({ page }) => {
   await atEnd(page);
   await open(page);
   await pick(page, 'SVG');
@@ -87,7 +87,7 @@ test('a picture plays in whatever shows an SVG: messages move, and nothing else 
   expect(moved).toEqual([4, 0]);
 });
 
-test('a picture has the size, the colours and the caption that were chosen', async ({ page }) => {
+test('an image has the selected size, colours and caption', async ({ page }) => {
   await atEnd(page);
   await open(page);
   await pick(page, 'Column, 85 mm', 'Dark');
@@ -112,7 +112,7 @@ test('a picture has the size, the colours and the caption that were chosen', asy
   expect(seen.text.replaceAll(' ', '')).toContain('#lab=vector-clocks&scenario=textbook');
 });
 
-test('a PNG has one to four pixels for each unit', async ({ page }) => {
+test('a PNG scales with the selected resolution', async ({ page }) => {
   await atEnd(page);
   const sizes: [number, number][] = [];
   for (const scale of ['1×', '4×']) {
@@ -124,7 +124,7 @@ test('a PNG has one to four pixels for each unit', async ({ page }) => {
   for (const i of [0, 1] as const) expect(Math.abs(four[i] - 4 * one[i])).toBeLessThanOrEqual(2);
 });
 
-test('LaTeX, Typst, Mermaid, PlantUML, ShiViz, CSV and JSON lines are what they are called', async ({ page }) => {
+test('each text format has the right file name and syntax', async ({ page }) => {
   await atEnd(page);
   const forms: [string, string, RegExp][] = [
     ['LaTeX (TikZ)', 'textbook.tex', /\\begin\{tikzpicture\}/],
@@ -142,7 +142,7 @@ test('LaTeX, Typst, Mermaid, PlantUML, ShiViz, CSV and JSON lines are what they 
   }
 });
 
-test('a stretch has what happens in it, and the past what led to what is chosen', async ({ page }) => {
+test("an export can be limited to a time range or an event's causes", async ({ page }) => {
   await atEnd(page);
   const all = await trace(page);
   await open(page);
@@ -153,7 +153,7 @@ test('a stretch has what happens in it, and the past what led to what is chosen'
   await page.keyboard.press('Enter');
   await expect(save).toBeDisabled();
   await expect(dialog(page).getByRole('alert')).toHaveText('The range must end after it starts.');
-  // Letter by letter, as one types.
+  // Typing one character at a time must not reformat the field.
   await dialog(page).getByLabel('From').fill('');
   await dialog(page).getByLabel('From').pressSequentially('20.05');
   await expect(dialog(page).getByLabel('From')).toHaveValue('20.05');
@@ -164,7 +164,6 @@ test('a stretch has what happens in it, and the past what led to what is chosen'
   const ids = (source: string) => source.trimEnd().split('\n').map((line) => (JSON.parse(line) as { id: number }).id);
   const inside = all.filter((record) => record.at_us >= 20_000 && record.at_us <= 40_000);
   expect(ids(await text(download))).toEqual(inside.map((record) => record.id));
-  // An event is chosen by the keyboard.
   await page.evaluate(() => window.lightcone.seek(12));
   await page.keyboard.press('n');
   const past = ids(await text(await saved(page, 'JSON lines', 'Causes of the selected event')));
@@ -172,7 +171,7 @@ test('a stretch has what happens in it, and the past what led to what is chosen'
   expect(past.length).toBeLessThan(all.length);
 });
 
-test('pictures and texts go to the clipboard', async ({ page, context }) => {
+test('images and text can be copied to the clipboard', async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await atEnd(page);
   await open(page);
@@ -193,7 +192,7 @@ test('pictures and texts go to the clipboard', async ({ page, context }) => {
   expect(Math.min(...size)).toBeGreaterThan(200);
 });
 
-test('the dialog keeps the keyboard, shows what comes, and Escape closes it without letting go of what was chosen', { tag: '@phone' }, async ({ page }) => {
+test('the dialog traps focus, shows a preview and keeps the selection when closed', { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
   await page.keyboard.press('p');
   await open(page);
@@ -211,7 +210,6 @@ test('the dialog keeps the keyboard, shows what comes, and Escape closes it with
   expect(box.x).toBeGreaterThanOrEqual(0);
   expect(box.x + box.width).toBeLessThanOrEqual(page.viewportSize()!.width);
   for (let i = 0; i < (isSmall(page) ? 5 : 30); i++) await page.keyboard.press('Tab');
-  // What is behind a modal dialog cannot have the focus.
   expect(await page.evaluate(() => document.activeElement === document.body || !!document.activeElement?.closest('dialog'))).toBe(true);
   await pick(page, 'ShiViz log');
   await expect(dialog(page).locator('pre')).toContainText('{"P');
@@ -221,7 +219,7 @@ test('the dialog keeps the keyboard, shows what comes, and Escape closes it with
   await expect(dialog(page).getByRole('button', { name: 'Causes of the selected event' })).toBeVisible();
 });
 
-test('one key leaves the diagram alone, and the same key or Escape brings the rest back', async ({ page }) => {
+test('d shows only the diagram, and d or Escape restores the panels', async ({ page }) => {
   await atEnd(page);
   const canvas = page.locator('#diagram');
   const others = page.locator('.top, .toolbar, .transport, .left, .right, .views, .overview, #overview').filter({ visible: true });
@@ -233,9 +231,9 @@ test('one key leaves the diagram alone, and the same key or Escape brings the re
     await expect(others).toHaveCount(0);
     const { width, height } = page.viewportSize()!;
     await expect.poll(() => canvas.boundingBox()).toEqual({ x: 0, y: 0, width, height });
-    // How to come back is said, and not for long.
+    // The toast disappears by itself.
     await expect(page.locator('.notice')).toHaveCount(0);
-    // It is painted anew, as large as it is now.
+    // The canvas is repainted at its new size.
     await expect.poll(() => canvas.evaluate((c: HTMLCanvasElement) => c.height / devicePixelRatio)).toBe(height);
     await page.keyboard.press(back);
     await expect(others).not.toHaveCount(0);
@@ -246,13 +244,13 @@ test('one key leaves the diagram alone, and the same key or Escape brings the re
   await expect(page.getByRole('dialog')).toContainText('show only the diagram');
 });
 
-test('on paper there are a figure, its caption and a legend', async ({ page }, info) => {
+test('a printout has a figure, caption and legend', async ({ page }, info) => {
   await atEnd(page);
   const paper = page.locator('#paper');
   const pdf = await page.pdf({ path: info.outputPath('print.pdf') });
   expect(pdf.subarray(0, 5).toString()).toBe('%PDF-');
   await expect(paper.locator('figure')).toHaveCount(0);
-  // What is printed, looked at while it would be.
+  // Simulate printing to inspect the print view.
   await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')));
   await page.emulateMedia({ media: 'print' });
   await expect(paper.locator('svg')).toBeVisible();

@@ -1,16 +1,15 @@
-// Many requests at once with progress; suggestions for arguments; a line that is chosen by its name; the way to panels.
+// Load tests, argument suggestions, cache line selection and panel navigation.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { clock, frames, halt, isSmall, load, records, start, tab, trace, undoButton } from '../helpers.ts';
 
-/** A scenario of the caches without anything planned, standing still. */
+/** Loads an empty MESI scenario, paused. */
 async function caches(page: Page, setup: Record<string, unknown> = {}): Promise<void> {
   await start(page, '#lab=mesi');
   await load(page, { format: 'lightcone/1', lab: 'mesi', setup, network: { delay_ms: 2 }, until_ms: 100 });
 }
 
-/** The form for many requests, opened. */
 async function form(page: Page): Promise<Locator> {
   await tab(page, 'act');
   const many = page.locator('.card.act details.fold');
@@ -23,13 +22,13 @@ const card = (page: Page): Locator => page.getByRole('region', { name: 'Load tes
 const over = async (page: Page, ms = 30_000) => expect(card(page)).toHaveClass(/still/, { timeout: ms });
 const named = (page: Page, name: string) => page.getByRole('group', { name: 'Loads' }).getByRole('button', { name });
 
-/** A number of the card. */
+/** Reads a metric from the load test card. */
 const number = async (page: Page, name: string): Promise<number> => {
   const value = await card(page).locator('dt', { hasText: new RegExp(`^${name}$`) }).locator('+ dd').first().textContent();
   return Number.parseFloat(value!.replaceAll(',', ''));
 };
 
-test('a load runs to its last answer, and its numbers are those of the run', { tag: '@phone' }, async ({ page }) => {
+test('a load runs to its last reply, and its metrics match the trace', { tag: '@phone' }, async ({ page }) => {
   await caches(page);
   const many = await form(page);
   await many.getByLabel('count', { exact: true }).fill('300');
@@ -46,21 +45,20 @@ test('a load runs to its last answer, and its numbers are those of the run', { t
   const misses = (await number(page, 'read misses')) + (await number(page, 'write misses'));
   expect(hits + misses).toBe(300);
   expect(await number(page, 'hit percent')).toBe(Math.floor((100 * hits) / 300));
-  // A line for each cache.
   await expect(card(page).getByRole('rowheader')).toHaveText(['C1', 'C2', 'C3']);
-  // The file has it as acts, and runs to where the last answer came.
+  // The scenario records the load and lasts until the final reply.
   const scenario = (await page.evaluate(() => window.lightcone.scenario())) as any;
   expect(scenario.acts.map((a: any) => a.act.workload.count)).toEqual([300]);
   const last = (await records(page, 'reply')).at(-1)!.at_us / 1000;
   expect(scenario.until_ms).toBeGreaterThanOrEqual(last);
-  // One step takes all of it back.
+  // One undo removes the whole load.
   await page.keyboard.press('Control+z');
   await expect(card(page)).toBeHidden();
   expect(await records(page, 'request')).toHaveLength(0);
   expect(((await page.evaluate(() => window.lightcone.scenario())) as any).acts ?? []).toHaveLength(0);
 });
 
-test('ten thousand accesses: the bar moves, the page answers, Stop keeps what has happened', async ({ page }) => {
+test('a load of 10,000 accesses shows progress and can be stopped and continued', async ({ page }) => {
   test.slow();
   await caches(page, { caches: 4 });
   await form(page);
@@ -71,7 +69,7 @@ test('ten thousand accesses: the bar moves, the page answers, Stop keeps what ha
     const tick = () => {
       const bar = document.querySelector<HTMLProgressElement>('.load-card progress');
       if (bar) (window as any).bars.push(bar.value);
-      // From here, since it may be over before a finger has come down.
+      // Click from inside the page, since the load may finish before Playwright can.
       if (bar && bar.value > 100 && !stopped) {
         stopped = true;
         [...document.querySelectorAll<HTMLButtonElement>('.load-card button')].find((b) => b.textContent === 'Stop')!.click();
@@ -95,7 +93,7 @@ test('ten thousand accesses: the bar moves, the page answers, Stop keeps what ha
   expect(bars).toBeGreaterThan(3);
 });
 
-test('writers and readers are groups of one load', async ({ page }) => {
+test('a load can have several groups', async ({ page }) => {
   await caches(page);
   const many = await form(page);
   await named(page, 'one writer').click();
@@ -120,7 +118,7 @@ test('writers and readers are groups of one load', async ({ page }) => {
   // The first one only writes, the others only read.
   const counters = await page.evaluate(() => (window.lightcone.frame() as any).panels.find((p: any) => p.title === 'Counters').rows as [string, { text: string }[]][]);
   expect(counters.map(([, cells]) => [Number(cells[0]!.text) > 0, Number(cells[2]!.text)])).toEqual([[false, 40], [true, 0], [true, 10]]);
-  // Two that are too few are said to be so, where they stand.
+  // A count of zero is rejected.
   await card(page).getByRole('button', { name: 'Close the load test' }).click();
   await many.getByRole('button', { name: 'remove group 3' }).click();
   await group(1).getByLabel('count', { exact: true }).fill('0');
@@ -128,7 +126,7 @@ test('writers and readers are groups of one load', async ({ page }) => {
   await expect(page.getByRole('alert')).toContainText('count');
 });
 
-test('what is asked of a cache that is down is refused, and the bar still ends', async ({ page }) => {
+test('a load finishes even if a crashed cache refuses requests', async ({ page }) => {
   await caches(page);
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'C2' } }));
   const many = await form(page);
@@ -141,7 +139,7 @@ test('what is asked of a cache that is down is refused, and the bar still ends',
   await expect(card(page)).toContainText(`${answered.length} of 200 answered, ${refused.length} refused`);
 });
 
-test('requests that nobody answers end, too', async ({ page }) => {
+test('a load finishes even if its requests have no replies', async ({ page }) => {
   await start(page, '#lab=vector-clocks');
   await load(page, { format: 'lightcone/1', lab: 'vector-clocks', until_ms: 100 });
   const many = await form(page);
@@ -153,7 +151,7 @@ test('requests that nobody answers end, too', async ({ page }) => {
   await expect(card(page)).toBeHidden();
 });
 
-test('a load that needs other settings says so and sets them', async ({ page }) => {
+test('a load offers to apply the settings it needs', async ({ page }) => {
   await caches(page);
   const many = await form(page);
   await named(page, 'false sharing').click();
@@ -165,7 +163,7 @@ test('a load that needs other settings says so and sets them', async ({ page }) 
   expect(await number(page, 'invalidations')).toBeGreaterThan(60);
 });
 
-test('an argument begins with a value that makes sense, and follows the settings', async ({ page }) => {
+test("an argument's default follows the settings", async ({ page }) => {
   await caches(page);
   await tab(page, 'act');
   const key = page.locator('.card.act > .row').getByLabel('key', { exact: true });
@@ -181,7 +179,7 @@ test('an argument begins with a value that makes sense, and follows the settings
   await expect(key).toHaveValue('0x1000');
 });
 
-test('a click on a line shows it on the lanes, at the same moment of the same run', async ({ page }) => {
+test('clicking a cache line shows it on the lanes without changing the run', async ({ page }) => {
   await start(page, '#lab=mesi&scenario=what-e-saves');
   await halt(page);
   await page.evaluate(() => window.lightcone.run(180));
@@ -195,13 +193,12 @@ test('a click on a line shows it on the lanes, at the same moment of the same ru
   const things = (name: string) => page.getByRole('button', { name, exact: true });
   await things('b').first().click();
   await expect(things('b').first()).toHaveAttribute('aria-pressed', 'true');
-  // The cache, memory's table and that of the states know it all.
+  // The line is selected in every table.
   for (const one of await things('b').all()) await expect(one).toHaveAttribute('aria-pressed', 'true');
   expect(await state()).toEqual(before);
   expect(await bands()).toEqual(['I', 'M', 'I']);
   await expect(clock(page)).toHaveText('130.000 ms');
   if (!isSmall(page)) await expect(undoButton(page)).toBeDisabled();
-  // In all caches alike, and by the keyboard.
   await things('c').first().focus();
   await page.keyboard.press('Enter');
   await expect(things('c').first()).toHaveAttribute('aria-pressed', 'true');
@@ -212,7 +209,7 @@ test('a click on a line shows it on the lanes, at the same moment of the same ru
   expect(await state()).toEqual(before);
 });
 
-test('a line that is pointed at is lit up wherever it stands', async ({ page }) => {
+test('a focused cache line is highlighted in every table', async ({ page }) => {
   await start(page, '#lab=mesi&scenario=all-states');
   await halt(page);
   await page.evaluate(() => window.lightcone.run(70));
@@ -241,7 +238,7 @@ for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
       await expect(head).toBeFocused();
       await expect(chip).toHaveAttribute('aria-current', 'true');
     }
-    // They cost no height where there is little of it.
+    // On wide screens the chips share a row with the tabs.
     if (!isSmall(page)) {
       const [tabs, row] = await Promise.all([page.locator('.tabs').boundingBox(), page.locator('.chips').boundingBox()]);
       expect(row!.y + row!.height).toBeLessThanOrEqual(tabs!.y + tabs!.height + 1);
@@ -249,11 +246,11 @@ for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
   });
 }
 
-test('every cache has a wire that ends at the bus, however many there are', async ({ page }) => {
+test('every cache is wired to the bus, for any number of caches', async ({ page }) => {
   for (const count of [2, 3, 4, 5, 8]) {
     await caches(page, { caches: count });
     await tab(page, 'lab');
-    // A wire is drawn beside or below its cache; it must be seen, and reach from the cache to the bus.
+    // Each wire must be visible and reach the bus without crossing another cache.
     const wires = await page.locator('.cache').evaluateAll((all) => {
       const bus = document.querySelector('.bus')!.getBoundingClientRect();
       const room = document.querySelector('.caches')!.getBoundingClientRect();
@@ -272,7 +269,7 @@ test('every cache has a wire that ends at the bus, however many there are', asyn
   }
 });
 
-test('the form and the card have nothing against them for a screen reader', async ({ page }) => {
+test('the load form and card pass axe', async ({ page }) => {
   await caches(page);
   const many = await form(page);
   await named(page, 'one writer').click();

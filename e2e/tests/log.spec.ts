@@ -1,4 +1,4 @@
-// Logs of one's own programs: opened as a person opens them, looked at, compared, searched, saved, and left again.
+// Imported logs: opening, inspecting, searching and exporting.
 import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
@@ -23,7 +23,7 @@ async function click(page: Page, event: number): Promise<void> {
   await page.mouse.click(x, y);
 }
 
-test('logs of two programs are one diagram, in which events are chosen, compared and found', async ({ page }) => {
+test('two logs merge into one diagram that can be inspected, searched and saved', async ({ page }) => {
   await start(page);
   await open(page, ANNA, BEN);
   await expect(page.getByText('6 events on 2 hosts')).toBeAttached();
@@ -53,7 +53,7 @@ test('logs of two programs are one diagram, in which events are chosen, compared
   await page.waitForFunction(() => window.lightcone.locate(0) !== null);
 });
 
-test('a reload comes back to the log that was open, and to none that was closed', async ({ page }) => {
+test('a reload restores an open log but not a closed one', async ({ page }) => {
   await start(page);
   await open(page, ANNA, BEN);
   await expect(page.getByText('6 events on 2 hosts')).toBeAttached();
@@ -66,7 +66,7 @@ test('a reload comes back to the log that was open, and to none that was closed'
   await page.reload();
   await expect(page.getByRole('region', { name: 'Space-time diagram' })).toBeVisible();
 
-  // With an expression of one's own.
+  // A custom expression is restored too.
   await open(page, file('own.log', '12:00 [a] <1> x\n12:01 [a] <2> y\n'));
   await page.getByLabel('Expression').fill(String.raw`^\S+ \[(?<host>\w+)\] <(?<clock>\d+)> (?<event>.*)$`);
   await page.getByRole('button', { name: 'Parse log' }).click();
@@ -74,7 +74,7 @@ test('a reload comes back to the log that was open, and to none that was closed'
   await page.reload();
   await expect(page.getByText('2 events on 1 host')).toBeAttached();
 
-  // One that is too long for a tab is named.
+  // A log too large for session storage is named in an error.
   const long = Array.from({ length: 130_000 }, (_, i) => `anna {"anna":${i + 1}}\nthinks of it\n`).join('');
   await page.getByRole('button', { name: '← Back to simulator' }).click();
   await open(page, file('long.log', long));
@@ -83,7 +83,7 @@ test('a reload comes back to the log that was open, and to none that was closed'
   await expect(page.getByRole('alert')).toContainText('“long.log” was too large to keep');
 });
 
-test('a log in a form of its own is read with an expression, and one that never ends is stopped', async ({ page }) => {
+test('a custom expression parses a log, and runaway matching is stopped', async ({ page }) => {
   await start(page);
   const lines = [1, 2, 3].map((n) => `12:00:0${n} [a] <${n}> ${'x'.repeat(40)}!`);
   await open(page, file('own.log', lines.join('\n') + '\n'));
@@ -99,7 +99,7 @@ test('a log in a form of its own is read with an expression, and one that never 
   await expect(page.getByText('This log has only Lamport clocks')).toBeVisible();
 });
 
-test('a log is told as a story, and a line over its lanes says whether a state can have been', async ({ page }) => {
+test('a log supports story mode and consistent cuts', async ({ page }) => {
   await start(page);
   const idle = Array.from({ length: 30 }, (_, i) => `anna {"anna":${i + 2}}\nthinks ${i + 2}\n`).join('');
   await open(page, file('idle.log', `anna {"anna":1}\nasks\n${idle}ben {"ben":1,"anna":1}\nis asked\n`));
@@ -107,7 +107,7 @@ test('a log is told as a story, and a line over its lanes says whether a state c
   await page.getByRole('button', { name: 'story' }).click();
   const at = (n: number) => page.evaluate((event) => window.lightcone.locate(event), n);
   await expect.poll(() => at(9)).toBeNull();
-  // What is found is no longer folded.
+  // A search reveals collapsed events.
   await page.getByLabel('Search events').fill('thinks 10');
   await page.keyboard.press('Enter');
   await expect.poll(() => at(9)).not.toBeNull();
@@ -120,7 +120,7 @@ test('a log is told as a story, and a line over its lanes says whether a state c
   await page.getByRole('button', { name: 'Cut', exact: true }).click();
   const says = page.locator('.cut-bar');
   await expect(says).toContainText('✓ Consistent');
-  // The line is drawn at anna's lane to before she asks.
+  // Drag anna's handle to before her first event.
   const [first, second, last] = [(await at(0))!, (await at(1))!, (await at(31))!];
   const handle = { x: (last.x + (second.x - first.x) / 2), y: first.y };
   await page.mouse.move(handle.x, handle.y);

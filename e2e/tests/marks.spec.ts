@@ -1,4 +1,4 @@
-// Marks on the page stand at their instants, at every size: found by where the page says that they are.
+// On the time axis, each mark's position must be proportional to its time.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { frames, halt, isSmall, start } from '../helpers.ts';
@@ -11,7 +11,7 @@ const SIZES = [
 ];
 const SCENARIOS = ['mesi/false-sharing', 'mesi/ping-pong', 'raft-lock/leader-crash', 'causal-kv/session'];
 
-/** Time and place of every mark in sight, in the order of the records. */
+/** The time and position of each visible mark, in trace order. */
 async function marks(page: Page): Promise<{ us: number; x: number }[]> {
   return page.evaluate(() => {
     const found = [];
@@ -25,7 +25,7 @@ async function marks(page: Page): Promise<{ us: number; x: number }[]> {
 
 for (const size of SIZES) {
   for (const present of [false, true]) {
-    test(`marks stand at their instants: ${size.width}×${size.height}${present ? ', presented' : ''}`, async ({ page }) => {
+    test(`marks are drawn to scale: ${size.width}×${size.height}${present ? ', presented' : ''}`, async ({ page }) => {
       test.skip(isSmall(page), 'the sizes are set here');
       await page.setViewportSize(size);
       for (const name of SCENARIOS) {
@@ -36,7 +36,7 @@ for (const size of SIZES) {
         else await halt(page);
         await page.evaluate(() => window.lightcone.run());
         await frames(page);
-        // The view goes along with the run, and on a busy machine it takes its time.
+        // The view may take a while to catch up on a busy machine.
         await expect.poll(async () => (await marks(page)).length, name).toBeGreaterThan(10);
         const all = await marks(page);
         const [first, last] = [all[0]!, all.at(-1)!];

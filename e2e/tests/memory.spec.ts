@@ -1,11 +1,11 @@
-// Memory traces: opened as a person opens them, run, walked through, and held against the command line.
+// Memory traces, checked against the command line.
 import type { Page } from '@playwright/test';
 import { run } from '../cli.ts';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { isSmall, start } from '../helpers.ts';
 
-/** A trace of so many accesses that looks random and is the same each time. */
+/** A deterministic pseudo-random trace. */
 function made(count: number, processors = 4): string {
   let bits = 88172645;
   const next = () => (bits = (Math.imul(bits, 1103515245) + 12345) >>> 0) >>> 8;
@@ -26,14 +26,14 @@ async function open(page: Page, text: string): Promise<void> {
   await page.locator('.memory-trace input[type="file"]').setInputFiles(file(text));
 }
 
-/** A field of the caches' shape. */
+/** A cache configuration field. */
 const field = (page: Page, name: string) => page.locator('.memory-trace .shape').getByLabel(name, { exact: true });
 
 async function ran(page: Page): Promise<void> {
   await expect(page.locator('.strip')).toBeVisible({ timeout: 60_000 });
 }
 
-/** The counters as they stand in the table, by cache. */
+/** The counters in the table, per cache. */
 async function shown(page: Page): Promise<Record<string, number>[]> {
   return page.locator('.counted').evaluate((table) => {
     const rows = [...table.querySelectorAll('tbody tr')].slice(1);
@@ -55,7 +55,7 @@ function told(cli: string, text: string, ...args: string[]): Record<string, numb
 
 const USUAL = ['--cpus', '4', '--size', '8192', '--ways', '8', '--line', '64'];
 
-test('a trace file has the counters that the command line prints, also with other caches', async ({ page, cli }) => {
+test('the counters match the command line for several cache configurations', async ({ page, cli }) => {
   const text = made(30_000);
   await desk(page);
   await open(page, text);
@@ -77,7 +77,7 @@ test('a trace file has the counters that the command line prints, also with othe
   expect(await shown(page)).toEqual(msi);
 });
 
-test('a reload comes back to the trace, its caches, an opened history and the panel in front', async ({ page }) => {
+test('a reload restores the trace, cache settings, imported history and active tab', async ({ page }) => {
   await desk(page);
   await open(page, '0 w 0\n1 r 8\n');
   await ran(page);
@@ -92,13 +92,13 @@ test('a reload comes back to the trace, its caches, an opened history and the pa
   await page.getByRole('tab', { name: 'Memory trace' }).click();
   await expect(page.locator('.memory-trace .what')).toHaveText('mine.trace: 2 accesses, 2 processors');
   await expect(field(page, 'protocol')).toHaveValue('MOESI');
-  // Another address is another visit.
+  // A new visit starts empty.
   await page.goto('about:blank');
   await desk(page);
   await expect(page.locator('.memory-trace .what')).toHaveCount(0);
 });
 
-test('one goes to any access, by slider, number and button', { tag: '@phone' }, async ({ page }) => {
+test('the slider, number field and buttons navigate between accesses', { tag: '@phone' }, async ({ page }) => {
   await desk(page);
   await open(page, '0 w 0\n1 r 8\n0 w 0\n1 r 8\n0 r 0\n1 w 8\n0 r 8\n');
   await ran(page);
@@ -127,7 +127,7 @@ test('one goes to any access, by slider, number and button', { tag: '@phone' }, 
   await expect(page.getByText('Before the first access')).toBeVisible();
 });
 
-test('false sharing is marked, with the words that lie side by side', async ({ page }) => {
+test('false sharing is reported with the words involved', async ({ page }) => {
   await desk(page);
   await page.getByRole('button', { name: /^counters side by side/ }).click();
   await ran(page);
@@ -140,7 +140,7 @@ test('false sharing is marked, with the words that lie side by side', async ({ p
     await expect(words).toContainText(`${address}: C${i + 1} 1250 r 1250 w`);
   }
   await expect(words).toContainText('Place the words 64 bytes apart');
-  // The buttons go through that line alone, as long as one likes.
+  // Navigation is now limited to that line.
   await page.getByRole('combobox', { name: 'Kind of access to find' }).selectOption('any access');
   await expect(page.getByLabel('only line 0x10000')).toBeChecked();
   await page.getByRole('button', { name: 'Next: any access' }).click();
@@ -151,7 +151,7 @@ test('false sharing is marked, with the words that lie side by side', async ({ p
   await expect(page.locator('.causes')).toContainText('false sharing 0');
 });
 
-test('the beginning of a trace can be seen on the bus, with the same counters', async ({ page }) => {
+test('simulating the first accesses on the bus gives the same counters', async ({ page }) => {
   const text = made(200, 3);
   await desk(page);
   await open(page, text);
@@ -167,7 +167,7 @@ test('the beginning of a trace can be seen on the bus, with the same counters', 
   expect(rows).toEqual(counted);
 });
 
-test('a mistake is named with its line, and what stands before it is kept', async ({ page }) => {
+test('a parse error names its line and keeps the earlier accesses', async ({ page }) => {
   await desk(page);
   await open(page, '0 r 10\n1 w 20\n0 x 30\n1 r 40\n');
   await expect(page.getByRole('alert')).toHaveText('mine.trace, line 3: expected r or w, found "x". The 2 accesses before that line were loaded.');
@@ -179,11 +179,11 @@ test('a mistake is named with its line, and what stands before it is kept', asyn
   await expect(page.getByRole('alert')).toContainText('mine.trace is empty: it has no accesses.');
 });
 
-test('a million accesses show how far they are, can be stopped, and leave the page alive', async ({ page, cli }) => {
+test('a million accesses show progress, can be stopped and keep the page responsive', async ({ page, cli }) => {
   test.slow();
   const line = made(1_000);
   await desk(page);
-  // Frames that the page gets to paint while it works.
+  // Count the frames painted during processing.
   await page.evaluate(() => {
     (window as any).painted = 0;
     const look = () => {
@@ -209,7 +209,7 @@ test('a million accesses show how far they are, can be stopped, and leave the pa
   expect(await shown(page)).toEqual(all);
 });
 
-test('the file menu and dropping tell a trace from a scenario, in whatever lab one is', async ({ page }) => {
+test('a trace file is recognised from another lab', async ({ page }) => {
   await start(page, '#lab=causal-kv');
   await expect(page.getByRole('tab', { name: 'Memory trace' })).toHaveCount(0);
   if (!isSmall(page)) {
@@ -224,7 +224,7 @@ test('the file menu and dropping tell a trace from a scenario, in whatever lab o
     await page.locator('header input[type="file"]').setInputFiles(file('0 r 10\n1 w 10\n', 'dropped.txt'));
   }
   await expect(page.locator('.memory-trace .what')).toHaveText('dropped.txt: 2 accesses, 2 processors');
-  // Several are one machine's, a processor each.
+  // Several files form one trace, with one file per processor.
   await page.locator('header input[type="file"]').setInputFiles([file('r 10\nr 20\n', 'first.txt'), file('w 10\n', 'second.txt')]);
   await expect(page.locator('.memory-trace .what')).toHaveText('2 files, one per processor: 3 accesses, 2 processors');
   await page.getByLabel('Lab', { exact: true }).selectOption('causal-kv');
@@ -232,7 +232,7 @@ test('the file menu and dropping tell a trace from a scenario, in whatever lab o
   await expect(page.locator('#diagram')).toBeVisible();
 });
 
-test('nothing against it for a screen reader, and nothing wider than the screen', { tag: '@phone' }, async ({ page }) => {
+test('the trace panel passes axe and fits the screen', { tag: '@phone' }, async ({ page }) => {
   await desk(page);
   for (const full of [false, true]) {
     if (full) {

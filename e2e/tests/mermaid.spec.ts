@@ -1,4 +1,4 @@
-// Mermaid itself reads what we write for it, and shows what was meant.
+// Checks the Mermaid export with Mermaid itself.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from '@playwright/test';
@@ -13,7 +13,7 @@ interface Mermaid {
 
 declare const mermaid: Mermaid;
 
-// What has a meaning in Mermaid, in HTML or in a formula.
+// Text with special meaning in Mermaid, HTML or formulas.
 const TEXTS = ['a;b #1 %% end', '<b>bold</b> & "so"', 'wrap: -->> $$x^2$$', 'end\nNote over P1: no'];
 
 async function withMermaid(page: Page): Promise<void> {
@@ -52,5 +52,5 @@ test('Mermaid shows texts as they were typed', async ({ page, cli }, info) => {
   }, readFileSync(file, 'utf8'));
   expect(said).toHaveLength(TEXTS.length);
   for (const [i, text] of TEXTS.entries()) expect(said[i]!.replace(/\s+/g, ' ')).toContain(text.replace(/\s+/g, ' '));
-  expect(await page.locator('main b').count(), 'a text is no markup').toBe(0);
+  expect(await page.locator('main b').count(), 'text is not parsed as markup').toBe(0);
 });

@@ -1,12 +1,11 @@
-// The charts of the caches: several lines in one, their last values in the legend, bars as a table; and a line that is
-// shared falsely. All numbers are held against the run's own metrics.
+// MESI charts, checked against the run's metrics.
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { clock, frames, halt, start } from '../helpers.ts';
 
-/** Opens a scenario at a time, standing still, with a tab in sight. */
+/** Opens a scenario, paused at `ms`, and selects a tab. */
 async function at(page: Page, scenario: string, ms: number, name: string): Promise<void> {
   await start(page, `#lab=mesi&scenario=${scenario}`);
   await halt(page);
@@ -16,7 +15,6 @@ async function at(page: Page, scenario: string, ms: number, name: string): Promi
   await frames(page);
 }
 
-/** The numbers of the run as the panel prints them. */
 async function metrics(page: Page): Promise<Map<string, number>> {
   const figures = await page.locator('.figures div').evaluateAll((all) => all.map((e) => [e.querySelector('dt')!.textContent!, e.querySelector('dd')!.textContent!]));
   return new Map(figures.map(([name, value]) => [name!, Number(value!.replaceAll(',', '').split(' ')[0])]));
@@ -24,7 +22,6 @@ async function metrics(page: Page): Promise<Map<string, number>> {
 
 const chart = (page: Page, title: string): Locator => page.locator('.chart').filter({ hasText: title });
 
-/** What the legend of a chart says. */
 async function legend(page: Page, title: string): Promise<[string, string][]> {
   const spans = await chart(page, title).locator('h3 span').all();
   return Promise.all(
@@ -36,7 +33,7 @@ async function legend(page: Page, title: string): Promise<[string, string][]> {
   );
 }
 
-test('one chart has several lines, each told apart without its colour and with what it has come to', async ({ page }) => {
+test("a chart's series have distinct dashes and colours and show their current values", async ({ page }) => {
   await at(page, 'mix', 1500, 'metrics');
   const all = await metrics(page);
   const of = (name: string) => String(all.get(name));
@@ -59,13 +56,13 @@ test('one chart has several lines, each told apart without its colour and with w
   const looks = await lines.evaluateAll((paths) => paths.map((p) => [getComputedStyle(p).strokeDasharray, getComputedStyle(p).stroke]));
   expect(new Set(looks.map(([dash]) => dash)).size).toBe(4);
   expect(new Set(looks.map(([, stroke]) => stroke)).size).toBe(4);
-  // The key looks as its line does.
+  // The legend uses the same styles.
   const keys = chart(page, 'Bus transactions so far').locator('h3 .line');
   expect(await keys.evaluateAll((paths) => paths.map((p) => [getComputedStyle(p).strokeDasharray, getComputedStyle(p).stroke]))).toEqual(looks);
   await expect(chart(page, 'Bus transactions so far').getByRole('img')).toHaveAccessibleName(new RegExp(`BusRd ${of('bus rd')}; BusRdX`));
 });
 
-test('changes of state are bars with their numbers, in a table', async ({ page }) => {
+test('state transitions are shown as a table of bars', async ({ page }) => {
   await at(page, 'mix', 1500, 'metrics');
   const all = await metrics(page);
   const rows = page.getByRole('table', { name: 'Changes of state so far' }).getByRole('row');
@@ -80,7 +77,7 @@ test('changes of state are bars with their numbers, in a table', async ({ page }
   }
 });
 
-test('the numbers go back with the cursor, and the CSV has a column for each line', async ({ page }) => {
+test('charts follow the cursor, and the CSV has a column per series', async ({ page }) => {
   await at(page, 'false-sharing', 260, 'metrics');
   const misses = 'Misses so far by their cause';
   expect(await legend(page, misses)).toEqual([['no sharing', '2'], ['true sharing', '0'], ['false sharing', '6']]);
@@ -99,7 +96,7 @@ test('the numbers go back with the cursor, and the CSV has a column for each lin
   expect(new Set(rows.map((row) => row.length)).size).toBe(1);
 });
 
-test('a line that is shared falsely says which words are written by whom', async ({ page }) => {
+test('a falsely shared line shows which cache writes which word', async ({ page }) => {
   await at(page, 'false-sharing', 85, 'lab');
   const row = page.getByRole('table', { name: /^C1/ }).getByRole('row').filter({ hasText: 'false sharing' });
   await expect(row).toContainText('false sharing: C1 writes 0x1000, C2 wrote 0x1008');
@@ -107,7 +104,7 @@ test('a line that is shared falsely says which words are written by whom', async
   await expect(page.locator('.machine')).not.toContainText('false sharing');
 });
 
-test('axe finds nothing in the charts, and nothing sticks out', async ({ page }) => {
+test('the charts pass axe and do not overflow', async ({ page }) => {
   await at(page, 'mix', 1500, 'metrics');
   await clean(page, 'the charts');
   const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);

@@ -1,10 +1,10 @@
-// Caches on a bus: their lines, the bus and memory, and the picture of the states. What is drawn is held against the frame.
+// MESI panels: caches, bus, memory and the state diagram.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { clock, frames, halt, isSmall, start, tab } from '../helpers.ts';
 
-/** Opens a scenario at a time, standing still, with the lab's views in sight. */
+/** Opens a scenario, paused at `ms`, with the lab panels visible. */
 async function at(page: Page, scenario: string, ms: number): Promise<void> {
   await start(page, `#lab=mesi&scenario=${scenario}`);
   await halt(page);
@@ -26,7 +26,6 @@ const bus = (page: Page): Locator => page.getByRole('region', { name: 'Bus', exa
 const memory = (page: Page): Locator => page.getByRole('table', { name: 'memory' });
 const transitions = (page: Page): Locator => page.getByRole('img', { name: 'Transitions' });
 
-/** The picture of the states as it is in the frame. */
 const edges = (page: Page) =>
   page.evaluate(() => {
     const graph = (window.lightcone.frame() as any).panels.find((p: any) => p.panel === 'graph');
@@ -35,7 +34,7 @@ const edges = (page: Page) =>
       { way: string; label: string; mark: string }[];
   });
 
-test('a line has its state by letter and shape, and memory says what is stale', async ({ page }) => {
+test('a line shows its state by letter and shape, and memory marks stale values', async ({ page }) => {
   await at(page, 'all-states', 30);
   await expect(letter(page, 'C1', 'user_1')).toHaveText('E');
   await expect(memory(page)).not.toContainText('stale');
@@ -48,7 +47,7 @@ test('a line has its state by letter and shape, and memory says what is stale', 
   for (const name of ['C1', 'C2']) await expect(letter(page, name, 'user_1')).toHaveText('S');
   await expect(memory(page)).toContainText('Ada L.');
   await expect(memory(page)).not.toContainText('stale');
-  // Each state looks different without its colour, too.
+  // States must be distinguishable without colour.
   const shape = (state: string) =>
     page.evaluate((state) => {
       const span = document.createElement('span');
@@ -62,7 +61,7 @@ test('a line has its state by letter and shape, and memory says what is stale', 
   expect(new Set(shapes).size).toBe(4);
 });
 
-test('the bus says what it serves, who has answered and who waits', async ({ page }) => {
+test('the bus shows its transaction, missing replies and queue', async ({ page }) => {
   await at(page, 'slow-bus', 150);
   const now = await page.evaluate(() => (window.lightcone.frame() as any).panels[0].bus);
   await expect(bus(page)).toContainText(`${now.now.what} ${now.now.line} by ${now.now.by}`);
@@ -74,7 +73,7 @@ test('the bus says what it serves, who has answered and who waits', async ({ pag
   await expect(bus(page)).toContainText('idle');
 });
 
-test('the log of the bus has what took place, the newest first, and goes back with the time', async ({ page }) => {
+test('the bus log lists the newest transaction first and follows the cursor', async ({ page }) => {
   const rows = page.getByRole('table', { name: 'bus log' }).locator('tbody tr');
   const cells = () => rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
   await at(page, 'all-states', 70);
@@ -88,13 +87,13 @@ test('the log of the bus has what took place, the newest first, and goes back wi
   await expect(rows).toHaveCount(0);
 });
 
-test('a line that waits for the bus says in which state', async ({ page }) => {
+test('a line waiting for the bus shows its pending transition', async ({ page }) => {
   await at(page, 'all-states', 93);
   await expect(line(page, 'C2', 'user_1')).toContainText('S→M');
   await expect(cache(page, 'C2')).toContainText('waiting for BusUpgr user_1');
 });
 
-test('the picture of the states lights the way that was just taken', async ({ page }) => {
+test('the state diagram highlights the latest transition', async ({ page }) => {
   await at(page, 'all-states', 45);
   const taken = async () => (await edges(page)).filter((e) => e.mark === 'own');
   expect(await taken()).toEqual([{ way: 'EM', label: 'C1: PrWr', mark: 'own' }]);
@@ -105,25 +104,25 @@ test('the picture of the states lights the way that was just taken', async ({ pa
   await expect(page.locator('.panel').filter({ has: transitions(page) }).locator('.says')).toHaveText(
     'Latest transitions of line user_1: C2 M → I on BusRdX, flush.',
   );
-  // All ways of the table are there, whether taken or not.
+  // Unused transitions are included too.
   const ways = (await edges(page)).map((e) => e.way).sort();
   expect(ways).toEqual(['EE', 'EI', 'EM', 'ES', 'IE', 'IM', 'IS', 'MI', 'MM', 'MS', 'SI', 'SM', 'SS']);
 });
 
-test('without E the picture has three states', async ({ page }) => {
+test('the MSI state diagram has three states', async ({ page }) => {
   await at(page, 'without-e', 30);
   await expect(transitions(page).locator('.vertex')).toHaveCount(3);
   expect((await edges(page)).filter((e) => e.mark === 'own')).toEqual([{ way: 'IS', label: 'C1: PrRd / BusRd', mark: 'own' }]);
 });
 
-test('a way that the table does not have is marked as wrong', async ({ page }) => {
+test('an illegal transition is marked', async ({ page }) => {
   await at(page, 'broken-no-invalidate', 75);
   const wrong = (await edges(page)).filter((e) => e.mark === 'bad');
   expect(wrong.map((e) => e.way)).toEqual(['SS']);
   await expect(transitions(page).locator('.edge.wrong path')).toHaveCount(1);
 });
 
-test('caches whose lines are addresses show their sets', async ({ page }) => {
+test('caches in address mode show their sets', async ({ page }) => {
   await at(page, 'false-sharing', 130);
   await expect(cache(page, 'C1')).toContainText('set 0');
   await expect(line(page, 'C2', '0x1000')).toContainText('0x1008');
@@ -135,14 +134,14 @@ test('a cache that is down has no lines', async ({ page }) => {
   await expect(cache(page, 'C1').getByRole('rowheader')).toHaveCount(0);
 });
 
-test('the caches have nothing against them for a screen reader', { tag: '@phone' }, async ({ page }) => {
+test('the cache panels pass axe', { tag: '@phone' }, async ({ page }) => {
   for (const [scenario, ms] of [['all-states', 135], ['false-sharing', 130], ['dirty-crash', 78]] as const) {
     await at(page, scenario, ms);
     await clean(page, scenario);
   }
 });
 
-test('nothing of it is wider than the screen', { tag: '@phone' }, async ({ page }) => {
+test('the cache panels fit the screen', { tag: '@phone' }, async ({ page }) => {
   await at(page, 'all-states', 135);
   const wide = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
   expect(wide[0]).toBeLessThanOrEqual(wide[1]!);

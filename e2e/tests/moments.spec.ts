@@ -1,16 +1,16 @@
-// The moments of a run: a list beside the time, marks on the time line, keys, and links that name one.
+// Key moments: the menu, marks on the time slider, and links.
 import { expect, test } from '../fixtures.ts';
 import { clock, halt, start } from '../helpers.ts';
 
 const LEADER = '#lab=raft-lock&scenario=leader-crash';
 
-test('the list names what happens in the run, and leads there', async ({ page }) => {
+test('the menu lists key moments and seeks to them', async ({ page }) => {
   await start(page, LEADER);
   await halt(page);
   const menu = page.locator('.moments-menu');
   await menu.locator('summary').click();
   const crash = menu.getByRole('button', { name: /S1 crashes/ });
-  // It has not happened yet where the run stands: what is to come is listed all the same.
+  // Future moments are listed too.
   await expect(crash).toContainText('400 ms');
   await crash.click();
   await expect(clock(page)).toHaveText('400.000 ms');
@@ -22,7 +22,7 @@ test('the list names what happens in the run, and leads there', async ({ page })
   await expect(page.locator('.notice')).toContainText(/first|leads|candidate|restart/);
 });
 
-test('each moment is a mark on the time line, at its time', async ({ page }) => {
+test('each moment is marked on the time slider', async ({ page }) => {
   await start(page, LEADER);
   await halt(page);
   const summary = page.locator('.moments-menu summary');
@@ -36,7 +36,7 @@ test('each moment is a mark on the time line, at its time', async ({ page }) => 
   wanted.forEach((ms, i) => expect(Math.abs((ms / end) * 100 - marks[i]!)).toBeLessThan(0.1));
 });
 
-test('a link names a moment by words or by number; one that is not there is said', async ({ page }) => {
+test('a link selects a moment by text or number and reports unknown ones', async ({ page }) => {
   await start(page, `${LEADER}&moment=S1%20crashes`);
   await expect(clock(page)).toHaveText('400.000 ms');
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();

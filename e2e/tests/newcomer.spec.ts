@@ -1,4 +1,4 @@
-// What people who had never seen the page looked for, and where.
+// Behaviour that first-time users expect.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, frames, halt, isSmall, place, records, shownMs, start, tab, toEnd } from '../helpers.ts';
@@ -7,13 +7,12 @@ const lab = (page: Page) => page.getByLabel('Lab', { exact: true });
 const scenario = (page: Page) => page.getByLabel('Scenario', { exact: true });
 const notice = (page: Page) => page.locator('.notice');
 
-/** Chooses as a person does: the browser keeps what was chosen. */
 async function choose(page: Page, title: string, name: string): Promise<void> {
   await lab(page).selectOption({ label: title });
   await scenario(page).selectOption({ label: name });
 }
 
-test('the lists at the top say what is open, also when a link opens it after a person has chosen', async ({ page }) => {
+test('the lab and scenario menus follow links after a manual selection', async ({ page }) => {
   await start(page);
   await choose(page, 'MESI caches', 'False sharing');
   await expect(page.getByRole('button', { name: /^Play/ })).toBeVisible();
@@ -28,7 +27,7 @@ test('the lists at the top say what is open, also when a link opens it after a p
   await expect(lab(page)).toHaveValue('mesi');
 });
 
-test('a scenario that is chosen plays to the moment that it is about, and goes on from there', async ({ page }) => {
+test('a selected scenario pauses at its key moment and can continue', async ({ page }) => {
   await start(page);
   await choose(page, 'Raft lock manager', 'Split vote');
   await page.getByRole('button', { name: 'Faster' }).click();
@@ -41,8 +40,8 @@ test('a scenario that is chosen plays to the moment that it is about, and goes o
   await expect.poll(() => shownMs(page)).toBeGreaterThan(at);
 });
 
-test('the words of a term lead to its election and say who was for whom', async ({ page }) => {
-  test.skip(isSmall(page), 'as on a wide screen, and narrower');
+test("clicking a term's label shows its election and votes", async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await start(page, '#lab=raft-lock&scenario=first-election');
   await halt(page);
   await page.evaluate(() => window.lightcone.run());
@@ -54,7 +53,7 @@ test('the words of a term lead to its election and say who was for whom', async 
   expect((at.x - box.x) / box.width).toBeGreaterThan(0.4);
 });
 
-test('the menu of a process begins with what one can ask it for', async ({ page }) => {
+test("a process's menu lists its requests first", async ({ page }) => {
   await atEnd(page);
   const before = (await records(page, 'send')).length;
   await tab(page, 'lab');
@@ -65,14 +64,14 @@ test('the menu of a process begins with what one can ask it for', async ({ page 
   expect(await records(page, 'send')).toHaveLength(before + 1);
 });
 
-test('a search for a term of the field says what it means', async ({ page }) => {
+test('searching for a glossary term shows its definition', async ({ page }) => {
   await start(page, '#lab=mesi');
   await page.locator('#search').fill('snoop');
   await expect(page.locator('.search .meaning')).toContainText('snoop');
   await expect(page.locator('.search .hits')).toContainText('match');
 });
 
-test('a press anywhere else closes a menu', async ({ page }) => {
+test('a click outside closes a menu', async ({ page }) => {
   await atEnd(page);
   const menu = page.locator('.toolbar .menu').first();
   await menu.locator('summary').click();
@@ -94,7 +93,7 @@ test('two events are compared as soon as the second one is clicked', async ({ pa
   await expect(page.locator('.inspector .relation')).toBeVisible();
 });
 
-test('what is done in one instant stands apart', async ({ page }) => {
+test('simultaneous events are drawn apart', async ({ page }) => {
   await atEnd(page);
   await page.evaluate(() => {
     window.lightcone.act({ crash: { node: 'P1' } });
@@ -107,16 +106,16 @@ test('what is done in one instant stands apart', async ({ page }) => {
   expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(15);
 });
 
-test('who has chosen a scenario with the mouse goes to its end with a key, and not to another scenario', async ({ page }) => {
+test('after selecting a scenario by mouse, End goes to the end of the run', async ({ page }) => {
   await start(page);
-  // As a mouse does it; the list itself belongs to the system, and no test can click in it.
+  // Imitate the mouse, since tests cannot click in a native drop-down list.
   await scenario(page).focus();
   await scenario(page).dispatchEvent('pointerdown');
   await scenario(page).selectOption('concurrent');
   await expect(scenario(page)).not.toBeFocused();
   await toEnd(page);
   await expect(scenario(page)).toHaveValue('concurrent');
-  // With keys one goes on choosing.
+  // Keyboard selection keeps the focus in the menu.
   await scenario(page).focus();
   await page.keyboard.press('ArrowDown');
   await expect(scenario(page)).not.toHaveValue('concurrent');

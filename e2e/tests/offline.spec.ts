@@ -1,4 +1,4 @@
-// A page once opened works without a network, says quietly when there is a newer one, and runs no script but its own.
+// Offline use, updates and the content security policy.
 import type { Page } from '@playwright/test';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,14 +8,14 @@ import { serve } from '../site.ts';
 
 test.use({ serviceWorkers: 'allow' });
 
-/** Waits until the browser has kept the whole site. */
+/** Waits until the service worker has cached the site. */
 async function kept(page: Page): Promise<void> {
   await page.evaluate(async () => {
     await navigator.serviceWorker.ready;
   });
 }
 
-test('a page once opened works without a network', async ({ page, context }) => {
+test('the page works offline after one visit', async ({ page, context }) => {
   await atEnd(page);
   const before = await hash(page);
   await kept(page);
@@ -24,7 +24,7 @@ test('a page once opened works without a network', async ({ page, context }) => 
   await ready(page);
   await page.getByRole('button', { name: 'Go to end' }).click();
   await expect.poll(() => hash(page)).toBe(before);
-  // Guides come later than the page, and are there all the same.
+  // Guides load on demand but are cached too.
   await page.goto('./#guide=raft-lock');
   await expect(page.locator('section.guide')).toContainText('No leader yet');
 });
@@ -76,7 +76,7 @@ test('a newer version is offered, and other tabs keep their files until they loa
   rmSync(folder, { recursive: true });
 });
 
-test.describe('a foreign script', () => {
+test.describe('an injected script', () => {
   test.use({ expectedErrors: [/Content Security Policy/] });
 
   test('does not run in the page', async ({ page }) => {

@@ -1,4 +1,4 @@
-// The labs of ordered multicast and of the causal store: their views, their checks, what one may send through them.
+// The total order, causal multicast and causal store labs.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { ask, atEnd, frames, inkIn, LIGHT, load, place, records, shownMs, start, tab } from '../helpers.ts';
@@ -7,7 +7,6 @@ test.use({ colorScheme: 'light' });
 
 const LABS = ['total-order', 'causal-multicast', 'causal-kv'] as const;
 
-/** A panel of the lab by its heading. */
 function panel(page: Page, heading: string) {
   return page.locator('.panel', { has: page.getByRole('heading', { name: heading, exact: true }) });
 }
@@ -16,7 +15,7 @@ async function open(page: Page, lab: string, scenario?: string): Promise<void> {
   await start(page, `#lab=${lab}${scenario === undefined ? '' : `&scenario=${scenario}`}`);
 }
 
-/** Opens a scenario of a lab and stands at an instant. */
+/** Opens a scenario and runs it until `ms`, or to its end. */
 async function at(page: Page, lab: string, scenario: string, ms?: number): Promise<void> {
   await open(page, lab, scenario);
   await page.evaluate((until) => window.lightcone.run(until), ms);
@@ -29,7 +28,7 @@ async function empty(page: Page, lab: string, more: Record<string, unknown> = {}
 }
 
 for (const lab of LABS) {
-  test(`${lab} can be chosen, plays, and its rules hold`, async ({ page }) => {
+  test(`${lab} can be selected and played, and its rules hold`, async ({ page }) => {
     await start(page);
     await page.getByLabel('Lab', { exact: true }).selectOption(lab);
     await expect.poll(() => page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThan(8);
@@ -41,14 +40,14 @@ for (const lab of LABS) {
     expect(await page.locator('.panel h2').count()).toBeGreaterThanOrEqual(2);
   });
 
-  test(`a link may name ${lab} alone`, async ({ page }) => {
+  test(`a link can name ${lab} without a scenario`, async ({ page }) => {
     await open(page, lab);
     await expect(page.getByLabel('Lab', { exact: true })).toHaveValue(lab);
     await expect(page.getByRole('alert')).toHaveCount(0);
   });
 }
 
-test('total order: a head says whose acknowledgement is missing, then all deliver the same', async ({ page }) => {
+test('total order: a queue shows the missing acknowledgement, then all deliver in the same order', async ({ page }) => {
   await at(page, 'total-order', 'overtaking', 60);
   await tab(page, 'lab');
   await expect(panel(page, 'Hold-back queues').locator('.missing').first()).toContainText('waiting for P3');
@@ -58,7 +57,7 @@ test('total order: a head says whose acknowledgement is missing, then all delive
   for (const list of await lists.all()) await expect(list.locator('li')).toHaveText(['1. P1#1', '2. P2#1']);
 });
 
-test('total order: receipt and delivery are two marks, and a bar stands between them', async ({ page }) => {
+test('total order: a bar connects receipt and delivery', async ({ page }) => {
   await at(page, 'total-order', 'overtaking');
   const deliver = (await records(page, 'deliver')).find((r) => r.node === 'P3' && r.data['origin'] === 'P2')!;
   const receive = (await records(page, 'receive')).find((r) => r.node === 'P3' && r.label.startsWith('P2#1'))!;
@@ -68,7 +67,7 @@ test('total order: receipt and delivery are two marks, and a bar stands between 
   expect(await inkIn(page, orange, { x: a.x + 10, y: Math.min(a.y, b.y), w: b.x - a.x - 20, h: 30 }, 200)).toBeGreaterThan(60);
 });
 
-test('total order: the replicated account changes in cents on every copy', async ({ page }) => {
+test('total order: a deposit updates every replica', async ({ page }) => {
   await empty(page, 'total-order');
   await ask(page, 'multicast', { payload: '{"add":2550}' });
   await page.getByRole('button', { name: 'Go to end' }).click();
@@ -78,7 +77,7 @@ test('total order: the replicated account changes in cents on every copy', async
   expect(balances).toEqual([102_550, 102_550, 102_550]);
 });
 
-test('causal multicast: what is held back marks the component that it waits for', async ({ page }) => {
+test('causal multicast: a held-back message shows the missing component', async ({ page }) => {
   await at(page, 'causal-multicast', 'question', 80);
   await tab(page, 'lab');
   const held = panel(page, 'Held back').locator('.list').nth(2);
@@ -88,7 +87,7 @@ test('causal multicast: what is held back marks the component that it waits for'
   await expect(held).toContainText('empty');
 });
 
-test('causal store: put and get through any node, and the answer names the write', async ({ page }) => {
+test('causal store: a get at another node returns the value and its write', async ({ page }) => {
   await empty(page, 'causal-kv');
   await ask(page, 'put', { node: 'node1', key: 'city', value: '"Mainz"' });
   await page.evaluate(() => window.lightcone.run(200));
@@ -104,7 +103,7 @@ test('causal store: put and get through any node, and the answer names the write
   await expect(panel(page, 'Stores')).toContainText('Mainz');
 });
 
-test('causal store: a clock given by hand is buffered until it fits', async ({ page }) => {
+test('causal store: a write with an explicit clock is buffered', async ({ page }) => {
   await at(page, 'causal-kv', 'by-hand', 60);
   await tab(page, 'lab');
   await expect(panel(page, 'Buffers').locator('.missing, .held').first()).toBeVisible();
@@ -113,7 +112,7 @@ test('causal store: a clock given by hand is buffered until it fits', async ({ p
   await expect(page.locator('.rules h2')).toHaveText('All rules hold');
 });
 
-test('the settings of every kind have a field, and a field changes the run', async ({ page }) => {
+test('editing a setting changes the run', async ({ page }) => {
   await open(page, 'causal-kv');
   await tab(page, 'network');
   const wait = page.locator('.setup').getByLabel('wait_ms', { exact: true });
@@ -126,7 +125,7 @@ test('the settings of every kind have a field, and a field changes the run', asy
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes.length)).toBe(7);
 });
 
-test('sorts of messages can be hidden, and the link layer shown', async ({ page }) => {
+test('message kinds can be hidden and the link layer shown', async ({ page }) => {
   await at(page, 'total-order', 'lossy');
   const menu = page.locator('.toolbar .menu', { hasText: 'messages' });
   await menu.locator('summary').click();
@@ -143,7 +142,7 @@ test('sorts of messages can be hidden, and the link layer shown', async ({ page 
   expect(await page.evaluate((id) => window.lightcone.locate(id), ack.id)).toBeNull();
 });
 
-test('a step passes over what is hidden', async ({ page }) => {
+test('stepping skips hidden events', async ({ page }) => {
   await at(page, 'total-order', 'overtaking', 5);
   const kinds: string[] = [];
   for (let i = 0; i < 12; i++) {
@@ -155,7 +154,7 @@ test('a step passes over what is hidden', async ({ page }) => {
   expect(kinds).not.toContain('link');
 });
 
-test('settling ends all faults and delivers what was held', async ({ page }) => {
+test('clearing all faults delivers held-back messages', async ({ page }) => {
   await empty(page, 'total-order', { network: { delay_ms: 20, loss: 0.5 } });
   await ask(page, 'multicast', { payload: 'one' });
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P3' } }));
@@ -169,7 +168,7 @@ test('settling ends all faults and delivers what was held', async ({ page }) => 
   expect(await shownMs(page)).toBeGreaterThan(150);
 });
 
-test('a workload asks many times, the same for the same seed', async ({ page }) => {
+test('a load sends the given number of requests and rejects a count of zero', async ({ page }) => {
   await empty(page, 'total-order', { seed: 7 });
   await tab(page, 'act');
   await page.locator('.card.act .fold summary').click();
@@ -184,12 +183,12 @@ test('a workload asks many times, the same for the same seed', async ({ page }) 
   await expect(page.getByRole('alert')).toContainText('count');
 });
 
-test('charts of latency and of waiting are filled', async ({ page }) => {
+test('the latency and hold-back charts have data', async ({ page }) => {
   await at(page, 'total-order', 'many');
   await page.locator('.tab[data-tab="metrics"]').click();
   for (const name of ['From sending to delivery', 'Held back', 'Waiting at one process']) {
     const chart = page.locator('.chart', { hasText: name });
-    // A line with many corners, and a scale that is not nothing.
+    // Expect several points and a non-zero scale.
     expect(((await chart.locator('> svg path.first').getAttribute('d')) ?? '').split('L').length).toBeGreaterThan(5);
     await expect(chart.locator('figcaption')).toContainText(/up to [1-9]/);
   }
@@ -229,7 +228,7 @@ for (const [name, typed, meant] of PAYLOADS) {
   });
 }
 
-test('what cannot be asked for is refused in one sentence that says where', async ({ page }) => {
+test('an invalid request throws an error with its JSON path', async ({ page }) => {
   await empty(page, 'causal-kv');
   const refusals: [unknown, RegExp][] = [
     [{ request: { node: 'client1', op: 'increment', args: {} } }, /op: this lab has no operation "increment"/],
@@ -265,7 +264,7 @@ for (const [lab, scenario, rule] of [
   ['causal-multicast', 'broken-no-buffer', 'causal-order'],
   ['causal-kv', 'broken-no-buffer', 'causal-order'],
 ] as const) {
-  test(`${lab}/${scenario} stops at the first bad event and names it`, async ({ page }) => {
+  test(`${lab}/${scenario} stops at the first violation and names the rule`, async ({ page }) => {
     await open(page, lab, scenario);
     for (let i = 0; i < 4; i++) await page.getByRole('button', { name: 'Faster' }).click();
     await expect(page.getByRole('alert')).toContainText(`Stopped: ${rule} is violated.`);
@@ -275,7 +274,7 @@ for (const [lab, scenario, rule] of [
   });
 }
 
-test('at the pointer an event says its clock before and after', async ({ page }) => {
+test("an event's tooltip shows its clock before and after", async ({ page }) => {
   test.skip((page.viewportSize()?.width ?? 0) <= 900, 'a finger does not hover');
   await at(page, 'total-order', 'overtaking');
   const receive = (await records(page, 'receive')).find((r) => r.node === 'P3')!;

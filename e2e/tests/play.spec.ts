@@ -1,8 +1,8 @@
-// Time: the page plays by itself, and the person can stop it, step through it and drag it about.
+// Playback, stepping and seeking.
 import { expect, test } from '../fixtures.ts';
 import { atEnd, clock, count, dragSlider, frames, isSmall, nowX, picture, records, shownMs, start, still } from '../helpers.ts';
 
-test('the first visit moves by itself', async ({ page }) => {
+test('playback starts automatically', async ({ page }) => {
   await start(page);
   await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   const [before, line, ms] = [await picture(page), await nowX(page), await shownMs(page)];
@@ -12,7 +12,7 @@ test('the first visit moves by itself', async ({ page }) => {
   await expect.poll(async () => Number(/(\d+) of/.exec((await count(page).textContent()) ?? '')?.[1])).toBeGreaterThan(4);
 });
 
-test('a run reaches its end and stops there, and play begins again', async ({ page }) => {
+test('playback stops at the end, and Play restarts it', async ({ page }) => {
   await start(page);
   for (let i = 0; i < 3; i++) await page.getByRole('button', { name: 'Faster' }).click();
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
@@ -50,7 +50,7 @@ test('pause and play by button and by space', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
 });
 
-test('the space bar plays after a click, and does not do again what was clicked', async ({ page }) => {
+test('Space after a click starts playback instead of repeating the click', async ({ page }) => {
   await still(page);
   await page.getByRole('button', { name: 'crash P1', exact: true }).click();
   await expect.poll(async () => (await records(page, 'crash')).length).toBe(1);
@@ -77,7 +77,7 @@ test('one event forward and back, by button and by key', async ({ page }) => {
   const times = await page.evaluate(() => window.lightcone.trace().map((r) => r.at_us));
   await expect(clock(page)).toHaveText(`${(times[first + 6]! / 1000).toFixed(3)} ms`);
   expect(new Set(seen).size, 'nearly every event changes the picture').toBeGreaterThan(5);
-  // Back: the same number; what was taken back is pale and not gone.
+  // Stepping back keeps the later events in the trace.
   await page.getByRole('button', { name: 'One event back' }).click();
   await shows(first + 6);
   await page.keyboard.press(',');
@@ -86,13 +86,13 @@ test('one event forward and back, by button and by key', async ({ page }) => {
   await page.keyboard.press('.');
   await page.keyboard.press('.');
   expect(await shows(first + 7)).toBe(seen[7]);
-  // Before all processes have started there is nothing to look at.
+  // Stepping back stops at the boot events.
   for (let n = first + 7; n > first; n--) await page.getByRole('button', { name: 'One event back' }).click();
   await expect(count(page)).toHaveText(new RegExp(`^${first} of`));
   await expect(page.getByRole('button', { name: 'One event back' })).toBeDisabled();
 });
 
-test('the slider takes the run to any instant', { tag: '@phone' }, async ({ page }) => {
+test('the slider seeks to any time', { tag: '@phone' }, async ({ page }) => {
   await still(page);
   const slider = page.getByRole('slider', { name: 'Time' });
   await dragSlider(page, slider, 0.8);
@@ -147,7 +147,7 @@ test('speed goes from a hundredth to as fast as possible', async ({ page }) => {
   await expect(clock(page)).toHaveText('175.000 ms');
 });
 
-test('with the scrubber in hand the other keys mean what they mean everywhere', async ({ page }) => {
+test('shortcuts work while the time slider has focus', async ({ page }) => {
   await atEnd(page);
   const slider = page.locator('#scrubber');
   await slider.focus();

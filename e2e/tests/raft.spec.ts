@@ -1,11 +1,10 @@
-// Pictures of a consensus protocol: votes and timers in the ring, the logs, who waits for whom, the tape of terms, charts.
-// What is drawn is held against the frame and the trace. By mouse, by keyboard, and at the width of a phone.
+// Raft panels and charts, checked against the frame and the trace.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { clock, frames, halt, isSmall, records, start, tab } from '../helpers.ts';
 
-/** Opens a scenario at a time, standing still, with the lab's views in sight. */
+/** Opens a scenario, paused at `ms`, with the lab panels visible. */
 async function at(page: Page, scenario: string, ms: number): Promise<void> {
   await start(page, `#lab=raft-lock&scenario=${scenario}`);
   await halt(page);
@@ -19,16 +18,15 @@ const node = (page: Page, name: string): Locator => page.locator(`#cluster [data
 const row = (page: Page, name: string): Locator =>
   page.locator('.log tbody tr').filter({ has: page.locator('th', { hasText: new RegExp(`^${name}`) }) });
 
-/** What each cell of a row looks like: solid, open, struck, hatched or none. */
 async function looks(page: Page, name: string): Promise<string[]> {
   const classes = await row(page, name).locator('.entry').evaluateAll((all) => all.map((e) => e.className));
   return classes.map((c) => c.split(' ')[1]!);
 }
 
-test('votes are signs at the candidate: what it has, what is on its way, what is open', { tag: '@phone' }, async ({ page }) => {
+test('a candidate shows votes received and in transit', { tag: '@phone' }, async ({ page }) => {
   await at(page, 'first-election', 206);
   const badges = () => page.evaluate(() => (window.lightcone.frame() as any).processes[1].badges as { sign: string; says: string }[]);
-  // Its own vote is there; the four others are given and under way.
+  // It has its own vote; the other four are in transit.
   expect((await badges()).map((b) => b.sign)).toEqual(['coming', 'have', 'coming', 'coming', 'coming']);
   const signs = node(page, 'S2').locator('.signs');
   await expect(signs.locator('.coming')).toHaveCount(4);
@@ -39,7 +37,7 @@ test('votes are signs at the candidate: what it has, what is on its way, what is
   await frames(page);
   await expect(node(page, 'S2')).toHaveClass(/leads/);
   await expect(signs.locator('.have')).toHaveCount((await badges()).filter((b) => b.sign === 'have').length);
-  // Once its first entry is committed, who voted is no news any more.
+  // The votes disappear once the leader commits its first entry.
   await page.evaluate(() => window.lightcone.run(240));
   await frames(page);
   await expect(signs).toHaveCount(0);
@@ -47,17 +45,17 @@ test('votes are signs at the candidate: what it has, what is on its way, what is
 
 test('a refused vote is a cross', async ({ page }) => {
   await at(page, 'figure-7', 60);
-  // Seven servers, three clients and all their signs want some room.
+  // Seven servers and three clients need more space.
   if (!isSmall(page)) await page.keyboard.press('w');
   await expect(node(page, 'S1').locator('.signs .refused')).toHaveCount(2);
   await expect(node(page, 'S1')).toHaveAccessibleName(/vote from S4: refused, vote from S5: refused/);
 });
 
-test('an election timer is a ring that shrinks as the frame says', async ({ page }) => {
+test("an election timer's ring shows the time left", async ({ page }) => {
   await at(page, 'first-election', 50);
   const left = () =>
     page.locator('#cluster .timers rect').evaluateAll((all) => all.map((e) => Number.parseFloat(e.getAttribute('stroke-dasharray')!)));
-  // Nothing has happened since the start, so the frame's time is the last record's, and the clock has gone on.
+  // The frame's time is that of the last record, so pass the cursor's time instead.
   const expected = () =>
     page.evaluate((now_us) => {
       const frame = window.lightcone.frame() as any;
@@ -74,7 +72,7 @@ test('an election timer is a ring that shrinks as the frame says', async ({ page
   late.forEach((value, i) => expect(value).toBeLessThan(early[i]!));
 });
 
-test('the logs tell committed, uncommitted and overwritten apart, by look and by word', async ({ page }) => {
+test('the logs distinguish committed, uncommitted and overwritten entries', async ({ page }) => {
   await at(page, 'minority-leader', 890);
   expect((await looks(page, 'S1')).slice(0, 6)).toEqual(['solid', 'solid', 'struck', 'open', 'open', 'none']);
   expect((await looks(page, 'S3')).slice(0, 4)).toEqual(['solid', 'solid', 'solid', 'none']);
@@ -82,7 +80,7 @@ test('the logs tell committed, uncommitted and overwritten apart, by look and by
   await expect(row(page, 'S1').locator('th')).toContainText('commitIndex 2');
   await expect(row(page, 'S3').locator('th')).toContainText('matchIndex 3');
   await expect(row(page, 'S3').locator('th')).toContainText('nextIndex 4');
-  // Two lead, each in a term of its own.
+  // There are two leaders, in different terms.
   await expect(page.locator('#cluster .node.leads')).toHaveCount(2);
   await page.evaluate(() => window.lightcone.run(905));
   await frames(page);
@@ -91,7 +89,7 @@ test('the logs tell committed, uncommitted and overwritten apart, by look and by
   await expect(row(page, 'S1').locator('.was')).toHaveCount(dropped.data['dropped'] as number);
 });
 
-test('the line of commitIndex stands between the columns it parts', async ({ page }) => {
+test('the commitIndex line is drawn between the right entries', async ({ page }) => {
   await at(page, 'minority-leader', 890);
   const line = (await row(page, 'S1').locator('.pin').boundingBox())!;
   const cells = row(page, 'S1').locator('.entry');
@@ -100,7 +98,7 @@ test('the line of commitIndex stands between the columns it parts', async ({ pag
   expect(line.x + line.width).toBeLessThanOrEqual(after.x + 2);
 });
 
-test('a snapshot is one hatched stretch', async ({ page }) => {
+test('a snapshot is one hatched cell', async ({ page }) => {
   await at(page, 'snapshot', 1250);
   const cell = row(page, 'S3').locator('td').first();
   await expect(cell.locator('.hatched')).toHaveText(/^to \d+$/);
@@ -124,7 +122,7 @@ test('long logs show their newest entries, and the keyboard reaches the older on
   await expect.poll(() => seen(last)).toBe(false);
 });
 
-test('a circle is lit up with its victim, and nothing is drawn over anything', async ({ page }) => {
+test('the wait-for graph highlights a cycle and its victim without overlaps', async ({ page }) => {
   await at(page, 'deadlock-three', 515);
   const applied = (await records(page, 'deliver')).find((r) => Array.isArray(r.data['cycles']))!;
   const victim = (applied.data['cycles'] as string[][])[0]![0]!;
@@ -136,7 +134,7 @@ test('a circle is lit up with its victim, and nothing is drawn over anything', a
   await expect(panel).toContainText(`${victim} was aborted, as it is the youngest.`);
   await expect(panel.getByRole('listitem').filter({ hasText: `${victim}, age` })).toContainText('victim');
   await expect(panel.getByRole('listitem').filter({ hasText: '→' })).toHaveCount(3);
-  // Labels of arrows keep off the nodes, and all of it is inside.
+  // Edge labels must avoid the nodes and stay inside the graph.
   await graph.scrollIntoViewIfNeeded();
   const boxes = (selector: string) =>
     graph.locator(selector).evaluateAll((all) => all.map((e) => e.getBoundingClientRect()).map(({ x, y, width, height }) => ({ x, y, width, height })));
@@ -151,16 +149,15 @@ test('a circle is lit up with its victim, and nothing is drawn over anything', a
   }
 });
 
-test('who merely waits makes no circle', async ({ page }) => {
+test('waiting without a deadlock highlights no cycle', async ({ page }) => {
   await at(page, 'shared-behind-exclusive', 330);
   const graph = page.getByRole('img', { name: 'Who waits for whom' });
   await expect(graph.locator('.edge')).not.toHaveCount(0);
   await expect(graph.locator('.edge.wrong')).toHaveCount(0);
 });
 
-test('the tape has a stretch for each term and leader, and the slider says the same', async ({ page }) => {
+test("the term strip and time slider name each term's leader", async ({ page }) => {
   await at(page, 'leader-crash', 1600);
-  // Terms in which somebody led, by the trace.
   const led = (await records(page, 'state')).filter((r) => r.data['role'] === 'leader');
   const wanted = [...new Set(led.map((r) => `term ${r.data['term']}, ${r.node} leads`))];
   expect(wanted.length).toBe(2);
@@ -177,7 +174,7 @@ test('the tape has a stretch for each term and leader, and the slider says the s
   await expect(slider).toHaveAttribute('aria-valuetext', new RegExp(wanted[0]!));
 });
 
-test('faults, broken rules and acts are marked on the time line, each with a shape of its own', async ({ page }) => {
+test('the time slider marks faults, violations and actions with distinct shapes', async ({ page }) => {
   await at(page, 'broken-vote', 200);
   const shape = (sort: string): Locator => page.locator(`.scrubber .marks .${sort} path`).first();
   const shapes = await Promise.all(['act', 'crash', 'back', 'cut', 'violation'].map((s) => shape(s).getAttribute('d')));
@@ -191,8 +188,8 @@ test('faults, broken rules and acts are marked on the time line, each with a sha
   for (const word of ['your action', 'crash', 'restart, resume or heal', 'pause or partition', 'violation']) await expect(help).toContainText(word);
 });
 
-test('pointing at the time line tells the time, the term and what happened there', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger drags at once');
+test('hovering over the time slider shows the term and events', async ({ page }) => {
+  test.skip(isSmall(page), 'touch screens have no hover');
   await at(page, 'leader-crash', 1600);
   const slider = (await page.getByRole('slider', { name: 'Time', exact: true }).boundingBox())!;
   await page.mouse.move(slider.x + slider.width * 0.25, slider.y + slider.height / 2);
@@ -203,7 +200,7 @@ test('pointing at the time line tells the time, the term and what happened there
   await expect(tip).toHaveCount(0);
 });
 
-test('elections, rounds, locks and who was followed are charts', async ({ page }) => {
+test('there are charts for elections, commits, locks and leadership', async ({ page }) => {
   await at(page, 'load', 2500);
   await page.locator('.tab[data-tab="metrics"]').click();
   const titles = page.locator('.chart h3');
@@ -214,7 +211,7 @@ test('elections, rounds, locks and who was followed are charts', async ({ page }
   await expect(round.locator('> svg path.first')).toHaveAttribute('d', /L/);
 });
 
-test('axe finds nothing in these pictures', { tag: '@phone' }, async ({ page }) => {
+test('the Raft panels pass axe', { tag: '@phone' }, async ({ page }) => {
   await at(page, 'figure-7', 60);
   await clean(page, 'votes and logs');
   await at(page, 'deadlock-three', 515);
@@ -225,7 +222,7 @@ test('axe finds nothing in these pictures', { tag: '@phone' }, async ({ page }) 
   await clean(page, 'charts');
 });
 
-test('at the width of a phone nothing sticks out', { tag: '@phone' }, async ({ page }) => {
+test("the Raft panels fit a phone's screen", { tag: '@phone' }, async ({ page }) => {
   await at(page, 'figure-7', 60);
   const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
   expect(wide).toBe(0);

@@ -1,4 +1,4 @@
-// What was shown of one run, and another one that takes its place: by a step back, a file, a guide.
+// View state must stay valid when undo, a file or a guide replaces the run.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { frames, halt, isSmall, openFile, ready, start, tab, toEnd } from '../helpers.ts';
@@ -12,7 +12,7 @@ async function choose(page: Page, lab: string): Promise<void> {
   await frames(page);
 }
 
-/** One step back, to a run of another lab: the page lives, and shows it. */
+/** Undoes a lab change and checks that the page still works. */
 async function back(page: Page, lab: string): Promise<void> {
   await page.keyboard.press('ControlOrMeta+z');
   await expect(labOf(page)).toHaveValue(lab);
@@ -22,7 +22,7 @@ async function back(page: Page, lab: string): Promise<void> {
   await toEnd(page);
 }
 
-/** A run that was played to its end, and another way from 20 ms on, on which P2 crashes. */
+/** Plays to the end, then creates a branch in which P2 crashes after event 20. */
 async function branched(page: Page): Promise<void> {
   await start(page);
   await halt(page);
@@ -33,7 +33,7 @@ async function branched(page: Page): Promise<void> {
   });
 }
 
-test('a line over the lanes goes with the run that had them', async ({ page }) => {
+test('a cut is removed with its run', async ({ page }) => {
   await start(page);
   await choose(page, 'raft-lock');
   await page.getByRole('button', { name: 'draw a cut' }).click();
@@ -42,7 +42,7 @@ test('a line over the lanes goes with the run that had them', async ({ page }) =
   await expect(page.getByText('Consistent:')).toBeHidden();
 });
 
-test('what the keys are at goes with its run', async ({ page }) => {
+test("the diagram's keyboard focus is cleared with its run", async ({ page }) => {
   await start(page);
   await choose(page, 'raft-lock');
   await page.locator('#diagram').focus();
@@ -50,7 +50,7 @@ test('what the keys are at goes with its run', async ({ page }) => {
   await expect(page.locator('.overlay .key-mark')).toHaveCount(1);
   await back(page, 'vector-clocks');
   await expect(page.locator('.overlay .key-mark')).toHaveCount(0);
-  // A message that a step back takes away.
+  // Undo removes the focused message.
   await page.locator('.card.act').getByRole('button', { name: 'Send', exact: true }).click();
   await toEnd(page);
   await page.locator('#diagram').focus();
@@ -61,7 +61,7 @@ test('what the keys are at goes with its run', async ({ page }) => {
   await expect(page.getByRole('heading', { name: 'Lightcone has crashed' })).toBeHidden();
 });
 
-test('what was found is found anew in the run that comes back', async ({ page }) => {
+test('undo restores the search results', async ({ page }) => {
   await start(page);
   await halt(page);
   await toEnd(page);
@@ -69,14 +69,14 @@ test('what was found is found anew in the run that comes back', async ({ page })
   const found = page.locator('.search .found');
   await expect(found).toContainText('4');
   await choose(page, 'total-order');
-  // In a field the key is the field's own.
+  // Leave the text field, which has its own undo.
   await page.locator('#diagram').focus();
   await page.keyboard.press('ControlOrMeta+z');
   await expect(labOf(page)).toHaveValue('vector-clocks');
   await expect(found).toContainText('4');
 });
 
-test('what the browser would do with a key is held back at once, however busy the page is', async ({ page }) => {
+test("shortcuts prevent the browser's default action synchronously", async ({ page }) => {
   await start(page);
   await halt(page);
   const prevented = await page.evaluate(() => {
@@ -84,9 +84,9 @@ test('what the browser would do with a key is held back at once, however busy th
       !document.querySelector('#diagram')!.dispatchEvent(new KeyboardEvent('keydown', { ...init, bubbles: true, cancelable: true }));
     return [press({ key: 'z', ctrlKey: true }), press({ key: ' ' }), press({ key: 'PageDown' }), press({ key: 'F5' })];
   });
-  // A typed word would be taken back with the run, and the page would scroll.
+  // Otherwise the browser would also undo typing or scroll the page.
   expect(prevented).toEqual([true, true, true, false]);
-  // The browser has a menu of its own, also over a name.
+  // The browser's context menu is suppressed too.
   const menus = await page.evaluate(() =>
     ['#diagram', '.grip', '.hand'].map((part) =>
       !document.querySelector(part)!.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, cancelable: true })),
@@ -95,7 +95,7 @@ test('what the browser would do with a key is held back at once, however busy th
   expect(menus).toEqual([true, true, true]);
 });
 
-test('what was found in one branch is none of another one', async ({ page }) => {
+test('search results follow the current branch', async ({ page }) => {
   await branched(page);
   await toEnd(page);
   await page.getByLabel('Search events').fill('kind:crash');
@@ -106,14 +106,14 @@ test('what was found in one branch is none of another one', async ({ page }) => 
   await expect(found).toContainText('no matches');
 });
 
-test('a step back from a memory trace leads to a diagram', async ({ page }) => {
+test('undo after opening a memory trace shows the diagram again', async ({ page }) => {
   await start(page);
   await openFile(page, 'mine.trace', '0 r 10\n1 w 10\n0 r 20\n');
   await expect(page.getByRole('tab', { name: 'Memory trace' })).toHaveAttribute('aria-selected', 'true');
   await back(page, 'vector-clocks');
 });
 
-test('a guide has its diagram, whatever stood in its place', async ({ page }) => {
+test('starting a guide brings back the diagram', async ({ page }) => {
   await start(page, '#lab=mesi');
   await page.getByRole('tab', { name: 'Memory trace' }).click();
   await expect(page.locator('#diagram')).toBeHidden();
@@ -122,7 +122,7 @@ test('a guide has its diagram, whatever stood in its place', async ({ page }) =>
   await expect(page.locator('#diagram')).toBeVisible();
 });
 
-test('what is opened beside a log is shown', async ({ page }) => {
+test('opening a scenario closes the log', async ({ page }) => {
   await start(page);
   const scenario = JSON.stringify(await page.evaluate(() => window.lightcone.scenario()));
   await openFile(page, 'two.log', LOG);
@@ -132,7 +132,7 @@ test('what is opened beside a log is shown', async ({ page }) => {
   await expect(page.locator('#diagram')).toBeVisible();
 });
 
-test('a search that goes on says which lab it is about', async ({ page }) => {
+test('a running search names its lab after a lab change', async ({ page }) => {
   await start(page, '#lab=raft-lock');
   await tab(page, 'explore');
   await page.getByRole('combobox', { name: 'Maximum runs' }).selectOption('1000000');
@@ -145,7 +145,7 @@ test('a search that goes on says which lab it is about', async ({ page }) => {
   await search.getByRole('button', { name: 'Stop' }).click();
 });
 
-test('before an audience no other key does anything', async ({ page }) => {
+test('other shortcuts are disabled in a presentation', async ({ page }) => {
   await start(page, '?present#guide=raft-lock.2');
   await ready(page);
   const heading = page.locator('section.guide > .step');
@@ -159,7 +159,7 @@ test('before an audience no other key does anything', async ({ page }) => {
   await expect(page.locator('#diagram')).toBeVisible();
 });
 
-test('each of two compared runs has its name over it', { tag: '@phone' }, async ({ page }) => {
+test('each compared run has its name above it', { tag: '@phone' }, async ({ page }) => {
   await branched(page);
   await page.keyboard.press('b');
   const at = async (selector: string) => (await page.locator(selector).boundingBox())!;

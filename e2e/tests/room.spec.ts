@@ -1,4 +1,4 @@
-// Room: the picture has half of the window, what one does is in reach without scrolling, and nothing is cut off in any scenario.
+// Use of screen space: a large diagram, controls within reach, and no clipped text in any scenario.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { frames, isSmall, start, tabOf, toEnd } from '../helpers.ts';
@@ -10,17 +10,17 @@ const WIDE = [
   { width: 1024, height: 768 },
 ];
 
-/** The part of the window that the diagram has. */
+/** The fraction of the window that the diagram covers. */
 const share = (page: Page) =>
   page.evaluate(() => {
     const box = document.querySelector('#diagram')!.getBoundingClientRect();
     return (box.width * box.height) / (innerWidth * innerHeight);
   });
 
-/** Distances of neighbouring lanes, in pixels. */
+/** Distances between neighbouring lanes, in pixels. */
 const gaps = (page: Page) =>
   page.evaluate(() => {
-    // A lane on which nothing happens is a thin line, and has no mark.
+    // Idle lanes are collapsed and have no marks.
     const boots = window.lightcone.trace().filter((r) => r.kind === 'boot').flatMap((r) => window.lightcone.locate(r.id)?.y ?? []);
     return boots.slice(1).map((y, i) => y - boots[i]!);
   });
@@ -29,7 +29,7 @@ test.describe('on a wide screen', () => {
   test.beforeEach(({ page }) => test.skip(isSmall(page), 'the sizes are set here'));
 
   for (const size of WIDE) {
-    test(`the diagram has half of the window: ${size.width}×${size.height}`, async ({ page }) => {
+    test(`the diagram covers half of the window: ${size.width}×${size.height}`, async ({ page }) => {
       await page.setViewportSize(size);
       for (const lab of LABS) {
         await start(page, `#lab=${lab}`);
@@ -46,7 +46,7 @@ test.describe('on a wide screen', () => {
     });
   }
 
-  test('what one does is in reach without scrolling', async ({ page }) => {
+  test('the main controls are visible without scrolling', async ({ page }) => {
     for (const lab of LABS) {
       await start(page, `#lab=${lab}`);
       await frames(page);
@@ -58,7 +58,7 @@ test.describe('on a wide screen', () => {
     for (const tile of await page.locator('.situations .tiles button').all()) await expect.soft(tile).toBeInViewport({ ratio: 0.9 });
   });
 
-  test('the views change places with the diagram, take the window, and the choice stays with the lab', async ({ page }) => {
+  test('panels can be swapped or maximised, and each lab remembers its layout', async ({ page }) => {
     const high = (selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().height);
     await start(page, '#lab=mesi');
     const below = await high('.views');
@@ -80,7 +80,7 @@ test.describe('on a wide screen', () => {
     await expect(page.locator('#diagram')).toBeVisible();
   });
 
-  test('what explains a panel steps back once it was read', async ({ page }) => {
+  test("a panel's explanation can be hidden and stays hidden", async ({ page }) => {
     await start(page, '#lab=vector-clocks');
     const explained = page.locator('.below .panel:not(.cluster) .says').first();
     await expect(explained).toBeVisible();
@@ -93,8 +93,8 @@ test.describe('on a wide screen', () => {
   });
 });
 
-test('on a phone the diagram has more than half of the height, the header one line, and the tabs are in sight', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'on a small screen');
+test('a phone shows a tall diagram, a one-line header and the tabs', { tag: '@phone' }, async ({ page }) => {
+  test.skip(!isSmall(page), 'phone only');
   for (const lab of LABS) {
     await start(page, `#lab=${lab}`);
     await frames(page);
@@ -109,10 +109,10 @@ test('on a phone the diagram has more than half of the height, the header one li
   }
 });
 
-/** Elements that hold text and do not show all of it, and texts of one card that lie on one another. */
+/** Finds clipped text, and overlapping text within a card. */
 const faults = (page: Page) =>
   page.evaluate(() => {
-    // What a person or a run has typed may be shortened: the whole is in the inspector. What is a field shows its end.
+    // User data may be truncated, since the inspector shows it in full. Input fields scroll.
     const data = '.sr, .long, .label, .words, .name, option, select, input, textarea, pre, code, .entry, .pin, td, .foot-menu, .tape, .thing';
     const texts = [...document.querySelectorAll<HTMLElement>('.page *')].filter(
       (e) =>
@@ -139,7 +139,7 @@ const faults = (page: Page) =>
       right: Math.min(a.right, b.right),
       bottom: Math.min(a.bottom, b.bottom),
     });
-    // What an element lets be seen of those in it: panes scroll.
+    // The clipping rectangle of each element, taking scrolling ancestors into account.
     const windows = new Map<Element | null, Box>([[null, { left: -Infinity, top: -Infinity, right: Infinity, bottom: Infinity }]]);
     const windowOf = (e: Element | null): Box => {
       const known = windows.get(e);
@@ -166,7 +166,7 @@ const faults = (page: Page) =>
         if (a.card !== b.card || a.card === null) continue;
         const w = Math.min(a.box.right, b.box.right) - Math.max(a.box.left, b.box.left);
         const h = Math.min(a.box.bottom, b.box.bottom) - Math.max(a.box.top, b.box.top);
-        if (w > 2 && h > 3) found.push(`on one another: ${name(a.e)} and ${name(b.e)}`);
+        if (w > 2 && h > 3) found.push(`overlap: ${name(a.e)} and ${name(b.e)}`);
       }
     }
     const sideways = document.documentElement.scrollWidth - innerWidth;
@@ -174,7 +174,7 @@ const faults = (page: Page) =>
     return found;
   });
 
-// The last ones are what a browser makes of the others when everything in it is 130 % as large.
+// The widths 1108 and 300 correspond to 1440 and 390 at 130% zoom.
 const SIZES = [
   { width: 1440, height: 900 },
   { width: 1024, height: 768 },
@@ -202,7 +202,7 @@ for (const lab of LABS) {
     for (const size of SIZES) {
       await page.setViewportSize(size);
       for (const panel of ['act', 'network', 'inspect', 'metrics', 'branches', 'acts', 'lab'] as const) {
-        // As if it had been clicked: that it can be is seen elsewhere.
+        // A synthetic click is enough; other tests check that tabs are clickable.
         await tabOf(page, panel).evaluateAll((all) => all.forEach((e) => (e as HTMLElement).click()));
         await frames(page);
         expect.soft(await faults(page), `${panel} at ${size.width}×${size.height}`).toEqual([]);

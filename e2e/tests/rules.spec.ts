@@ -1,4 +1,4 @@
-// Rules: what holds, what was broken and where, and that a protocol which is broken on purpose says so.
+// Rules, violations and switches.
 import { expect, test } from '../fixtures.ts';
 import { LIGHT, atEnd, clock, frames, inkIn, place, records, start, tab } from '../helpers.ts';
 
@@ -8,7 +8,7 @@ for (const [scenario, name] of [
   ['broken-no-merge', 'no-merge'],
   ['broken-no-tick', 'no-tick-on-receive'],
 ] as const) {
-  test(`${scenario} stops at its first bad event and says why`, async ({ page }) => {
+  test(`${scenario} stops at its first violation and explains it`, async ({ page }) => {
     await start(page, `#lab=vector-clocks&scenario=${scenario}`);
     for (let i = 0; i < 3; i++) await page.getByRole('button', { name: 'Faster' }).click();
     await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
@@ -25,7 +25,7 @@ for (const [scenario, name] of [
     await expect(rules.locator('h2')).toHaveText('A rule is violated');
     await expect(rules.locator('li.violated')).toContainText('clock-matches-causality violated');
     await expect(rules.locator('li.violated p:not(.rule)')).toHaveText(String(first.data['explain']));
-    // The bad event is chosen; once let go of, it is ringed in red.
+    // The offending event is selected. Deselect it to see its red ring.
     const bad = (first.data['events'] as number[]).at(-1)!;
     await page.keyboard.press('Escape');
     await frames(page);
@@ -37,7 +37,7 @@ for (const [scenario, name] of [
   });
 }
 
-test('after a violation the run can go on', async ({ page }) => {
+test('playback can continue after a violation', async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=broken-no-merge');
   for (let i = 0; i < 4; i++) await page.getByRole('button', { name: 'Faster' }).click();
   const play = page.getByRole('button', { name: 'Play', exact: true });
@@ -47,7 +47,7 @@ test('after a violation the run can go on', async ({ page }) => {
   await expect.poll(() => clock(page).textContent()).not.toBe(stopped);
 });
 
-test('in a sound protocol every rule holds', async ({ page }) => {
+test('all rules hold in a correct protocol', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'inspect');
   await expect(page.locator('.rules h2')).toHaveText('All rules hold');
@@ -55,7 +55,7 @@ test('in a sound protocol every rule holds', async ({ page }) => {
   await expect(page.locator('.watch .broken')).toHaveCount(0);
 });
 
-test('a switch breaks a rule, with a plain sign, and mends it again', async ({ page }) => {
+test('a switch shows a warning and causes a violation until it is turned off', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'rules');
   const box = page.getByRole('checkbox', { name: 'no-merge' });
@@ -73,7 +73,7 @@ test('a switch breaks a rule, with a plain sign, and mends it again', async ({ p
   await expect(page.locator('.rules h2')).toHaveText('All rules hold');
 });
 
-test('each switch offers a scenario in which it shows', async ({ page }) => {
+test('a switch links to an example scenario', async ({ page }) => {
   await start(page);
   await tab(page, 'rules');
   await page.getByRole('button', { name: 'Show an example of no-tick-on-receive' }).click();

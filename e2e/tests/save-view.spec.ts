@@ -1,4 +1,4 @@
-// A lab's own picture leaves the page as a file that needs nothing of the page.
+// Saving a lab panel as a standalone image.
 import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
@@ -14,7 +14,7 @@ async function saved(page: Page, panel: string, form: 'SVG' | 'PNG') {
   return download;
 }
 
-/** A file as a browser shows it that has nothing else: its texts, and how many colours it has. */
+/** Renders an SVG without the page's styles and returns its text and colour count. */
 async function shown(page: Page, source: string): Promise<{ error: string | null; texts: (string | null)[]; colours: number; classes: number }> {
   return page.evaluate(async (svg) => {
     const doc = new DOMParser().parseFromString(svg, 'image/svg+xml');
@@ -41,7 +41,7 @@ for (const [lab, scenario, panel, words] of [
   ['vector-clocks', 'textbook', 'Cluster', ['P1', 'P2', 'P3']],
   ['queue', '', 'Ring', []],
 ] as [string, string, string, string[]][]) {
-  test(`${panel} of ${lab} is saved as it is seen, as SVG and as PNG`, async ({ page }) => {
+  test(`the ${panel} panel of ${lab} can be saved as SVG and PNG`, async ({ page }) => {
     await start(page, `#lab=${lab}${scenario && `&scenario=${scenario}`}`);
     await toEnd(page);
     await tab(page, 'lab');

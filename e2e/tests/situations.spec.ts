@@ -1,9 +1,8 @@
-// Situations that a lab brings about with one click or key, scenarios told step by step, and what the timing leads to.
+// Raft's one-click situations, step-by-step scenarios and timing advice.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { clock, halt, start, tab } from '../helpers.ts';
 
-/** The kinds of the scenario's acts. */
 function acts(page: Page): Promise<string[]> {
   return page.evaluate(() => {
     const list = (window.lightcone.scenario().acts ?? []) as { act: object }[];
@@ -17,7 +16,7 @@ async function open(page: Page, scenario: string): Promise<void> {
   await tab(page, 'act');
 }
 
-test('the leader is cut off with a click and crashed with a key', async ({ page }) => {
+test('a click isolates the leader, and a shortcut crashes it', async ({ page }) => {
   await open(page, 'first-election');
   await page.getByRole('button', { name: 'Go to end' }).click();
   await page.getByRole('button', { name: 'Isolate leader' }).click();
@@ -29,7 +28,7 @@ test('the leader is cut off with a click and crashed with a key', async ({ page 
   await expect(page.getByRole('button', { name: 'Restart all' })).toBeEnabled();
 });
 
-test('several acts of one situation are taken back in one step', async ({ page }) => {
+test("one undo reverts all of a situation's actions", async ({ page }) => {
   await open(page, 'first-election');
   await page.keyboard.press('Home');
   await page.keyboard.press('.');
@@ -42,7 +41,7 @@ test('several acts of one situation are taken back in one step', async ({ page }
   await expect.poll(count).toBe(before);
 });
 
-test('Figure 8 is taken step by step', async ({ page }) => {
+test('Figure 8 can be followed step by step', async ({ page }) => {
   await open(page, 'first-election');
   await page.getByRole('button', { name: 'Figure 8' }).click();
   const steps = page.getByRole('group', { name: 'Step by step' });
@@ -56,7 +55,7 @@ test('Figure 8 is taken step by step', async ({ page }) => {
   await expect(clock(page)).toHaveText('260.000 ms');
 });
 
-test('the network panel says what the timing leads to', async ({ page }) => {
+test('the network panel predicts whether the timing is stable', async ({ page }) => {
   await open(page, 'first-election');
   await tab(page, 'network');
   const timing = page.getByRole('region', { name: 'Timing' });
@@ -68,7 +67,7 @@ test('the network panel says what the timing leads to', async ({ page }) => {
   await expect(timing).toContainText('steady');
 });
 
-test('the console takes a timer, a transfer and the forms of the lock service', async ({ page }) => {
+test('the console accepts timers, leadership transfers and HTTP lock requests', async ({ page }) => {
   await open(page, 'first-election');
   await page.getByRole('button', { name: 'Go to end' }).click();
   await page.keyboard.press('`');

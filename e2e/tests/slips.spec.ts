@@ -1,11 +1,10 @@
-// Slips of the hand, what one thinks better of, and what cannot be: nothing comes of any of them.
+// Accidental, cancelled and impossible gestures must not change the run.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, drag, frames, isSmall, place, records, ring, shownMs, start, tab, touch, trace } from '../helpers.ts';
 
 const notice = (page: Page) => page.locator('.notice');
 
-/** Sets up a fourth process. */
 async function setFour(page: Page) {
   await tab(page, 'network');
   const processes = page.locator('.card.setup').getByLabel('processes', { exact: true });
@@ -13,7 +12,7 @@ async function setFour(page: Page) {
   await processes.press('Enter');
 }
 
-test('a double click opens a menu, and chooses nothing from it', async ({ page }) => {
+test('a double click opens a menu without selecting an item', async ({ page }) => {
   if (!isSmall(page)) await page.setViewportSize({ width: 1280, height: 800 });
   await atEnd(page);
   const before = (await trace(page)).length;
@@ -33,8 +32,8 @@ test('a double click opens a menu, and chooses nothing from it', async ({ page }
   }
 });
 
-test('Escape lets go of what is being pulled', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger has no Escape key beside it');
+test('Escape cancels a drag', async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await atEnd(page);
   const before = (await trace(page)).length;
   const [from, to] = [await ring(page, 0), await ring(page, 2)];
@@ -44,13 +43,12 @@ test('Escape lets go of what is being pulled', async ({ page }) => {
     await expect(page.locator('.overlay text')).toHaveCount(0);
   });
   expect((await trace(page)).length).toBe(before);
-  // The next one is one again.
   await drag(page, from, to, () => expect(page.locator('.overlay text')).toContainText('P1 → P3'));
   await expect.poll(async () => (await trace(page)).length).toBeGreaterThan(before);
 });
 
-test('a process that is gone while a line is pulled from it takes the line along', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger has no keys beside it');
+test('removing a process cancels a drag from its lane', async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await atEnd(page);
   await setFour(page);
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes.length)).toBe(4);
@@ -64,8 +62,8 @@ test('a process that is gone while a line is pulled from it takes the line along
   expect(await page.evaluate(() => window.lightcone.frame().processes.length)).toBe(3);
 });
 
-test('what a notice offers is gone when something else was done', async ({ page }) => {
-  test.skip(isSmall(page), 'the same there');
+test("a toast's Undo button disappears after the next action", async ({ page }) => {
+  test.skip(isSmall(page), 'desktop only');
   await atEnd(page);
   await setFour(page);
   const back = notice(page).getByRole('button', { name: 'Undo' });
@@ -74,8 +72,8 @@ test('what a notice offers is gone when something else was done', async ({ page 
   await expect(back).toHaveCount(0);
 });
 
-test('a finger that scrolls the page changes no setting and sends nothing', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'a mouse has a wheel for that');
+test('scrolling by touch changes no setting and sends nothing', { tag: '@phone' }, async ({ page }) => {
+  test.skip(!isSmall(page), 'phone only');
   await atEnd(page);
   const scenario = () => page.evaluate(() => JSON.stringify(window.lightcone.scenario()));
   const before = await scenario();
@@ -86,7 +84,7 @@ test('a finger that scrolls the page changes no setting and sends nothing', { ta
     await touch(session, 'touchEnd');
     await frames(page);
   };
-  // From the ring of a lane to another lane, in full flight.
+  // Flick from one lane's handle across another lane.
   await flick(await ring(page, 2));
   expect(await scenario()).toBe(before);
   await tab(page, 'network');
@@ -98,7 +96,7 @@ test('a finger that scrolls the page changes no setting and sends nothing', { ta
   expect(await scenario()).toBe(before);
 });
 
-test('a line that begins in the past does so with the cursor out of sight, too', async ({ page }) => {
+test('dragging from an earlier time works while the cursor is off screen', async ({ page }) => {
   test.skip(isSmall(page), 'a finger that moves across a lane scrolls the page');
   await atEnd(page);
   const lanes = [(await ring(page, 0)).y, (await ring(page, 1)).y];
@@ -113,7 +111,7 @@ test('a line that begins in the past does so with the cursor out of sight, too',
   await expect(notice(page)).toContainText('Result at');
 });
 
-test('a process that was down there is not asked, and no branch is made for it', async ({ page }) => {
+test('dragging from a crashed process sends nothing and creates no branch', async ({ page }) => {
   test.skip(isSmall(page), 'a finger that moves across a lane scrolls the page');
   await atEnd(page, 'crash');
   const crash = (await records(page, 'crash'))[0]!;
@@ -128,7 +126,7 @@ test('a process that was down there is not asked, and no branch is made for it',
   await expect(page.locator('.branch-menu summary')).not.toContainText('send');
 });
 
-test('a condition that is typed while the run plays is the one that is searched for', async ({ page }) => {
+test('a condition typed during playback is used for the search', async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=textbook');
   await tab(page, 'explore');
   const field = page.getByLabel('or a condition');

@@ -1,5 +1,4 @@
-// The built page loads below any path. That it asks no other host and reports no error is checked
-// for every test, in fixtures.ts.
+// The built page loads from a sub-path. Every test also checks for errors and external requests; see fixtures.ts.
 import { expect, test } from '../fixtures.ts';
 
 test('the page loads', async ({ page }) => {
@@ -10,7 +9,7 @@ test('the page loads', async ({ page }) => {
   await expect(page.getByText('Lightcone').first()).toBeVisible();
 });
 
-test('the wasm is sent with its own type and from below the page', async ({ page, site }) => {
+test('the wasm has the right media type and a relative URL', async ({ page, site }) => {
   const wasm = page.waitForResponse((response) => response.url().endsWith('.wasm'));
   await page.goto('./');
   const response = await wasm;

@@ -1,4 +1,4 @@
-// A run told as a story, two runs side by side, what a first visit asks for, and what an audience sees.
+// The story axis, comparisons, first-visit hints and presentation font sizes.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { frames, halt, isSmall, picture, start, tab, trace } from '../helpers.ts';
@@ -13,7 +13,7 @@ const at = (page: Page, hash: string, ms: number) =>
 const routine = (page: Page) => page.locator('.toolbar').getByRole('button', { name: 'routine' });
 const located = (page: Page, id: number) => page.evaluate((event) => window.lightcone.locate(event), id);
 
-test('an uneven run is told as a story, and its routine is brought out and folded again', { tag: '@phone' }, async ({ page }) => {
+test('routine messages can be shown and hidden on the story axis', { tag: '@phone' }, async ({ page }) => {
   await at(page, '#lab=raft-lock&scenario=first-election', 900);
   if (isSmall(page)) await page.locator('.toolbar .menu summary').click();
   await expect(routine(page)).toHaveAttribute('aria-pressed', 'false');
@@ -24,12 +24,12 @@ test('an uneven run is told as a story, and its routine is brought out and folde
   await routine(page).click();
   await expect(routine(page)).toHaveAttribute('aria-pressed', 'false');
   await expect.poll(() => picture(page)).toBe(folded);
-  // An even run has a time of its own, and nothing to bring out.
+  // A run without routine messages has no such button.
   await start(page, '#lab=vector-clocks');
   await expect(routine(page)).toHaveCount(0);
 });
 
-test('a break of the axis opens on a click and on a key, and closes again', async ({ page }) => {
+test('pressing o expands and collapses a gap in the time axis', async ({ page }) => {
   await at(page, '#lab=raft-lock&scenario=first-election', 206);
   await page.keyboard.press('0');
   await frames(page);
@@ -47,7 +47,7 @@ test('a break of the axis opens on a click and on a key, and closes again', asyn
   expect(Math.abs((await located(page, request.id))!.x - before)).toBeLessThan(1);
 });
 
-test('two runs stand side by side, and what is broken beside what is whole', { tag: '@phone' }, async ({ page }) => {
+test('a broken run can be compared with the correct protocol or another scenario', { tag: '@phone' }, async ({ page }) => {
   await at(page, '#lab=mesi&scenario=broken-no-invalidate', 150);
   await page.getByRole('button', { name: 'compare with correct run' }).click();
   await expect(page.locator('#other')).toBeVisible();
@@ -64,14 +64,13 @@ test('two runs stand side by side, and what is broken beside what is whole', { t
   await page.getByRole('combobox', { name: 'Compare with another run' }).selectOption('scenario false-sharing-cured');
   await expect(page.locator('.other-name')).toHaveText('False sharing, fixed');
   await expect(page.locator('.tree li')).toHaveCount(3);
-  // It is one step back.
   await page.keyboard.press('Control+z');
   await expect(page.locator('.tree li')).toHaveCount(2);
 });
 
-test('at a first visit one thing after the other asks to be touched, and never again', { tag: '@phone' }, async ({ page }) => {
+test('first-visit hints appear one at a time and only once', { tag: '@phone' }, async ({ page }) => {
   await start(page, '#lab=vector-clocks');
-  // A step stands still too, and is no step back, which one of the hints asks for.
+  // Pause by stepping forward, since going back would complete one of the hints.
   await page.keyboard.press('.');
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await page.evaluate(() => window.lightcone.seek(20));
@@ -97,9 +96,9 @@ test('at a first visit one thing after the other asks to be touched, and never a
   await expect(hint).toHaveCount(0);
 });
 
-test('hints are closed for good with one click', async ({ page }) => {
+test('one click hides the hints permanently', async ({ page }) => {
   await start(page, '#lab=vector-clocks');
-  // A step stands still too, and is no step back, which one of the hints asks for.
+  // Pause by stepping forward, since going back would complete one of the hints.
   await page.keyboard.press('.');
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await page.evaluate(() => window.lightcone.seek(20));
@@ -112,7 +111,7 @@ test('hints are closed for good with one click', async ({ page }) => {
 });
 
 for (const [size, least] of [[{ width: 1024, height: 768 }, 18], [{ width: 1920, height: 1080 }, 24]] as const) {
-  test(`an audience reads nothing under ${least} px: ${size.width}×${size.height}`, async ({ page }) => {
+  test(`presentation text is at least ${least} px: ${size.width}×${size.height}`, async ({ page }) => {
     test.skip(isSmall(page), 'the sizes are set here');
     await page.setViewportSize(size);
     for (const scenario of ['mesi&scenario=false-sharing', 'raft-lock&scenario=first-election', 'zk-lock&scenario=sleeper', 'queue', 'vector-clocks', 'causal-kv']) {

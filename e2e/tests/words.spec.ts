@@ -1,9 +1,9 @@
-// Terms of the field are explained where they stand.
+// Glossary tooltips.
 
 import { expect, test } from '../fixtures.ts';
 import { isSmall, start, tab } from '../helpers.ts';
 
-test('a term is explained by pointing, by the focus and by a tap, and the help has all of the lab', async ({ page }) => {
+test("hover, focus and tap explain a term, and the help lists the lab's glossary", async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=leader-crash');
   await page.keyboard.press('End');
   await tab(page, 'inspect');
