@@ -84,6 +84,8 @@ export function answer(query: string, trace: TraceRecord[]): string[] {
       return fitting(trace, rest).all.map((r) => r.label);
     case 'node':
       return [find(trace, rest).node!];
+    case 'count':
+      return [String(fitting(trace, rest).all.length)];
     case 'exists':
       return [fitting(trace, rest).all.length > 0 ? 'yes' : 'no'];
     case 'value': {

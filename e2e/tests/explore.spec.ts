@@ -95,7 +95,7 @@ test('a search can try all message orders or look for a condition', async ({ pag
   await explore.getByRole('combobox', { name: /^Try/ }).selectOption({ label: 'all message orders of the current run' });
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
   await expect(result.locator('.came')).toHaveText('None of the selected rules is violated.');
-  await expect(result).toContainText(/Every order was tried: [\d,]+ states\./);
+  await expect(result).toContainText(/All orders were explored: [\d,]+ states\./);
   await explore.getByRole('checkbox', { name: 'no-buffer' }).check();
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
   await expect(result.locator('.broke b')).toHaveText('✕ causal-order is violated');

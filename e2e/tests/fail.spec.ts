@@ -17,7 +17,7 @@ test.describe('a panic', () => {
     await expect(panel.getByRole('button', { name: 'Save scenario' })).toBeFocused();
     const kept = await page.getByLabel('Recovered JSON', { exact: true }).inputValue();
     expect((JSON.parse(kept) as { lab: string }).lab).toBe('vector-clocks');
-    expect(kept).toContain('A crash in the middle');
+    expect(kept).toContain('A crash and a restart');
     await page.getByText('Error details').click();
     await expect(page.locator('#failed-what')).toContainText('asked for a failure');
     const [download] = await Promise.all([

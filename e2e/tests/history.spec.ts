@@ -19,7 +19,7 @@ test("a run's history shows verdicts and links operations to events", async ({ p
   const verdicts = page.getByRole('group', { name: 'Consistency models' });
   await expect(verdicts.getByRole('button', { name: 'linearizable no' })).toHaveAttribute('aria-pressed', 'true');
   await expect(verdicts.getByRole('button', { name: 'causally consistent yes' })).toBeVisible();
-  await expect(page.locator('.because')).toContainText('fits no order');
+  await expect(page.locator('.because')).toContainText('cannot be placed in any order');
   // The first arrow key press selects the offending operation.
   await page.locator('.history-chart').focus();
   await page.keyboard.press('ArrowRight');
@@ -47,7 +47,7 @@ test('an imported history is checked, and a slow check can be stopped', async ({
   const history = page.locator('.history');
   await expect(history.locator('.what')).toContainText('small.edn · 4 operations');
   await expect(history.getByRole('button', { name: 'linearizable no' })).toBeVisible();
-  await expect(history.locator('.because')).toContainText('“read → 777” by 99 fits no order');
+  await expect(history.locator('.because')).toContainText('“read → 777” by 99 cannot be placed in any order');
   await open.setInputFiles(file(hard(40), 'hard.edn'));
   await expect(history.getByRole('progressbar')).toBeVisible();
   await history.getByRole('button', { name: 'Stop' }).click();

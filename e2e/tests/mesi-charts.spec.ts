@@ -43,13 +43,13 @@ test("a chart's series have distinct dashes and colours and show their current v
     ['BusUpgr', of('bus upgr')],
     ['WriteBack', of('bus write back')],
   ]);
-  expect(await legend(page, 'Given up or written back')).toEqual([
+  expect(await legend(page, 'Lines given up or written back')).toEqual([
     ['invalidations', of('invalidations')],
     ['interventions', of('interventions')],
     ['write-backs', of('write backs')],
   ]);
   const hits = await legend(page, 'Hits so far');
-  expect(hits.map(([name]) => name)).toEqual(['of reads', 'of writes']);
+  expect(hits.map(([name]) => name)).toEqual(['reads', 'writes']);
   expect(hits[0]![1]).toBe(`${Math.round((100 * all.get('read hits')!) / all.get('reads')!)} %`);
   const lines = chart(page, 'Bus transactions so far').locator('> svg .line');
   await expect(lines).toHaveCount(4);
@@ -65,7 +65,7 @@ test("a chart's series have distinct dashes and colours and show their current v
 test('state transitions are shown as a table of bars', async ({ page }) => {
   await at(page, 'mix', 1500, 'metrics');
   const all = await metrics(page);
-  const rows = page.getByRole('table', { name: 'Changes of state so far' }).getByRole('row');
+  const rows = page.getByRole('table', { name: 'State transitions so far' }).getByRole('row');
   await expect(rows).toHaveCount(10);
   const found = await rows.evaluateAll((rows) =>
     rows.map((row) => [row.querySelector('th')!.textContent!, row.lastElementChild!.textContent!, row.querySelector('i')!.getBoundingClientRect().width] as const),
@@ -79,7 +79,7 @@ test('state transitions are shown as a table of bars', async ({ page }) => {
 
 test('charts follow the cursor, and the CSV has a column per series', async ({ page }) => {
   await at(page, 'false-sharing', 260, 'metrics');
-  const misses = 'Misses so far by their cause';
+  const misses = 'Misses so far, by cause';
   expect(await legend(page, misses)).toEqual([['no sharing', '2'], ['true sharing', '0'], ['false sharing', '6']]);
   await page.evaluate(() => window.lightcone.run(90));
   await expect(clock(page)).toHaveText('90.000 ms');
@@ -88,10 +88,12 @@ test('charts follow the cursor, and the CSV has a column per series', async ({ p
   await page.getByRole('button', { name: 'CSV' }).click();
   const text = await readFile((await (await download).path())!, 'utf8');
   const rows = text.trim().split('\n').map((row) => row.split(','));
-  for (const name of ['Bus transactions so far BusUpgr', `${misses} false sharing`, 'Changes of state so far I→M', 'Lines held in memory']) {
+  // CSV columns have stable names, which can differ from the chart titles.
+  const falseSharing = 'Misses so far by their cause false sharing';
+  for (const name of ['Bus transactions so far BusUpgr', falseSharing, 'Changes of state so far I→M', 'Lines held in memory']) {
     expect(rows[0]).toContain(name);
   }
-  const column = rows[0]!.indexOf(`${misses} false sharing`);
+  const column = rows[0]!.indexOf(falseSharing);
   expect(rows.slice(1).map((row) => row[column]).filter((value) => value !== '').at(-1)).toBe('1');
   expect(new Set(rows.map((row) => row.length)).size).toBe(1);
 });

@@ -186,7 +186,7 @@ test('a load sends the given number of requests and rejects a count of zero', as
 test('the latency and hold-back charts have data', async ({ page }) => {
   await at(page, 'total-order', 'many');
   await page.locator('.tab[data-tab="metrics"]').click();
-  for (const name of ['From sending to delivery', 'Held back', 'Waiting at one process']) {
+  for (const name of ['Time from send to delivery', 'Time held back', 'Hold-back queue length']) {
     const chart = page.locator('.chart', { hasText: name });
     // Expect several points and a non-zero scale.
     expect(((await chart.locator('> svg path.first').getAttribute('d')) ?? '').split('L').length).toBeGreaterThan(5);

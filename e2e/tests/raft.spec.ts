@@ -204,10 +204,10 @@ test('there are charts for elections, commits, locks and leadership', async ({ p
   await at(page, 'load', 2500);
   await page.locator('.tab[data-tab="metrics"]').click();
   const titles = page.locator('.chart h3');
-  for (const title of ['Without a leader', 'From append to commit', 'From asking for a lock', 'Deadlocks found', 'each command', 'Followed by a majority']) {
+  for (const title of ['Time without a leader', 'from append to commit', 'Time to acquire a lock', 'Deadlocks found', 'per command', 'majority following']) {
     await expect(titles.filter({ hasText: title })).toHaveCount(1);
   }
-  const round = page.locator('.chart').filter({ hasText: 'From append to commit' });
+  const round = page.locator('.chart').filter({ hasText: 'from append to commit' });
   await expect(round.locator('> svg path.first')).toHaveAttribute('d', /L/);
 });
 
