@@ -71,7 +71,7 @@ test('the complete page loads a scenario, acts and reads the trace', async ({ pa
 });
 
 test('the element example shows the current time', async ({ page, site }) => {
-  const body = only('html', 'An element that tells where it is');
+  const body = only('html', 'The custom element');
   await page.route('**/element.html', (route) => route.fulfill({ contentType: 'text/html', body }));
   await page.goto('./element.html');
   await expect(page.locator('#where')).toHaveText(/^40 of \d+ ms$/);
