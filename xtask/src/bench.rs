@@ -11,7 +11,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.first() {
         return Err(Failure::Usage(format!("unknown argument `{arg}` for bench")));
     }
-    run_command(&mut cargo(root, &["bench", "-p", "lightcone-core"]))?;
+    run_command(&mut cargo(root, &["bench", "-p", "lightcone-core", "-p", "lightcone-program"]))?;
     let config = "playwright.bench.config.ts";
     if root.join("e2e").join(config).is_file() {
         let folder = node::packages(root)?;

@@ -70,11 +70,16 @@ pub(crate) fn build_by_trunk(root: &Path, trunk: &Path, site: &Path) -> Result<(
     run_command(&mut build)
 }
 
-/// Flags that keep local paths out of panic messages. `None` if the user has set their own flags.
+/// The flags for the optimised page; `None` if the user has set their own flags.
 fn rust_flags(root: &Path) -> Option<OsString> {
-    if ["RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"].iter().any(|name| std::env::var_os(name).is_some()) {
-        return None;
-    }
+    ["RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"]
+        .iter()
+        .all(|name| std::env::var_os(name).is_none())
+        .then(|| path_flags(root))
+}
+
+/// Flags that keep local paths out of panic messages.
+pub(crate) fn path_flags(root: &Path) -> OsString {
     let home = std::env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| {
         let home = if cfg!(windows) { "USERPROFILE" } else { "HOME" };
         std::env::var_os(home).map(|home| PathBuf::from(home).join(".cargo"))
@@ -87,7 +92,7 @@ fn rust_flags(root: &Path) -> Option<OsString> {
         flags.push(home);
         flags.push("=cargo");
     }
-    Some(flags)
+    flags
 }
 
 /// Shrinks a wasm file if wasm-opt is available.

@@ -13,6 +13,7 @@ mod dist;
 mod new_lab;
 mod pack;
 mod process;
+mod python;
 mod seal;
 mod serve;
 mod sizes;
@@ -38,6 +39,8 @@ cargo xtask <command>
             [-- arguments]      passed to Playwright
   dist    Build the optimised static site in dist/, with relative paths
   bench   Run the benchmarks for the simulator and the page
+  python FOLDER
+          Build the Python interpreter into a site (serve, dist and trunk do this themselves)
   new-lab NAME
           Create and register the lab core/labs/NAME, as a copy of the example
 
@@ -68,10 +71,11 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         "test" => test::run(&root, rest),
         "dist" => dist::run(&root, rest),
         "bench" => bench::run(&root, rest),
+        "python" => python::run(&root, rest),
         "new-lab" => new_lab::run(&root, rest),
-        other => {
-            Err(Failure::Usage(format!("unknown command `{other}`: expected serve, test, dist, bench or new-lab")))
-        }
+        other => Err(Failure::Usage(format!(
+            "unknown command `{other}`: expected serve, test, dist, bench, python or new-lab"
+        ))),
     }
 }
 

@@ -43,7 +43,10 @@ impl Packer<'_> {
         let page = std::thread::scope(|scope| {
             // The last crates of the page keep only one core busy.
             let guides = scope.spawn(|| write_guides(root, &fresh));
+            // `serve` builds the interpreter once the page is up.
+            let python = (self.kind == Kind::Release).then(|| scope.spawn(|| crate::python::build(root, &fresh)));
             let page = replace_links(&text, |link| self.part(link, &fresh));
+            python.map_or(Ok(()), |python| python.join().map_err(|_| "the interpreter's build panicked")?)?;
             guides.join().map_err(|_| GUIDES_FAILED)?.and(page)
         })?;
         let file = fresh.join("index.html");

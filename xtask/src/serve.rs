@@ -4,7 +4,7 @@ mod host;
 
 use crate::pack::Kind;
 use crate::process::{Failure, command};
-use crate::{dist, sizes};
+use crate::{dist, python, sizes};
 use host::Builds;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
@@ -69,6 +69,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     std::thread::spawn(move || host::answer(&listener, &folder, &shared));
     let address = format!("http://127.0.0.1:{port}/");
     println!("Lightcone is at {address} and is rebuilt when a file changes. Press Ctrl-C to stop.");
+    add_python(root, &site);
     if options.open {
         open(root, &address);
     }
@@ -79,6 +80,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             seen = now;
             match dist::build(root, kind, &site) {
                 Ok(()) => {
+                    add_python(root, &site);
                     builds.count();
                     println!("Rebuilt the page: {address}");
                 }
@@ -86,6 +88,16 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             }
         }
     }
+}
+
+/// Builds the interpreter in the background. The first build takes minutes, and only one lab has to wait for it.
+fn add_python(root: &Path, site: &Path) {
+    let (root, site) = (root.to_path_buf(), site.to_path_buf());
+    println!("Building the Python interpreter; all other labs already work.");
+    std::thread::spawn(move || match python::build(&root, &site) {
+        Ok(()) => println!("The Python interpreter is ready."),
+        Err(error) => println!("{error}; programs cannot run"),
+    });
 }
 
 /// The `watch` list in the text of Trunk.toml.
