@@ -52,7 +52,10 @@ const GROUPS: &[usage::Group] = &[
 
 fn main() -> ExitCode {
     #[cfg(feature = "python")]
-    lightcone_core::labs::program::install(lightcone_python::call_natively);
+    {
+        use lightcone_core::labs::program::{Interpreter, install};
+        install(Interpreter { is_available: || true, call: lightcone_python::call_natively });
+    }
     dispatch().map_or_else(Failure::report, |()| ExitCode::SUCCESS)
 }
 

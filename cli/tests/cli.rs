@@ -56,8 +56,8 @@ fn labs_are_listed_as_json_with_everything_about_them() {
     assert_eq!(status(&output), 0);
     let labs = json(&output);
     let labs = labs.as_array().expect("a list");
-    assert_eq!(labs.len(), LABS.len());
-    for (lab, known) in labs.iter().zip(LABS) {
+    assert_eq!(labs.len(), lightcone_core::labs::all().count());
+    for (lab, known) in labs.iter().zip(lightcone_core::labs::all()) {
         let spec = known.spec();
         assert_eq!(lab["id"], spec.id);
         let lists = ["setup", "operations", "rules", "switches", "timers", "scenarios"];

@@ -11,6 +11,13 @@ macro_rules! examples {
 /// In the order in which courses teach them.
 pub const ALL: &[Example] = examples! {
     "First steps": "first", "new";
+    "Clocks and snapshots": "lamport-clocks", "chandy-lamport";
+    "Mutual exclusion": "central-lock", "token-ring", "ricart-agrawala", "maekawa";
+    "Elections": "bully", "chang-roberts";
+    "Broadcast": "reliable-broadcast", "sequencer", "isis";
+    "Commit and consensus": "two-phase-commit", "three-phase-commit", "paxos", "byzantine-generals";
+    "Replication": "abd", "chain-replication", "gossip", "crdt";
+    "Termination detection": "dijkstra-scholten";
 };
 
 const TITLE_CHARS_MAX: usize = 40;
@@ -18,4 +25,48 @@ const TITLE_CHARS_MAX: usize = 40;
 /// Splits a summary such as "Bully: elects a leader." into the title and the rest.
 pub(crate) fn split_title(summary: &str) -> Option<(&str, &str)> {
     summary.split_once(": ").filter(|(title, _)| title.chars().count() <= TITLE_CHARS_MAX)
+}
+
+/// The smallest program that does something.
+pub const NEW: &str = ALL[1].source;
+
+/// A program's entry in the gallery.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Summary {
+    pub title: String,
+    pub says: String,
+    /// The number of messages that it needs; may be empty.
+    pub cost: String,
+}
+
+/// The docstring at the start of a program, and the rest.
+pub(crate) fn split_docstring(source: &str) -> (&str, &str) {
+    source.trim_start().strip_prefix("\"\"\"").and_then(|rest| rest.split_once("\"\"\"")).unwrap_or(("", source))
+}
+
+/// Reads a program's docstring without running the program.
+pub fn summary(source: &str) -> Summary {
+    let paragraphs = split_docstring(source).0.split("\n\n");
+    let mut paragraphs = paragraphs.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
+    let first = paragraphs.next().unwrap_or_default();
+    let (title, says) = split_title(&first).unwrap_or(("Untitled", &first));
+    let mut letters = says.chars();
+    let says = letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect();
+    Summary {
+        title: title.into(),
+        says,
+        cost: paragraphs.find(|text| text.starts_with("Messages:")).unwrap_or_default(),
+    }
+}
+
+/// The example that a program is a copy of, judging by its title.
+pub fn original_of(source: &str) -> Option<&'static str> {
+    let title = split_title(split_docstring(source).0)?.0;
+    let has_title = |example: &&str| split_title(split_docstring(example).0).is_some_and(|(own, _)| own == title);
+    ALL.iter().map(|example| example.source).filter(|example| *example != NEW).find(has_title)
+}
+
+/// A name for a program's file.
+pub fn file_name(source: &str) -> String {
+    summary(source).title.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "_") + ".py"
 }

@@ -9,8 +9,14 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-/// Answers an encoded request. Returns `None` if the interpreter broke down and was replaced.
-pub type Interpreter = fn(&[u8]) -> Option<Vec<u8>>;
+/// The functions through which the lab reaches an interpreter.
+#[derive(Clone, Copy, Debug)]
+pub struct Interpreter {
+    /// False if it cannot be downloaded.
+    pub is_available: fn() -> bool,
+    /// Answers an encoded request. Returns `None` if the interpreter broke down.
+    pub call: fn(&[u8]) -> Option<Vec<u8>>,
+}
 
 static INTERPRETER: OnceLock<Interpreter> = OnceLock::new();
 
@@ -50,8 +56,8 @@ fn breakdown() -> Failure {
 }
 
 fn send(request: &[u8]) -> Vec<u8> {
-    let answer = match INTERPRETER.get() {
-        Some(interpreter) => interpreter(request).ok_or_else(breakdown),
+    let answer = match INTERPRETER.get().filter(|interpreter| (interpreter.is_available)()) {
+        Some(interpreter) => (interpreter.call)(request).ok_or_else(breakdown),
         None => Err(failure("the Python interpreter is not available")),
     };
     answer.unwrap_or_else(|failure| encode(&Answer::<()>::Some(Err(failure))))

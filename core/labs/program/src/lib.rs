@@ -6,6 +6,8 @@
 
 mod description;
 pub mod examples;
+pub mod guide;
+pub mod help;
 mod interpreter;
 mod load;
 mod protocol;
@@ -13,6 +15,7 @@ mod rules;
 mod tables;
 #[cfg(test)]
 mod tests;
+pub mod text;
 mod words;
 
 pub use interpreter::{Interpreter, install};

@@ -1,1 +1,56 @@
+//! Runs programs with the real interpreter.
 
+mod errors;
+mod examples;
+mod handlers;
+mod homework;
+mod python;
+
+use crate::{Interpreter, PYTHON, install};
+use lightcone_engine::Run;
+use lightcone_protocol::Lab;
+use lightcone_scenario::Scenario;
+use lightcone_tables::{Builtin, ProgramError};
+use lightcone_trace::Kind;
+
+/// `LIGHTCONE_CASES` scales the number of random cases, in percent.
+fn cases(usual: u64) -> u64 {
+    let percent = std::env::var("LIGHTCONE_CASES").ok().and_then(|percent| percent.parse().ok());
+    (usual * percent.unwrap_or(100) / 100).max(1)
+}
+
+fn load(source: &str) -> Result<&'static dyn Lab, ProgramError> {
+    install(Interpreter { is_available: || true, call: lightcone_python::call_natively });
+    (PYTHON.load)(source, None)
+}
+
+fn parse(builtin: &Builtin) -> Scenario {
+    Scenario::parse(&builtin.json(), &[&crate::LAB]).expect("loading has checked it")
+}
+
+fn first_scenario(source: &str) -> Scenario {
+    parse(&load(source).unwrap_or_else(|error| panic!("{error}\n{source}")).spec().scenarios[0])
+}
+
+fn run(source: &str) -> Run {
+    lightcone_engine::run(first_scenario(source))
+}
+
+fn ids(run: &Run, kind: Kind) -> Vec<u32> {
+    (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == kind).collect()
+}
+
+fn labels(run: &Run, kind: Kind) -> Vec<String> {
+    ids(run, kind).into_iter().map(|id| run.label(id)).collect()
+}
+
+fn reports(run: &Run) -> Vec<String> {
+    run.violations().into_iter().map(|violation| format!("{}: {}", violation.rule, violation.explain)).collect()
+}
+
+/// What a program prints. It must not violate a rule.
+fn printed(source: &str) -> Vec<String> {
+    let run = run(source);
+    assert_eq!(reports(&run), [""; 0], "{source}");
+    labels(&run, Kind::Local)
+}

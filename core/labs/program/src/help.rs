@@ -1,0 +1,24 @@
+//! The help beside the editor. It is the reference part of `docs/programs.md`, so that both say the same.
+
+const MANUAL: &str = include_str!("../../../../docs/programs.md");
+
+/// Something that a program can use.
+#[derive(Clone, Copy, Debug)]
+pub struct Entry {
+    pub name: &'static str,
+    pub says: &'static str,
+    /// Its indentation says where it belongs: see [`insert`](crate::text::insert).
+    pub example: &'static str,
+}
+
+fn entry(text: &'static str) -> Option<Entry> {
+    let (name, rest) = text.split_once('\n')?;
+    let (says, rest) = rest.split_once("```python")?;
+    Some(Entry { name: name.trim(), says: says.trim(), example: rest.split_once("```")?.0.trim_matches(['\r', '\n']) })
+}
+
+/// The entries under their headings.
+pub fn sections() -> Vec<(&'static str, Vec<Entry>)> {
+    let sections = MANUAL.split("\n## ").filter_map(|section| section.split_once("\n### "));
+    sections.map(|(title, entries)| (title.trim(), entries.split("\n### ").filter_map(entry).collect())).collect()
+}

@@ -1,0 +1,131 @@
+//! Every mistake gives one sentence at its line.
+
+use super::*;
+use lightcone_base::random::Dice;
+
+/// The first error of a program, whether it occurs while loading or running.
+fn error(source: &str) -> Option<ProgramError> {
+    let mut run = match load(source) {
+        Ok(lab) => Run::new(parse(&lab.spec().scenarios[0])),
+        Err(error) => return Some(error),
+    };
+    run.seek_time(run.scenario().until_us, 500);
+    run.violations().iter().find_map(|violation| crate::error_in(&violation.explain))
+}
+
+/// A program whose line 3 is `statement`.
+fn with_statement(statement: &str) -> String {
+    format!(
+        "class Process:\n    def go(self):\n        {statement}\n    def on_ping(self, sender, n):\n        self.count = n\n\
+         def scenario_one():\n    at(1, 'P1', 'go')"
+    )
+}
+
+fn assert_errors(cases: impl IntoIterator<Item = (String, &'static str)>) {
+    let found = cases.into_iter().map(|(source, start)| (error(&source).map(|error| error.to_string()), start));
+    let wrong: Vec<_> = found.filter(|(error, start)| !error.as_ref().is_some_and(|e| e.starts_with(start))).collect();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn mistakes_in_handlers_are_explained() {
+    let cases = [
+        ("1 / 0", "line 3: ZeroDivisionError: division by zero"),
+        ("if me", "line 3: SyntaxError: "),
+        ("sned(me, 'ping')", "line 3: NameError: name 'sned' is not defined. Did you mean: 'send'?"),
+        ("self.dsik", "line 3: AttributeError: 'Process' object has no attribute 'dsik'. Did you mean: 'disk'?"),
+        ("send('P9', 'ping')", "line 3: ValueError: there is no process 'P9'; the processes are P1, P2, P3"),
+        ("send(me, 'ping', 1)", "line 3: TypeError: send() takes a receiver, a kind and named fields"),
+        ("send(me, 'pong')", "line 3: AttributeError: Process has no method on_pong() for the message 'pong'. Did"),
+        ("send(me, 'ping')", "line 4: TypeError: Process.on_ping() missing 1 required positional argument: 'n'"),
+        ("send(me, 'ping', n=1, m=2)", "line 4: TypeError: Process.on_ping() got an unexpected keyword argument 'm'"),
+        ("timer('t', 1)", "line 3: AttributeError: Process has no method after_t() for the timer 't'"),
+        ("self.g = (n for n in [1])", "line 3: TypeError: self.g cannot be kept for the next event: a generator"),
+        ("broken('x')", "line 3: ValueError: BREAK has no switch 'x'"),
+        ("crash(1, me)", "line 3: RuntimeError: crash() can only be called in a function whose name starts"),
+        ("yield", "line 2: TypeError: a handler cannot use yield or async"),
+        ("raise SystemExit", "line 3: SystemExit"),
+        ("open('x')", "line 3: NameError: name 'open' is not defined; programs have no files"),
+        ("import os", "line 3: ModuleNotFoundError: No module named 'os' in the simulation; use self.disk"),
+        ("__import__('socket')", "line 3: ModuleNotFoundError: No module named 'socket'"),
+        ("from _io import FileIO", "line 3: ModuleNotFoundError"),
+    ];
+    assert_errors(cases.map(|(statement, start)| (with_statement(statement), start)));
+}
+
+#[test]
+fn code_that_never_ends_is_stopped() {
+    const ENDLESS: &str = "line 3: TimeoutError: this code did not finish";
+    let cases = [
+        ("while True: pass", ENDLESS),
+        ("while True:\n            try: 1 / 0\n            except BaseException: pass", ENDLESS),
+        ("sum(range(10**15))", ENDLESS),
+        ("import itertools; max(itertools.count())", ENDLESS),
+        ("exec('while 1: pass')", ENDLESS),
+        ("s = 'x'\n        while True: s += s", "line 4: TimeoutError"),
+        ("while True: print(1)", "line 3: RuntimeError: one event is limited to 10,000"),
+        ("self.go()", "line 3: RecursionError: maximum recursion depth exceeded"),
+        ("[0] * 10**12", "line 3: MemoryError"),
+        ("9**9**9", "line 3: MemoryError"),
+        ("self.s = 'x' * 5_000_000", "line 3: MemoryError: self.s cannot be kept"),
+    ];
+    assert_errors(cases.map(|(statement, start)| (with_statement(statement), start)));
+}
+
+#[test]
+fn mistakes_outside_handlers_are_explained() {
+    let cases = [
+        ("PROCESSES = 0", "line 2: ValueError: PROCESSES must give between 1 and 64 processes"),
+        ("PROCESSES = ['a', 'a']", "line 2: ValueError: PROCESSES has the name 'a' twice"),
+        ("BREAK = ['a']", "line 2: ValueError: BREAK must be a dict"),
+        ("x = me", "line 2: NameError: name 'me' is not defined; only a process knows it"),
+        ("def always_x(): pass", "line 2: TypeError: a rule takes the processes"),
+        ("def always_x(processes):\n    return processes['P1'].y", "line 3: AttributeError"),
+        ("def always_x(processes):\n    send('P1', 'x')", "line 3: RuntimeError: send() can only be called while"),
+        ("def scenario_x():\n    heal(1)\n    crash(2, 'Q')", "line 4: ValueError: there is no process \"Q\""),
+        ("del Process", "line 1: NameError: the program needs a class named Process"),
+    ];
+    assert_errors(cases.map(|(rest, start)| (format!("class Process: pass\n{rest}"), start)));
+}
+
+#[test]
+fn a_process_that_fails_is_down_and_the_others_go_on() {
+    let run = run(&with_statement("send('P2', 'ping', n=1); [][0]"));
+    let crashes = ids(&run, Kind::Crash).into_iter().map(|id| (run.trace().record(id).node, run.data(id)));
+    assert_eq!(Vec::from_iter(crashes), [(0, r#"{"line":3,"error":"IndexError: list index out of range"}"#.into())]);
+    assert_eq!(reports(&run), ["no-errors: P1 failed on line 3: IndexError: list index out of range"]);
+    assert_eq!(labels(&run, Kind::Receive), ["ping(1)"]);
+}
+
+#[test]
+fn messages_that_multiply_are_stopped() {
+    let source = "PROCESSES = 1\nclass Process:\n    def on_x(self, sender=0):\n        send([me] * 9999, 'x')\n    start = on_x";
+    assert_errors([(source.into(), "line 4: RuntimeError: a process is limited to 50,000 messages")]);
+}
+
+fn damaged(dice: &mut Dice) -> String {
+    let mut pick = |count: usize| dice.range(0, count as u64 - 1) as usize;
+    let source = crate::examples::ALL[pick(crate::examples::ALL.len())].source;
+    let how = pick(100);
+    let mut parts: Vec<&str> = source.split_inclusive(if how < 40 { ' ' } else { '\n' }).collect();
+    let (a, b) = (pick(parts.len()), pick(parts.len()));
+    match how {
+        0..15 => parts.truncate(a),
+        15..80 => parts.swap(a, b),
+        80..92 => drop(parts.remove(a)),
+        92..99 => parts.insert(a, "        (f := lambda: f())()\n"),
+        _ => parts.insert(a, "        while True: pass\n"),
+    }
+    parts.concat()
+}
+
+#[test]
+fn damaged_programs_give_one_sentence() {
+    let mut dice = Dice::new(1);
+    let sources = std::iter::repeat_with(|| damaged(&mut dice));
+    for (error, source) in sources.filter_map(|source| Some((error(&source)?, source))).take(cases(1_000) as usize) {
+        let is_in_file = (1..=source.lines().count().max(1)).contains(&(error.line as usize));
+        let is_python_error = error.message.contains("Error") && !error.message.contains("the interpreter");
+        assert!(is_in_file && is_python_error && !error.message.contains('\n'), "{error}\n{source}");
+    }
+}

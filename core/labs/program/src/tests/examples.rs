@@ -1,0 +1,110 @@
+//! The example programs, the guide and the help.
+
+use super::*;
+use crate::examples::{ALL, NEW, summary};
+use crate::{guide, help, text};
+use lightcone_engine::explore::{BATCH, Found, Search, run_and_settle};
+use lightcone_tables::{Example, RuleKind};
+
+fn algorithms() -> impl Iterator<Item = (&'static str, &'static dyn Lab)> {
+    ALL[2..]
+        .iter()
+        .map(|Example { id, source, .. }| (*id, load(source).unwrap_or_else(|error| panic!("{id}: {error}"))))
+}
+
+fn violated(run: &Run) -> Vec<&'static str> {
+    run.violations().iter().map(|violation| violation.rule).collect()
+}
+
+fn search(base: Scenario, runs: u64) -> Option<Found> {
+    let mut search = Search::new(base);
+    while search.next() < runs {
+        let batch = (search.next()..runs.min(search.next() + BATCH)).map(|number| search.attempt(number)).collect();
+        if let Some(found) = search.take(batch) {
+            return Some(found);
+        }
+    }
+    None
+}
+
+#[test]
+fn each_algorithm_is_short_and_complete() {
+    assert_eq!(algorithms().count(), 20);
+    for (id, lab) in algorithms() {
+        let (spec, source) = (lab.spec(), lab.spec().program.expect("it is a program").source);
+        assert!(source.lines().count() <= 130 && spec.scenarios.len() >= 3, "{id}");
+        assert!(spec.switches.iter().any(|switch| switch.sort == RuleKind::Safety), "{id}");
+        assert!(summary(source).title == spec.title && !summary(source).cost.is_empty(), "{id}");
+    }
+}
+
+/// Scenarios that leave the paper's assumptions, and the rule that fails as a result.
+const OUTSIDE_ASSUMPTIONS: &[&str] = &[];
+
+#[test]
+fn scenarios_violate_only_the_rules_that_they_are_about() {
+    let mut outside = Vec::new();
+    for (id, lab) in algorithms() {
+        for builtin in lab.spec().scenarios {
+            let run = run_and_settle(parse(builtin));
+            assert_eq!(labels(&run, Kind::Refused), [""; 0], "{id}/{}", builtin.id);
+            assert!(!violated(&run).contains(&crate::NO_ERRORS), "{id}/{}: {:?}", builtin.id, reports(&run));
+            match lab.spec().switches.iter().find(|switch| run.scenario().setup.broken.contains(&switch.name)) {
+                Some(switch) => assert!(violated(&run).contains(&switch.rule), "{id}/{}", builtin.id),
+                None => outside.extend(violated(&run).first().map(|rule| format!("{id}/{}: {rule}", builtin.id))),
+            }
+        }
+    }
+    assert_eq!(outside, OUTSIDE_ASSUMPTIONS);
+}
+
+#[test]
+fn rules_hold_under_the_faults_that_the_paper_allows() {
+    for (id, lab) in algorithms() {
+        let found = search(Scenario::empty(lab), cases(100));
+        assert_eq!(found.map(|found| (found.number, found.violation.explain)), None, "{id}");
+    }
+}
+
+#[test]
+fn the_search_finds_each_switch_and_minimises_the_run() {
+    for (id, lab) in algorithms() {
+        for switch in lab.spec().switches {
+            let mut base = Scenario::empty(lab);
+            base.setup.turn(switch.name);
+            let found = search(base, 200).unwrap_or_else(|| panic!("{id}: {} is not found", switch.name));
+            assert_eq!(found.violation.rule, switch.rule, "{id}");
+            let small = lightcone_engine::shrink::shrink(&found.scenario, 2_000).expect("the run fails");
+            assert!(small.scenario.acts.len() <= 8, "{id}: {} needs {} acts", switch.name, small.scenario.acts.len());
+        }
+    }
+}
+
+#[test]
+fn each_step_of_the_guide_fails_before_and_passes_after() {
+    let mut text = guide::start();
+    for step in 1..=guide::STEPS {
+        let before = run(&guide::at_step(&text, step));
+        assert!(
+            before.is_violated() && !violated(&before).contains(&crate::NO_ERRORS),
+            "{step}: {:?}",
+            reports(&before)
+        );
+        text = guide::solution(step);
+        assert_eq!((guide::step_of(&text), reports(&run(&text))), (Some(step), vec![]));
+    }
+}
+
+#[test]
+fn all_examples_of_the_help_can_be_inserted_into_one_program() {
+    let entries: Vec<_> = help::sections().into_iter().flat_map(|(_, entries)| entries).collect();
+    assert!(entries.len() > 20);
+    let mut program = NEW.to_string();
+    for entry in entries {
+        program = text::insert(&program, text::first_class(&program) + 1, entry.example).0;
+        assert_eq!(load(&program).err(), None, "{program}");
+    }
+    for builtin in load(&program).expect("it loads").spec().scenarios {
+        assert_eq!(reports(&lightcone_engine::run(parse(builtin))).iter().find(|r| r.starts_with("no-errors")), None);
+    }
+}
