@@ -43,10 +43,17 @@ async function answer({ request, clientId }) {
   return fetch(request);
 }
 
-self.addEventListener('install', (event) => {
+async function store(files) {
   // Bypass the HTTP cache: an old file from it would be kept for ever.
-  const files = self.FILES.map((file) => new Request(file, { cache: 'reload' }));
-  event.waitUntil(caches.open(CACHE).then((cache) => cache.addAll(files)));
+  await (await caches.open(CACHE)).addAll(files.map((file) => new Request(file, { cache: 'reload' })));
+}
+
+// The interpreter and the editor are only stored for users who have opened a program.
+const PYTHON = self.FILES.filter((file) => file.startsWith('./python/'));
+const hasPython = (options) => caches.match('./python/python.wasm', options);
+
+self.addEventListener('install', (event) => {
+  event.waitUntil(hasPython().then((wanted) => store(self.FILES.filter((file) => wanted || !PYTHON.includes(file)))));
 });
 
 self.addEventListener('activate', (event) => {
@@ -55,6 +62,7 @@ self.addEventListener('activate', (event) => {
 
 self.addEventListener('message', (event) => {
   if (event.data === 'now') self.skipWaiting();
+  if (event.data === 'python') event.waitUntil(hasPython({ cacheName: CACHE }).then((has) => has || store(PYTHON)));
 });
 
 self.addEventListener('fetch', (event) => {

@@ -4,6 +4,7 @@ self.onmessage = async ({ data }) => {
   self.onmessage = (later) => { self.lightconeTold = later.data; };
   self.lightconeJob = data.job;
   try {
+    await import('./python.js');
     const program = await import(data.program);
     await program.default({ module_or_path: data.wasm });
   } catch (e) {

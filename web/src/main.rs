@@ -8,8 +8,16 @@ mod ui;
 
 fn main() {
     platform::catch_panics();
+    platform::install_python();
     if platform::helped() {
         return;
     }
-    yew::Renderer::<ui::App>::with_root(platform::root()).render();
+    let render = || {
+        yew::Renderer::<ui::App>::with_root(platform::root()).render();
+    };
+    if model::link::Link::read(&platform::hash()).has_program() {
+        platform::load_python(move |_| render());
+    } else {
+        render();
+    }
 }

@@ -3,6 +3,7 @@
 //! This layer may use the model (`window.lightcone` works on a session), but no components.
 
 mod api;
+mod editor;
 mod entries;
 mod files;
 mod focus;
@@ -10,12 +11,14 @@ mod helper;
 mod leave;
 mod matcher;
 mod paint;
+mod python;
 mod site;
 mod view;
 mod visits;
 mod window;
 
 pub(crate) use api::install_api;
+pub(crate) use editor::Editor;
 pub(crate) use entries::{EntryId, entry_id, forget_query, identify_entry, push_entry, set_hash};
 pub(crate) use files::{hold, name_and_size, read_piece, read_texts, release};
 pub(crate) use focus::{is_button, keep_focus, leave_button};
@@ -23,6 +26,7 @@ pub(crate) use helper::{Helper, helped};
 pub(crate) use leave::{copy_picture, fetch_files, save_bytes, save_picture};
 pub(crate) use matcher::Matcher;
 pub(crate) use paint::paint;
+pub(crate) use python::{install_python, is_python_loaded, load_python};
 pub(crate) use site::{aim_link, fetch_text, query, tell_parent};
 pub(crate) use view::save_view;
 pub(crate) use visits::{guide_taken, hints_followed, keep_hints, no_guide_taken};

@@ -14,6 +14,7 @@ mod history;
 mod log;
 mod memory;
 mod panels;
+mod program;
 mod sight;
 mod words;
 

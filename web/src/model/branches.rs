@@ -3,6 +3,7 @@
 //! A branch stores only its scenario. Its run is cached, or rebuilt when the user enters the branch.
 
 mod compare;
+pub(crate) mod drafts;
 pub(crate) mod opened;
 mod saved;
 

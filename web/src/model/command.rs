@@ -8,6 +8,7 @@ pub(crate) mod guide;
 pub(crate) mod history;
 pub(crate) mod look;
 pub(crate) mod possible;
+pub(crate) mod program;
 
 use crate::model::layout::{Edge, Slot, Stage};
 use crate::model::memory::FileId;
@@ -56,11 +57,14 @@ pub(crate) enum Tab {
     Rules,
     /// A tab only on small screens.
     Inspect,
+    /// The editor; a tab only on small screens.
+    Code,
 }
 
 impl Tab {
     /// All tabs in display order, with id and title.
-    pub(crate) const ALL: [(Tab, &'static str, &'static str); 12] = [
+    pub(crate) const ALL: [(Tab, &'static str, &'static str); 13] = [
+        (Tab::Code, "code", "Code"),
         (Tab::Act, "act", "Actions"),
         (Tab::Network, "network", "Network"),
         (Tab::Rules, "rules", "Rules"),
@@ -179,6 +183,7 @@ pub(crate) enum Command {
     Open(String),
     /// Opens something, then shows warnings about how its file was read.
     WithWarnings(Box<Command>, Vec<String>),
+    Program(program::ProgramCommand),
     Memory(memory::MemoryCommand),
     History(history::HistoryCommand),
     Log(log::LogCommand),

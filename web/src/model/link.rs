@@ -6,6 +6,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use lightcone_core::labs::PROGRAMMABLE;
 use miniz_oxide::{deflate, inflate};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use xxhash_rust::xxh32::xxh32;
@@ -83,6 +84,16 @@ pub(crate) struct Link {
 impl Link {
     pub(crate) fn value(&self, key: &str) -> Option<String> {
         self.fields.iter().find(|(k, _)| k == key).map(|(_, value)| value.clone())
+    }
+
+    /// Whether the link's lab needs an interpreter.
+    pub(crate) fn has_program(&self) -> bool {
+        let lab = match &self.asked {
+            Asked::Run(json) => lab_in(json),
+            Asked::Builtin(lab, _) => lab.split('/').next(),
+            Asked::Guide(_) | Asked::Nothing(..) => None,
+        };
+        PROGRAMMABLE.iter().any(|known| Some(known.spec().id) == lab)
     }
 
     /// Parses the text after `#`.

@@ -307,7 +307,8 @@ pub(crate) fn is_typing(target: Option<web_sys::EventTarget>) -> bool {
 /// Whether the target takes typed text.
 pub(crate) fn is_text(target: Option<web_sys::EventTarget>) -> bool {
     let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
-    element.matches("textarea, select, input:not([type=range]):not([type=checkbox])").unwrap_or(false)
+    element.is_content_editable()
+        || element.matches("textarea, select, input:not([type=range]):not([type=checkbox])").unwrap_or(false)
 }
 
 pub(crate) fn is_check_box(target: Option<web_sys::EventTarget>) -> bool {

@@ -34,6 +34,7 @@ use crate::ui::console::Console;
 use crate::ui::controls::{Header, Help, Leaving, Transport, close_when_left};
 use crate::ui::diagram::{CutBar, Diagram, Overview, SceneRef, Tip, Toolbar};
 use crate::ui::panels::{CompareBar, Spoken};
+use crate::ui::program::Rejected;
 use crate::ui::words::Glossed;
 use address::opened;
 use commands::first_theme;
@@ -82,6 +83,7 @@ pub(crate) struct App {
     /// The memory trace.
     desk: DeskRef,
     log: log::DeskRef,
+    rejected: Option<Rc<Rejected>>,
     /// `None` until it is fetched.
     glossary: Option<Rc<Glossary>>,
 }
@@ -147,6 +149,7 @@ impl Component for App {
             lines: opening::kept_lines(),
             desk: Store::new(Desk::default(), |_| {}),
             log: Store::new(log::Desk::default(), |_| {}),
+            rejected: None,
             glossary: None,
         };
         app.settle_in(ctx);
@@ -227,6 +230,7 @@ impl Component for App {
                 <button class="skip sr" onclick={|_: MouseEvent| platform::focus("#diagram")}>{ "Skip to the diagram" }</button>
                 <Spoken model={model.clone()} on={on.clone()} />
                 <Header model={model.clone()} dark={self.theme == Theme::Dark} layout={self.layout.clone()} guide={self.guidance.player.is_some()} on={on.clone()} />
+                { self.program_view(&model, &on) }
                 { self.left_view(&model, &on) }
                 <main class="middle">
                     { self.splitter(Edge::Left, &on) }
@@ -312,6 +316,7 @@ impl App {
         self.open_linked_guide(ctx);
         self.open_linked_exercise();
         self.reopen_log(ctx);
+        self.reopen_editor();
         self.frames.ask();
     }
 

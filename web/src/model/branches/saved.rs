@@ -56,6 +56,11 @@ impl Saved {
         o.raw("branches", &list(self.tree.branches.iter().map(branch))).end()
     }
 
+    /// Whether a stored text belongs to a URL. Unlike parsing it, this never loads a program.
+    pub(crate) fn is_for(text: &str, hash: &str) -> bool {
+        kept_object(text, FORMAT).and_then(|mut o| o.need("hash")?.string()).is_ok_and(|own| own == hash)
+    }
+
     pub(crate) fn parse(text: &str) -> Result<Saved, InputError> {
         let mut o = kept_object(text, FORMAT)?;
         let hash = o.need("hash")?.string()?;

@@ -1,5 +1,7 @@
 //! Branches, undo and redo, and restoring a session from a link or storage.
 
+mod program;
+
 use super::{Kept, Session, kept, look};
 use crate::model::branches::{Branch, BranchId, Saved, Tree};
 use crate::model::link::{Link, sentences};

@@ -75,9 +75,9 @@ pub(crate) struct Challenge {
 
 pub(crate) type ChallengeRef = Rc<Store<Challenge>>;
 
-/// The switches of a lab that have a card.
+/// The switches of a lab that have a card. Programs have none, since progress is stored by the lab's id.
 pub(crate) fn cards(lab: &'static dyn Lab) -> impl Iterator<Item = &'static Switch> {
-    lab.spec().switches.iter().filter(|s| s.sort == RuleKind::Safety)
+    lab.spec().switches.iter().filter(move |s| s.sort == RuleKind::Safety && lab.spec().program.is_none())
 }
 
 /// The switch's demo scenario.

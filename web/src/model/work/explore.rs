@@ -100,7 +100,7 @@ pub(crate) enum State {
 }
 
 /// Lab and switches of the run that was open when the settings were chosen.
-type Origin = (&'static str, Vec<&'static str>);
+type Origin = (&'static LabSpec, Vec<&'static str>);
 
 /// The search's settings and state.
 #[derive(Clone, Debug, PartialEq)]
@@ -113,7 +113,8 @@ pub(crate) struct Explorer {
     pub condition: String,
     /// Maximum number of runs.
     pub runs: u64,
-    pub faults: Vec<Fault>,
+    /// The faults that the user has chosen, after those that the lab tolerated at that time.
+    faults: Option<(Vec<Fault>, Vec<Fault>)>,
     /// Maximum faults per run.
     pub most: Option<u32>,
     broken: Option<(Origin, Vec<&'static str>)>,
@@ -124,10 +125,19 @@ pub(crate) type ExplorerRef = Rc<Store<Explorer>>;
 
 impl Default for Explorer {
     fn default() -> Self {
-        let Limits { faults, most, .. } = Limits::default();
         let state = State::Idle;
         let (source, condition) = (Source::Random, String::new());
-        Explorer { state, lab: None, source, condition, runs: 1_000, faults, most, broken: None, unwatched: None }
+        Explorer {
+            state,
+            lab: None,
+            source,
+            condition,
+            runs: 1_000,
+            faults: None,
+            most: None,
+            broken: None,
+            unwatched: None,
+        }
     }
 }
 
@@ -140,7 +150,7 @@ fn turn<T: PartialEq>(list: &mut Vec<T>, thing: T) {
 }
 
 fn origin(session: &Session) -> Origin {
-    (session.lab().spec().id, session.run().scenario().setup.broken.clone())
+    (session.lab().spec(), session.run().scenario().setup.broken.clone())
 }
 
 impl Explorer {
@@ -151,6 +161,12 @@ impl Explorer {
             Some((origin, chosen)) if *origin == here => chosen.clone(),
             _ => here.1,
         }
+    }
+
+    /// The faults for the search. They default to those that the lab tolerates.
+    pub(crate) fn faults(&self, session: &Session) -> Vec<Fault> {
+        let tolerated = Limits::of(session.lab().spec()).faults;
+        self.faults.clone().filter(|(then, _)| *then == tolerated).map_or(tolerated, |(_, chosen)| chosen)
     }
 
     fn unwatched(&self, session: &Session) -> &[&'static str] {
@@ -166,7 +182,7 @@ impl Explorer {
 
     /// The title of the search's lab, if another lab is open now.
     pub(crate) fn elsewhere(&self, session: &Session) -> Option<&'static str> {
-        self.lab.filter(|lab| lab.id != session.lab().spec().id).map(|lab| lab.title)
+        self.lab.filter(|lab| lab.title != session.lab().spec().title).map(|lab| lab.title)
     }
 
     /// Also true while paused.
@@ -186,7 +202,11 @@ impl Explorer {
                 turn(&mut switches, switch);
                 self.broken = Some((origin(session), switches));
             }
-            ExploreCommand::Allow(fault) => turn(&mut self.faults, fault),
+            ExploreCommand::Allow(fault) => {
+                let mut faults = self.faults(session);
+                turn(&mut faults, fault);
+                self.faults = Some((Limits::of(session.lab().spec()).faults, faults));
+            }
             ExploreCommand::Most(most) => self.most = most,
             ExploreCommand::Runs(runs) => self.runs = runs.clamp(1, RUNS_MAX),
             ExploreCommand::Source(source) => self.source = source,
@@ -238,7 +258,7 @@ impl Explorer {
     /// The search's limits, or why it cannot start.
     fn limits(&self, session: &Session) -> Result<Limits, String> {
         let spec = session.lab().spec();
-        let (faults, most) = (self.faults.clone(), self.most);
+        let (faults, most) = (self.faults(session), self.most);
         if !self.condition.trim().is_empty() {
             if self.source == Source::Orders {
                 return Err("A search of all message orders can only check rules. Leave the condition empty.".into());

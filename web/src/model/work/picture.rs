@@ -172,7 +172,7 @@ pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
 /// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.
 pub(crate) fn short_link(s: &Session) -> String {
     let (lab, mut now) = (s.lab().spec().id, s.scenario());
-    if let Some(builtin) = s.builtin()
+    if let Some(builtin) = s.builtin().filter(|_| s.program().is_none())
         && let Ok(then) = labs::parse(&builtin.json())
     {
         // Playing past the end does not count as a change.

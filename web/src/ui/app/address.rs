@@ -191,7 +191,7 @@ fn linked() -> Option<Linked> {
     }
     let kept: Vec<String> = platform::kept(STORED).into_iter().chain(platform::kept_here(LEFT)).collect();
     // Prefer the state stored for this URL, which includes the other branches.
-    let saved = kept.iter().filter_map(|text| Saved::parse(text).ok()).find(|saved| saved.hash == hash);
+    let saved = kept.iter().filter(|text| Saved::is_for(text, &hash)).find_map(|text| Saved::parse(text).ok());
     if let Some(saved) = saved {
         return Some(Ok((Session::restored(saved), None)));
     }
@@ -241,7 +241,10 @@ fn in_its_place(lab: Option<&str>, what: &str) -> Linked {
 /// Opens a built-in scenario with the link's view settings.
 fn builtin(lab: &str, id: Option<&str>, link: &Link) -> Linked {
     let Some(spec) = labs::find(lab).map(|lab| lab.spec()) else {
-        let known = labs::LABS.iter().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
+        if link.has_program() && !platform::is_python_loaded() {
+            return Err("The link cannot be opened: the Python interpreter could not be downloaded.".into());
+        }
+        let known = labs::all().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
         return Err(format!(
             "The link cannot be opened: there is no lab “{}”. Available labs: {known}.",
             link::quoted(lab)

@@ -17,8 +17,8 @@ const PRESENT_ZOOM: f64 = 1.66;
 const PRESENT_WIDE: f64 = 870.0;
 
 /// Parts that an embedded page may have, besides the diagram.
-const PARTS: [&str; 10] =
-    ["toolbar", "transport", "lab", "inspect", "rules", "act", "network", "faults", "setup", "guide"];
+const PARTS: [&str; 11] =
+    ["toolbar", "transport", "lab", "inspect", "rules", "act", "network", "faults", "setup", "guide", "code"];
 
 /// Views that a presentation enlarges.
 const PICTURES: [&str; 2] = [CLUSTER, "Ring"];
@@ -115,6 +115,7 @@ impl App {
         class.push(
             (!self.alone && self.tabs.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"),
         );
+        class.push(self.shows_editor().then_some("programming"));
         class.push(self.layout.is_sized().then_some("sized"));
         class.push(self.layout.is_bare().then_some("bare"));
         class.push(self.alone.then_some("alone"));

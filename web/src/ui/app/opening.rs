@@ -4,6 +4,7 @@ pub(super) mod files;
 pub(super) mod kept;
 pub(super) mod log;
 mod memory;
+mod program;
 
 use super::App;
 use crate::model::branches;
@@ -84,6 +85,7 @@ impl App {
                 self.open_text(&text);
             }
             Command::Files(files) => self.open_files(ctx, files),
+            Command::Program(command) => self.program(ctx, command),
             Command::Log(wish) => self.log(ctx, wish),
             Command::Open(text) => self.open_scenario(&text),
             Command::WithWarnings(command, warnings) => {
@@ -133,6 +135,10 @@ impl App {
         match labs::parse(text) {
             Ok(scenario) => {
                 self.notices.dismiss();
+                self.dialogs.gallery = None;
+                if scenario.lab != self.store.read().lab() {
+                    self.reject(None);
+                }
                 let mut next = Session::new(scenario);
                 next.rest_at_its_moment();
                 let what = format!("open {}", next.title());

@@ -50,6 +50,8 @@ impl App {
             self.tabs.middle == Tab::Memory || (self.tabs.middle == Tab::History && self.bench.read().file.is_some());
         if covers || !self.offers(self.tabs.middle) {
             self.show_tab(Tab::Lab);
+        } else if !self.offers(self.tabs.small) {
+            self.show_tab(self.tabs.middle);
         }
     }
 
@@ -174,6 +176,7 @@ impl App {
     pub(super) fn offers(&self, tab: Tab) -> bool {
         let can = *self.store.read().lab().capabilities();
         match tab {
+            Tab::Code => self.shows_editor(),
             Tab::Memory => can.memory_trace.is_some(),
             Tab::History => can.history || self.bench.read().file.is_some(),
             _ => true,

@@ -122,7 +122,7 @@ impl Component for Console {
 }
 
 fn example(s: &crate::model::session::Session) -> String {
-    let operation = &s.lab().spec().operations[0];
+    let Some(operation) = s.lab().spec().operations.first() else { return format!("crash {}", s.run().names()[0]) };
     let processes = s.run().scenario().processes();
     let at = processes.iter().find(|p| operation.is_taken_by(p.role));
     format!("{} {}", at.map_or("", |p| p.name.as_str()), operation.name)

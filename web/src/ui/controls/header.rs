@@ -5,12 +5,15 @@ use super::{Props as ModelProps, UndoButtons, choice, files_of, give_keys_back, 
 use crate::model::Model;
 use crate::model::command::exercise::ExerciseCommand;
 use crate::model::command::export::{ExportCommand, Line};
+use crate::model::command::program::ProgramCommand;
 use crate::model::command::{Command, Form};
 use crate::model::guide::GuideCommand;
 use crate::model::layout::{Layout, Slot};
 use lightcone_core::labs;
 use lightcone_core::labs::LABS;
 use yew::prelude::*;
+
+const GALLERY: Command = Command::Program(ProgramCommand::Gallery { open: true });
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -34,6 +37,7 @@ pub(crate) fn Header(props: &Props) -> Html {
             <Choosers model={props.model.clone()} on={on.clone()} />
             { guide_button(s.lab().spec().id, props.guide, on) }
             <div class="actions">
+                <button class="to-gallery" onclick={on.reform(|_| GALLERY)} title="Browse algorithms and labs">{ "Gallery" }</button>
                 <UndoButtons model={props.model.clone()} on={on.clone()} />
                 <button class="share" onclick={on.reform(|_| Command::CopyLink)} title="Copy a link to this run">{ "Share" }</button>
                 <ExportMenu model={props.model.clone()} dark={props.dark} on={on.clone()} />
@@ -76,8 +80,11 @@ fn Choosers(props: &ModelProps) -> Html {
     });
     let on_lab = props.on.reform(|e: Event| {
         let id = value_of(&e);
-        let spec = LABS.iter().map(|l| l.spec()).find(|s| s.id == id).unwrap_or(LABS[0].spec());
-        Command::Builtin(spec, spec.scenarios[0].id)
+        let lab = labs::all().find(|lab| lab.spec().id == id).unwrap_or(LABS[0]);
+        match lab.language() {
+            Some(language) => Command::Program(ProgramCommand::Open(language.examples[0].source.into())),
+            None => Command::Builtin(lab.spec(), lab.spec().scenarios[0].id),
+        }
     });
     let on_scenario = props.on.reform(move |e: Event| {
         let id = value_of(&e);
@@ -85,14 +92,14 @@ fn Choosers(props: &ModelProps) -> Html {
         Command::Builtin(spec, builtin.id)
     });
     // Parsed once per lab.
-    let titles = use_memo(spec.id, move |_| {
+    let titles = use_memo(s.lab(), move |_| {
         let title = |json: &str| labs::parse(json).map(|s| s.title).unwrap_or_default();
         spec.scenarios.iter().map(|b| title(&b.json())).collect::<Vec<String>>()
     });
     html! {
         <div class="choosers" {onpointerdown} {onkeydown} {onchange}>
             <select aria-label="Lab" onchange={on_lab}>
-                { for LABS.iter().map(|lab| choice(lab.spec().id, lab.spec().id == spec.id, lab.spec().title)) }
+                { for labs::all().map(|lab| choice(lab.spec().id, lab.spec().id == spec.id, lab.spec().title)) }
             </select>
             <select aria-label="Scenario" onchange={on_scenario}>
                 if s.builtin_id().is_none() { { choice("", true, s.title()) } }
@@ -161,13 +168,14 @@ fn ExportMenu(props: &MenuProps) -> Html {
                 if has_table { { item(Form::Table, "Table", "every access so far, as CSV") } }
                 { embeds(&props.on) }
                 <label class="file">
-                    <b>{ "Open…" }</b><span>{ "a log or history from your own program, a scenario, an exported SVG or a memory trace" }</span>
+                    <b>{ "Open…" }</b><span>{ "a Python program, a log or history from your own program, a scenario, an exported SVG or a memory trace" }</span>
                     <input type="file" multiple=true onchange={on_file} />
                 </label>
                 <a class="file" href="guides/logs.html" target="_blank" rel="noopener">
                     <b>{ "Log your own program" }</b><span>{ "snippets for five languages" }</span>
                 </a>
-                { beside(Command::CopyLink, "Share", "copy a link to this run") }
+                { beside(GALLERY, "Gallery", "browse algorithms and labs") }
+            { beside(Command::CopyLink, "Share", "copy a link to this run") }
                 { beside(Command::Theme, theme, "change the page's colours") }
                 { beside(Command::Help { open: true }, "Help", "quick start, shortcuts and glossary") }
                 { beside(Command::Reset, "Reset", "reset this scenario to its start") }

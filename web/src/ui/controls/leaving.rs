@@ -97,7 +97,7 @@ pub(crate) fn Leaving(props: &Props) -> Html {
 
 /// Opens a dialog as modal and restores the focus afterwards.
 #[hook]
-pub(super) fn use_modal(place: NodeRef) {
+pub(crate) fn use_modal(place: NodeRef) {
     use_effect_with((), move |()| {
         let dialog = place.cast::<HtmlDialogElement>();
         if let Some(dialog) = &dialog {

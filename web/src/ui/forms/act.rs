@@ -20,7 +20,7 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
     let s = props.model.get();
     let spec = s.lab().spec();
     let names: Vec<String> = s.run().names().to_vec();
-    let lab = spec.id;
+    let lab = (spec.id, spec.title);
     let chosen = use_state(|| 0usize);
     let node = use_state(|| 0usize);
     let values = use_state(Values::new);
@@ -32,7 +32,7 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
             values.set(Values::new());
         });
     }
-    let operation = &spec.operations[(*chosen).min(spec.operations.len() - 1)];
+    let Some(operation) = spec.operations.get(*chosen).or(spec.operations.last()) else { return only_faults(props) };
     let processes = s.run().scenario().processes();
     let takes = |i: &usize| operation.is_taken_by(processes[*i].role);
     let able: Vec<usize> = (0..names.len()).filter(takes).collect();
@@ -75,6 +75,17 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
             <Many model={props.model.clone()} {operation} on={props.on.clone()} />
         </section>
         </>
+    }
+}
+
+/// The panel for a program without operations.
+fn only_faults(props: &Props) -> Html {
+    html! {
+        <section class="card act">
+            <h2>{ "Actions" }</h2>
+            <p class="says">{ "No operations yet. Add a method to the class, and it appears here as a button." }</p>
+            <FaultBar model={props.model.clone()} on={props.on.clone()} />
+        </section>
     }
 }
 

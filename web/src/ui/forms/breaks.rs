@@ -17,7 +17,7 @@ pub(crate) fn Breaks(props: &Props) -> Html {
         html! {
             <li>
                 <label class="switch"><input type="checkbox" checked={broken.contains(&sw.name)} {onchange} /><span>{ sw.name }</span></label>
-                <button class="link" aria-label={format!("Show an example of {}", sw.name)} title="Open a run in which this mistake causes a violation" {onclick}>{ "example" }</button>
+                <button class="link" hidden={sw.scenario.is_empty()} aria-label={format!("Show an example of {}", sw.name)} title="Open a run in which this mistake causes a violation" {onclick}>{ "example" }</button>
                 <p>{ explained(sw.says) }</p>
             </li>
         }
@@ -25,6 +25,7 @@ pub(crate) fn Breaks(props: &Props) -> Html {
     html! {
         <section class="card breaks">
             <h2>{ "Break a rule" }</h2>
+            if spec.switches.is_empty() { <p>{ "This protocol has no switches." }</p> }
             <ul>{ for spec.switches.iter().map(switch) }</ul>
         </section>
     }

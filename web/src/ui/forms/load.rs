@@ -27,7 +27,7 @@ struct Group {
 
 #[derive(Clone, PartialEq)]
 struct Draft {
-    lab: &'static str,
+    lab: &'static LabSpec,
     /// Index of the preset that filled the form.
     named: Option<usize>,
     groups: Vec<Group>,
@@ -39,7 +39,7 @@ impl Draft {
     fn new(spec: &'static LabSpec, processes: &[ProcessInfo]) -> Draft {
         let usual =
             Group { operation: None, out: Vec::new(), count: "20".into(), every: "20".into(), args: Values::new() };
-        let empty = Draft { lab: spec.id, named: None, groups: vec![usual] };
+        let empty = Draft { lab: spec, named: None, groups: vec![usual] };
         if spec.loads.named.is_empty() { empty } else { empty.filled(spec, 0, processes) }
     }
 
@@ -91,7 +91,7 @@ pub(crate) fn LoadForm(props: &ManyProps) -> Html {
     let spec = s.lab().spec();
     let processes = s.run().scenario().processes();
     let state = use_state(|| Draft::new(spec, &processes));
-    let draft = if state.lab == spec.id { (*state).clone() } else { Draft::new(spec, &processes) };
+    let draft = if std::ptr::eq(state.lab, spec) { (*state).clone() } else { Draft::new(spec, &processes) };
     let set = {
         let state = state.clone();
         Callback::from(move |next: Draft| state.set(next))

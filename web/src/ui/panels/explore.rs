@@ -50,7 +50,7 @@ pub(crate) fn Explore(props: &Props) -> Html {
                     </div>
                     { rules(&s, &e, going, &wish) }
                     { switches(&s, &e, going, &wish) }
-                    if e.source == Source::Random { { faults(&e, going, &wish) } }
+                    if e.source == Source::Random { { faults(&e, &e.faults(&s), going, &wish) } }
                 </div>
                 <Result explorer={props.explorer.clone()} elsewhere={e.elsewhere(&s)} on={wish} />
             </div>
@@ -145,10 +145,10 @@ fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand
     }
 }
 
-fn faults(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
+fn faults(e: &Explorer, allowed: &[Fault], still: bool, on: &Callback<ExploreCommand>) -> Html {
     let row = |fault: Fault| {
         let wish = on.reform(move |_: Event| ExploreCommand::Allow(fault));
-        check(fault.name(), fault.says(), e.faults.contains(&fault), still, wish)
+        check(fault.name(), fault.says(), allowed.contains(&fault), still, wish)
     };
     let most = on.reform(|e: Event| ExploreCommand::Most(value_of(&e).parse().ok()));
     let count = |n: &u32| choice(n.to_string(), Some(*n) == e.most, n);

@@ -70,7 +70,7 @@ impl App {
     fn exercise_link(&self, choice: Choice) -> String {
         let (scenario, base) = (self.store.read().scenario(), platform::base());
         let lab = scenario.lab.spec().id;
-        if !choice.own {
+        if !choice.own && scenario.lab.spec().program.is_none() {
             return format!("{base}#lab={lab}&x={}", choice.text());
         }
         let rest = [("t", "0".to_string()), ("x", choice.text())];

@@ -1,5 +1,6 @@
 //! Files that are picked or dropped, and pasted text: decodes them and opens each as what it is.
 
+use crate::model::command::program::ProgramCommand;
 use crate::model::command::{Command, history};
 use crate::model::log::{self, is_log, is_scenario, may_be_log};
 use crate::model::memory::{self, FileId, HEAD_BYTES, looks_like_trace};
@@ -7,6 +8,7 @@ use crate::platform;
 use crate::ui::app::{App, Msg};
 use lightcone_core::base::json::repair;
 use lightcone_core::histories::is_history;
+use lightcone_core::labs::program::PYTHON;
 use lightcone_core::views::diagram::svg;
 use web_sys::{ClipboardEvent, DragEvent};
 use yew::prelude::*;
@@ -14,7 +16,7 @@ use yew::prelude::*;
 /// Opens a log, a history or a scenario that is pasted outside a text field.
 pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
     platform::on_window("paste", move |e: ClipboardEvent| {
-        if platform::is_text(e.target()) {
+        if e.default_prevented() || platform::is_text(e.target()) {
             return;
         }
         let text = e.clipboard_data().and_then(|data| data.get_data("text/plain").ok()).unwrap_or_default();
@@ -26,9 +28,11 @@ pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
     });
 }
 
-/// The command that opens a text as a history, a log or a scenario.
+/// The command that opens a text as a program, a history, a log or a scenario.
 fn command_for(name: String, text: String) -> Command {
-    if is_history(&text) {
+    if name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(PYTHON.extension)) {
+        Command::Program(ProgramCommand::Open(text))
+    } else if is_history(&text) {
         Command::History(history::HistoryCommand::Open(name, text))
     } else if may_be_log(&text) || is_log(&text) {
         Command::Log(log::LogCommand::Open(vec![(name, text)]))

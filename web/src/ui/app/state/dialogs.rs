@@ -2,8 +2,10 @@
 
 use crate::model::command::exercise::ExerciseCommand;
 use crate::model::command::export::{Choice, ExportCommand};
+use crate::model::command::program::ProgramCommand;
 use crate::model::command::{Command, Menu};
 use crate::ui::app::export::Asked;
+use std::rc::Rc;
 
 #[derive(Default)]
 pub(in crate::ui::app) struct Dialogs {
@@ -14,13 +16,16 @@ pub(in crate::ui::app) struct Dialogs {
     pub export_dialog: Option<Choice>,
     pub last_export: Option<Choice>,
     pub exercise: Asked,
+    /// The user's own programs, while the gallery is open.
+    pub gallery: Option<Rc<Vec<String>>>,
 }
 
 impl Dialogs {
-    /// The command that closes the export or exercise dialog, if one is open.
+    /// The command that closes the gallery or the export or exercise dialog, if one is open.
     pub(crate) fn close_form(&self) -> Option<Command> {
         let export = self.export_dialog.map(|_| Command::Leave(ExportCommand::Close));
-        export.or(self.exercise.choice.map(|_| Command::Exercise(ExerciseCommand::Close)))
+        let gallery = self.gallery.as_ref().map(|_| Command::Program(ProgramCommand::Gallery { open: false }));
+        export.or(gallery).or(self.exercise.choice.map(|_| Command::Exercise(ExerciseCommand::Close)))
     }
 
     /// The command that closes the help or the context menu, if one is open.

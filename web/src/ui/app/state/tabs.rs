@@ -18,7 +18,7 @@ impl Tabs {
         self.small = tab;
         if tab.is_beside() {
             self.left = tab;
-        } else if tab != Tab::Inspect {
+        } else if !matches!(tab, Tab::Inspect | Tab::Code) {
             self.middle = tab;
         }
     }

@@ -44,7 +44,7 @@ pub(super) fn Cards(props: &Props) -> Html {
         }
     };
     html! {
-        <section class="cards" aria-label="Challenges">
+        <section class="cards" hidden={all.is_empty()} aria-label="Challenges">
             <h3>{ "Challenges" }</h3>
             <p class="says">{ format!("Each card turns off one rule of the protocol. Use requests, crashes, delays and partitions to cause a failure, and the checks will report it. Or leave the rule in force and show that it is needed. {done} of {} done.", all.len()) }</p>
             <ul>{ for all.iter().map(card) }</ul>

@@ -1,0 +1,16 @@
+//! The commands of the editor and the gallery.
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum ProgramCommand {
+    /// Opens a program's first scenario, or shows the program's error in the editor.
+    Open(String),
+    /// The editor's text has changed.
+    Edit(String),
+    /// Sets `setup.processes` to this JSON.
+    Processes(String),
+    /// Highlights the events of a line.
+    SelectLine(u32),
+    Gallery {
+        open: bool,
+    },
+}

@@ -1,0 +1,111 @@
+//! The gallery of programs and labs, each with a picture of its first scenario.
+
+use crate::model::command::Command;
+use crate::model::command::program::ProgramCommand;
+use crate::model::session::Session;
+use crate::platform;
+use crate::ui::controls::use_modal;
+use gloo_timers::callback::Timeout;
+use lightcone_core::labs::program::examples::{self, Summary};
+use lightcone_core::labs::{self, LABS, program};
+use lightcone_core::protocol::Lab;
+use lightcone_core::tables::{ClockLabels, Example};
+use lightcone_core::views::diagram::theme::Theme;
+use lightcone_core::views::diagram::{View, lay_out};
+use std::rc::Rc;
+use web_sys::HtmlCanvasElement;
+use yew::prelude::*;
+
+/// The size at which a picture is laid out. It is shown at about half of that.
+const PICTURE_PX: (f32, f32) = (480.0, 240.0);
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    /// The user's own programs.
+    pub drafts: Rc<Vec<String>>,
+    pub theme: Theme,
+    pub on: Callback<Command>,
+}
+
+#[component]
+pub(crate) fn Gallery(Props { drafts, theme, on }: &Props) -> Html {
+    let (dialog, has_python) = (use_node_ref(), use_state(|| false));
+    use_modal(dialog.clone());
+    use_effect_with(has_python.setter(), |set| {
+        let set = set.clone();
+        platform::load_python(move |worked| set.set(worked));
+    });
+    let card = |summary: Summary, lab: Option<String>, ready: bool, command: Command| {
+        html! { <Card {summary} {lab} {ready} theme={*theme} onclick={on.reform(move |_| command.clone())} /> }
+    };
+    let open = |source: &str| Command::Program(ProgramCommand::Open(source.into()));
+    let draft = |text: &String| {
+        let summary = Summary { cost: format!("Lines: {}", text.lines().count()), ..examples::summary(text) };
+        card(summary, None, false, open(text))
+    };
+    let example = |Example { id, source, .. }: &Example| {
+        card(examples::summary(source), Some(format!("{}/{id}", program::LAB.spec().id)), *has_python, open(source))
+    };
+    let lab = |lab: &&dyn Lab| {
+        let spec = lab.spec();
+        let summary = Summary { title: spec.title.into(), says: spec.says.into(), cost: String::new() };
+        card(summary, Some(spec.id.into()), true, Command::Builtin(spec, spec.scenarios[0].id))
+    };
+    let close = on.reform(|()| Command::Program(ProgramCommand::Gallery { open: false }));
+    html! {
+        <dialog class="card gallery" ref={dialog} aria-label="Gallery" oncancel={close.reform(|_| ())}>
+            <header><h2>{ "Gallery" }</h2><button onclick={close.reform(|_| ())}>{ "Close" }</button></header>
+            if !drafts.is_empty() { <h3>{ "Your programs, newest first" }</h3><ul>{ for drafts.iter().map(draft) }</ul> }
+            for topic in examples::ALL.chunk_by(|a, b| a.topic == b.topic) {
+                <h3>{ topic[0].topic }</h3>
+                <ul>{ for topic.iter().map(example) }</ul>
+            }
+            <h3>{ "Labs with guides" }</h3>
+            <ul>{ for LABS.iter().map(lab) }</ul>
+        </dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CardProps {
+    summary: Summary,
+    /// The lab to draw, as `labs::find` takes it.
+    lab: Option<String>,
+    /// Whether the lab can run yet.
+    ready: bool,
+    theme: Theme,
+    onclick: Callback<MouseEvent>,
+}
+
+#[component]
+fn Card(props: &CardProps) -> Html {
+    let (canvas, messages) = (use_node_ref(), use_state(|| None));
+    let wanted = (props.lab.clone().filter(|_| props.ready), props.theme, canvas.clone(), messages.setter());
+    use_effect_with(wanted, |wanted| {
+        let (lab, theme, canvas, messages) = wanted.clone();
+        // One task per picture lets the page respond in between.
+        let task = Timeout::new(30, move || messages.set(lab.and_then(|lab| draw(&lab, &canvas.cast()?, theme))));
+        move || drop(task)
+    });
+    let Summary { title, says, cost } = props.summary.clone();
+    let counted = messages.filter(|_| cost.is_empty()).map(|count| format!("Messages: {count} in this run."));
+    html! {
+        <li><button onclick={&props.onclick}>
+            if props.lab.is_some() { <canvas ref={canvas} aria-hidden="true" /> }
+            <b>{ title }</b><span>{ says }</span><small>{ counted.unwrap_or(cost) }</small>
+        </button></li>
+    }
+}
+
+/// Draws a lab's first scenario, and returns the number of its messages.
+fn draw(lab: &str, canvas: &HtmlCanvasElement, theme: Theme) -> Option<u32> {
+    let builtin = labs::find(lab)?.spec().scenarios.first()?;
+    let mut session = Session::new(labs::parse(&builtin.json()).ok()?);
+    session.seek_time(session.end_us());
+    session.fit();
+    let (width, height) = PICTURE_PX;
+    let view = View { labels: ClockLabels::None, now_us: None, ..session.view(width, height) };
+    let (context, scale) = platform::size_canvas(canvas, width.into(), height.into())?;
+    platform::paint(&context, &lay_out(session.run(), session.index(), &view, session.frame()), theme, scale);
+    Some(session.run().trace().message_count())
+}

@@ -1,0 +1,48 @@
+//! The current step of the guide "Build it yourself".
+
+use super::with_code;
+use crate::model::Model;
+use crate::model::command::program::ProgramCommand;
+use lightcone_core::labs::program::guide::{self, STEPS};
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub step: usize,
+    pub text: AttrValue,
+    pub model: Model,
+    pub has_error: bool,
+    pub on: Callback<ProgramCommand>,
+}
+
+#[component]
+pub(super) fn GuideStep(props: &Props) -> Html {
+    let (session, step) = (props.model.get(), props.step);
+    let violation = session.run().violations().into_iter().next();
+    let has_ended = session.view_us() >= session.run().scenario().until_us as f64;
+    let passed = has_ended && violation.is_none() && !props.has_error;
+    let status = match violation {
+        _ if props.has_error => "Fix the error that is marked in the code.".into(),
+        Some(violation) => format!("Not yet: {}", violation.explain),
+        None if !has_ended => "Play the run to its end to check this step.".into(),
+        None if step == STEPS => "✓ All rules hold. You have built Ricart–Agrawala.".into(),
+        None => "✓ All rules hold.".to_string(),
+    };
+    let go = |step: usize| {
+        let text = props.text.clone();
+        props.on.reform(move |_| ProgramCommand::Edit(guide::at_step(&text, step)))
+    };
+    let mut paragraphs = guide::instruction(step).split("\n\n");
+    html! {
+        <section class="program-step" aria-label="Build it yourself">
+            <h3>{ format!("Step {step} of {STEPS}. ") }{ paragraphs.next().map(with_code) }</h3>
+            for paragraph in paragraphs { <p>{ with_code(paragraph) }</p> }
+            <p role="status" class={classes!(passed.then_some("passed"))}>{ status }</p>
+            <div class="group wrap">
+                <button disabled={step == 1} onclick={go(step - 1)}>{ "Previous step" }</button>
+                <button onclick={props.on.reform(move |_| ProgramCommand::Edit(guide::solution(step)))}>{ "Show solution" }</button>
+                if step < STEPS { <button class="primary" disabled={!passed} onclick={go(step + 1)}>{ "Next step" }</button> }
+            </div>
+        </section>
+    }
+}

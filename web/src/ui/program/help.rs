@@ -1,0 +1,31 @@
+//! Lists everything that a program can use, with examples to insert.
+
+use super::with_code;
+use lightcone_core::labs::program::help::{Entry, sections};
+use lightcone_core::labs::program::text::reindent;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub insert: Callback<&'static str>,
+}
+
+#[component]
+pub(super) fn ProgramHelp(props: &Props) -> Html {
+    let sections = use_memo((), |()| sections());
+    let entry = |&Entry { name, says, example }: &Entry| {
+        html! { <>
+            <p><b>{ name }{ ": " }</b>{ with_code(says) }</p>
+            <button title="Insert this example" onclick={props.insert.reform(move |_| example)}><pre>{ reindent(example, 0) }</pre></button>
+        </> }
+    };
+    html! {
+        <section class="program-help" aria-label="Help for programs">
+            <p>{ "Click an example to insert it. Ctrl+Z undoes, Ctrl+F searches, and Escape followed by Tab leaves the editor." }</p>
+            for (title, entries) in sections.iter() {
+                <h3>{ *title }</h3>
+                { for entries.iter().map(entry) }
+            }
+        </section>
+    }
+}

@@ -1,0 +1,109 @@
+//! The panel with the editor, its buttons and its status.
+
+use super::code::Code;
+use super::guide::GuideStep;
+use super::help::ProgramHelp;
+use super::processes::Processes;
+use crate::model::Model;
+use crate::model::command::program::ProgramCommand;
+use crate::platform::{self, Editor};
+use lightcone_core::labs::program::{NO_ERRORS, error_in, examples, guide, text};
+use lightcone_core::tables::ProgramError;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// A text in the editor that does not load.
+#[derive(PartialEq)]
+pub(crate) struct Rejected {
+    /// The last version that did.
+    pub running: &'static str,
+    pub text: String,
+    pub error: ProgramError,
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub model: Model,
+    pub rejected: Option<Rc<Rejected>>,
+    pub on: Callback<ProgramCommand>,
+}
+
+#[component]
+pub(crate) fn ProgramPanel(Props { model, rejected, on }: &Props) -> Html {
+    let (editor, help, changes) = (use_state(|| None::<Editor>), use_state(|| false), use_state(|| false));
+    let session = model.get();
+    let Some(program) = session.program() else { return html! {} };
+    let text = rejected.as_ref().map_or(program.source.into(), |rejected| AttrValue::from(rejected.text.clone()));
+    let violations = session.run().violations();
+    let raised = violations.iter().find(|v| v.rule == NO_ERRORS).and_then(|v| error_in(&v.explain));
+    let error = rejected.as_ref().map(|rejected| rejected.error.clone()).or(raised);
+    let line = session.shown().filter(|_| rejected.is_none()).and_then(|id| session.run().source_line(id));
+    let first = session.tree().branches().first().and_then(|branch| branch.scenario.lab.spec().program);
+    let original = examples::original_of(&text).or_else(|| examples::original_of(first?.source));
+    let step = guide::step_of(&text);
+    let go_to = |line: u32| {
+        let editor = editor.clone();
+        move |_| editor.iter().for_each(|editor| editor.go_to(line))
+    };
+    let insert = {
+        let (editor, on) = (editor.clone(), on.clone());
+        move |example: &'static str| {
+            let Some(editor) = &*editor else { return };
+            let (text, line) = text::insert(&editor.text(), editor.cursor_line(), example);
+            editor.show(&text);
+            editor.go_to(line);
+            on.emit(ProgramCommand::Edit(text));
+        }
+    };
+    html! {
+        <section class="program" aria-label="Program">
+            { top_bar(&text, &help, on) }
+            if let Some(step) = step { <GuideStep {step} text={&text} model={model.clone()} has_error={error.is_some()} {on} /> }
+            if let Some(json) = program.processes { <Processes key={json} {json} classes={program.classes} {on} /> }
+            <Code editor={editor.clone()} text={&text} error={error.clone()} {line} is_selected={session.chosen()[0].is_some()}
+                original={original.filter(|original| *changes && text != *original)} {on} />
+            if *help { <ProgramHelp {insert} /> }
+            <div class="program-bar last">
+                <p role="status">
+                    if let Some(error) = &error {
+                        <button class="link" onclick={go_to(error.line)}>{ format!("Error on line {}", error.line) }</button>
+                        <span class="sr">{ format!(": {}", error.message) }</span>
+                        if rejected.is_some() { { ". The diagram shows the last working version." } }
+                    } else if let Some(violation) = violations.first() {
+                        <b class="violated">{ format!("The rule {} is violated.", violation.rule) }</b>
+                    } else {
+                        { "This program runs only inside the simulation." }
+                    }
+                </p>
+                if let Some(original) = original.filter(|original| text != *original) {
+                    { toggle("Show changes", &changes) }
+                    <button onclick={on.reform(move |_| ProgramCommand::Edit(original.into()))}
+                        title="Your copy stays under Branches and in the gallery">{ "Restore original" }</button>
+                } else if original.is_some() {
+                    <button class="primary" onclick={go_to(text::first_class(&text))}
+                        title="Your changes go into your own copy">{ "Change it" }</button>
+                }
+            </div>
+        </section>
+    }
+}
+
+fn toggle(label: &'static str, state: &UseStateHandle<bool>) -> Html {
+    let (pressed, state) = (state.to_string(), state.clone());
+    html! { <button aria-pressed={pressed} onclick={move |_| state.set(!*state)}>{ label }</button> }
+}
+
+fn top_bar(text: &AttrValue, help: &UseStateHandle<bool>, on: &Callback<ProgramCommand>) -> Html {
+    let text = text.clone();
+    let save = move |_| platform::save_text(&text, &examples::file_name(&text), "text/x-python");
+    html! {
+        <div class="program-bar">
+            <h2>{ "Python" }</h2>
+            <button onclick={on.reform(|_| ProgramCommand::Open(examples::NEW.into()))}>{ "New program" }</button>
+            <button onclick={on.reform(|_| ProgramCommand::Open(guide::start()))}
+                title="Write a mutual exclusion algorithm in eight guided steps">{ "Build it yourself" }</button>
+            <button onclick={save} title="Save the program as a .py file">{ "Save" }</button>
+            { toggle("Help", help) }
+        </div>
+    }
+}
