@@ -196,7 +196,7 @@ fn servers_start_as_they_are_given_if_a_run_could_have_led_there() {
         ),
         (r#","terms":{"S3":1},"votes":{"S1":"S1","S2":"S1"}"#, None),
         (r#","commits":{"S1":3}"#, Some("$.setup.commits.S1: expected a whole number from 0 to 2, found 3")),
-        (r#","terms":{"S9":1}"#, Some("$.setup.terms.S9: this key is unknown")),
+        (r#","terms":{"S9":1}"#, Some("$.setup.terms.S9: unknown key")),
     ] {
         let result = read(&format!("{logs}{more}"));
         match says {
@@ -205,7 +205,10 @@ fn servers_start_as_they_are_given_if_a_run_could_have_led_there() {
         }
     }
     let alone = read(r#""logs":{"S1":[1,2],"S2":[1],"S3":[1]},"commits":{"S1":2}"#);
-    assert_eq!(alone, Err("$.setup.commits.S1: entry 2 is on 1 of 3 servers, and so not committed".into()));
+    assert_eq!(alone, Err("$.setup.commits.S1: entry 2 cannot be committed: it is on only 1 of 3 servers".into()));
     let unsafe_one = read(r#""logs":{"S1":[1],"S2":[1],"S3":[2]},"commits":{"S1":1}"#);
-    assert_eq!(unsafe_one, Err("$.setup.commits.S1: entry 1 is not safe, for S3 lacks it and could be elected".into()));
+    assert_eq!(
+        unsafe_one,
+        Err("$.setup.commits.S1: entry 1 cannot be committed: S3 could be elected without it".into())
+    );
 }
