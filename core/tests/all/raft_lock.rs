@@ -5,7 +5,7 @@
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
 use crate::common::{Dice, cases, every_switch_is_caught, on_all_processors, parse};
-use lightcone_core::engine::explore::run_and_settle;
+use lightcone_core::engine::explore::{Search, run_and_settle};
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;
 use lightcone_core::trace::Kind;
@@ -394,7 +394,7 @@ fn what_clients_believe_to_hold_is_true_however_long_they_are_away() {
     assert!(t.longest_us <= ENDED_US + HELD_US, "a request has ended only {} ms after faults had", t.longest_us / 1000);
 }
 
-/// The bias used for each switch.
+/// The bias used for each switch that needs no membership change.
 const SWITCHES: [Bias; 13] = [
     Bias { broken: "vote-not-persisted", fixed: "prevote=false;check_quorum=false", stormy: true, ..SOUND },
     Bias { broken: "term-not-persisted", fixed: "", stormy: true, ..SOUND },
@@ -422,9 +422,22 @@ fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     let builtin = find("raft-lock").expect("the lab").spec().scenario("broken-vote").expect("it is there");
     let more = [violated(&builtin.json()), violated(LATE_ACQUIRE)].concat();
     every_switch_is_caught("raft-lock", BROKEN_RUNS, &more, |switch, seeds| {
-        let bias = SWITCHES.into_iter().find(|b| b.broken == switch).expect("each switch has its runs");
-        play_all(seeds, bias).found
+        match SWITCHES.into_iter().find(|b| b.broken == switch) {
+            Some(bias) => play_all(seeds, bias).found,
+            None => searched(switch, seeds),
+        }
     });
+}
+
+/// The rules that the search finds broken. Unlike the scenarios above, its runs include membership changes.
+fn searched(switch: &'static str, numbers: Range<u64>) -> BTreeMap<&'static str, u64> {
+    let mut base = parse(r#"{"format":"lightcone/1","lab":"raft-lock"}"#);
+    base.setup.turn(switch);
+    let (search, mut rules) = (Search::new(base), BTreeMap::new());
+    for found in numbers.filter_map(|number| search.attempt(number).found) {
+        *rules.entry(found.violation.rule).or_default() += 1;
+    }
+    rules
 }
 
 fn violated(scenario: &str) -> Vec<&'static str> {

@@ -7,6 +7,7 @@ mod beliefs;
 mod elections;
 mod grants;
 mod logs;
+mod membership;
 mod model;
 mod settled;
 
@@ -15,6 +16,7 @@ use super::{AppliedEntry, Ctx, Index, Note, RaftLock, Saved, Stands};
 use lightcone_kit::sequence::SamePrefix;
 use lightcone_protocol::{Guard, Watch};
 use lightcone_trace::{Kind, Record, RecordId};
+use membership::{Demand, Membership};
 
 type Watching<'a> = Watch<'a, RaftLock>;
 
@@ -50,6 +52,11 @@ pub(super) fn all(ctx: &Ctx) -> Vec<Guard<RaftLock>> {
         Guard::of("news", beliefs::News::default()),
         Guard::of("stuck", settled::Stuck),
         Guard::of("no-orphan-lock", settled::NoOrphanLock),
+        Guard::of("majorities-overlap", Membership::new(Demand::Overlap)),
+        Guard::of("one-change", Membership::new(Demand::OneChange)),
+        Guard::of("change-current-term", Membership::new(Demand::OwnTerm)),
+        Guard::of("voter-caught-up", Membership::new(Demand::CaughtUp)),
+        Guard::of("commit-quorum", Membership::new(Demand::CommitQuorum)),
     ]
 }
 

@@ -324,14 +324,18 @@ fn on_answer(
     client.unheard = false;
     let current = serial == if client.registered { client.jobs.serial } else { 0 };
     match answer {
-        Answer::NotLeader(pointer) => {
+        Answer::NotLeader(_) | Answer::NotVoter(_) => {
             if serial > 0 && !current {
                 return;
             }
             if current {
                 client.leader.heard();
             }
-            let found = client.leader.redirect(*pointer, ctx.setup.servers);
+            let pointer = match *answer {
+                Answer::NotVoter(next) | Answer::NotLeader(Some(next)) => Some(next),
+                _ => None,
+            };
+            let found = client.leader.redirect(pointer, ctx.setup.servers);
             if found && current {
                 ask(ctx, client, out);
             } else if found && needs_lease(client) {

@@ -21,6 +21,9 @@
 //!
 //! **Leadership transfer** (thesis 3.10). The leader brings the target up to date and tells it to start an election.
 //!
+//! **Membership changes** (§6, thesis chapter 4) are log entries. A server uses the latest configuration in its log,
+//! committed or not. The steps are in [`server::membership`]; [`server::removal`] goes beyond the thesis.
+//!
 //! **Clients** (§8, thesis 6.3) have sessions and number their commands. A duplicate command has no effect and returns
 //! the current status of the original.
 //!
@@ -59,6 +62,7 @@ use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Ballot, Field, Panel};
 use lightcone_trace::{Kind, NodeId};
 use locks::{Locks, Mode, Outcome};
+use log::config::Config;
 use log::{Conflict, Entry, Log};
 pub use note::Note;
 use note::{Appended, AppliedEntry, Because, Booted, Fate, Replied, Saved, Served, Standing, Stands, Voted};
@@ -126,6 +130,8 @@ pub enum Command {
     Withdraw {
         call: Call,
     },
+    /// Changes the membership. Takes effect when it is appended, not when it is applied (§6).
+    Configure(Config),
 }
 
 /// The state machine after applying the entry at `index` (§7).
@@ -134,6 +140,9 @@ pub struct Snapshot {
     index: Index,
     term: Term,
     machine: Locks,
+    /// The last configuration entry up to `index`. The trace hash already covers it as a log entry.
+    #[borsh(skip)]
+    config: Option<(Index, Config)>,
 }
 
 /// A process's volatile state.
@@ -274,6 +283,8 @@ pub enum Message {
         /// Send time on the client's clock.
         sent_us: u64,
     },
+    /// Tells a candidate that it is no longer a voter.
+    Removed(server::removal::Notice),
 }
 
 /// The session status that a leader attaches to every reply.
@@ -310,6 +321,8 @@ pub enum Answer {
     Alive,
     /// Tokens of the grants revoked by an abort while the client had no pending request.
     Gone(Rc<[u32]>),
+    /// The server is not a voter and knows no leader, so the client should try this server next.
+    NotVoter(NodeId),
 }
 
 /// The timers of servers and clients.
@@ -328,6 +341,8 @@ pub enum Timer {
     Lease,
     /// The hold phase of a `Work` job ends.
     Hold,
+    /// The leader stops waiting for learners to catch up.
+    CatchUp,
 }
 
 /// A user's request to a process.
@@ -339,6 +354,8 @@ pub enum Request {
     Transfer(NodeId),
     /// Asks a server for its metrics.
     Metrics,
+    /// Asks the leader to change the membership.
+    Members(server::membership::Edit),
 }
 
 impl Protocol for RaftLock {
@@ -363,8 +380,8 @@ impl Protocol for RaftLock {
         setup::processes(setup)
     }
 
-    fn request(ctx: &Ctx, _node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, Misfit> {
-        setup::request(ctx, operation, args)
+    fn request(ctx: &Ctx, node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, Misfit> {
+        setup::request(ctx, node, operation, args)
     }
 
     fn format(ctx: &Ctx, me: NodeId) -> Disk {
@@ -399,7 +416,7 @@ impl Protocol for RaftLock {
     }
 
     fn is_periodic(timer: Timer) -> bool {
-        !matches!(timer, Timer::Transfer | Timer::Hold)
+        !matches!(timer, Timer::Transfer | Timer::Hold | Timer::CatchUp)
     }
 
     fn timer_name(timer: Timer) -> &'static str {
@@ -412,12 +429,13 @@ impl Protocol for RaftLock {
             Timer::KeepAlive => "keepalive",
             Timer::Lease => "lease",
             Timer::Hold => "hold",
+            Timer::CatchUp => "catchup",
         }
     }
 }
 
 fn is_progress(timer: Timer) -> bool {
-    matches!(timer, Timer::Transfer | Timer::Hold | Timer::Lease)
+    matches!(timer, Timer::Transfer | Timer::Hold | Timer::CatchUp | Timer::Lease)
 }
 
 fn ballot(message: &Message) -> Option<Ballot> {
@@ -432,8 +450,8 @@ fn ballot(message: &Message) -> Option<Ballot> {
 impl Story for RaftLock {
     const EXTENSIONS: Extensions<Self> = Extensions { ballot, is_progress, ..Extensions::NONE };
 
-    fn random_argument(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        setup::random_argument(param, bits)
+    fn random_argument(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+        setup::random_argument(ctx, param, bits)
     }
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
@@ -456,7 +474,7 @@ impl Story for RaftLock {
         views::fields(ctx, seen)
     }
 
-    const BAND: Option<BandOf<Self>> = Some(|_, _, seen| views::band(seen));
+    const BAND: Option<BandOf<Self>> = Some(views::band);
 
     fn badges(ctx: &Ctx, seen: &[Seen<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
         views::ring::badges(ctx, seen)
@@ -506,7 +524,7 @@ impl Disk {
                 self.snapshot = Some(snapshot);
             }
             LogChange::Installed(snapshot) => {
-                self.log.install(snapshot.index, snapshot.term);
+                self.log.install(snapshot.index, snapshot.term, snapshot.config);
                 self.snapshot = Some(snapshot);
             }
         }

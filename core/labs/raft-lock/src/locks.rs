@@ -215,7 +215,7 @@ impl Locks {
     pub(super) fn apply(&mut self, rules: &Rules, index: Index, command: &Command) -> Applied {
         let mut done = Applied::default();
         match command {
-            Command::Noop => {}
+            Command::Noop | Command::Configure(_) => {}
             Command::Register { client, session } => self.register(*client, *session, &mut done),
             Command::Expire { client, session } => {
                 if self.sessions.get(client).is_some_and(|s| s.session == *session && !s.ended) {

@@ -1,6 +1,8 @@
 //! The replicated log (Figure 2, §5.3): entries by index, without the prefix that a snapshot covers.
 
-use super::{Command, Index, Term};
+pub(super) mod config;
+
+use super::{Command, Config, Ctx, Index, Term};
 use borsh::BorshSerialize;
 use std::rc::Rc;
 
@@ -47,6 +49,8 @@ pub(super) struct Log {
     base: Index,
     base_term: Term,
     entries: lightcone_base::log::Log<Entry>,
+    /// The configuration entries in order, including the last one that the snapshot covers.
+    configs: Vec<(Index, Config)>,
 }
 
 impl Log {
@@ -108,7 +112,25 @@ impl Log {
         self.iter_from(from).take(most).map(|(_, entry)| entry.clone()).collect()
     }
 
+    /// The last configuration entry up to `index`.
+    pub(super) fn config_entry(&self, index: Index) -> Option<(Index, Config)> {
+        self.configs.iter().rfind(|(at, _)| *at <= index).copied()
+    }
+
+    /// The configuration in effect at `index`.
+    pub(super) fn config_at(&self, ctx: &Ctx, index: Index) -> Config {
+        self.config_entry(index).map_or(ctx.setup.config, |(_, config)| config)
+    }
+
+    /// The index of the latest configuration entry, or 0 if there is none.
+    pub(super) fn config_index(&self) -> Index {
+        self.configs.last().map_or(0, |(index, _)| *index)
+    }
+
     pub(super) fn push(&mut self, entry: Entry) -> Index {
+        if let Command::Configure(config) = *entry.command {
+            self.configs.push((self.last_index() + 1, config));
+        }
         self.entries.push(entry);
         self.last_index()
     }
@@ -116,6 +138,8 @@ impl Log {
     /// Removes the entry at `from` and all later ones.
     pub(super) fn truncate_from(&mut self, from: Index) {
         self.entries.truncate(from.saturating_sub(self.base + 1) as usize);
+        let last = self.last_index();
+        self.configs.retain(|(index, _)| *index <= last);
     }
 
     /// Whether a candidate's log is at least as up-to-date as this one (§5.4.1).
@@ -180,31 +204,39 @@ impl Log {
 
     /// Discards the entries up to `index`, which a snapshot now covers (§7).
     pub(super) fn compact(&mut self, index: Index, term: Term) {
+        self.rebase(index, term, self.config_entry(index));
+    }
+
+    fn rebase(&mut self, index: Index, term: Term, config: Option<(Index, Config)>) {
         let rest = self.slice(index + 1, 0);
+        self.configs = Vec::from_iter(config);
         (self.base, self.base_term) = (index, term);
         self.entries = lightcone_base::log::Log::default();
         for entry in rest {
-            self.entries.push(entry);
+            self.push(entry);
         }
     }
 
     /// Installs a leader's snapshot. Later entries are kept only if the log contains the snapshot's last entry (§7).
-    pub(super) fn install(&mut self, index: Index, term: Term) {
+    pub(super) fn install(&mut self, index: Index, term: Term, config: Option<(Index, Config)>) {
         if self.term_at(index) != Some(term) {
             self.truncate_from(self.base + 1);
         }
-        self.compact(index, term);
+        self.rebase(index, term, config);
     }
 }
 
 /// The leader's new commit index: the highest entry of its own term that a majority has (§5.3, §5.4.2). `matched` has
 /// one index per server, including the leader.
-pub(super) fn commit_index(matched: &[Index], log: &Log, term: Term, commit: Index, any_term: bool) -> Index {
-    let mut sorted = [0; super::SERVERS_MAX];
-    let sorted = &mut sorted[..matched.len()];
-    sorted.copy_from_slice(matched);
-    sorted.sort_unstable_by(|a, b| b.cmp(a));
-    let majority = sorted[matched.len() / 2];
+pub(super) fn commit_index(
+    config: Config,
+    matched: &[Index],
+    log: &Log,
+    term: Term,
+    commit: Index,
+    any_term: bool,
+) -> Index {
+    let majority = config.agreed(matched);
     let fits = any_term || log.term_at(majority) == Some(term);
     if majority > commit && fits { majority } else { commit }
 }

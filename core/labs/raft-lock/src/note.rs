@@ -3,7 +3,7 @@
 use super::client::{Held, Job};
 use super::locks::{Effect, Outcome};
 use super::log::{Conflict, Entry};
-use super::{Index, Snapshot, Term};
+use super::{Config, Index, Snapshot, Term};
 use borsh::BorshSerialize;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
@@ -34,6 +34,14 @@ pub enum Note {
     },
     /// No further details.
     Nothing,
+    /// The leader accepted a membership change but cannot start it yet.
+    ChangeDelayed,
+    /// The leader's removal is committed, so it steps down.
+    HandsOver,
+    /// A server learned from a notice that it is no longer a voter.
+    Retired,
+    /// The election timer expired on a server that is not a voter.
+    NoElection,
 }
 
 impl Note {
@@ -42,6 +50,9 @@ impl Note {
         match self {
             Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
             Note::Believes(believes) if matches!(believes.became, Became::Over { .. }) => Some("lease over"),
+            Note::Served(served) if matches!(**served, Served::Members { result: Reconfigured::Done, .. }) => {
+                Some("membership changed")
+            }
             _ => None,
         }
     }
@@ -94,6 +105,7 @@ pub(super) enum Because {
     VotedFor(NodeId),
     Behind { mine: (Term, Index), asked: (Term, Index) },
     HasLeader(NodeId),
+    NotVoter,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
@@ -200,4 +212,33 @@ pub enum Served {
         result: &'static str,
     },
     Metrics(Vec<(&'static str, String)>),
+    Members {
+        result: Reconfigured,
+        config: Config,
+        leader: Option<NodeId>,
+    },
+}
+
+/// How a request for a membership change ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
+pub enum Reconfigured {
+    Done,
+    NotLeader,
+    Busy,
+    LastVoter,
+    TooSlow,
+    Unknown,
+}
+
+impl Reconfigured {
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Reconfigured::Done => "done",
+            Reconfigured::NotLeader => "not the leader",
+            Reconfigured::Busy => "busy",
+            Reconfigured::LastVoter => "last voter",
+            Reconfigured::TooSlow => "timed out",
+            Reconfigured::Unknown => "unknown",
+        }
+    }
 }

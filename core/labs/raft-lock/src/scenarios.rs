@@ -2,7 +2,9 @@
 
 use lightcone_tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 33] = [
+const MEMBERSHIP: &[&str] = &["Configurations", "Logs"];
+
+pub(super) static SCENARIOS: [Builtin; 48] = [
     Builtin::new(
         "first-election",
         225_000,
@@ -218,4 +220,120 @@ pub(super) static SCENARIOS: [Builtin; 33] = [
         "The cycle depends on queue order, which the wait-for graph ignores. Three clients wait forever.",
     )
     .broken(&["holders-only-graph"]),
+    Builtin::new(
+        "add-server",
+        300_000,
+        include_str!("scenarios/add-server.json"),
+        "S4 joins as a learner and becomes a voter once it has caught up. Meanwhile S1 and S2 are still a majority, so client_A gets its lock although S3 is down.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "joint-consensus",
+        135_000,
+        include_str!("scenarios/joint-consensus.json"),
+        "S4 and S5 replace S2 and S3. In between, the joint configuration needs a majority of the old voters and a majority of the new ones.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "joint-partition",
+        250_000,
+        include_str!("scenarios/joint-partition.json"),
+        "The cluster is partitioned while it grows from three servers to five. S3 has a majority of the new voters but not of the old ones, so only S1 grants the lock.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "remove-leader",
+        250_000,
+        include_str!("scenarios/remove-leader.json"),
+        "S1 removes itself. It leads until the change is committed, but no longer counts itself, so it must wait for S3 to catch up. Then it hands over.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "replace-all",
+        720_000,
+        include_str!("scenarios/replace-all.json"),
+        "The cluster moves to S3 and S4, and so does the lock table. client_A can reach only the removed servers, so its lease expires and client_B gets the lock.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "removed-disrupts",
+        245_000,
+        include_str!("scenarios/removed-disrupts.json"),
+        "S4 is removed, gets no more heartbeats and starts an election. Its higher term forces the healthy leader to step down.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "removed-ignored",
+        245_000,
+        include_str!("scenarios/removed-ignored.json"),
+        "The removed S4 starts an election. With check quorum, servers that have a leader ignore its term, so S1 remains the leader.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "early-change",
+        160_000,
+        include_str!("scenarios/early-change.json"),
+        "S2 is elected without knowing that S1 has started to remove S4. It delays its own change until its no-op is committed, which never happens.",
+    )
+    .with_views(MEMBERSHIP),
+    Builtin::new(
+        "broken-joint",
+        250_000,
+        include_str!("scenarios/joint-partition.json"),
+        "S3 switches directly from three voters to five. S1 and S2 are an old majority, the others a new one, and both sides grant the same lock.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["no-joint-consensus"])
+    .titled("Broken: no joint consensus"),
+    Builtin::new(
+        "broken-overlap",
+        250_000,
+        include_str!("scenarios/broken-overlap.json"),
+        "S3 adds S5 before the addition of S4 is committed. The old and new majorities no longer overlap, and both grant the same lock.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["overlapping-changes"]),
+    Builtin::new(
+        "broken-early-change",
+        240_000,
+        include_str!("scenarios/early-change.json"),
+        "The bug in the thesis, found in 2015: S1 and S2 each remove a different server. S2 commits its change with S4, but S1 is elected by S3 and overwrites it.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["change-before-commit"])
+    .titled("Broken: a change right after an election"),
+    Builtin::new(
+        "broken-catch-up",
+        200_000,
+        include_str!("scenarios/add-server.json"),
+        "S4 becomes a voter with an empty log while S3 is down. Nothing can be committed until S4 has caught up, so client_A has to wait.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["no-catch-up"])
+    .titled("Broken: a new voter has not caught up"),
+    Builtin::new(
+        "broken-self-count",
+        125_000,
+        include_str!("scenarios/remove-leader.json"),
+        "S1 counts itself when it commits its own removal, although only one of the two remaining voters has the entry.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["removed-leader-counts"])
+    .titled("Broken: a removed leader counts itself"),
+    Builtin::new(
+        "broken-retire",
+        1_800_000,
+        include_str!("scenarios/broken-retire.json"),
+        "S1 appends its own removal just as S2 times out and deposes it. S1 no longer starts elections, and S2 cannot get its vote with a shorter log, so no leader is ever elected.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["retire-before-commit"]),
+    Builtin::new(
+        "broken-learner-vote",
+        1_800_000,
+        include_str!("scenarios/broken-learner-vote.json"),
+        "S1 demotes S2 and promotes it again, but loses its leadership before S2 has accepted the promotion. S1 now needs a vote from S2, which still thinks it is a learner and never replies.",
+    )
+    .with_views(MEMBERSHIP)
+    .broken(&["learners-never-vote"]),
 ];

@@ -4,7 +4,9 @@
 
 mod detector;
 pub(super) mod election;
+pub(super) mod membership;
 pub(super) mod read_index;
+pub(super) mod removal;
 mod replication;
 mod requests;
 mod snapshot;
@@ -12,9 +14,10 @@ mod transfer;
 
 use super::locks::Locks;
 use super::log::{Entry, Log};
+use super::note::Reconfigured;
 use super::{
-    AppliedEntry, Booted, Change, Ctx, Disk, Effects, Index, LogChange, Message, Note, RaftLock, Request, Saved,
-    Snapshot, Standing, Stands, Tally, Term, Timer, Write,
+    AppliedEntry, Booted, Change, Config, Ctx, Disk, Effects, Index, LogChange, Message, Note, RaftLock, Request,
+    Saved, Snapshot, Standing, Stands, Tally, Term, Timer, Write,
 };
 use detector::Detector;
 use lightcone_protocol::Input;
@@ -44,6 +47,8 @@ pub(super) struct Server {
     /// Bit masks of the servers that granted and denied their vote.
     pub(super) votes: (u16, u16),
     pub(super) lead: Option<Box<Leadership>>,
+    /// The latest removal notice received.
+    notice: Option<removal::Notice>,
     pub(super) detector: Detector,
     pub(super) tally: Tally,
     unsaved: Unsaved,
@@ -93,6 +98,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         heard_us: out.now_us(),
         votes: (0, 0),
         lead: None,
+        notice: None,
         detector: Detector::new(ctx.setup.servers.count(), out.now_us()),
         tally: disk.tally,
         unsaved: Unsaved::default(),
@@ -110,7 +116,9 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
     out.with_input(Some(Note::Booted(Box::new(booted))), None);
     let at = At { ctx, me, now_us: out.now_us() };
     server.show(out);
-    election::arm(at, out);
+    if server.may_campaign(ctx, me) {
+        election::arm(at, out);
+    }
     server.apply_committed(at, out);
     server
 }
@@ -127,18 +135,24 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, 
         Input::Timeout(Timer::Heartbeat) => replication::on_heartbeat(at, server, out),
         Input::Timeout(Timer::Quorum) => election::on_quorum_timeout(at, server, out),
         Input::Timeout(Timer::Transfer) => transfer::on_timeout(server, out),
+        Input::Timeout(Timer::CatchUp) => membership::finish(at, server, Reconfigured::TooSlow, out),
         Input::Timeout(_) => unreachable!("clients have these timers"),
         Input::Request { id, request: Request::Transfer(to) } => transfer::on_request(at, server, id, *to, out),
-        Input::Request { id, request: Request::Metrics } => requests::on_metrics(server, id, out),
+        Input::Request { id, request: Request::Metrics } => requests::on_metrics(ctx, server, id, out),
+        Input::Request { id, request: Request::Members(edit) } => membership::on_request(at, server, id, *edit, out),
         Input::Request { .. } => unreachable!("clients are asked this"),
     }
     server.apply_committed(at, out);
+    membership::proceed(at, server, out);
     server.save(at, out);
 }
 
 fn on_message(at: At<'_>, server: &mut Server, from: NodeId, message: &Message, out: &mut Effects) {
     match message {
-        Message::RequestVote { .. } => election::on_request_vote(at, server, from, message, out),
+        Message::RequestVote { last_term, last_index, .. } => {
+            election::on_request_vote(at, server, from, message, out);
+            removal::notify(at, server, from, (*last_term, *last_index), out);
+        }
         Message::Vote { term, granted, pre } => election::on_vote(at, server, from, (*term, *granted, *pre), out),
         Message::AppendEntries { .. } => replication::on_append(at, server, from, message, out),
         Message::AppendReply { term, result, round } => {
@@ -154,11 +168,17 @@ fn on_message(at: At<'_>, server: &mut Server, from: NodeId, message: &Message, 
         Message::KeepAlive { session, sent_us } => {
             requests::on_keep_alive(at, server, from, (*session, *sent_us), out);
         }
+        Message::Removed(notice) => removal::on_notice(at, server, *notice, out),
         Message::Answer { .. } => unreachable!("clients get answers"),
     }
 }
 
 impl Server {
+    /// The latest configuration in the log, committed or not (§6).
+    pub(super) fn config(&self, ctx: &Ctx) -> Config {
+        self.log.config_at(ctx, Index::MAX)
+    }
+
     /// Becomes a follower, adopting `term` if it is higher (Figure 2, "all servers").
     pub(super) fn become_follower(&mut self, at: At<'_>, term: Term, out: &mut Effects) {
         if term > self.term {
@@ -166,8 +186,11 @@ impl Server {
             self.unsaved.vote = true;
             self.leader = None;
         }
-        if let Some(lead) = self.lead.take() {
+        if self.lead.is_some() {
             self.leader = None;
+            membership::finish(at, self, Reconfigured::Unknown, out);
+        }
+        if let Some(lead) = self.lead.take() {
             out.disarm(Timer::Heartbeat);
             out.disarm(Timer::Quorum);
             election::arm(at, out);
@@ -238,7 +261,7 @@ impl Server {
         let (index, term) = (snapshot.index, snapshot.term);
         let rest: Rc<[Entry]>;
         let (log, from) = if installed {
-            self.log.install(index, term);
+            self.log.install(index, term, snapshot.config);
             rest = self.log.slice(index + 1, 0).into();
             (LogChange::Installed(Rc::clone(snapshot)), index + 1)
         } else {
@@ -272,7 +295,9 @@ impl Server {
     /// Persists unsaved changes, then sends a message.
     pub(super) fn send(&mut self, at: At<'_>, to: NodeId, message: Message, out: &mut Effects) {
         self.save(at, out);
-        if at.ctx.setup.servers.has(to) && !matches!(message, Message::Vote { .. } | Message::AppendReply { .. }) {
+        if at.ctx.setup.servers.has(to)
+            && !matches!(message, Message::Vote { .. } | Message::AppendReply { .. } | Message::Removed(_))
+        {
             self.tally.asked += 1;
         }
         out.send(to, message);

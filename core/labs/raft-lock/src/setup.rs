@@ -5,7 +5,8 @@ mod start;
 use super::client::Job;
 use super::locks::{Mode, Policy, Rules};
 use super::log::{Entry, Lax};
-use super::{Command, Ctx, Disk, Request};
+use super::server::membership::Edit;
+use super::{Command, Config, Ctx, Disk, Request};
 use lightcone_base::json::{Doc, InputError, Payload};
 use lightcone_kit::cast::{self, Servers};
 use lightcone_protocol::{Misfit, ProcessInfo};
@@ -24,6 +25,12 @@ const MADE_UP: [&str; 4] = ["a", "b", "c", "d"];
 pub struct Setup {
     pub(super) servers: Servers,
     pub(super) clients: usize,
+    /// The configuration before the first change.
+    pub(super) config: Config,
+    /// True if `voters` is set, so that configurations are shown from the start.
+    pub(super) voters_given: bool,
+    /// True if voters change by joint consensus, not one at a time.
+    pub(super) joint: bool,
     pub(super) heartbeat_us: u64,
     pub(super) election_us: (u64, u64),
     pub(super) prevote: bool,
@@ -52,6 +59,13 @@ pub(super) struct Broken {
     pub(super) stale_reads: bool,
     pub(super) no_local_expiry: bool,
     pub(super) told_once: bool,
+    pub(super) no_joint_consensus: bool,
+    pub(super) overlapping_changes: bool,
+    pub(super) change_before_commit: bool,
+    pub(super) no_catch_up: bool,
+    pub(super) removed_leader_counts: bool,
+    pub(super) retire_before_commit: bool,
+    pub(super) learners_never_vote: bool,
 }
 
 pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, Misfit> {
@@ -62,8 +76,16 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
         "timeout" => Policy::Timeout,
         _ => Policy::Detect,
     };
+    let servers = given.count("servers");
+    let voters = match given.count("voters") {
+        0 => servers,
+        voters => voters.min(servers),
+    };
     let setup = Setup {
-        servers: Servers(given.count("servers")),
+        servers: Servers(servers),
+        config: Config::first(voters),
+        voters_given: given.count("voters") > 0,
+        joint: given.text("membership") == "joint",
         clients: given.count("clients"),
         heartbeat_us: given.int("heartbeat_ms"),
         election_us: given.range_us("election_ms"),
@@ -92,8 +114,15 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             stale_reads: on("stale-reads"),
             no_local_expiry: on("no-local-expiry"),
             told_once: on("told-once"),
+            no_joint_consensus: on("no-joint-consensus"),
+            overlapping_changes: on("overlapping-changes"),
+            change_before_commit: on("change-before-commit"),
+            no_catch_up: on("no-catch-up"),
+            removed_leader_counts: on("removed-leader-counts"),
+            retire_before_commit: on("retire-before-commit"),
+            learners_never_vote: on("learners-never-vote"),
         },
-        start: start::read(given)?,
+        start: start::read(given, voters)?,
     };
     if setup.heartbeat_us >= setup.election_us.0 {
         let what = "the election timeout must be longer than the heartbeat interval";
@@ -120,7 +149,7 @@ pub(super) fn mode(word: &str) -> Mode {
     if word == "shared" { Mode::Shared } else { Mode::Exclusive }
 }
 
-pub(super) fn request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Request, Misfit> {
+pub(super) fn request(ctx: &Ctx, me: NodeId, operation: &str, args: Values<'_>) -> Result<Request, Misfit> {
     let via = args.node_or_none("via");
     let job = match operation {
         "acquire" => Job::Acquire(args.text("resource_id").into(), mode(&args.text("lock_type"))),
@@ -139,9 +168,36 @@ pub(super) fn request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Re
             };
         }
         "metrics" => return Ok(Request::Metrics),
+        "add_server" | "remove_server" | "reconfigure" => return edit(ctx, me, operation, args).map(Request::Members),
         other => unreachable!("{other} is not in the table of operations"),
     };
     Ok(Request::Client(job, via))
+}
+
+fn edit(ctx: &Ctx, me: NodeId, operation: &str, args: Values<'_>) -> Result<Edit, Misfit> {
+    if operation == "reconfigure" {
+        return voters(ctx, &args.json("voters")).map(Edit::SetVoters).map_err(|e| Misfit::inside("voters", e));
+    }
+    let server = 1 << args.node_or_none("server").unwrap_or(me);
+    Ok(match operation {
+        "remove_server" => Edit::Remove(server),
+        _ if args.text("as") == "learner" => Edit::AddLearner(server),
+        _ => Edit::AddVoter(server),
+    })
+}
+
+/// Parses a list of server names into a bit mask.
+fn voters(ctx: &Ctx, payload: &Payload) -> Result<u16, InputError> {
+    let doc = Doc::parse(payload.json())?;
+    let mut mask = 0;
+    for item in doc.list()? {
+        let name = item.string()?;
+        match ctx.setup.servers.all().find(|server| ctx.name(*server) == name) {
+            Some(server) => mask |= 1 << server,
+            None => return item.error(format!("there is no server {name}")),
+        }
+    }
+    if mask == 0 { doc.error("expected at least one server") } else { Ok(mask) }
 }
 
 /// Parses a list of lock names.
@@ -162,7 +218,7 @@ fn names(payload: &Payload) -> Result<Rc<[Rc<str>]>, InputError> {
 }
 
 /// Generates an argument for a random request.
-pub(super) fn random_argument(param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(ctx: &Ctx, param: &'static str, bits: u64) -> Option<Value> {
     let name = |n: u64| MADE_UP[(n % MADE_UP.len() as u64) as usize];
     match param {
         "resource_id" => Some(Value::Text(name(bits).into())),
@@ -177,6 +233,13 @@ pub(super) fn random_argument(param: &'static str, bits: u64) -> Option<Value> {
         // One request in three is shared, so that queues contain both modes.
         "lock_type" => Some(Value::Text(if bits.is_multiple_of(3) { "shared" } else { "exclusive" }.into())),
         "for_ms" => Some(Value::Int(1_000 + bits % 40_000)),
+        "as" => Some(Value::Text(if bits % 4 == 3 { "learner" } else { "voter" }.into())),
+        "voters" => {
+            // About three servers in four, and at least one.
+            let count = ctx.setup.servers.count();
+            let mask = (bits | bits >> 16) as u16 & Config::first(count).voters | 1 << ((bits >> 32) % count as u64);
+            Payload::from_json(&super::words::servers_json(ctx, mask)).ok().map(Value::Json)
+        }
         "via" => Some(Value::Text("any".into())),
         _ => None,
     }

@@ -22,7 +22,8 @@ pub(super) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
     let servers = &seen[..ctx.setup.servers.count()];
     let up = || servers.iter().enumerate().filter_map(|(i, seen)| Some((i as NodeId, server_of(seen)?)));
     let leader = up().filter(|(_, s)| s.role == Standing::Leader).max_by_key(|(_, s)| s.term).map(|(i, _)| i);
-    let waiting: Vec<NodeId> = up().filter(|(_, s)| s.role != Standing::Leader).map(|(i, _)| i).collect();
+    let waiting: Vec<NodeId> =
+        up().filter(|(i, s)| s.role != Standing::Leader && s.may_campaign(ctx, *i)).map(|(i, _)| i).collect();
     let down: Vec<NodeId> = (0..).zip(servers).filter(|(_, seen)| seen.state.is_none()).map(|(node, _)| node).collect();
     let some = |acts: Vec<Act>, cannot: &str| {
         if acts.is_empty() { How::Cannot(cannot.into()) } else { How::Acts(acts) }

@@ -24,7 +24,7 @@ const fn millis(name: &'static str, max_us: u64, default: &'static str, says: &'
     Param::millis(name, 1_000..=max_us, default, says)
 }
 
-pub(super) static SETUP: [Param; 18] = [
+pub(super) static SETUP: [Param; 20] = [
     Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers."),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
     millis("heartbeat_ms", PERIOD_US_MAX, "50", "Interval between the leader's heartbeats (§5.2)."),
@@ -41,7 +41,12 @@ pub(super) static SETUP: [Param; 18] = [
         "true",
         "A leader steps down if no majority replies. A server that recently heard from a leader refuses to vote (thesis 6.2, 4.2.3).",
     ),
-    Param::new("noop", Takes::Bool, "true", "A leader starts its term with an entry that does nothing (§8)."),
+    Param::new(
+        "noop",
+        Takes::Bool,
+        "true",
+        "A leader starts its term with an entry that does nothing (§8). After a membership change, it always does.",
+    ),
     Param::int("max_append_entries", 0..=1_000, "0", "Maximum entries per append; 0 means no limit."),
     Param::int("snapshot_every", 0..=100_000, "0", "Applied entries between snapshots (§7); 0 means no snapshots."),
     millis(
@@ -83,6 +88,18 @@ pub(super) static SETUP: [Param; 18] = [
         "{}",
         "Each server's initial log as a list of terms, such as {\"S1\": [1, 1, 4]}. Use it to recreate examples like Figure 7.",
     ),
+    Param::int(
+        "voters",
+        0..=SERVERS_MAX as u64,
+        "0",
+        "At most this many servers, counted from S1, form the initial cluster; 0 means all. The others can be added later.",
+    ),
+    Param::new(
+        "membership",
+        Takes::Choice(&["joint", "single"]),
+        "\"joint\"",
+        "How the voters change: by joint consensus (§6) or a single server at a time (thesis 4.1).",
+    ),
 ];
 
 const RESOURCE: Param =
@@ -109,7 +126,23 @@ pub(super) static WORK: [Param; 4] = [
 ];
 static TRANSFER: [Param; 1] = [Param::needed("to", Takes::Node(&["server"]), "The new leader.")];
 
-static OPERATIONS: [Operation; 6] = [
+const SERVER: Param = Param::needed(
+    "server",
+    Takes::NodeOr { roles: &["server"], words: &["self"] },
+    "The server to add or remove; self means the one that gets the request.",
+);
+static ADD_SERVER: [Param; 2] = [
+    SERVER,
+    Param::new("as", Takes::Choice(&["voter", "learner"]), "\"voter\"", "A new voter first catches up as a learner."),
+];
+static RECONFIGURE: [Param; 1] = [Param::new(
+    "voters",
+    Takes::Json,
+    "[\"S1\", \"S2\", \"S3\"]",
+    "The new voters. Other voters are removed; other learners stay.",
+)];
+
+static OPERATIONS: [Operation; 9] = [
     Operation {
         name: "acquire",
         at: &["client"],
@@ -131,6 +164,24 @@ static OPERATIONS: [Operation; 6] = [
     },
     Operation { name: "transfer", at: &["server"], args: &TRANSFER, says: "Hand leadership over to another server." },
     Operation { name: "metrics", at: &["server"], args: &[], says: "Show the server's metrics." },
+    Operation {
+        name: "add_server",
+        at: &["server"],
+        args: &ADD_SERVER,
+        says: "Ask the leader to add a server, promote a learner or demote a voter.",
+    },
+    Operation {
+        name: "remove_server",
+        at: &["server"],
+        args: &[SERVER],
+        says: "Ask the leader to remove a server, which may be the leader itself.",
+    },
+    Operation {
+        name: "reconfigure",
+        at: &["server"],
+        args: &RECONFIGURE,
+        says: "Ask the leader to replace the set of voters.",
+    },
 ];
 
 /// An HTTP request that a client performs, starting with the server that the request addresses.
@@ -139,17 +190,28 @@ const fn form(method: &'static str, path: &'static str, operation: &'static str)
     HttpForm { method, path, at: &["server"], operation, asked: Some("via"), performer, query: &[], body: &[] }
 }
 
-static HTTP: [HttpForm; 4] = [
+/// An HTTP request that the addressed server handles itself.
+const fn direct(method: &'static str, path: &'static str, operation: &'static str) -> HttpForm {
+    HttpForm { asked: None, performer: Performer::Asked, ..form(method, path, operation) }
+}
+
+static HTTP: [HttpForm; 7] = [
     HttpForm {
         body: &[HttpKey::needed("resource_id"), HttpKey::optional("lock_type")],
         ..form("POST", "/acquire", "acquire")
     },
     HttpForm { body: &[HttpKey::needed("resource_id")], ..form("POST", "/release", "release") },
     form("GET", "/locks", "locks"),
-    HttpForm { asked: None, performer: Performer::Asked, ..form("GET", "/metrics", "metrics") },
+    direct("GET", "/metrics", "metrics"),
+    HttpForm {
+        body: &[HttpKey::needed("server"), HttpKey::optional("as")],
+        ..direct("POST", "/members", "add_server")
+    },
+    direct("DELETE", "/members/{server}", "remove_server"),
+    HttpForm { body: &[HttpKey::needed("voters")], ..direct("PUT", "/members", "reconfigure") },
 ];
 
-static RULES: [Rule; 19] = [
+static RULES: [Rule; 24] = [
     Rule::safety("election-safety", "A term has at most one leader.", "Ongaro & Ousterhout 2014, §5.2, Figure 3"),
     Rule::safety("leader-append-only", "A leader never overwrites or deletes entries in its log.", "§5.3, Figure 3"),
     Rule::safety(
@@ -222,12 +284,37 @@ static RULES: [Rule; 19] = [
     ),
     Rule::liveness(
         "stuck",
-        "Eventually there is a leader, all servers have applied the same entries, and no client waits needlessly.",
+        "Eventually there is a leader, all members have applied the same entries, and no client waits needlessly.",
         "liveness after faults have ended",
+    ),
+    Rule::safety(
+        "majorities-overlap",
+        "Every quorum of a configuration shares a server with every quorum of the next one.",
+        "§6, Figure 10",
+    ),
+    Rule::safety(
+        "one-change",
+        "A leader appends a configuration only after the previous one is committed.",
+        "thesis 4.1",
+    ),
+    Rule::safety(
+        "change-current-term",
+        "A leader appends a configuration only after it has committed an entry from its own term.",
+        "Ongaro's 2015 correction to thesis 4.1",
+    ),
+    Rule::safety(
+        "voter-caught-up",
+        "A new server becomes a voter only after it has the log up to the entry that added it as a learner.",
+        "thesis 4.2.1",
+    ),
+    Rule::safety(
+        "commit-quorum",
+        "From a configuration entry on, entries are committed only when a majority of its voters have them, and in joint consensus a majority of the old voters too.",
+        "§6, thesis 4.2.2",
     ),
 ];
 
-static SWITCHES: [Switch; 13] = [
+static SWITCHES: [Switch; 20] = [
     Switch::safety(
         "vote-not-persisted",
         "one-vote",
@@ -301,6 +388,48 @@ static SWITCHES: [Switch; 13] = [
         "The wait-for graph ignores clients that are ahead in the queue.",
         "broken-graph",
     ),
+    Switch::safety(
+        "no-joint-consensus",
+        "majorities-overlap",
+        "The leader switches directly to the new voters, however many of them change (Figure 10).",
+        "broken-joint",
+    ),
+    Switch::safety(
+        "overlapping-changes",
+        "one-change",
+        "The leader appends a configuration before the previous one is committed.",
+        "broken-overlap",
+    ),
+    Switch::safety(
+        "change-before-commit",
+        "change-current-term",
+        "A new leader changes the configuration before it has committed an entry from its own term.",
+        "broken-early-change",
+    ),
+    Switch::safety(
+        "no-catch-up",
+        "voter-caught-up",
+        "A new server becomes a voter at once, without catching up as a learner.",
+        "broken-catch-up",
+    ),
+    Switch::safety(
+        "removed-leader-counts",
+        "commit-quorum",
+        "A leader that is removing itself still counts itself as a voter when it commits entries.",
+        "broken-self-count",
+    ),
+    Switch::liveness(
+        "retire-before-commit",
+        "stuck",
+        "A server stops starting elections as soon as its removal is in its log, even if that entry is not committed.",
+        "broken-retire",
+    ),
+    Switch::liveness(
+        "learners-never-vote",
+        "stuck",
+        "A server ignores vote requests unless its own log says that it is a voter.",
+        "broken-learner-vote",
+    ),
 ];
 
 const fn step(scenario: &'static str, at_us: u64, name: &'static str, says: &'static str) -> Step {
@@ -348,7 +477,7 @@ static STEPS: [Step; 6] = [
 ];
 
 /// Explanations of each timeout.
-static TIMERS: [TimerSpec; 8] = [
+static TIMERS: [TimerSpec; 9] = [
     TimerSpec::new(
         "election",
         "The server has neither heard from a leader nor won an election within the election timeout. It starts an election, or first checks whether it could win. Timeouts are random, so two servers rarely start an election together.",
@@ -381,6 +510,11 @@ static TIMERS: [TimerSpec; 8] = [
         "Gray & Cheriton 1989, leases",
     ),
     TimerSpec::new("hold", "The client has finished the work it needed the locks for.", "the for_ms argument of work"),
+    TimerSpec::new(
+        "catchup",
+        "A learner has not caught up within ten election timeouts, so the leader cancels the change.",
+        "Ongaro 2014, §4.2.1",
+    ),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
@@ -401,7 +535,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         word: "term",
         leads: "leader",
         stands: &["precandidate", "candidate"],
-        follows: &["follower"],
+        follows: &["follower", "learner", "non-voter"],
     }),
     series: &super::views::charts::SERIES,
     exercises: Exercises {

@@ -3,8 +3,10 @@
 mod facts;
 mod golden;
 mod leases;
+mod membership;
 mod numbers;
 mod policies;
+mod random;
 mod scenarios;
 mod situations;
 

@@ -1,6 +1,7 @@
 //! Process fields, lane bands and panels.
 
 pub(super) mod charts;
+mod configs;
 mod locks;
 mod logs;
 pub(super) mod ring;
@@ -90,7 +91,7 @@ pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {
 }
 
 /// The band of a lane: role and term, or what a client holds.
-pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
+pub(super) fn band(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<Band> {
     if let Some(client) = client_of(seen) {
         if let Some(doing) = client.doing.as_ref().filter(|doing| doing.queued) {
             return Some(Band {
@@ -104,6 +105,11 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
         return (!about.is_empty()).then_some(Band { word: "holds", about, number: None, tone: 2 });
     }
     let server = server_of(seen)?;
+    let config = server.config(ctx);
+    if server.role == Standing::Follower && (!config.is_voter(me) || server.is_retired(me)) {
+        let (word, tone) = if config.learners & (1 << me) != 0 { ("learner", 3) } else { ("non-voter", 6) };
+        return Some(Band { word, number: Some(server.term), tone, ..Band::default() });
+    }
     let tone = match server.role {
         Standing::Follower => 0,
         Standing::PreCandidate => 4,
@@ -115,13 +121,15 @@ pub(super) fn band(seen: &Saw<'_>) -> Option<Band> {
 
 pub(super) fn panels(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Panel> {
     let servers = &seen[..ctx.setup.servers.count()];
-    vec![
+    let mut panels = vec![
         logs::panel(ctx, servers),
         locks::graph(ctx, servers),
         locks::table(ctx, servers),
         votes(ctx, servers),
         suspicions(ctx, servers),
-    ]
+    ];
+    panels.extend(configs::panel(ctx, servers));
+    panels
 }
 
 /// The server with the highest applied index, and therefore the latest lock table.
@@ -132,10 +140,7 @@ fn newest<'a>(servers: &'a [Saw<'_>]) -> Option<&'a Server> {
 fn votes(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     let row = |(i, seen): (usize, &Saw<'_>)| {
         let Disk { term, voted_for, .. } = seen.durable;
-        let names = |mask: u16| {
-            let on = (0..ctx.setup.servers.count()).filter(|k| mask & (1 << k) != 0).map(|k| ctx.names[k].clone());
-            on.collect::<Vec<_>>().join(", ")
-        };
+        let names = |mask| super::log::config::listed(ctx, mask);
         let count = |server: &Server| (ring::yes(server, i as NodeId, servers), server.votes.1);
         let (yes, no) = server_of(seen).filter(|s| ring::counts_votes(s)).map_or((0, 0), count);
         let cells = vec![

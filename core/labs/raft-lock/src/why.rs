@@ -1,9 +1,9 @@
 //! Explanations of events, with references to the literature.
 
 use super::locks::{Change, Outcome, Policy};
-use super::note::Became;
+use super::note::{Became, Reconfigured};
 use super::words::command_text;
-use super::{AppliedEntry, Because, Command, Ctx, Fate, Note, Saved, Standing, Stands, Voted};
+use super::{AppliedEntry, Because, Command, Config, Ctx, Fate, Note, Saved, Served, Standing, Stands, Voted};
 use lightcone_base::json::millis_text;
 use lightcone_kit::words::{names, quoted, shorten};
 use lightcone_trace::NodeId;
@@ -26,8 +26,59 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Why {
         Note::Stands(stands) => Some(self::stands(name, stands)),
         Note::Applied(applied) => self::applied(ctx, name, applied),
         Note::Believes(believes) => self::believes(ctx, name, believes.became),
-        Note::Booted(_) | Note::Replied(_) | Note::Served(_) | Note::Led { .. } | Note::Nothing => None,
+        Note::Served(served) => match **served {
+            Served::Members { result, .. } => Some(reconfigured(ctx, name, result)),
+            _ => None,
+        },
+        Note::ChangeDelayed => Some((
+            format!(
+                "{name} delays the change until it has committed an entry from its own term. Until then, an earlier leader's uncommitted configuration could still win."
+            ),
+            "Ongaro's 2015 correction to thesis 4.1",
+        )),
+        Note::HandsOver => Some((
+            format!(
+                "{name} is not a voter in the committed configuration. It steps down and tells the most up-to-date voter to start an election."
+            ),
+            "thesis 4.2.2",
+        )),
+        Note::Retired => Some((
+            format!(
+                "{name} learns that it is not a voter in the committed configuration, so it stops starting elections."
+            ),
+            "an addition to thesis 4.2.3",
+        )),
+        Note::NoElection => Some((format!("{name} is not a voter, so it does not start an election."), "thesis 4.2")),
+        Note::Booted(_) | Note::Replied(_) | Note::Led { .. } | Note::Nothing => None,
     }
+}
+
+fn reconfigured(ctx: &Ctx, name: &str, result: Reconfigured) -> (String, &'static str) {
+    let text = match result {
+        Reconfigured::Done if ctx.setup.broken.overlapping_changes => {
+            "is broken on purpose: it replies without waiting for the configuration to be committed"
+        }
+        Reconfigured::Done => "has committed the requested configuration",
+        Reconfigured::NotLeader => "is not the leader, so it cannot change the configuration",
+        Reconfigured::Busy => "refuses the change, because another change or a leadership transfer is in progress",
+        Reconfigured::LastVoter => "refuses the change, because a cluster needs at least one voter",
+        Reconfigured::TooSlow => "cancels the change, because a new server has not caught up. It remains a learner",
+        Reconfigured::Unknown => {
+            "steps down during the change. The next leader may keep or overwrite its uncommitted entries"
+        }
+    };
+    (format!("{name} {text}."), "thesis 4.1, 4.2")
+}
+
+fn configured(ctx: &Ctx, name: &str, config: Config) -> (String, &'static str) {
+    let needed = if config.is_joint() { "the old voters and a majority of the new ones" } else { "these voters" };
+    let config = config.text(ctx);
+    (
+        format!(
+            "{name} uses a configuration as soon as it is in its log: {config}. Elections and commits need a majority of {needed}."
+        ),
+        "§6",
+    )
 }
 
 fn believes(ctx: &Ctx, name: &str, became: Became) -> Why {
@@ -76,6 +127,12 @@ fn voted(ctx: &Ctx, name: &str, voted: &Voted) -> (String, &'static str) {
         Because::OldTerm { mine, asked } => {
             (format!("{candidate} requests a vote for term {asked}, but {name} is already in term {mine}."), "§5.1")
         }
+        Because::NotVoter => (
+            format!(
+                "Broken on purpose: {name} ignores the request, because its own log does not yet say that it is a voter."
+            ),
+            "thesis 4.1",
+        ),
         Because::VotedFor(other) => {
             (format!("{name} has already cast its one vote in this term, for {}.", ctx.name(other)), "§5.2")
         }
@@ -159,6 +216,11 @@ fn saved(ctx: &Ctx, name: &str, saved: &Saved) -> (String, &'static str) {
     if let (Some(left_out), None) = (left_out, saved.snapshot) {
         return (format!("Broken on purpose: {name} does not save {left_out} to disk."), "Figure 2");
     }
+    for entry in saved.entries.iter().rev().filter(|_| saved.snapshot.is_none()) {
+        if let Command::Configure(config) = *entry.command {
+            return configured(ctx, name, config);
+        }
+    }
     match saved.snapshot {
         Some((index, _, false)) => (format!("{name} replaces its log up to index {index} with a snapshot."), "§7"),
         Some((index, _, true)) => (format!("{name} saves the leader's snapshot up to index {index} to disk."), "§7"),
@@ -198,6 +260,14 @@ fn told(client: &str, outcome: Outcome) -> String {
 }
 
 fn applied(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> Why {
+    if let Command::Configure(config) = *applied.entry.command {
+        let next = if config.is_joint() {
+            "The old voters can no longer decide alone, so the leader can switch to the new ones"
+        } else {
+            "The next change can start"
+        };
+        return Some((format!("The configuration is committed. {next}."), "§6"));
+    }
     let mut text = String::new();
     for cycle in &applied.cycles {
         text += &format!(

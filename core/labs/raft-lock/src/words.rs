@@ -3,6 +3,7 @@
 use super::client::Job;
 use super::locks::{Effect, Locks, Outcome};
 use super::log::Entry;
+use super::log::config::{Config, servers};
 use super::note::{Became, Believes};
 use super::{
     Answer, AppliedEntry, Ask, Call, Command, Ctx, Fate, Index, Message, Note, Replied, Saved, Served, Stands, Term,
@@ -30,6 +31,17 @@ fn node_json(ctx: &Ctx, node: Option<NodeId>) -> String {
     node.map_or_else(|| "null".into(), |node| quote(ctx.name(node)))
 }
 
+/// The servers in a bit mask as a JSON list.
+pub(super) fn servers_json(ctx: &Ctx, mask: u16) -> String {
+    list(servers(mask).map(|server| quote(ctx.name(server))))
+}
+
+pub(super) fn config_json(ctx: &Ctx, config: Config) -> String {
+    let mut o = JsonObject::new();
+    o.raw("voters", &servers_json(ctx, config.voters)).raw("old_voters", &servers_json(ctx, config.old));
+    o.raw("learners", &servers_json(ctx, config.learners & !config.old)).end()
+}
+
 fn pairs_json(pairs: impl IntoIterator<Item = (Index, Term)>) -> String {
     list(pairs.into_iter().map(|(index, term)| format!("[{index},{term}]")))
 }
@@ -46,6 +58,7 @@ pub(super) fn command_text(ctx: &Ctx, command: &Command) -> String {
         Command::Release { call, resource } => format!("{} releases {}", name(call), short_name(resource)),
         Command::Expire { client, .. } => format!("{}'s lease expires", ctx.name(*client)),
         Command::Withdraw { call } => format!("{} has waited too long", name(call)),
+        Command::Configure(config) => config.text(ctx),
     }
 }
 
@@ -74,6 +87,9 @@ fn command_json(ctx: &Ctx, command: &Command) -> String {
             o.text("op", "expire").text("client_id", ctx.name(*client)).int("session", *session);
         }
         Command::Withdraw { call } => call_data("withdraw", call),
+        Command::Configure(config) => {
+            o.text("op", "configure").raw("configuration", &config_json(ctx, *config));
+        }
     }
     o.end()
 }
@@ -117,7 +133,7 @@ fn table_json(ctx: &Ctx, locks: &Locks) -> String {
 pub(super) fn sort(message: &Message) -> &'static str {
     match message {
         Message::RequestVote { .. } | Message::TimeoutNow { .. } => "vote request",
-        Message::Vote { .. } => "vote",
+        Message::Vote { .. } | Message::Removed(_) => "vote",
         Message::AppendEntries { entries, .. } if entries.is_empty() => "heartbeat",
         Message::AppendEntries { .. } | Message::InstallSnapshot { .. } => "append",
         Message::AppendReply { .. } => "append reply",
@@ -145,9 +161,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
             data.list("commands", entries.iter().map(|e| command_json(ctx, &e.command)));
             data.int("leader_commit", *commit).int("round", *round);
             if *suspects > 0 {
-                let names =
-                    (0..ctx.setup.servers.count()).filter(|i| suspects & (1 << i) != 0).map(|i| quote(&ctx.names[i]));
-                data.list("suspects", names);
+                data.raw("suspects", &servers_json(ctx, *suspects));
             }
             append_label(*term, *prev_index, entries)
         }
@@ -172,7 +186,14 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
         Message::InstallSnapshot { term, snapshot, round } => {
             data.int("term", *term).int("last_included_index", snapshot.index);
             data.int("last_included_term", snapshot.term).int("round", *round);
+            if let Some((_, config)) = snapshot.config {
+                data.raw("configuration", &config_json(ctx, config));
+            }
             format!("InstallSnapshot to {}", snapshot.index)
+        }
+        Message::Removed(notice) => {
+            data.int("commit", notice.index).raw("voters", &servers_json(ctx, notice.voters));
+            "removed".into()
         }
         Message::TimeoutNow { term } => {
             data.int("term", *term);
@@ -248,6 +269,10 @@ fn client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String
                     data.text("result", "not-leader").raw("leader", &node_json(ctx, *leader));
                     leader.map_or_else(|| "not the leader".into(), |leader| format!("ask {}", ctx.name(leader)))
                 }
+                Answer::NotVoter(next) => {
+                    data.text("result", "not-voter").text("next", ctx.name(*next));
+                    format!("try {}", ctx.name(*next))
+                }
                 Answer::Alive => {
                     data.text("result", "alive");
                     "lease renewed".into()
@@ -270,6 +295,7 @@ fn client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String
 pub(super) fn note(ctx: &Ctx, _kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
     match note {
         Note::Nothing | Note::Led { .. } => None,
+        Note::ChangeDelayed | Note::HandsOver | Note::Retired | Note::NoElection => None,
         Note::Believes(believes) => self::believes(believes, data),
         Note::Booted(booted) => {
             data.int("term", booted.term).raw("voted_for", &node_json(ctx, booted.voted_for));
@@ -405,6 +431,12 @@ fn served(ctx: &Ctx, served: &Served, data: &mut JsonObject) -> String {
         Served::Transfer { to, result } => {
             data.text("to", ctx.name(*to)).text("result", result);
             format!("transfer to {}: {result}", ctx.name(*to))
+        }
+        Served::Members { result, config, leader } => {
+            data.text("result", result.name())
+                .raw("configuration", &config_json(ctx, *config))
+                .raw("leader", &node_json(ctx, *leader));
+            format!("change: {}", result.name())
         }
         Served::Metrics(numbers) => {
             for (name, value) in numbers {

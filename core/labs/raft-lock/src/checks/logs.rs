@@ -32,7 +32,7 @@ impl Disks {
     fn write(&mut self, node: NodeId, saved: &Saved) {
         let log = &mut self.0[usize::from(node)];
         match saved.snapshot {
-            Some((index, term, true)) => log.install(index, term),
+            Some((index, term, true)) => log.install(index, term, None),
             // The check keeps entries that the server compacts into its own snapshot.
             Some((_, _, false)) => return,
             None => {}

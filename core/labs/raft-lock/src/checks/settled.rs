@@ -98,7 +98,7 @@ impl Check<RaftLock> for NoDeadlock {
     }
 }
 
-/// Once the run has settled, there is a leader, all servers have applied the same entries, and no client is stuck.
+/// Once the run has settled, there is a leader, all members have applied the same entries, and no client is stuck.
 #[derive(Clone, Debug)]
 pub(super) struct Stuck;
 
@@ -114,7 +114,11 @@ impl Stuck {
         if open {
             return Some(format!("The leader never commits the entries after index {}.", leader.commit));
         }
-        for (i, server) in servers.iter().enumerate() {
+        let config = leader.config(ctx);
+        if config.is_joint() || leader.lead.as_ref().is_some_and(|lead| lead.change.is_some()) {
+            return Some("A membership change never finishes.".into());
+        }
+        for (i, server) in servers.iter().enumerate().filter(|(i, _)| config.is_member(*i as NodeId)) {
             let name = &ctx.names[i];
             if server.applied != leader.applied && knows {
                 let (mine, theirs) = (server.applied, leader.applied);

@@ -31,6 +31,10 @@ impl Detector {
         self.since_us[usize::from(node)].get_or_insert(now_us);
     }
 
+    pub(crate) fn forget(&mut self, node: NodeId) {
+        self.since_us[usize::from(node)] = None;
+    }
+
     /// Clears all suspicions, so that a new leader gives every server time to reply.
     pub(crate) fn start_afresh(&mut self, now_us: u64) {
         self.heard_us.fill(now_us);

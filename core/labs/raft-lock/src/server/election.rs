@@ -3,6 +3,7 @@
 use super::super::{Because, Command, Effects, Index, Message, Note, Standing, Term, Timer, Voted};
 use super::replication::{self, Leadership};
 use super::{At, Server};
+use crate::log::config::{Config, servers};
 use lightcone_trace::NodeId;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,11 +14,10 @@ pub(crate) enum Count {
 }
 
 /// Decides an election from the bit masks of granted and denied votes.
-pub(crate) fn count(servers: usize, yes: u16, no: u16) -> Count {
-    let majority = servers as u32 / 2 + 1;
-    if yes.count_ones() >= majority {
+pub(crate) fn count(config: Config, yes: u16, no: u16) -> Count {
+    if config.is_quorum(yes) {
         Count::Won
-    } else if no.count_ones() >= majority {
+    } else if config.majorities(no).any(|majority| majority) {
         Count::Lost
     } else {
         Count::Open
@@ -43,6 +43,9 @@ pub(crate) fn on_timeout(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if let Some(leader) = server.leader.take() {
         server.detector.suspect(leader, at.now_us);
     }
+    if !server.may_campaign(at.ctx, at.me) {
+        return out.with_input(Some(Note::NoElection), None);
+    }
     arm(at, out);
     if at.ctx.setup.prevote {
         server.role = Standing::PreCandidate;
@@ -60,11 +63,11 @@ pub(crate) fn campaign(at: At<'_>, server: &mut Server, transfer: bool, out: &mu
     canvass(at, server, server.term, (false, transfer), out);
 }
 
-/// Counts the server's own vote and requests votes from all others.
+/// Requests votes from the other voters. The server's own vote counts only if it is a voter.
 fn canvass(at: At<'_>, server: &mut Server, term: Term, (pre, transfer): (bool, bool), out: &mut Effects) {
     server.votes = (1 << at.me, 0);
     let (last_index, last_term) = (server.log.last_index(), server.log.last_term());
-    for peer in at.ctx.setup.servers.but(at.me) {
+    for peer in servers(server.config(at.ctx).all_voters() & !(1 << at.me)) {
         server.send(at, peer, Message::RequestVote { term, last_index, last_term, pre, transfer }, out);
     }
     decide(at, server, out);
@@ -75,6 +78,10 @@ pub(crate) fn on_request_vote(at: At<'_>, server: &mut Server, from: NodeId, mes
         unreachable!("a request for a vote")
     };
     let setup = &at.ctx.setup;
+    // A server votes whatever its own configuration says, because that may be outdated (thesis 4.1).
+    if setup.broken.learners_never_vote && !server.config(at.ctx).is_voter(at.me) {
+        return out.with_input(Some(Note::Voted(Voted { pre, candidate: from, because: Because::NotVoter })), None);
+    }
     let because = if term < server.term || pre && term == server.term {
         Because::OldTerm { mine: server.term, asked: term }
     } else if let Some(leader) = has_leader(at, server)
@@ -145,7 +152,7 @@ pub(crate) fn on_vote(
 }
 
 fn decide(at: At<'_>, server: &mut Server, out: &mut Effects) {
-    match (count(at.ctx.setup.servers.count(), server.votes.0, server.votes.1), server.role) {
+    match (count(server.config(at.ctx), server.votes.0, server.votes.1), server.role) {
         (Count::Won, Standing::PreCandidate) => campaign(at, server, false, out),
         (Count::Won, Standing::Candidate) => become_leader(at, server, out),
         (Count::Lost, Standing::PreCandidate | Standing::Candidate) => server.become_follower(at, server.term, out),
@@ -169,7 +176,8 @@ fn become_leader(at: At<'_>, server: &mut Server, out: &mut Effects) {
     if setup.check_quorum {
         out.arm(Timer::Quorum, setup.election_us.1, setup.election_us.1);
     }
-    if setup.noop {
+    // An interrupted membership change cannot finish until the leader commits an entry of its own term.
+    if setup.noop || server.log.config_index() > 0 {
         replication::append(at, server, Command::Noop);
     }
     replication::broadcast(at, server, out);
@@ -178,8 +186,8 @@ fn become_leader(at: At<'_>, server: &mut Server, out: &mut Effects) {
 /// CheckQuorum: the leader steps down if no majority has replied within an election timeout.
 pub(crate) fn on_quorum_timeout(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let Some(lead) = &mut server.lead else { return };
-    let answered = std::mem::take(&mut lead.answered).count_ones() + 1;
-    if answered < at.ctx.setup.servers.majority() {
+    let answered = std::mem::take(&mut lead.answered) | 1 << at.me;
+    if !server.config(at.ctx).is_quorum(answered) {
         return server.become_follower(at, server.term, out);
     }
     out.arm(Timer::Quorum, at.ctx.setup.election_us.1, at.ctx.setup.election_us.1);

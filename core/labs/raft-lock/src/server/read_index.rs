@@ -2,7 +2,7 @@
 //! applied commands, and lease renewals. A leader that was deposed without noticing must not answer them.
 
 use super::super::locks::{Locks, Outcome};
-use super::super::{Answer, Call, Command, Effects, Index, Snapshot, Standing};
+use super::super::{Answer, Call, Command, Config, Effects, Index, Snapshot, Standing};
 use super::replication::{self, Leadership};
 use super::requests;
 use super::{At, Server};
@@ -69,20 +69,19 @@ pub(crate) fn on_read(at: At<'_>, server: &mut Server, call: Call, sent_us: u64,
 }
 
 /// The last round that a majority has answered.
-fn confirmed(at: At<'_>, lead: &mut Leadership) -> u32 {
+fn confirmed(at: At<'_>, config: Config, lead: &mut Leadership) -> u32 {
     lead.rounds[usize::from(at.me)] = lead.round;
-    let mut rounds = lead.rounds.clone();
-    rounds.sort_unstable_by(|a, b| b.cmp(a));
-    rounds[rounds.len() / 2]
+    config.agreed(&lead.rounds)
 }
 
 /// Removes and returns the messages whose round is confirmed and whose index is applied. Renews their leases.
 pub(crate) fn confirm(at: At<'_>, server: &mut Server) -> Vec<Waiting> {
+    let config = server.config(at.ctx);
     let Some(lead) = server.lead.as_mut().filter(|lead| !lead.waiting.is_empty()) else { return Vec::new() };
     if server.role != Standing::Leader {
         return Vec::new();
     }
-    let (confirmed, applied) = (confirmed(at, lead), server.applied);
+    let (confirmed, applied) = (confirmed(at, config, lead), server.applied);
     let ready = |waiting: &Waiting| waiting.round <= confirmed && waiting.index <= applied;
     let (ready, open): (Vec<Waiting>, Vec<Waiting>) = lead.waiting.iter().partition(|waiting| ready(waiting));
     lead.waiting = open;
@@ -123,6 +122,6 @@ pub(crate) fn answer(at: At<'_>, server: &mut Server, ready: &[Waiting], told: &
 
 fn answer_table(at: At<'_>, server: &mut Server, call: Call, out: &mut Effects) {
     let machine: Locks = server.machine.clone();
-    let table = Rc::new(Snapshot { index: server.applied, term: server.term, machine });
+    let table = Rc::new(Snapshot { index: server.applied, term: server.term, machine, config: None });
     requests::answer(at, server, call.client, (call.session, call.serial), Answer::Table(table), out);
 }

@@ -47,6 +47,7 @@ pub(crate) struct Leadership {
     /// When each queued (client, serial) request started waiting (`deadlock: timeout`).
     pub(crate) waits: BTreeMap<(NodeId, u32), u64>,
     pub(crate) transfer: Option<Transfer>,
+    pub(crate) change: Option<super::membership::Pending>,
     /// When each uncommitted entry was appended.
     pub(crate) appended_us: VecDeque<(Index, u64)>,
     /// Commit latency of each entry that is committed but not yet applied.
@@ -77,6 +78,7 @@ impl Leadership {
             ending: BTreeSet::new(),
             waits: BTreeMap::new(),
             transfer: None,
+            change: None,
             appended_us: VecDeque::new(),
             round_us: VecDeque::new(),
             asked,
@@ -114,7 +116,7 @@ pub(crate) fn propose(at: At<'_>, server: &mut Server, command: Command, out: &m
 /// Sends new entries to every follower that has none in flight.
 fn send_new(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let mut all = true;
-    for peer in at.ctx.setup.servers.but(at.me) {
+    for peer in server.config(at.ctx).peers(at.me) {
         let Some(lead) = &server.lead else { return };
         if !lead.in_flight(peer) {
             send_append(at, server, peer, out);
@@ -131,7 +133,7 @@ fn send_new(at: At<'_>, server: &mut Server, out: &mut Effects) {
 
 /// Sends every follower its missing entries, or a heartbeat.
 pub(crate) fn broadcast(at: At<'_>, server: &mut Server, out: &mut Effects) {
-    for peer in at.ctx.setup.servers.but(at.me) {
+    for peer in server.config(at.ctx).peers(at.me) {
         send_append(at, server, peer, out);
     }
     server.save(at, out);
@@ -141,18 +143,17 @@ pub(crate) fn broadcast(at: At<'_>, server: &mut Server, out: &mut Effects) {
 
 /// Updates suspects and metrics, checks client timeouts and sends heartbeats.
 pub(crate) fn on_heartbeat(at: At<'_>, server: &mut Server, out: &mut Effects) {
+    let config = server.config(at.ctx);
     let Some(lead) = &mut server.lead else { return };
-    let peers = at.ctx.setup.servers.but(at.me);
     let patience_us = at.ctx.setup.election_us.1;
-    for peer in peers {
+    for peer in config.peers(at.me) {
         if at.now_us > lead.answered_us[usize::from(peer)] + patience_us {
             server.detector.suspect(peer, at.now_us);
         }
     }
     let mut answered = lead.answered_us.clone();
     answered[usize::from(at.me)] = at.now_us;
-    answered.sort_unstable_by(|a, b| b.cmp(a));
-    let confirmed_us = answered[answered.len() / 2];
+    let confirmed_us = config.agreed(&answered);
     let from_us = lead.led_until_us;
     if confirmed_us > from_us {
         server.tally.led_us += confirmed_us - from_us;
@@ -281,7 +282,7 @@ pub(crate) fn on_reply(
     let lacks = lead.next[peer] <= server.log.last_index() && !lead.in_flight(from);
     advance_commit(at, server);
     server.apply_committed(at, out);
-    if lacks {
+    if lacks && server.config(at.ctx).is_member(from) {
         send_append(at, server, from, out);
     }
     transfer::proceed(at, server, out);
@@ -290,9 +291,13 @@ pub(crate) fn on_reply(
 /// Commits entries that a majority has (§5.3), up to one from the leader's own term (§5.4.2).
 fn advance_commit(at: At<'_>, server: &mut Server) {
     let any_term = at.ctx.setup.broken.commit_previous_term;
+    let mut config = server.config(at.ctx);
+    if at.ctx.setup.broken.removed_leader_counts && !config.is_voter(at.me) {
+        config.voters |= 1 << at.me;
+    }
     let Some(lead) = &mut server.lead else { return };
     lead.matched[usize::from(at.me)] = server.log.last_index();
-    let commit = commit_index(&lead.matched, &server.log, server.term, server.commit, any_term);
+    let commit = commit_index(config, &lead.matched, &server.log, server.term, server.commit, any_term);
     server.commit = commit;
     while let Some((index, appended_us)) = lead.appended_us.pop_front_if(|(index, _)| *index <= commit) {
         server.tally.rounds += 1;

@@ -1,7 +1,7 @@
 //! Client requests (§8, thesis 6.3). The leader answers them; other servers redirect the client.
 
 use super::super::locks::{Applied, Change, Outcome};
-use super::super::{Answer, Ask, Call, Command, Effects, Message, Note, Served, Told};
+use super::super::{Answer, Ask, Call, Command, Ctx, Effects, Message, Note, Served, Told};
 use super::read_index::{self, Wants};
 use super::replication::{append, propose};
 use super::{At, Server};
@@ -26,9 +26,8 @@ pub(crate) fn on_ask(
     sent_us: u64,
     out: &mut Effects,
 ) {
-    let pointer = server.leader.filter(|leader| *leader != at.me);
     let Some(lead) = &mut server.lead else {
-        return answer(at, server, from, (session, serial), Answer::NotLeader(pointer), out);
+        return answer(at, server, from, (session, serial), redirect(at, server), out);
     };
     if lead.transfer.is_some() {
         // The leader accepts no requests during a transfer (thesis 3.10). The client will retry.
@@ -61,6 +60,14 @@ pub(crate) fn on_ask(
     }
     read_index::wait(at, server, call, sent_us, Wants::Nothing);
     propose(at, server, command, out);
+}
+
+fn redirect(at: At<'_>, server: &Server) -> Answer {
+    match server.leader.filter(|leader| *leader != at.me) {
+        // This server may never hear from a leader, so the client should not wait for an election.
+        None if !server.may_campaign(at.ctx, at.me) => Answer::NotVoter(at.ctx.setup.servers.next(at.me)),
+        leader => Answer::NotLeader(leader),
+    }
 }
 
 /// Whether a session has expired or been replaced by a newer one.
@@ -102,8 +109,7 @@ pub(crate) fn on_keep_alive(
     out: &mut Effects,
 ) {
     if server.lead.is_none() {
-        let pointer = server.leader.filter(|leader| *leader != at.me);
-        return answer(at, server, from, (session, 0), Answer::NotLeader(pointer), out);
+        return answer(at, server, from, (session, 0), redirect(at, server), out);
     }
     heard(server, from, session, at.now_us);
     read_index::wait(at, server, Call { client: from, session, serial: 0 }, sent_us, Wants::Alive);
@@ -204,9 +210,9 @@ pub(crate) fn look_after_clients(at: At<'_>, server: &mut Server) {
     }
 }
 
-pub(crate) fn on_metrics(server: &Server, request: RecordId, out: &mut Effects) {
+pub(crate) fn on_metrics(ctx: &Ctx, server: &Server, request: RecordId, out: &mut Effects) {
     let tally = &server.tally;
-    let numbers = vec![
+    let mut numbers = vec![
         ("role", lightcone_base::json::quote(server.role.name())),
         ("term", server.term.to_string()),
         ("commit", server.commit.to_string()),
@@ -219,5 +225,8 @@ pub(crate) fn on_metrics(server: &Server, request: RecordId, out: &mut Effects) 
         ("deadlocks", server.machine.deadlocks.to_string()),
         ("locks", server.machine.resources.len().to_string()),
     ];
+    if ctx.setup.voters_given || server.log.config_index() > 0 {
+        numbers.push(("configuration", crate::words::config_json(ctx, server.config(ctx))));
+    }
     out.reply(request, Note::Served(Box::new(Served::Metrics(numbers))));
 }

@@ -15,7 +15,8 @@ pub(crate) fn take_if_due(at: At<'_>, server: &mut Server, out: &mut Effects) {
     }
     let index = server.applied;
     let Some(term) = server.log.term_at(index) else { return };
-    let snapshot = Rc::new(Snapshot { index, term, machine: server.machine.clone() });
+    let snapshot =
+        Rc::new(Snapshot { index, term, machine: server.machine.clone(), config: server.log.config_entry(index) });
     server.save_snapshot(at, &snapshot, false, out);
 }
 

@@ -21,9 +21,11 @@ fn reply(out: &mut Effects, request: RecordId, to: NodeId, result: &'static str)
 }
 
 pub(crate) fn on_request(at: At<'_>, server: &mut Server, request: RecordId, to: NodeId, out: &mut Effects) {
+    let config = server.config(at.ctx);
     match &mut server.lead {
         None => reply(out, request, to, "not the leader"),
         Some(_) if to == at.me => reply(out, request, to, "it leads already"),
+        Some(_) if !config.is_voter(to) => reply(out, request, to, "not a voter"),
         Some(lead) if lead.transfer.is_some() => reply(out, request, to, "another transfer is under way"),
         Some(lead) => {
             lead.transfer = Some(Transfer { to, request, told: false });
@@ -49,7 +51,7 @@ pub(crate) fn proceed(at: At<'_>, server: &mut Server, out: &mut Effects) {
 
 /// Starts an election immediately, skipping PreVote.
 pub(crate) fn on_timeout_now(at: At<'_>, server: &mut Server, term: Term, out: &mut Effects) {
-    if term == server.term && server.lead.is_none() {
+    if term == server.term && server.lead.is_none() && server.may_campaign(at.ctx, at.me) {
         election::arm(at, out);
         election::campaign(at, server, true, out);
     }

@@ -28,9 +28,9 @@ impl Start {
     }
 }
 
-/// Reads the settings `logs`, `terms`, `votes` and `commits`.
-pub(super) fn read(given: Values<'_>) -> Result<Vec<Start>, Misfit> {
-    let mut all = vec![Start::default(); given.count("servers")];
+/// Reads the settings `logs`, `terms`, `votes` and `commits` of the initial voters. Other servers start empty.
+pub(super) fn read(given: Values<'_>, voters: usize) -> Result<Vec<Start>, Misfit> {
+    let mut all = vec![Start::default(); voters];
     let wrong = |setting: &'static str| move |e: InputError| Misfit::inside(setting, e);
     each(&given.json("logs"), &mut all, log).map_err(wrong("logs"))?;
     same_before(&all).map_err(|what| ("logs", what))?;
@@ -57,6 +57,7 @@ pub(super) fn read(given: Values<'_>) -> Result<Vec<Start>, Misfit> {
     };
     each(&given.json("commits"), &mut all, commit).map_err(wrong("commits"))?;
     committed(&all)?;
+    all.resize(given.count("servers"), Start::default());
     Ok(all)
 }
 

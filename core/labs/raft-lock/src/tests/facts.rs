@@ -6,7 +6,7 @@ use super::super::locks::deadlock;
 use super::super::locks::{Change, Locks, Mode, Policy, Rules};
 use super::super::log::{Entry, Lax, Log, commit_index};
 use super::super::server::election::{count, vote_is_free};
-use super::super::{Call, Command};
+use super::super::{Call, Command, Config};
 use lightcone_trace::NodeId;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -33,10 +33,10 @@ fn voted_for(node: NodeId) -> Option<NodeId> {
 
 #[test]
 fn elections_are_counted() {
-    let bits = |voters: &[u32]| voters.iter().map(|voter| 1u16 << voter).sum::<u16>();
+    let bits = |voters: &[u32]| voters.iter().map(|voter| 1u16 << (voter - 1)).sum::<u16>();
     for row @ (servers, yes, no, stands) in tables::TALLY {
         // The candidate is number 1 and votes for itself.
-        assert_eq!(count(servers, 2 | bits(yes), bits(no)), stands, "{row:?}");
+        assert_eq!(count(Config::first(servers), 1 | bits(yes), bits(no)), stands, "{row:?}");
     }
 }
 
@@ -75,13 +75,17 @@ fn appends_are_taken_or_refused() {
 fn only_what_a_majority_has_of_the_current_term_is_committed() {
     for row @ (servers, acknowledged, commit) in tables::ACKNOWLEDGED {
         let matched: Vec<u32> = (0..servers).map(|i| u32::from(i <= acknowledged)).collect();
-        assert_eq!(commit_index(&matched, &log(&[1]), 1, 0, false), commit, "{row:?}");
+        assert_eq!(commit_index(Config::first(matched.len()), &matched, &log(&[1]), 1, 0, false), commit, "{row:?}");
     }
     for row @ (matched, terms, term, commit) in tables::COMMITS {
-        assert_eq!(commit_index(matched, &log(terms), term, 0, false), commit, "{row:?}");
+        assert_eq!(commit_index(Config::first(matched.len()), matched, &log(terms), term, 0, false), commit, "{row:?}");
     }
     for row @ (acknowledged, commit) in tables::OWN_TERM {
-        assert_eq!(commit_index(&[4, acknowledged], &log(&tables::OLD_AND_OWN), 3, 0, false), commit, "{row:?}");
+        assert_eq!(
+            commit_index(Config::first(2), &[4, acknowledged], &log(&tables::OLD_AND_OWN), 3, 0, false),
+            commit,
+            "{row:?}"
+        );
     }
 }
 

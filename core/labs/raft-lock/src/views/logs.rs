@@ -2,7 +2,8 @@
 
 use super::super::words::command_text;
 use super::{Saw, Server, band, server_of};
-use crate::{Ctx, Index, Log, Standing, Term};
+use crate::{Command, Ctx, Index, Log, Standing, Term};
+use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Look, MatrixCell, MatrixRow, Panel, Pin, PinLook};
 
 /// Only this many of the latest entries are shown.
@@ -37,13 +38,13 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     let leader = servers.iter().filter_map(server_of).filter(|s| s.lead.is_some()).max_by_key(|s| s.term);
     let row = |(i, seen): (usize, &Saw<'_>)| {
         let server = server_of(seen);
-        let stands = server.and_then(|_| band(seen));
+        let stands = server.and_then(|_| band(ctx, i as NodeId, seen));
         MatrixRow {
             head: ctx.names[i].clone(),
             says: stands.map_or_else(|| "down".into(), |band| band.text()),
             tone: stands.map(|band| band.tone),
             cells: cells(ctx, server, logs[i], leader, stretch),
-            pins: pins(i, server, leader, stretch),
+            pins: pins(i, server, leader.filter(|leader| leader.config(ctx).is_member(i as NodeId)), stretch),
         }
     };
     Panel::Matrix {
@@ -86,7 +87,7 @@ fn cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Server>, 
         _ => (Look::Open, "not known to be committed"),
     };
     MatrixCell {
-        text: entry.term.to_string(),
+        text: entry.term.to_string() + if matches!(*entry.command, Command::Configure(_)) { "c" } else { "" },
         span: 1,
         tone: Some(((entry.term + TONES - 1) % TONES) as u8),
         look,

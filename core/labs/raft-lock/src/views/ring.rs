@@ -43,7 +43,7 @@ pub(crate) fn badges(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<(NodeId, Vec<Badge>)> {
             };
             Badge { sign, name: ctx.names[other].clone(), says: format!("vote from {}", ctx.names[other]) }
         };
-        Some((me, (0..servers.len()).map(vote).collect()))
+        Some((me, crate::log::config::servers(server.config(ctx).all_voters()).map(usize::from).map(vote).collect()))
     };
     let mut all: Vec<(NodeId, Vec<Badge>)> = servers.iter().enumerate().filter_map(stands).collect();
     all.extend(places(servers));

@@ -1,0 +1,86 @@
+//! Random membership changes under faults, and the search for each membership switch.
+
+use crate::tables::SPEC;
+use crate::{LAB, parse};
+use lightcone_base::random::Dice;
+use lightcone_engine::explore::{BATCH, Search, random_scenario, run_and_settle};
+use lightcone_scenario::Scenario;
+use lightcone_trace::{Act, Kind, PlannedAct, When};
+
+/// Scales a number of cases by `LIGHTCONE_CASES` (percent).
+fn cases(normal: u64) -> u64 {
+    let percent = std::env::var("LIGHTCONE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(100);
+    (normal * percent / 100).max(1)
+}
+
+fn scenario(seed: u64) -> Scenario {
+    let mut dice = Dice::new(seed ^ 0xc0f1);
+    let servers = dice.range(2, 6);
+    let text = format!(
+        r#"{{"format":"lightcone/1","lab":"raft-lock","setup":{{"servers":{servers},"clients":2,"voters":{},
+        "membership":"{}","prevote":{},"check_quorum":{},"noop":{},"max_append_entries":{},"snapshot_every":{}}}}}"#,
+        dice.range(1, servers),
+        if dice.percent(50) { "joint" } else { "single" },
+        dice.percent(50),
+        dice.percent(50),
+        dice.percent(70),
+        dice.range(0, 2),
+        3 * dice.range(0, 2),
+    );
+    let mut scenario = random_scenario(&LAB, &parse(&text).expect("a scenario").setup, seed);
+    // Stretch the run, or most faults would end before there is a leader.
+    scenario.until_us *= 4;
+    for PlannedAct { when, act } in &mut scenario.acts {
+        *when = match *when {
+            When::At(us) => When::At(4 * us),
+            When::After(id) => When::After(4 * id),
+        };
+        if let Act::Workload(load) = act {
+            // Only the leader accepts a change, so most of these requests are refused.
+            match load.operation.name {
+                "add_server" | "remove_server" | "reconfigure" => {
+                    (load.count, load.every_us) = (40, dice.range(20_000, 90_000))
+                }
+                _ => load.every_us *= 4,
+            }
+        }
+    }
+    scenario
+}
+
+#[test]
+fn random_changes_with_faults_keep_every_rule() {
+    let (runs, mut changes, mut restless) = (cases(40), 0, 0);
+    for seed in 0..runs {
+        let run = run_and_settle(scenario(seed));
+        assert!(run.violations().is_empty(), "seed {seed}: {:?}\n{}", run.violations(), scenario(seed).to_json());
+        let applied = (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == Kind::Deliver);
+        let configs = applied.map(|id| run.label(id)).filter(|label| label.contains("voters"));
+        changes += configs.collect::<std::collections::BTreeSet<_>>().len() as u64;
+        restless += u64::from(run.now_us() > 100_000_000);
+    }
+    println!("{runs} runs, {changes} configurations committed, {restless} runs never became idle");
+    assert!(runs < 20 || changes > runs);
+}
+
+#[test]
+fn the_search_finds_each_membership_switch_within_200_runs() {
+    let mut missed = Vec::new();
+    for switch in SPEC.switches.iter().skip_while(|switch| switch.name != "no-joint-consensus") {
+        let mut base = Scenario::empty(&LAB);
+        base.setup.turn(switch.name);
+        let (mut search, mut batch) = (Search::new(base), Vec::new());
+        let found = (0..200).find_map(|number| {
+            let tried = search.attempt(number);
+            let found = tried.found.as_ref().map(|found| (number + 1, found.violation.rule));
+            batch.push(tried);
+            if batch.len() as u64 == BATCH {
+                search.take(std::mem::take(&mut batch));
+            }
+            found
+        });
+        println!("{}: {found:?}", switch.name);
+        missed.extend(found.is_none().then_some(switch.name));
+    }
+    assert_eq!(missed, [""; 0]);
+}

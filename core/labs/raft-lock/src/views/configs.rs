@@ -1,0 +1,42 @@
+//! The panel that shows which configuration each server uses.
+
+use super::{Saw, server_of};
+use crate::Ctx;
+use crate::log::config::listed;
+use lightcone_trace::frame::{Cell, Mark, Panel};
+
+/// `None` if the run neither sets nor changes its voters.
+pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Option<Panel> {
+    if !ctx.setup.voters_given && servers.iter().all(|seen| seen.durable.log.config_index() == 0) {
+        return None;
+    }
+    let commit = servers.iter().filter_map(server_of).map(|s| s.log.config_entry(s.commit).map_or(0, |e| e.0)).max();
+    let row = |(name, seen): (&String, &Saw<'_>)| {
+        let server = server_of(seen);
+        let log = server.map_or(&seen.durable.log, |server| &server.log);
+        let index = log.config_index();
+        let config = log.config_at(ctx, index);
+        let entry = if index == 0 { "initial".into() } else { index.to_string() };
+        let (status, mark) = match server {
+            None => (", down", Mark::Plain),
+            Some(_) if Some(index) < commit => (", outdated", Mark::Behind),
+            Some(server) if index > server.commit => (", pending", Mark::Held),
+            Some(_) => ("", Mark::Plain),
+        };
+        let majority = |mask: u16| match mask {
+            0 => Cell::plain(""),
+            _ => Cell::plain(format!("{} of {}", mask.count_ones() / 2 + 1, listed(ctx, mask))),
+        };
+        let learners = Cell::plain(listed(ctx, config.learners & !config.old));
+        (
+            name.clone(),
+            vec![Cell::marked(entry + status, mark), majority(config.old), majority(config.voters), learners],
+        )
+    };
+    Some(Panel::Table {
+        title: "Configurations".into(),
+        says: "Each server uses the latest configuration in its log (marked c there), even if it is pending: not known to be committed. Joint consensus needs both majorities.".into(),
+        columns: ["entry", "old voters", "voters", "learners"].map(String::from).to_vec(),
+        rows: ctx.names.iter().zip(servers).map(row).collect(),
+    })
+}
