@@ -23,7 +23,7 @@ pub(super) mod recipe;
 pub(super) mod work;
 
 use super::note::Replied;
-use super::setup::{Job, LockMode};
+use super::setup::{ClientSetup, Job, LockMode};
 use super::tree::{Happened, Op, Path, SessionId, Watch, Watched};
 use super::{Answer, Ctx, Disk, Effects, Message, Note, Push, Timer, ToClient, ToServer, Write, ZkLock, Zxid};
 use lightcone_kit::client::{Jobs, Target};
@@ -68,6 +68,7 @@ pub(super) enum Stage {
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     me: NodeId,
+    setup: ClientSetup,
     /// The last number used for a connection or a guid. Also stored on disk.
     serial: u32,
     pub(super) server: Target,
@@ -100,7 +101,8 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cli
     let mut client = Client {
         me,
         serial: disk.serial,
-        server: Target::new(ctx.setup.servers.turn(me, 0)),
+        setup: ctx.setup.client(me),
+        server: Target::new(ctx.setup.client(me).server),
         stage: Stage::Away,
         conn: 0,
         session: 0,
@@ -127,7 +129,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cli
 
 /// Handles one input.
 pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, ZkLock>, out: &mut Effects) {
-    if ctx.setup.local_expiry && client.session != 0 && client.alive_us + ctx.setup.session_us <= out.now_us() {
+    if ctx.setup.local_expiry && client.session != 0 && client.alive_us + client.setup.session_us <= out.now_us() {
         connection::session_over(ctx, client, "its own clock says so", out);
     }
     match input {
@@ -141,7 +143,7 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
             work::on_accessed(ctx, client, (*token, *n), verdict, out);
         }
         Input::Timeout(Timer::Retry) => connection::on_retry(ctx, client, out),
-        Input::Timeout(Timer::Ping) => connection::on_ping(ctx, client, out),
+        Input::Timeout(Timer::Ping) => connection::on_ping(client, out),
         Input::Timeout(Timer::Silence) => connection::on_silence(ctx, client, out),
         Input::Timeout(Timer::Session) => connection::on_session_timer(ctx, client, out),
         Input::Timeout(Timer::Timeout) => recipe::on_timeout(client, out),
@@ -179,10 +181,10 @@ fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut
 
 fn on_server(ctx: &Ctx, client: &mut Client, says: &ToClient, out: &mut Effects) {
     // After a long pause, treat the connection as lost, even if messages arrived on it in the meantime.
-    if client.stage == Stage::Connected && client.heard_us + ctx.setup.silence_us() <= out.now_us() {
+    if client.stage == Stage::Connected && client.heard_us + client.setup.silence_us() <= out.now_us() {
         return connection::disconnect(ctx, client, "nothing was heard of the server for too long", out);
     }
-    connection::heard(ctx, client, out);
+    connection::heard(client, out);
     match says {
         ToClient::Connected { session, .. } => connection::on_connected(ctx, client, *session, out),
         ToClient::Refused { .. } => connection::on_refused(ctx, client, out),
@@ -238,6 +240,9 @@ fn note_watch(client: &mut Client, op: &Op, result: &Answer) {
     match (op, result) {
         (Op::List { path, watch: true }, Answer::Children(_)) => {
             client.watches.insert(Watch { path: Rc::clone(path), what: Watched::Children });
+        }
+        (Op::GetAndWatch { path }, Answer::Data(..)) => {
+            client.watches.insert(Watch { path: Rc::clone(path), what: Watched::Node });
         }
         (Op::Exists { path, watch: true }, Answer::Stat(found)) => {
             let what = if found.is_some() { Watched::Node } else { Watched::Coming };

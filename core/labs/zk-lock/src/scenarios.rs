@@ -2,7 +2,7 @@
 
 use lightcone_tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 29] = [
+pub(super) static SCENARIOS: [Builtin; 31] = [
     Builtin::new(
         "counter",
         1_700_000,
@@ -181,4 +181,16 @@ Builtin::new("close", 1_600_000, include_str!("scenarios/close.json"), "c2 is cl
     .titled("Broken: a client ignores session expiry"),
 Builtin::new("broken-close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed, but its request queues again in a new session. It gets a lock that nobody will release, and c3 waits forever.")
 .broken(&["close-keeps-waiting"]).titled("Broken: a closed client keeps waiting"),
+    Builtin::new(
+        "own-timeouts",
+        1_730_000,
+        include_str!("scenarios/own-timeouts.json"),
+        "Both clients connect to zk3 and are paused for 800 ms. c1's 600 ms session expires, but c2's survives, and c2 gets the lock.",
+    ),
+    Builtin::new(
+        "data-watch",
+        770_000,
+        include_str!("scenarios/data-watch.json"),
+        "c2 reads a node and watches it. It is notified of the first change only, and must read again to see the latest value.",
+    ),
 ];

@@ -27,6 +27,9 @@ pub(super) const SESSION_TICKS_MAX: u64 = 20;
 /// The shortest session timeout (`minSessionTimeout`). The leader learns of session activity only once per tick.
 const SESSION_TICKS_MIN: u64 = 2;
 
+/// The range of session timeouts that a client may ask for.
+pub(super) const SESSION_US: (u64, u64) = (30_000, 60_000_000);
+
 /// Paths for random tree operations.
 const NODES: [&str; 3] = ["/node", "/node/a", "/node/b"];
 
@@ -94,7 +97,7 @@ impl Job {
             Job::Tree(op) => match op {
                 Op::Create { .. } => "create",
                 Op::Set { .. } => "set",
-                Op::Get { .. } => "get",
+                Op::Get { .. } | Op::GetAndWatch { .. } => "get",
                 Op::List { .. } => "ls",
                 Op::Exists { .. } => "stat",
                 Op::Delete { .. } => "delete",
@@ -110,10 +113,7 @@ impl Job {
 pub struct Setup {
     pub(super) servers: Servers,
     pub(super) clients: usize,
-    /// The session timeout that clients ask for.
-    pub(super) requested_session_us: u64,
-    /// The session timeout that the servers grant.
-    pub(super) session_us: u64,
+    pub(super) per_client: Vec<ClientSetup>,
     pub(super) tick_us: u64,
     pub(super) retry_us: u64,
     pub(super) work_us: u64,
@@ -126,6 +126,34 @@ pub struct Setup {
     pub(super) counter: u64,
     pub(super) lines: Vec<Rc<str>>,
     pub(super) broken: Broken,
+}
+
+/// One client's connection settings. The servers read its timeout from here, not from its connection request.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ClientSetup {
+    /// The server to try first.
+    pub(super) server: NodeId,
+    /// The session timeout that the client asks for.
+    pub(super) requested_session_us: u64,
+    /// The session timeout that the servers grant.
+    pub(super) session_us: u64,
+}
+
+impl ClientSetup {
+    /// Time between two pings of a client.
+    pub(super) fn ping_us(self) -> u64 {
+        (self.session_us / 3).min(PING_US_MAX)
+    }
+
+    /// How long a client waits for any message before it drops the connection (ZooKeeper's read timeout).
+    pub(super) fn silence_us(self) -> u64 {
+        self.session_us / 3 * 2
+    }
+
+    /// The connection timeout per server. As in ZooKeeper, a client can try all servers within one session timeout.
+    pub(super) fn connect_us(self, servers: Servers) -> u64 {
+        self.session_us / servers.count() as u64
+    }
 }
 
 /// Rules that are switched off on purpose.
@@ -150,19 +178,8 @@ impl Setup {
         (self.servers.count() + self.clients) as NodeId
     }
 
-    /// Time between two pings of a client.
-    pub(super) fn ping_us(&self) -> u64 {
-        (self.session_us / 3).min(PING_US_MAX)
-    }
-
-    /// How long a client waits for any message before it drops the connection (ZooKeeper's read timeout).
-    pub(super) fn silence_us(&self) -> u64 {
-        self.session_us / 3 * 2
-    }
-
-    /// The connection timeout per server. As in ZooKeeper, a client can try all servers within one session timeout.
-    pub(super) fn connect_us(&self) -> u64 {
-        self.session_us / self.servers.count() as u64
+    pub(super) fn client(&self, client: NodeId) -> ClientSetup {
+        self.per_client[usize::from(client) - self.servers.count()]
     }
 
     /// The range of the timeout between a leader and its followers (ZooKeeper's `syncLimit`).
@@ -181,13 +198,11 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             "an ensemble must have 1, 3 or 5 servers, since an even number adds no fault tolerance",
         ));
     }
-    let (requested_session_us, tick_us) = (given.int("session_ms"), given.int("tick_ms"));
     Ok(Setup {
         servers,
         clients: given.count("clients"),
-        requested_session_us,
-        session_us: requested_session_us.clamp(SESSION_TICKS_MIN * tick_us, SESSION_TICKS_MAX * tick_us),
-        tick_us,
+        per_client: per_client(given, servers).map_err(|e| Misfit::inside("per_client", e))?,
+        tick_us: given.int("tick_ms"),
         retry_us: given.int("retry_ms"),
         work_us: given.int("work_ms"),
         snapshot_every: given.int("snapshot_every") as u32,
@@ -210,6 +225,34 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             close_keeps_waiting: on("close-keeps-waiting"),
         },
     })
+}
+
+/// Parses `{"c1": {"server": "zk2", "session_ms": 500}}` and fills in the defaults.
+fn per_client(given: Values<'_>, servers: Servers) -> Result<Vec<ClientSetup>, InputError> {
+    let (payload, tick_us) = (given.json("per_client"), given.int("tick_ms"));
+    let mut object = Doc::parse(payload.json())?.object()?;
+    let mut clients = Vec::new();
+    for i in 0..given.count("clients") {
+        let (mut server, mut requested_session_us) = ((i % servers.count()) as NodeId, given.int("session_ms"));
+        if let Some(own) = object.take(&format!("c{}", i + 1)) {
+            let mut own = own.object()?;
+            if let Some(chosen) = own.take("server") {
+                let name = chosen.string()?;
+                match servers.all().find(|server| name == format!("zk{}", server + 1)) {
+                    Some(found) => server = found,
+                    None => return chosen.error(format!("there is no server {name}")),
+                }
+            }
+            if let Some(timeout) = own.take("session_ms") {
+                requested_session_us = timeout.millis(SESSION_US.0, SESSION_US.1)?;
+            }
+            own.finish()?;
+        }
+        let session_us = requested_session_us.clamp(SESSION_TICKS_MIN * tick_us, SESSION_TICKS_MAX * tick_us);
+        clients.push(ClientSetup { server, requested_session_us, session_us });
+    }
+    object.finish()?;
+    Ok(clients)
 }
 
 /// Parses the file's initial contents: `{"counter": 0, "lines": []}`.
@@ -294,6 +337,7 @@ pub(super) fn request(operation: &str, args: Values<'_>) -> Result<Job, Misfit> 
         "set" => {
             Job::Tree(Op::Set { path: path(args, "path")?, data: args.text("data").into(), version: version(args)? })
         }
+        "get" if args.flag("watch") => Job::Tree(Op::GetAndWatch { path: path(args, "path")? }),
         "get" => Job::Tree(Op::Get { path: path(args, "path")? }),
         "ls" => Job::Tree(Op::List { path: path(args, "path")?, watch: args.flag("watch") }),
         "stat" => Job::Tree(Op::Exists { path: path(args, "path")?, watch: args.flag("watch") }),

@@ -2,7 +2,7 @@
 
 use super::Timer;
 use super::scenarios::SCENARIOS;
-use super::setup::{PERIOD_US_MAX, TEXT_BYTES_MAX};
+use super::setup::{PERIOD_US_MAX, SESSION_US, TEXT_BYTES_MAX};
 use lightcone_tables::{
     DiagramStyle, Group, LabSpec, Load, Loads, Operation, Param, Phases, Rule, Share, Switch, Takes, TimerSpec,
 };
@@ -11,7 +11,7 @@ use lightcone_tables::{
 const SERVERS_MAX: u64 = 5;
 /// Maximum number of clients, as in the assignment.
 const CLIENTS_MAX: u64 = 12;
-/// Maximum session timeout, work time and lock timeout.
+/// Maximum work time and lock timeout.
 const PATIENCE_US_MAX: u64 = 60_000_000;
 /// Maximum length of a path, which is shown as a row heading.
 const PATH_BYTES_MAX: usize = 100;
@@ -20,13 +20,13 @@ const fn millis(name: &'static str, least_us: u64, max_us: u64, default: &'stati
     Param::millis(name, least_us..=max_us, default, says)
 }
 
-pub(super) static SETUP: [Param; 11] = [
+pub(super) static SETUP: [Param; 12] = [
     Param::int("servers", 1..=SERVERS_MAX, "3", "Number of servers: 1, 3 or 5."),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
     millis(
         "session_ms",
-        30_000,
-        PATIENCE_US_MAX,
+        SESSION_US.0,
+        SESSION_US.1,
         "2000",
         "A client that is silent for this long loses its session and its ephemeral nodes. The servers grant 2 to 20 ticks.",
     ),
@@ -58,6 +58,12 @@ pub(super) static SETUP: [Param; 11] = [
         0..=4_000_000_000,
         "0",
         "The sequence number of a lock's first node. A high value simulates a heavily used lock.",
+    ),
+    Param::new(
+        "per_client",
+        Takes::Json,
+        "{}",
+        "A client's first server and own session timeout, such as {\"c1\": {\"server\": \"zk2\", \"session_ms\": 500}}.",
     ),
 ];
 
@@ -92,7 +98,6 @@ static CREATE: [Param; 4] = [
     Param::new("sequential", Takes::Bool, "false", "Append a sequence number to the name."),
 ];
 static SET: [Param; 3] = [NODE, DATA, VERSION];
-static GET: [Param; 1] = [NODE];
 static LOOK: [Param; 2] = [NODE, WATCH];
 static DELETE: [Param; 2] = [NODE, VERSION];
 
@@ -110,7 +115,7 @@ static OPERATIONS: [Operation; 15] = [
     client("write", &APPEND, "Replace the file's text with one line while holding a lock."),
     client("create", &CREATE, "Create a node."),
     client("set", &SET, "Change a node's data."),
-    client("get", &GET, "Read a node's data."),
+    client("get", &LOOK, "Read a node's data."),
     client("ls", &LOOK, "List a node's children."),
     client("stat", &LOOK, "Check whether a node exists."),
     client("delete", &DELETE, "Delete a node."),

@@ -103,12 +103,16 @@ pub enum Op {
     Sync,
     /// Ends the session.
     Close,
+    /// Reads and watches a node's data. A flag in `Get` would change published trace hashes.
+    GetAndWatch {
+        path: Path,
+    },
 }
 
 impl Op {
     /// Whether a server can answer the operation locally.
     pub(super) fn is_read(&self) -> bool {
-        matches!(self, Op::List { .. } | Op::Exists { .. } | Op::Get { .. })
+        matches!(self, Op::List { .. } | Op::Exists { .. } | Op::Get { .. } | Op::GetAndWatch { .. })
     }
 }
 
@@ -293,7 +297,9 @@ impl Tree {
             },
             Op::Close => self.close(session, false),
             Op::Sync => Change::Sync,
-            Op::List { .. } | Op::Exists { .. } | Op::Get { .. } => unreachable!("a server answers that by itself"),
+            Op::List { .. } | Op::Exists { .. } | Op::Get { .. } | Op::GetAndWatch { .. } => {
+                unreachable!("a server answers that by itself")
+            }
         }
     }
 

@@ -273,6 +273,10 @@ pub(super) fn op_text(op: &Op, data: &mut JsonObject) -> String {
             data.text("op", "getData").text("path", path);
             format!("get {}", short_name(tree::name(path)))
         }
+        Op::GetAndWatch { path } => {
+            data.text("op", "getData").text("path", path).bool("watch", true);
+            format!("get {} watch", short_name(tree::name(path)))
+        }
         Op::Sync => {
             data.text("op", "sync");
             "sync".into()

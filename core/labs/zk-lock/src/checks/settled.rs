@@ -39,7 +39,7 @@ fn has_time(watch: &Watching<'_>, leader: &Server, session: SessionId) -> bool {
     let trace = watch.history.trace;
     let now_us = trace.len().checked_sub(1).map_or(0, |last| trace.record(last).at_us);
     let ServerRole::Leading(lead) = &leader.role else { return false };
-    lead.owners.get(&session).is_some_and(|owner| owner.heard_us + watch.ctx.setup.session_us > now_us)
+    lead.owners.get(&session).is_some_and(|owner| owner.due_us() > now_us)
 }
 
 pub(super) fn clients<'a>(seen: &'a [Saw<'a>]) -> impl Iterator<Item = (NodeId, &'a Client)> {

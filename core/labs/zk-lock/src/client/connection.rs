@@ -31,7 +31,7 @@ pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     match client.stage {
         Stage::Closed => {}
         Stage::Away => connect(ctx, client, out),
-        Stage::Connecting if out.now_us() < client.connect_us + ctx.setup.connect_us() => {
+        Stage::Connecting if out.now_us() < client.connect_us + client.setup.connect_us(ctx.setup.servers) => {
             say_connect(ctx, client, out);
         }
         Stage::Connecting => {
@@ -57,8 +57,8 @@ pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, o
     client.session = session;
     out.disarm(Timer::Retry);
     show(client, Linked::Connected, "a server has taken it in", out);
-    out.arm(Timer::Ping, ctx.setup.ping_us(), ctx.setup.ping_us());
-    heard(ctx, client, out);
+    out.arm(Timer::Ping, client.setup.ping_us(), client.setup.ping_us());
+    heard(client, out);
     let since_us = client.connect_us;
     on_pong(ctx, client, since_us, out);
 }
@@ -77,18 +77,18 @@ pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 }
 
 /// Restarts the silence timer after a message from the server.
-pub(super) fn heard(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+pub(super) fn heard(client: &mut Client, out: &mut Effects) {
     client.heard_us = out.now_us();
     if client.stage == Stage::Connected {
-        out.arm(Timer::Silence, ctx.setup.silence_us(), ctx.setup.silence_us());
+        out.arm(Timer::Silence, client.setup.silence_us(), client.setup.silence_us());
     }
 }
 
-pub(super) fn on_ping(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
+pub(super) fn on_ping(client: &mut Client, out: &mut Effects) {
     if client.stage == Stage::Connected {
         let says = ToServer::Ping { seen: client.seen, at_us: out.now_us() };
         out.send(client.server.server, Message::ToServer { conn: client.conn, says });
-        out.arm(Timer::Ping, ctx.setup.ping_us(), ctx.setup.ping_us());
+        out.arm(Timer::Ping, client.setup.ping_us(), client.setup.ping_us());
     }
 }
 
@@ -103,7 +103,7 @@ pub(super) fn on_silence(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 pub(super) fn on_pong(ctx: &Ctx, client: &mut Client, sent_us: u64, out: &mut Effects) {
     client.alive_us = client.alive_us.max(sent_us);
     if ctx.setup.local_expiry && client.session != 0 {
-        let left_us = (client.alive_us + ctx.setup.session_us).saturating_sub(out.now_us()).max(1);
+        let left_us = (client.alive_us + client.setup.session_us).saturating_sub(out.now_us()).max(1);
         out.arm(Timer::Session, left_us, left_us);
     }
 }

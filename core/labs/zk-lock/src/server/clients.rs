@@ -214,7 +214,9 @@ fn on_request(at: At<'_>, server: &mut Server, client: NodeId, op: &Op, out: &mu
         Op::List { path, watch: true } if !matches!(result, Answer::Failed(_)) => {
             conn.watches.insert(Watch { path: Rc::clone(path), what: Watched::Children });
         }
-        Op::Exists { path, watch: true } => {
+        // Unlike `exists`, a `get` of a missing node leaves no watch.
+        Op::GetAndWatch { .. } if matches!(result, Answer::Failed(_)) => {}
+        Op::Exists { path, watch: true } | Op::GetAndWatch { path } => {
             conn.watches.insert(Watch { path: Rc::clone(path), what: Watched::Node });
         }
         _ => {}
@@ -231,7 +233,7 @@ fn read(server: &Server, op: &Op) -> Answer {
             .children(path)
             .map_or(Answer::Failed(Fault::NoNode), |names| Answer::Children(names.into_iter().map(Rc::from).collect())),
         Op::Exists { path, .. } => Answer::Stat(tree.nodes.get(path).map(|node| node.czxid)),
-        Op::Get { path } => tree
+        Op::Get { path } | Op::GetAndWatch { path } => tree
             .nodes
             .get(path)
             .map_or(Answer::Failed(Fault::NoNode), |node| Answer::Data(Rc::clone(&node.data), node.version)),

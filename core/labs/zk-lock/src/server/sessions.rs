@@ -2,6 +2,7 @@
 
 use super::leading::Leading;
 use super::{At, Role, Server, clients, leading, say};
+use crate::setup::ClientSetup;
 use crate::tree::Change;
 use crate::tree::{Op, SessionId};
 use crate::{Effects, Note, Origin, Timer, Word, Zab};
@@ -18,13 +19,24 @@ pub(crate) struct Owner {
     pub(crate) heard_us: u64,
     /// True once the end of the session has been proposed.
     closing: bool,
+    pub(crate) setup: ClientSetup,
+}
+
+impl Owner {
+    fn new(at: At<'_>, client: NodeId, place: Option<(NodeId, u32)>) -> Owner {
+        Owner { place, cxid: 0, heard_us: at.now_us, closing: false, setup: at.ctx.setup.client(client) }
+    }
+
+    /// When the session expires, unless its client is heard from again.
+    pub(crate) fn due_us(&self) -> u64 {
+        self.heard_us + self.setup.session_us
+    }
 }
 
 /// Gives every session a full timeout under a new leader. Also restores `opening`, so that a delayed duplicate of
 /// `Connect` does not open a second session.
 pub(super) fn take_over(at: At<'_>, lead: &mut Leading) {
-    let fresh = |session: &SessionId| (*session, Owner { place: None, cxid: 0, heard_us: at.now_us, closing: false });
-    lead.owners = lead.ahead.sessions.keys().map(fresh).collect();
+    lead.owners = lead.ahead.sessions.iter().map(|(id, session)| (*id, Owner::new(at, session.client, None))).collect();
     for session in lead.ahead.sessions.values() {
         let last = lead.opening.entry(session.client).or_default();
         *last = session.conn.max(*last);
@@ -69,8 +81,7 @@ pub(super) fn validate(
         if conn > *last {
             *last = conn;
             let session = lead.ahead.opened + 1;
-            lead.owners
-                .insert(session, Owner { place: Some((from, conn)), cxid: 0, heard_us: at.now_us, closing: false });
+            lead.owners.insert(session, Owner::new(at, client, Some((from, conn))));
             leading::propose(at, server, Some(origin), Change::Open { session, client, conn }, out);
         } else if conn < *last {
             return Some(Word::Moved);
@@ -132,12 +143,11 @@ pub(super) fn take(
 /// Proposes the end of each session that has timed out.
 pub(super) fn expire(at: At<'_>, server: &mut Server, out: &mut Effects) {
     let own: Vec<(SessionId, u64)> = clients::heard(server).collect();
-    let session_us = at.ctx.setup.session_us;
     let Role::Leading(lead) = &mut server.role else { return };
     own.into_iter().for_each(|(session, heard_us)| touch(lead, session, heard_us));
     let mut over = Vec::new();
     for (session, owner) in &mut lead.owners {
-        if !owner.closing && owner.heard_us + session_us <= at.now_us {
+        if !owner.closing && owner.due_us() <= at.now_us {
             owner.closing = true;
             over.push(*session);
         }
@@ -153,9 +163,9 @@ pub(super) fn expire(at: At<'_>, server: &mut Server, out: &mut Effects) {
 /// Arms a timer for the next silent session, so that the run does not settle before that session expires.
 fn wait_for_next(at: At<'_>, server: &Server, out: &mut Effects) {
     let Role::Leading(lead) = &server.role else { return };
-    let silent_us = 2 * at.ctx.setup.ping_us() + 2 * at.ctx.setup.tick_us;
-    let silent = |owner: &&Owner| !owner.closing && owner.heard_us + silent_us < at.now_us;
-    match lead.owners.values().filter(silent).map(|owner| owner.heard_us + at.ctx.setup.session_us).min() {
+    let silent_us = |owner: &Owner| 2 * owner.setup.ping_us() + 2 * at.ctx.setup.tick_us;
+    let silent = |owner: &&Owner| !owner.closing && owner.heard_us + silent_us(owner) < at.now_us;
+    match lead.owners.values().filter(silent).map(Owner::due_us).min() {
         Some(due_us) => {
             let left_us = due_us.saturating_sub(at.now_us).max(1);
             out.arm(Timer::Expiry, left_us, left_us);

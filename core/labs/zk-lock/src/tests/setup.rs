@@ -23,6 +23,10 @@ fn what_does_not_fit_is_named() {
         ("\"setup\":{\"file\":{\"pages\":[]}}".into(), "$.setup.file"),
         ("\"setup\":{\"watch\":\"none\"}".into(), "$.setup.watch"),
         ("\"setup\":{\"broken\":[\"no-such\"]}".into(), "$.setup.broken"),
+        (r#""setup":{"per_client":{"c4":{}}}"#.into(), "$.setup.per_client"),
+        (r#""setup":{"per_client":{"c1":{"port":1}}}"#.into(), "$.setup.per_client.c1"),
+        (r#""setup":{"per_client":{"c1":{"server":"zk4"}}}"#.into(), "$.setup.per_client.c1.server"),
+        (r#""setup":{"per_client":{"c1":{"session_ms":0}}}"#.into(), "$.setup.per_client.c1.session_ms"),
         (request("lock", "\"path\":\"lock\""), "$.acts[0].act.request.args.path"),
         (request("lock", "\"path\":\"/a//b\""), "$.acts[0].act.request.args.path"),
         (request("set", "\"version\":\"new\""), "$.acts[0].act.request.args.version"),
@@ -39,6 +43,8 @@ fn the_session_timeout_is_negotiated_to_at_most_twenty_ticks_and_the_user_is_tol
         (r#""session_ms":2000"#, 2_000, None),
         (r#""session_ms":5000"#, 2_000, Some("Set tick_ms to 250 ")),
         (r#""session_ms":5000,"tick_ms":250"#, 5_000, None),
+        (r#""per_client":{"c1":{"session_ms":700}}"#, 700, None),
+        (r#""session_ms":700,"per_client":{"c1":{"session_ms":5000}}"#, 2_000, Some("Set tick_ms to 250 ")),
         (r#""tick_ms":50"#, 1_000, Some("Set tick_ms to 100 ")),
         (r#""session_ms":60000"#, 2_000, Some("allows 10000 ms")),
     ] {
@@ -49,4 +55,16 @@ fn the_session_timeout_is_negotiated_to_at_most_twenty_ticks_and_the_user_is_tol
         assert_eq!(outlook.mark == Mark::Bad, advice.is_some(), "{setup}");
         assert!(advice.is_none_or(|advice| outlook.says.contains(advice)), "{}", outlook.says);
     }
+}
+
+#[test]
+fn a_client_starts_at_its_chosen_server_and_keeps_its_timeout_under_a_new_leader() {
+    let acts = [(600, on("crash", "zk3")), (2_500, on("crash", "c1")), (2_500, on("crash", "c2"))];
+    let run = act(r#""per_client":{"c1":{"server":"zk3","session_ms":900}}"#, &acts, 3_600);
+    let mut connected = super::lines(&run);
+    connected.retain(|line| line["node"] == "c1" && line["data"]["connection"] == "connected");
+    assert_eq!((connected.len(), connected[0]["data"]["server"].as_str()), (2, Some("zk3")));
+    let mut expired = super::labels(&run, "zk1", "state");
+    expired.retain(|label| label.ends_with("expired"));
+    assert!(expired.len() == 1 && expired[0].contains("c1"), "{expired:?}");
 }

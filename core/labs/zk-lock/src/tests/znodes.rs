@@ -69,3 +69,24 @@ fn a_client_that_watches_a_node_in_two_ways_hears_of_its_deletion_once() {
         }
     }
 }
+
+#[test]
+fn a_watch_set_by_get_fires_once_and_only_for_the_data_of_an_existing_node() {
+    let [create, set, delete] = ["create", "set", "delete"].map(|op| ask(2, op, ""));
+    let get = at_path(1, "get", "/node", WATCH);
+    let (child, crash) = (at_path(2, "create", "/node/a", ""), on("crash", "zk1"));
+    for (steps, expected) in [
+        ([&create, &get, &set, &set], &["NodeDataChanged node"][..]),
+        ([&create, &get, &delete, &create], &["NodeDeleted node"]),
+        ([&create, &get, &crash, &set], &["NodeDataChanged node"]),
+        // github.com/apache/curator/pull/7: getData leaves no watch on a missing node.
+        ([&get, &create, &set, &crash], &[]),
+        // github.com/andreiz/php-zookeeper/issues/86: a new child does not trigger a data watch.
+        ([&create, &get, &child, &crash], &[]),
+    ] {
+        let acts: Vec<_> = (500..).step_by(150).zip(steps.map(String::clone)).collect();
+        let mut events = labels(&act("", &acts, 3_000), "c1", "receive");
+        events.retain(|label| label.starts_with("Node"));
+        assert_eq!(events, expected, "{steps:?}");
+    }
+}

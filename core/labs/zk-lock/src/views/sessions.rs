@@ -18,10 +18,12 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         return Panel::Matrix { title, says, columns: Vec::new(), rows: Vec::new() };
     };
     let Role::Leading(lead) = &leader.role else { unreachable!("it leads") };
-    let session_us = ctx.setup.session_us;
+    // All bars share the scale of the longest timeout.
+    let session_us = ctx.setup.per_client.iter().map(|client| client.session_us).max().unwrap_or(1);
+    let all_equal = ctx.setup.per_client.iter().all(|client| client.session_us == session_us);
     let row = |(session, owner): (&u32, &crate::server::sessions::Owner)| {
         let client = lead.client_of(*session);
-        let left_us = (owner.heard_us + session_us).saturating_sub(leader.seen_us);
+        let left_us = owner.due_us().saturating_sub(leader.seen_us);
         let parts = (left_us * PARTS).div_ceil(session_us).min(PARTS);
         let believes = client.and_then(|c| client_of(&seen[usize::from(c)])).map(|c| (c.session, c.stage));
         let says = match believes {
@@ -33,12 +35,14 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         let left = format!("{} ms", millis_text(left_us / 1000 * 1000));
         let mut cells = Vec::new();
         if parts > 0 {
-            let tone = Some(if parts <= PARTS / 3 { 1 } else { 2 });
+            let tone = Some(if (left_us * PARTS).div_ceil(owner.setup.session_us) <= PARTS / 3 { 1 } else { 2 });
             let word = format!("{left} left");
             cells.push(MatrixCell { text: left, span: parts as u16, tone, look: Look::Solid, word, was: None });
         }
         let head = client.map_or_else(|| session.to_string(), |client| format!("{session} {}", ctx.name(client)));
-        MatrixRow { head, says: says.into(), tone: None, cells, pins: Vec::new() }
+        let says =
+            if all_equal { says.into() } else { format!("{says}, timeout {} ms", millis_text(owner.setup.session_us)) };
+        MatrixRow { head, says, tone: None, cells, pins: Vec::new() }
     };
     let rows: Vec<MatrixRow> = lead.owners.iter().map(row).collect();
     // Label only the middle and last columns; there is no room for more.
@@ -49,8 +53,8 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     Panel::Matrix {
         title,
         says: format!(
-            "Time left of each session's {} ms timeout, as seen by {}. Any message from the client resets it.",
-            millis_text(session_us),
+            "Time left of each session's {} timeout, as seen by {}. Any message from the client resets it.",
+            if all_equal { format!("{} ms", millis_text(session_us)) } else { "own".into() },
             ctx.name(me)
         ),
         columns: (1..=PARTS).map(column).collect(),

@@ -1,7 +1,7 @@
 //! One-click situations, and a prediction of how the timing settings will behave.
 
 use super::{Saw, client_of, leader_of, server_of};
-use crate::setup::{PERIOD_US_MAX, SESSION_TICKS_MAX};
+use crate::setup::{ClientSetup, PERIOD_US_MAX, SESSION_TICKS_MAX};
 use crate::{Ctx, Setup};
 use lightcone_base::json::millis_text;
 use lightcone_protocol::{How, Outlook, Situation};
@@ -72,17 +72,19 @@ pub(crate) fn situations(ctx: &Ctx, seen: &[Saw<'_>]) -> Vec<Situation> {
 pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     let ms = |us: u64| format!("{} ms", millis_text(us / 1000 * 1000));
     let (least_us, most_us) = setup.patience_us();
+    // The client with the shortest timeout is the first to fail.
+    let client = setup.per_client.iter().min_by_key(|client| client.session_us).expect("there is a client");
     let round_us = 2 * rule.delay.slow_us();
     let numbers = vec![
-        Field::new("client pings", format!("every {}", ms(setup.ping_us()))),
-        Field::new("connection times out", format!("after {}", ms(setup.silence_us()))),
-        Field::new("session expires", format!("after {}", ms(setup.session_us))),
+        Field::new("client pings", format!("every {}", ms(client.ping_us()))),
+        Field::new("connection times out", format!("after {}", ms(client.silence_us()))),
+        Field::new("session expires", format!("after {}", ms(client.session_us))),
         Field::new("leader failure is detected", format!("after {} to {}", ms(least_us), ms(most_us))),
         Field::new("round trip", format!("rarely over {}", ms(round_us))),
     ];
-    let (mark, says) = if round_us >= setup.silence_us() {
+    let (mark, says) = if round_us >= client.silence_us() {
         (Mark::Bad, "A round trip takes longer than the client's timeout, so connections rarely last.")
-    } else if 2 * round_us >= setup.connect_us() {
+    } else if 2 * round_us >= client.connect_us(setup.servers) {
         (
             Mark::Bad,
             "Opening a session takes longer than the connection timeout, so clients keep switching servers and rarely connect.",
@@ -91,7 +93,7 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
         (Mark::Bad, "A round trip takes longer than the servers' timeout, so leaders do not last.")
     } else if rule.loss_ppm > 300_000 {
         (Mark::Held, "So many messages are lost that healthy connections and leaders time out.")
-    } else if setup.session_us / 3 * 2 <= most_us {
+    } else if client.session_us / 3 * 2 <= most_us {
         (
             Mark::Held,
             "A session can expire before a server notices that it is isolated. Until it does, its clients may see stale lock state.",
@@ -102,7 +104,7 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
             "Stable: a crashed holder's lock is freed after about one session timeout. Recovery from a leader crash is faster.",
         )
     };
-    let (mark, says) = match shortened_session(setup) {
+    let (mark, says) = match setup.per_client.iter().find_map(shortened_session) {
         Some(warning) if mark == Mark::Plain => (Mark::Bad, warning),
         Some(warning) => (Mark::Bad, format!("{warning} {says}")),
         None => (mark, says.into()),
@@ -111,11 +113,11 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
 }
 
 /// A warning if the servers grant a shorter session timeout than the settings ask for.
-fn shortened_session(setup: &Setup) -> Option<String> {
-    if setup.requested_session_us <= setup.session_us {
+fn shortened_session(client: &ClientSetup) -> Option<String> {
+    if client.requested_session_us <= client.session_us {
         return None;
     }
-    let needed_tick_us = setup.requested_session_us.div_ceil(SESSION_TICKS_MAX);
+    let needed_tick_us = client.requested_session_us.div_ceil(SESSION_TICKS_MAX);
     let advice = if needed_tick_us <= PERIOD_US_MAX {
         format!("Set tick_ms to {} to get the full timeout.", millis_text(needed_tick_us))
     } else {
@@ -125,7 +127,7 @@ fn shortened_session(setup: &Setup) -> Option<String> {
             millis_text(SESSION_TICKS_MAX * PERIOD_US_MAX)
         )
     };
-    let (granted, requested) = (millis_text(setup.session_us), millis_text(setup.requested_session_us));
+    let (granted, requested) = (millis_text(client.session_us), millis_text(client.requested_session_us));
     Some(format!(
         "The session timeout is {granted} ms, not {requested} ms: ZooKeeper grants at most {SESSION_TICKS_MAX} ticks. {advice}"
     ))

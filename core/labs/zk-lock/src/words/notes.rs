@@ -147,7 +147,8 @@ fn replied(replied: &Replied, data: &mut JsonObject, quoting: Quoting) -> String
             | Op::Set { path, .. }
             | Op::List { path, .. }
             | Op::Exists { path, .. }
-            | Op::Get { path },
+            | Op::Get { path }
+            | Op::GetAndWatch { path },
         ) => {
             data.text("path", path);
         }
