@@ -1,7 +1,7 @@
 //! Checks for total order, based on the `send` and `deliver` records.
 
 use super::notes::{self, Note};
-use super::{Desk, Multicast, TotalOrder, account};
+use super::{Desk, Multicast, TotalOrder, account, sequencer};
 use lightcone_kit::deliveries::{Once, SenderOrder};
 use lightcone_kit::sequence::{Place, SamePrefix};
 use lightcone_kit::words::names;
@@ -111,7 +111,11 @@ impl Check<TotalOrder> for Stuck {
             let missing = desk.missing(ctx, me as NodeId, message);
             let sent = self.open.get(&(message.origin, message.seq)).map(|(id, _)| *id);
             let (name, me) = (notes::name(ctx, message.origin, message.seq), &ctx.names[me]);
-            let explain = if missing.is_empty() {
+            let explain = if ctx.setup.sequencer
+                && let Some(what) = sequencer::waits_for(ctx, s.durable)
+            {
+                format!("{me} never delivers {name}: it is still waiting for {what}.")
+            } else if missing.is_empty() {
                 format!("{me} never delivers {name}, although it is not waiting for any process.")
             } else {
                 let these = names(ctx, &missing, "and");

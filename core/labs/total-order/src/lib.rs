@@ -22,28 +22,31 @@
 //! event. A crash therefore acts like a long pause, after which the links retransmit lost messages. A crash in mid-step
 //! can leave one acknowledgement unsent and some messages undelivered. On restart, the process detects both from its
 //! disk and completes them.
+//!
+//! The `algorithm` setting replaces steps 2 to 4 with a [`sequencer`].
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod account;
 mod checks;
 mod notes;
 mod scenarios;
+mod sequencer;
 mod spec;
+mod story;
 #[cfg(test)]
 mod tests;
 mod views;
 
 use account::Change;
 use borsh::BorshSerialize;
-use lightcone_base::json::{JsonObject, Payload};
+use lightcone_base::json::Payload;
 use lightcone_base::tag::Tag;
 use lightcone_kit::group;
-use lightcone_kit::words::Quoting;
-use lightcone_protocol::{BandOf, Context, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story};
-use lightcone_tables::{LabSpec, Value, Values};
-use lightcone_trace::frame::{Field, Panel};
-use lightcone_trace::{Kind, NodeId};
+use lightcone_protocol::{Context, Input, LabFor, Misfit, Out, ProcessInfo, Protocol};
+use lightcone_tables::{LabSpec, Values};
+use lightcone_trace::NodeId;
 use notes::{Head, Note};
+use sequencer::{Order, SEQUENCER};
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -73,6 +76,9 @@ pub struct Setup {
     no_acks: bool,
     no_tiebreak: bool,
     deliver_on_receive: bool,
+    sequencer: bool,
+    skip_gaps: bool,
+    counter_in_memory: bool,
 }
 
 /// An application message, identified by its origin and that process's sequence number.
@@ -103,6 +109,11 @@ pub enum Message {
         /// The acknowledger's clock.
         timestamp: u32,
     },
+    /// The sequencer's number for a multicast.
+    Order {
+        order: Order,
+        timestamp: u32,
+    },
 }
 
 /// The sort key of the hold-back queue: a timestamp and a tie-breaker.
@@ -127,8 +138,12 @@ pub struct Durable {
     queue: BTreeMap<Place, Arc<Multicast>>,
     /// Total number of messages ever queued.
     queued: u32,
-    /// A queued message that this process has yet to acknowledge.
+    /// A queued message that this process has yet to acknowledge or, as the sequencer, to number.
     owed: Option<Arc<Multicast>>,
+    /// The orders of undelivered messages, by number.
+    orders: BTreeMap<u32, Order>,
+    /// Number of orders issued or received.
+    numbered: u32,
     /// Number of deliveries.
     delivered: u32,
     /// Origin and sequence number of the latest deliveries, oldest first.
@@ -144,9 +159,9 @@ pub struct Durable {
 pub enum Write {
     /// Sets the clock.
     Tick(u32),
-    /// Queues the process's own multicast.
-    Multicast(Place, Arc<Multicast>),
-    /// Queues a received multicast: new clock, sort key, message, and whether to acknowledge it.
+    /// Queues the process's own multicast. The flag is set if the process must also number it.
+    Multicast(Place, Arc<Multicast>, bool),
+    /// Queues a received multicast: new clock, sort key, message, and whether to acknowledge or number it.
     Hold(u32, Place, Arc<Multicast>, bool),
     /// Records a received acknowledgement or point-to-point message: new clock, sender, timestamp.
     Hear(u32, NodeId, u32),
@@ -154,6 +169,8 @@ pub enum Write {
     Acknowledge(u32),
     /// Removes the delivered message from the queue and sets the balance.
     Deliver(Place, i64),
+    /// Sets the clock and records an order, issued or received.
+    Order(u32, Order),
 }
 
 /// A user's request to a process.
@@ -231,6 +248,9 @@ impl Desk<'_> {
 impl TotalOrder {
     /// Where a message belongs in the queue.
     fn place(setup: &Setup, durable: &Durable, message: &Multicast) -> Place {
+        if setup.sequencer {
+            return sequencer::place(message.origin, message.seq);
+        }
         let timestamp = if setup.deliver_on_receive { 0 } else { message.timestamp };
         let by_arrival = setup.no_tiebreak || setup.deliver_on_receive;
         Place { timestamp, tie: if by_arrival { durable.queued } else { u32::from(message.origin) } }
@@ -240,7 +260,7 @@ impl TotalOrder {
     fn multicast(
         ctx: &Context<Self>,
         me: NodeId,
-        durable: &Durable,
+        (durable, counter): (&Durable, &mut u32),
         request: (&Payload, Option<Change>),
         out: &mut Out<Self>,
     ) {
@@ -248,7 +268,7 @@ impl TotalOrder {
         let (payload, change) = (request.0.clone(), request.1);
         let message = Arc::new(Multicast { origin: me, seq: durable.sent + 1, timestamp: after, payload, change });
         let place = Self::place(&ctx.setup, durable, &message);
-        let write = Some(Write::Multicast(place, Arc::clone(&message)));
+        let write = Some(Write::Multicast(place, Arc::clone(&message), ctx.setup.sequencer && me == SEQUENCER));
         let note = Note::Multicast { before, after, message: Arc::clone(&message) };
         if ctx.processes() == 1 {
             // A multicast without recipients still counts as an event.
@@ -257,6 +277,13 @@ impl TotalOrder {
             group::to_others(ctx, me, Message::Multicast(Arc::clone(&message)), note, write, out);
         }
         let desk = Desk { durable, arrived: None, fresh: Some((place, message)) };
+        if ctx.setup.sequencer {
+            if me == SEQUENCER {
+                // Without an effect in between, the multicast and its order message would be one event.
+                out.state(Note::Queued { before: after, after });
+            }
+            return sequencer::advance(ctx, me, &desk, counter, after, out);
+        }
         let (ready, _) = desk.look(ctx, me);
         Self::deliver(ctx, &desk, ready, after, out);
     }
@@ -292,7 +319,7 @@ impl TotalOrder {
     fn hear(ctx: &Context<Self>, me: NodeId, durable: &Durable, arrived: (NodeId, u32), out: &mut Out<Self>) {
         let (before, after) = (durable.clock, durable.clock.max(arrived.1) + 1);
         let desk = Desk { durable, arrived: Some(arrived), fresh: None };
-        let (ready, head) = desk.look(ctx, me);
+        let (ready, head) = if ctx.setup.sequencer { (Vec::new(), None) } else { desk.look(ctx, me) };
         let head = head.map(Arc::new);
         out.with_input(Some(Note::Receive { before, after, head }), Some(Write::Hear(after, arrived.0, arrived.1)));
         Self::deliver(ctx, &desk, ready, after, out);
@@ -317,7 +344,8 @@ impl TotalOrder {
 
 impl Protocol for TotalOrder {
     type Setup = Setup;
-    type State = ();
+    /// The last number that the sequencer has issued.
+    type State = u32;
     type Durable = Durable;
     type Write = Write;
     type Message = Message;
@@ -331,7 +359,11 @@ impl Protocol for TotalOrder {
 
     fn setup(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, Misfit> {
         let processes = group::size(given);
+        let (skip_gaps, counter_in_memory) = (broken.contains(&"skip-gaps"), broken.contains(&"counter-in-memory"));
         Ok(Setup {
+            sequencer: given.text("algorithm") == "sequencer" || skip_gaps || counter_in_memory,
+            skip_gaps,
+            counter_in_memory,
             processes,
             clocks: group::counters(given, processes)?,
             raw_links: broken.contains(&"raw-links"),
@@ -367,6 +399,8 @@ impl Protocol for TotalOrder {
             queue: BTreeMap::new(),
             queued: 0,
             owed: None,
+            orders: BTreeMap::new(),
+            numbered: 0,
             delivered: 0,
             recent: VecDeque::new(),
             balance: account::BALANCE_AT_FIRST,
@@ -377,7 +411,8 @@ impl Protocol for TotalOrder {
     fn write(durable: &mut Durable, write: Write) {
         match write {
             Write::Tick(clock) => durable.clock = clock,
-            Write::Multicast(place, message) => {
+            Write::Multicast(place, message, owes) => {
+                durable.owed = owes.then(|| Arc::clone(&message));
                 durable.clock = message.timestamp;
                 durable.sent = message.seq;
                 durable.queued += 1;
@@ -399,7 +434,17 @@ impl Protocol for TotalOrder {
                 durable.acknowledged += 1;
                 durable.owed = None;
             }
+            Write::Order(clock, order) => {
+                (durable.clock, durable.owed) = (clock, None);
+                durable.numbered += 1;
+                if order.number > durable.delivered {
+                    durable.orders.insert(order.number, order);
+                }
+            }
             Write::Deliver(place, balance) => {
+                if let Some(number) = durable.number_of(place) {
+                    durable.orders.remove(&number);
+                }
                 let message = durable.queue.remove(&place).expect("what is delivered was in the queue");
                 durable.delivered += 1;
                 durable.balance = balance;
@@ -414,27 +459,39 @@ impl Protocol for TotalOrder {
         }
     }
 
-    fn boot(ctx: &Context<Self>, me: NodeId, durable: &Durable, out: &mut Out<Self>) {
+    fn boot(ctx: &Context<Self>, me: NodeId, durable: &Durable, out: &mut Out<Self>) -> u32 {
+        let desk = Desk { durable, arrived: None, fresh: None };
+        if ctx.setup.sequencer {
+            let mut counter = if ctx.setup.counter_in_memory { 0 } else { durable.numbered };
+            sequencer::advance(ctx, me, &desk, &mut counter, durable.clock, out);
+            return counter;
+        }
         let clock = match &durable.owed {
             Some(message) => Self::acknowledge(ctx, me, durable.clock, message, out),
             None => durable.clock,
         };
-        let desk = Desk { durable, arrived: None, fresh: None };
         let (ready, _) = desk.look(ctx, me);
         Self::deliver(ctx, &desk, ready, clock, out);
+        0
     }
 
     fn step(
         ctx: &Context<Self>,
         me: NodeId,
-        _state: &mut (),
+        counter: &mut u32,
         durable: &Durable,
         input: Input<'_, Self>,
         out: &mut Out<Self>,
     ) {
         match input {
             Input::Request { request: Request::Multicast(payload, change), .. } => {
-                Self::multicast(ctx, me, durable, (payload, *change), out);
+                Self::multicast(ctx, me, (durable, counter), (payload, *change), out);
+            }
+            Input::Message { message: Message::Multicast(message), .. } if ctx.setup.sequencer => {
+                sequencer::on_multicast(ctx, me, (durable, counter), message, out);
+            }
+            Input::Message { message: Message::Order { order, timestamp }, .. } => {
+                sequencer::on_order(ctx, durable, *order, *timestamp, out);
             }
             Input::Message { message: Message::Multicast(message), .. } => {
                 Self::take_in(ctx, me, durable, message, out);
@@ -459,85 +516,12 @@ impl Protocol for TotalOrder {
     }
 }
 
-impl Story for TotalOrder {
-    fn random_argument(
-        _ctx: &Context<Self>,
-        _operation: &'static str,
-        param: &'static str,
-        bits: u64,
-    ) -> Option<Value> {
-        (param == "payload").then(|| Value::Json(account::made_up(bits)))
-    }
-
-    fn message_kind(message: &Message) -> &'static str {
-        match message {
-            Message::Multicast(_) => "multicast",
-            Message::Ack { .. } => "acknowledgement",
-            Message::Plain { .. } => "plain message",
-        }
-    }
-
-    fn describe_message(ctx: &Context<Self>, message: &Message, data: &mut JsonObject) -> String {
-        notes::message(ctx, message, data, Quoting::Off)
-    }
-
-    fn quoted_label(ctx: &Context<Self>, message: &Message) -> Option<String> {
-        Some(notes::message(ctx, message, &mut JsonObject::new(), Quoting::On))
-    }
-
-    fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {
-        let (before, after) = note.clock();
-        Some((std::slice::from_ref(before), std::slice::from_ref(after)))
-    }
-
-    fn item_sent(message: &Message) -> Option<(NodeId, u64)> {
-        match message {
-            Message::Multicast(message) => Some((message.origin, message.seq.into())),
-            Message::Ack { .. } | Message::Plain { .. } => None,
-        }
-    }
-
-    fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
-        match note {
-            Note::Deliver { message, .. } => Some((message.origin, message.seq.into())),
-            _ => None,
-        }
-    }
-
-    fn describe_note(ctx: &Context<Self>, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
-        notes::describe(ctx, kind, note, data)
-    }
-
-    fn why(ctx: &Context<Self>, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
-        notes::why(ctx, kind, node, note)
-    }
-
-    fn fields(ctx: &Context<Self>, me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {
-        views::fields(ctx, me, seen)
-    }
-
-    const BAND: Option<BandOf<Self>> = Some(|_, _, seen| views::band(seen.durable));
-
-    fn panels(ctx: &Context<Self>, seen: &[Seen<'_, Self>]) -> Vec<Panel> {
-        vec![views::queues(ctx, seen), views::deliveries(ctx, seen), views::accounts(ctx, seen)]
-    }
-
-    fn guards(ctx: &Context<Self>) -> Vec<Guard<Self>> {
-        checks::all(ctx)
-    }
-
-    fn metrics(_ctx: &Context<Self>, seen: &[Seen<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
-        let sum = |of: fn(&Durable) -> u32| seen.iter().map(|s| u64::from(of(s.durable))).sum();
-        vec![
-            ("multicasts", sum(|d| d.sent)),
-            ("acknowledgements", sum(|d| d.acknowledged)),
-            ("deliveries", sum(|d| d.delivered)),
-            ("held", sum(|d| d.queue.len() as u32)),
-        ]
-    }
-}
-
 impl Durable {
+    /// The sequencer's number for a queued message, if it is known.
+    fn number_of(&self, place: Place) -> Option<u32> {
+        self.orders.values().find(|order| order.place() == place).map(|order| order.number)
+    }
+
     fn hear(&mut self, from: NodeId, timestamp: u32) {
         let heard = &mut self.heard[usize::from(from)];
         *heard = (*heard).max(timestamp);

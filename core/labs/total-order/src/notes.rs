@@ -1,5 +1,6 @@
 //! Notes on events, and the labels, `data` and explanations derived from them.
 
+use super::sequencer::{Order, SEQUENCER};
 use super::{Message, Multicast, TotalOrder, account};
 use borsh::BorshSerialize;
 use lightcone_base::json::{JsonObject, quote};
@@ -51,6 +52,25 @@ pub enum Note {
         message: Arc<Multicast>,
         heard: Arc<[u32]>,
     },
+    /// A multicast joins the queue, to be ordered by the sequencer.
+    Queued {
+        before: u32,
+        after: u32,
+    },
+    /// The sequencer numbers a message.
+    Numbered {
+        before: u32,
+        after: u32,
+        order: Order,
+    },
+    /// An order message arrives at a process that has made `delivered` deliveries.
+    Ordered {
+        before: u32,
+        after: u32,
+        order: Order,
+        delivered: u32,
+        has_message: bool,
+    },
 }
 
 impl Note {
@@ -61,6 +81,9 @@ impl Note {
             | Note::Multicast { before, after, .. }
             | Note::Ack { before, after }
             | Note::Plain { before, after }
+            | Note::Queued { before, after }
+            | Note::Numbered { before, after, .. }
+            | Note::Ordered { before, after, .. }
             | Note::Receive { before, after, .. } => (before, after),
             Note::Deliver { clock, .. } => (clock, clock),
         }
@@ -94,6 +117,12 @@ pub(super) fn message(ctx: &Context<TotalOrder>, message: &Message, data: &mut J
             data.raw("payload", payload.json()).int("timestamp", *timestamp);
             quoting.value(payload, label)
         }
+        Message::Order { order, timestamp } => {
+            let mut of = JsonObject::new();
+            of.text("origin", ctx.name(order.origin)).int("seq", order.seq);
+            data.raw("order", &of.end()).int("number", order.number).int("timestamp", *timestamp);
+            order_label(ctx, *order)
+        }
         Message::Ack { origin, seq, timestamp } => {
             let mut of = JsonObject::new();
             of.text("origin", ctx.name(*origin)).int("seq", *seq);
@@ -103,11 +132,21 @@ pub(super) fn message(ctx: &Context<TotalOrder>, message: &Message, data: &mut J
     }
 }
 
+fn order_label(ctx: &Context<TotalOrder>, order: Order) -> String {
+    format!("{} is {}", order.name(ctx), order.number)
+}
+
 /// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
 pub(super) fn describe(ctx: &Context<TotalOrder>, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
     let (before, after, label) = match note {
         Note::Local { before, after } => (before, after, Some("local event".into())),
-        Note::Ack { before, after } | Note::Plain { before, after } => (before, after, None),
+        Note::Ack { before, after } | Note::Plain { before, after } | Note::Ordered { before, after, .. } => {
+            (before, after, None)
+        }
+        Note::Queued { before, after } => (before, after, (kind == Kind::State).then(|| "queued".into())),
+        Note::Numbered { before, after, order } => {
+            (before, after, (kind == Kind::Local).then(|| order_label(ctx, *order)))
+        }
         Note::Multicast { before, after, message } => {
             // A `send` record gets these fields from its message. In a group of one, there is no message.
             let alone = kind == Kind::Local;
@@ -140,7 +179,13 @@ const TANENBAUM: &str = "Tanenbaum & van Steen, \"Totally ordered multicasting\"
 /// Explains an event and cites the source.
 pub(super) fn why(ctx: &Context<TotalOrder>, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
     let me = ctx.name(node);
+    if ctx.setup.sequencer
+        && let Some(says) = with_sequencer(ctx, node, note)
+    {
+        return Some((says, "total order with a fixed sequencer"));
+    }
     Some(match note {
+        Note::Queued { .. } | Note::Numbered { .. } | Note::Ordered { .. } => return None,
         Note::Local { .. } => (format!("This is a local event, so {me} only increments its clock."), CLOCK),
         Note::Plain { after, .. } => (
             format!(
@@ -178,6 +223,42 @@ pub(super) fn why(ctx: &Context<TotalOrder>, kind: Kind, node: NodeId, note: &No
         Note::Deliver { clock: _, position, message, heard, .. } => {
             (delivered(ctx, node, *position, message, heard), LAMPORT)
         }
+    })
+}
+
+/// Explains the events that differ from Lamport's algorithm.
+fn with_sequencer(ctx: &Context<TotalOrder>, node: NodeId, note: &Note) -> Option<String> {
+    let me = ctx.name(node);
+    Some(match note {
+        Note::Queued { .. } if node == SEQUENCER => format!("{me} is the sequencer, so it numbers this message next."),
+        Note::Multicast { .. } | Note::Queued { .. } => {
+            format!("{me} queues the message until its number from the sequencer comes up.")
+        }
+        Note::Numbered { order, .. } => {
+            let counter = match ctx.setup.counter_in_memory {
+                true => "Broken on purpose: its counter starts again after a crash.",
+                false => "Its counter is on disk, so no number is used twice.",
+            };
+            format!("{me} numbers messages as they arrive: {} is number {}. {counter}", order.name(ctx), order.number)
+        }
+        Note::Ordered { order, delivered, has_message, .. } => {
+            let effect = match has_message {
+                _ if order.number <= *delivered => "is already past that number and ignores it",
+                false => "has not received that message yet, so later numbers must wait too",
+                true if order.number > delivered + 1 => "has the message, but an earlier number is still missing",
+                true => "has the message, and it is next",
+            };
+            format!("{} is number {}. {me} {effect}.", order.name(ctx), order.number)
+        }
+        Note::Receive { after, .. } => format!("{me}'s clock goes to {after}. Plain messages are not numbered."),
+        Note::Deliver { .. } if ctx.setup.deliver_on_receive => return None,
+        Note::Deliver { .. } if ctx.setup.skip_gaps => {
+            format!("Broken on purpose: {me} delivers any numbered message, without checking for gaps.")
+        }
+        Note::Deliver { position, .. } => {
+            format!("This message is number {position}, and {me} has delivered all lower numbers.")
+        }
+        Note::Local { .. } | Note::Ack { .. } | Note::Plain { .. } => return None,
     })
 }
 

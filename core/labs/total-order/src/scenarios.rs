@@ -2,7 +2,7 @@
 
 use lightcone_tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 18] = [
+pub(super) static SCENARIOS: [Builtin; 23] = [
     Builtin::new(
         "concurrent",
         41_000,
@@ -135,4 +135,38 @@ pub(super) static SCENARIOS: [Builtin; 18] = [
         "Each process applies updates as they arrive. The same two updates leave P1 with 1111.00 and P3 with 1110.00.",
     )
     .broken(&["deliver-on-receive"]),
+    Builtin::new(
+        "sequencer",
+        60_000,
+        include_str!("scenarios/sequencer.json"),
+        "P1 numbers the messages as they arrive. Two multicasts take 12 messages; Lamport's algorithm needs 24.",
+    ),
+    Builtin::new(
+        "sequencer-gap",
+        80_000,
+        include_str!("scenarios/sequencer-gap.json"),
+        "P3 knows both numbers, but message 1 is slow. It holds back its own message until the gap is filled.",
+    ),
+    Builtin::new(
+        "sequencer-crash",
+        100_000,
+        include_str!("scenarios/sequencer-crash.json"),
+        "While P1 is down, nothing is numbered and delivery stops. After the restart, it continues with number 2.",
+    ),
+    Builtin::new(
+        "broken-skip-gaps",
+        95_000,
+        include_str!("scenarios/sequencer-gap.json"),
+        "P3 delivers number 2 while number 1 is still in transit, and ends up with a different balance.",
+    )
+    .broken(&["skip-gaps"])
+    .titled("Broken: a gap is skipped"),
+    Builtin::new(
+        "broken-counter",
+        250_000,
+        include_str!("scenarios/sequencer-crash.json"),
+        "P1 restarts and issues number 1 again. Run until idle: every process waits for number 2 forever.",
+    )
+    .broken(&["counter-in-memory"])
+    .titled("Broken: the sequencer forgets its counter"),
 ];

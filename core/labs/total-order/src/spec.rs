@@ -18,8 +18,19 @@ static SEND: [Param; 2] = [
     Param::new("payload", Takes::Json, "\"hello\"", group::PAYLOAD_HELP),
 ];
 
-static SETUP: [Param; 2] =
+const GROUP: [Param; 2] =
     group::setup("Initial Lamport clocks, such as {\"P1\": 4}, for an exercise that starts mid-run.");
+
+static SETUP: [Param; 3] = [
+    GROUP[0],
+    GROUP[1],
+    Param::new(
+        "algorithm",
+        Takes::Choice(&["lamport", "sequencer"]),
+        "\"lamport\"",
+        "Order messages by timestamps and acknowledgements, or let P1 number them as a sequencer.",
+    ),
+];
 
 static OPERATIONS: [Operation; 3] = [
     Operation {
@@ -61,7 +72,7 @@ pub(super) static RULES: [Rule; 5] = [
     ),
 ];
 
-static SWITCHES: [Switch; 4] = [
+static SWITCHES: [Switch; 6] = [
     Switch::safety(
         "raw-links",
         "total-order",
@@ -72,13 +83,13 @@ static SWITCHES: [Switch; 4] = [
     Switch::safety(
         "no-acks",
         "total-order",
-        "Processes send no acknowledgements and deliver the first message in the queue immediately.",
+        "In Lamport's algorithm, processes send no acknowledgements and deliver immediately.",
         "broken-no-acks",
     ),
     Switch::safety(
         "no-tiebreak",
         "total-order",
-        "Messages with equal timestamps are ordered by arrival instead of by process number.",
+        "In Lamport's algorithm, equal timestamps are ordered by arrival instead of by process number.",
         "broken-no-tiebreak",
     ),
     Switch::safety(
@@ -87,13 +98,25 @@ static SWITCHES: [Switch; 4] = [
         "A process delivers each message on arrival, and its own messages as soon as it sends them.",
         "broken-deliver-on-receive",
     ),
+    Switch::safety(
+        "skip-gaps",
+        "total-order",
+        "Uses a sequencer, but processes deliver a numbered message even if a lower number is missing.",
+        "broken-skip-gaps",
+    ),
+    Switch::liveness(
+        "counter-in-memory",
+        "stuck",
+        "Uses a sequencer that forgets its counter in a crash and issues the same numbers again.",
+        "broken-counter",
+    ),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "total-order",
     title: "Totally ordered multicast",
     says: "All processes deliver multicasts in the same order without a leader, using Lamport clocks, a hold-back \
-           queue and acknowledgements.",
+           queue and acknowledgements. A sequencer is available for comparison.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -110,7 +133,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
                     its own, by timestamp and then by sender number. It acknowledges each multicast it receives to all \
                     other processes (dashed arrows). It delivers the first message in its queue once it has received \
                     an equal or later timestamp from every other process.",
-            needs: &[],
+            needs: &[("algorithm", "\"lamport\"")],
             setup: &[("processes", ["3", "3", "3"])],
             turns: &[],
         }],
@@ -118,7 +141,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         operations: &["multicast"],
         ..Exercises::USUAL
     },
-    sorts: &["multicast", "acknowledgement", "plain message"],
+    sorts: &["multicast", "acknowledgement", "plain message", "order message"],
     diagram: DiagramStyle { compress_time: true, ..DiagramStyle::PLAIN },
     ..LabSpec::EMPTY
 };

@@ -2,12 +2,14 @@
 //!
 //! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the steps in the crate documentation.
 
+mod sequencer;
+
 use super::TotalOrder;
+use lightcone_engine::explore::run_and_settle;
 use lightcone_engine::{Run, run};
 use lightcone_golden::{self as golden, Line, list, word};
 use lightcone_protocol::Protocol;
 use lightcone_scenario::Scenario;
-use lightcone_tables::RuleKind;
 use lightcone_trace::Kind;
 use lightcone_trace::frame::ProcessFrame;
 use serde_json::Value;
@@ -244,6 +246,7 @@ fn every_built_in_scenario_does_what_it_is_there_for() {
         let refused = (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == Kind::Refused);
         assert_eq!(refused.count(), 0, "{}", builtin.id);
         if broken {
+            run.settle();
             assert!(!run.violations().is_empty(), "{}", builtin.id);
             continue;
         }
@@ -259,11 +262,11 @@ fn every_switch_has_a_scenario_in_which_its_rule_fires_and_every_rule_fires_some
     let mut fired = std::collections::BTreeSet::new();
     for builtin in spec.scenarios.iter().filter(|b| b.id.starts_with("broken-")) {
         let scenario = parse(&builtin.json());
-        let violations = run(scenario.clone()).violations();
+        let violations = run_and_settle(scenario.clone()).violations();
         fired.extend(violations.iter().map(|v| v.rule));
         for switch in spec.switches.iter().filter(|s| s.scenario == builtin.id) {
             assert_eq!(scenario.setup.broken, [switch.name]);
-            assert_eq!((violations[0].rule, switch.sort), (switch.rule, RuleKind::Safety), "{}", switch.name);
+            assert_eq!(violations[0].rule, switch.rule, "{}", switch.name);
         }
     }
     let overtaken = spec.scenario("broken-sender-order").expect("it is there");

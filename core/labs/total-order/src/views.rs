@@ -1,5 +1,6 @@
-//! Panels: hold-back queues, deliveries and account balances.
+//! Panels: hold-back queues, deliveries, account balances and message counts.
 
+use super::sequencer::{self, SEQUENCER};
 use super::{Desk, Durable, Head, TotalOrder, account, notes};
 use lightcone_kit::words::names;
 use lightcone_protocol::{Context, Seen};
@@ -33,7 +34,10 @@ pub(super) fn fields(ctx: &Context<TotalOrder>, me: NodeId, seen: &Seen<'_, Tota
         Field::new("balance", account::text(d.balance)),
         Field::new("held", d.queue.len().to_string()),
     ];
-    if let Some(Head { message, missing }) = head(ctx, me, d) {
+    if ctx.setup.sequencer {
+        fields.push(Field::new("sequencer", ctx.name(SEQUENCER)));
+        fields.extend(sequencer::waits_for(ctx, d).map(|what| Field::new("waits for", what)));
+    } else if let Some(Head { message, missing }) = head(ctx, me, d) {
         let name = notes::name(ctx, message.origin, message.seq);
         let waits = if missing.is_empty() { "nobody".into() } else { names(ctx, &missing, "and") };
         fields.push(Field::new("head", format!("{name} at {}", message.timestamp)));
@@ -55,12 +59,20 @@ pub(super) fn band(durable: &Durable) -> Option<Band> {
 pub(super) fn queues(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>]) -> Panel {
     let list = |(me, s): (usize, &Seen<'_, TotalOrder>)| {
         let mut cells = Vec::new();
-        for message in s.durable.queue.values().take(LISTED_MAX) {
+        for (place, message) in s.durable.queue.iter().take(LISTED_MAX) {
             let name = notes::name(ctx, message.origin, message.seq);
-            let place = format!("{name} at ({}, {})", message.timestamp, ctx.name(message.origin));
+            let place = match s.durable.number_of(*place) {
+                Some(number) => format!("{name}: number {number}"),
+                None if ctx.setup.sequencer => format!("{name}: no number yet"),
+                None => format!("{name} at ({}, {})", message.timestamp, ctx.name(message.origin)),
+            };
             cells.push(Cell::marked(place, Mark::Held));
         }
-        if let Some(Head { missing, .. }) = head(ctx, me as NodeId, s.durable) {
+        if ctx.setup.sequencer {
+            if let Some(what) = sequencer::waits_for(ctx, s.durable) {
+                cells.insert(0, Cell::marked(format!("waiting for {what}"), Mark::Missing));
+            }
+        } else if let Some(Head { missing, .. }) = head(ctx, me as NodeId, s.durable) {
             cells.insert(1, waits_for(ctx, seen, &missing));
         }
         let more = s.durable.queue.len().saturating_sub(LISTED_MAX);
@@ -71,9 +83,13 @@ pub(super) fn queues(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>]) -
     };
     Panel::Lists {
         title: "Hold-back queues".into(),
-        says: "Messages received but not yet delivered, sorted by (timestamp, process). Below the first message: the \
+        says: if ctx.setup.sequencer {
+            "Messages received but not yet delivered, with their numbers from the sequencer."
+        } else {
+            "Messages received but not yet delivered, sorted by (timestamp, process). Below the first message: the \
              processes it is waiting to hear from. They might still send an earlier one."
-            .into(),
+        }
+        .into(),
         lists: seen.iter().enumerate().map(list).collect(),
     }
 }
@@ -135,5 +151,28 @@ pub(super) fn accounts(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>])
         says: "Replicas that have delivered the same number of messages must have the same balance.".into(),
         columns: ["balance", "delivered", "held", "clock"].map(String::from).to_vec(),
         rows: seen.iter().enumerate().map(row).collect(),
+    }
+}
+
+/// Messages sent so far, one per receiver: multicasts and order messages. Then the acknowledgements that Lamport's
+/// algorithm would need instead.
+pub(super) fn message_counts(seen: &[Seen<'_, TotalOrder>]) -> [u64; 3] {
+    let others = seen.len() as u64 - 1;
+    let multicasts = others * seen.iter().map(|s| u64::from(s.durable.sent)).sum::<u64>();
+    [multicasts, others * u64::from(seen[usize::from(SEQUENCER)].durable.numbered), others * multicasts]
+}
+
+pub(super) fn costs(seen: &[Seen<'_, TotalOrder>]) -> Panel {
+    let [multicasts, orders, acks] = message_counts(seen);
+    let row = |name: &str, ordering: u64| {
+        (name.into(), [multicasts, ordering, multicasts + ordering].map(|n| Cell::plain(n.to_string())).into())
+    };
+    Panel::Table {
+        title: "Message counts".into(),
+        says: "Messages sent so far, and how many Lamport's algorithm would need for the same multicasts. \
+               Retransmissions are not counted."
+            .into(),
+        columns: ["content", "ordering", "total"].map(String::from).to_vec(),
+        rows: vec![row("sequencer", orders), row("Lamport", acks)],
     }
 }

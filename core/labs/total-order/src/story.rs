@@ -1,0 +1,99 @@
+//! Connects the lab's labels, panels, checks and metrics to the engine.
+
+use super::notes::{self, Note};
+use super::{Durable, Message, TotalOrder, account, checks, views};
+use lightcone_base::json::JsonObject;
+use lightcone_kit::words::Quoting;
+use lightcone_protocol::{BandOf, Context, Guard, Seen, Story};
+use lightcone_tables::Value;
+use lightcone_trace::frame::{Field, Panel};
+use lightcone_trace::{Kind, NodeId};
+
+impl Story for TotalOrder {
+    fn random_argument(
+        _ctx: &Context<Self>,
+        _operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
+        (param == "payload").then(|| Value::Json(account::made_up(bits)))
+    }
+
+    fn message_kind(message: &Message) -> &'static str {
+        match message {
+            Message::Multicast(_) => "multicast",
+            Message::Ack { .. } => "acknowledgement",
+            Message::Plain { .. } => "plain message",
+            Message::Order { .. } => "order message",
+        }
+    }
+
+    fn describe_message(ctx: &Context<Self>, message: &Message, data: &mut JsonObject) -> String {
+        notes::message(ctx, message, data, Quoting::Off)
+    }
+
+    fn quoted_label(ctx: &Context<Self>, message: &Message) -> Option<String> {
+        Some(notes::message(ctx, message, &mut JsonObject::new(), Quoting::On))
+    }
+
+    fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {
+        let (before, after) = note.clock();
+        Some((std::slice::from_ref(before), std::slice::from_ref(after)))
+    }
+
+    fn item_sent(message: &Message) -> Option<(NodeId, u64)> {
+        match message {
+            Message::Multicast(message) => Some((message.origin, message.seq.into())),
+            Message::Ack { .. } | Message::Plain { .. } | Message::Order { .. } => None,
+        }
+    }
+
+    fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
+        match note {
+            Note::Deliver { message, .. } => Some((message.origin, message.seq.into())),
+            _ => None,
+        }
+    }
+
+    fn describe_note(ctx: &Context<Self>, kind: Kind, note: &Note, data: &mut JsonObject) -> Option<String> {
+        notes::describe(ctx, kind, note, data)
+    }
+
+    fn why(ctx: &Context<Self>, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+        notes::why(ctx, kind, node, note)
+    }
+
+    fn fields(ctx: &Context<Self>, me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {
+        views::fields(ctx, me, seen)
+    }
+
+    const BAND: Option<BandOf<Self>> = Some(|_, _, seen| views::band(seen.durable));
+
+    fn panels(ctx: &Context<Self>, seen: &[Seen<'_, Self>]) -> Vec<Panel> {
+        let mut panels = vec![views::queues(ctx, seen), views::deliveries(ctx, seen), views::accounts(ctx, seen)];
+        panels.extend(ctx.setup.sequencer.then(|| views::costs(seen)));
+        panels
+    }
+
+    fn guards(ctx: &Context<Self>) -> Vec<Guard<Self>> {
+        checks::all(ctx)
+    }
+
+    fn metrics(ctx: &Context<Self>, seen: &[Seen<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
+        let sum = |of: fn(&Durable) -> u32| seen.iter().map(|s| u64::from(of(s.durable))).sum();
+        let mut metrics = vec![
+            ("multicasts", sum(|d| d.sent)),
+            ("acknowledgements", sum(|d| d.acknowledged)),
+            ("deliveries", sum(|d| d.delivered)),
+            ("held", sum(|d| d.queue.len() as u32)),
+        ];
+        if ctx.setup.sequencer {
+            let [multicasts, orders, acks] = views::message_counts(seen);
+            metrics.extend([
+                ("messages_with_sequencer", multicasts + orders),
+                ("messages_with_lamport", multicasts + acks),
+            ]);
+        }
+        metrics
+    }
+}

@@ -1,0 +1,72 @@
+//! The sequencer: exact runs, message counts and random faults.
+
+use super::*;
+use lightcone_engine::explore::{Search, random_scenario};
+
+fn head(algorithm: &str, processes: u64) -> String {
+    format!(r#""setup":{{"processes":{processes},"algorithm":"{algorithm}"}},"network":{{"delay_ms":10}}"#)
+}
+
+#[test]
+fn a_later_number_waits_for_a_slow_message() {
+    let acts =
+        [at(0, &link("P2", "P3", r#""delay_ms":40"#)), at(1, &multicast("P2", ADD)), at(15, &multicast("P1", PERCENT))];
+    assert_eq!(play("sequencer", &head("sequencer", 3), &acts).violations(), []);
+}
+
+#[test]
+fn the_message_counts_match_the_traces_of_both_algorithms() {
+    for n in 1..=6 {
+        let acts = [at(1, &multicast("P1", ADD)), at(2, &multicast(&format!("P{n}"), PERCENT))];
+        let [sequencer, lamport] = ["sequencer", "lamport"].map(|name| run(scenario(&head(name, n), &acts)));
+        for (metric, run, each) in
+            [("messages_with_sequencer", &sequencer, 2 * (n - 1)), ("messages_with_lamport", &lamport, n * (n - 1))]
+        {
+            assert_eq!(u64::from(run.trace().message_count()), 2 * each);
+            assert!(sequencer.metrics().contains(&(metric, 2 * each)));
+        }
+    }
+}
+
+#[test]
+fn only_a_crash_of_the_sequencer_stops_the_others() {
+    for (down, deliveries) in [("P1", 0), ("P3", 2)] {
+        let run = run(scenario(&head("sequencer", 3), &[at(0, &on("crash", down)), at(1, &multicast("P2", ADD))]));
+        assert!(run.metrics().contains(&("deliveries", deliveries)), "{down}");
+    }
+}
+
+#[test]
+fn a_crash_after_any_record_loses_nothing() {
+    let (head, acts) = (head("sequencer", 3), ["P1", "P2", "P3"].map(|node| at(1, &multicast(node, ADD))));
+    for id in 0..run(scenario(&head, &acts)).trace().len() {
+        for node in ["P1", "P2"] {
+            let acts = [&acts[..], &[after(id.into(), &on("crash", node))]].concat();
+            assert_eq!(run_and_settle(scenario(&head, &acts)).violations(), [], "{node} after {id}");
+        }
+    }
+}
+
+#[test]
+fn random_faults_break_no_rule_and_no_mix_of_switches_panics() {
+    let percent: u64 = std::env::var("LIGHTCONE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(100);
+    for seed in 0..percent {
+        let mut setup = scenario(&head("sequencer", 1 + seed % 5), &[]).setup;
+        assert_eq!(run_and_settle(random_scenario(&crate::LAB, &setup, seed)).violations(), [], "seed {seed}");
+        let switches = TotalOrder::spec().switches.iter().enumerate();
+        setup.broken = switches.filter(|(bit, _)| (seed >> bit) & 1 == 1).map(|(_, switch)| switch.name).collect();
+        run_and_settle(random_scenario(&crate::LAB, &setup, seed)).panels();
+    }
+}
+
+#[test]
+fn the_search_finds_each_switch_within_two_hundred_runs() {
+    for (switch, rule) in TotalOrder::spec().switches.iter().map(|switch| (switch.name, switch.rule)) {
+        let mut base = Scenario::empty(&crate::LAB);
+        base.setup.turn(switch);
+        let search = Search::new(base);
+        let mut found = (0..200).filter_map(|number| search.attempt(number).found);
+        let found = found.find(|found| found.violation.rule == rule).expect(switch);
+        println!("{switch}: run {}", found.number + 1);
+    }
+}
