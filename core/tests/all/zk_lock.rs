@@ -46,6 +46,7 @@ struct Bias {
 }
 
 const SOUND: Bias = Bias { broken: "", fixed: "", settles: true, stormy: false, naps: Naps::No };
+const REENTRANT: Bias = Bias { fixed: "reentrant=true", ..SOUND };
 
 fn ms(us: u64) -> String {
     format!("{}.{:03}", us / 1000, us % 1000)
@@ -168,6 +169,11 @@ fn naps(dice: &mut Dice, clients: u64, until_us: u64, naps: Naps, acts: &mut Vec
     }
 }
 
+/// Requests frequent enough that clients lock again while they hold the lock.
+fn nested_load(op: &str) -> String {
+    format!(r#"{{"at_ms":400,"act":{{"workload":{{"op":"{op}","nodes":["c1","c2"],"count":30,"every_ms":100}}}}}}"#)
+}
+
 /// A random scenario: clients that use the file and locks of their own, and faults.
 fn scenario(seed: u64, bias: Bias) -> String {
     let mut dice = Dice::new(seed ^ 0x2b0c);
@@ -216,6 +222,9 @@ fn scenario(seed: u64, bias: Bias) -> String {
                 ms(at_us)
             ));
         }
+    }
+    if bias.fixed == REENTRANT.fixed {
+        acts.extend(["lock", "unlock"].map(nested_load));
     }
     faults(&mut dice, (servers, clients), until_us, bias.stormy, &mut acts);
     naps(&mut dice, clients, until_us, bias.naps, &mut acts);
@@ -313,6 +322,12 @@ impl Outside {
             }
             "granted" => {
                 self.grants += 1;
+                // The read lock of a downgrade inherits the write lock's token.
+                if data["because"] == "it holds the write lock"
+                    && let Some(read) = self.nodes.get_mut(&node)
+                {
+                    read.token = token;
+                }
                 let exclusive = data["mode"] == "exclusive";
                 let below = format!("{path}/");
                 let in_the_way = self
@@ -483,8 +498,13 @@ fn no_fault_breaks_a_rule_and_the_counter_is_the_number_of_accepted_increments()
     assert!(t.runs < 100 || t.cut_short > 0 && t.leaders > t.runs && t.rejected > 0 && t.doubled > 0);
 }
 
+#[test]
+fn no_fault_breaks_a_rule_with_reentrant_locks() {
+    play_all(0..cases(BROKEN_RUNS), REENTRANT);
+}
+
 /// The bias used for each switch.
-const SWITCHES: [Bias; 11] = [
+const SWITCHES: [Bias; 13] = [
     Bias { broken: "no-fencing", fixed: "work_ms=300;session_ms=400", settles: false, stormy: true, naps: Naps::Long },
     Bias {
         broken: "fence-writes-only",
@@ -508,6 +528,8 @@ const SWITCHES: [Bias; 11] = [
     Bias { broken: "watches-forgotten", fixed: "", settles: true, stormy: true, naps: Naps::No },
     Bias { broken: "deaf-to-expiry", fixed: "", settles: true, stormy: true, naps: Naps::Long },
     Bias { broken: "close-keeps-waiting", fixed: "", settles: false, stormy: false, naps: Naps::No },
+    Bias { broken: "no-hold-count", settles: false, ..REENTRANT },
+    Bias { broken: "downgrade-requeues", settles: false, ..REENTRANT },
 ];
 
 #[test]

@@ -26,6 +26,7 @@ pub(super) fn all(ctx: &Ctx) -> Vec<Guard<ZkLock>> {
         Guard::of("news", settled::News::default()),
         Guard::of("stuck", settled::Stuck),
         Guard::of("no-orphan-lock", orphans::NoOrphanLock::default()),
+        Guard::of("balanced-unlock", queue::BalancedUnlock::default()),
     ]
 }
 

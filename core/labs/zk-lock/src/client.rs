@@ -15,11 +15,12 @@
 //!
 //! Closing a client fails the requests that wait for a lock or for the file. Only a later request opens a new session.
 //!
-//! The client sends one request to the ensemble at a time. The lock is not re-entrant: a client that requests it twice
-//! waits for itself.
+//! The client sends one request to the ensemble at a time. With the plain recipe, a client that requests a lock twice
+//! waits for itself; [`reentrant`] is the alternative.
 
 mod connection;
 pub(super) mod recipe;
+mod reentrant;
 pub(super) mod work;
 
 use super::note::Replied;
@@ -151,6 +152,7 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
         Input::Timeout(Timer::Work) => work::on_work_done(ctx, client, out),
         Input::Message { .. } | Input::Timeout(_) => unreachable!("{} is a client", ctx.name(me)),
     }
+    reentrant::admit(ctx, client, out);
     work::start_next(ctx, client, out);
     ask_next(ctx, client, out);
     recipe::arm_timeout(client, out);
@@ -158,9 +160,9 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
 
 fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut Effects) {
     match job {
-        Job::Lock { .. } => recipe::start(client, Some((id, job.clone())), out.now_us()),
+        Job::Lock { .. } => recipe::start(ctx, client, Some((id, job.clone())), out.now_us()),
         Job::Cancel(path) => recipe::cancel(client, path, id, job, out),
-        Job::Unlock(path) => recipe::unlock(client, path, id, job, out),
+        Job::Unlock(path, shared) => recipe::unlock(client, (path, *shared), id, job, out),
         Job::Tree(Op::Close) if client.stage == Stage::Closed => reply(id, job.clone(), ("ok", true), None, out),
         Job::Tree(op) => {
             client.shell.push_back((id, op.clone()));

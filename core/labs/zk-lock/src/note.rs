@@ -41,6 +41,7 @@ pub enum Note {
     Lock(Box<LockState>),
     Accessed(Box<FileAccess>),
     Replied(Box<Replied>),
+    Nested(Box<Nested>),
 }
 
 impl Note {
@@ -181,6 +182,21 @@ impl LockWord {
         }
     }
 }
+
+/// The reply to a lock or unlock that changed only the hold count of a reentrant lock.
+#[derive(Clone, Debug, BorshSerialize)]
+pub struct Nested {
+    pub(super) path: Path,
+    pub(super) mode: LockMode,
+    pub(super) token: Zxid,
+    /// The new hold count.
+    pub(super) holds: u32,
+    pub(super) acquired: bool,
+    pub(super) result: &'static str,
+}
+
+/// The reason given when the read lock of a downgrade is queued or granted.
+pub(super) const DOWNGRADE: &str = "it holds the write lock";
 
 /// A change in the status of a client's lock.
 #[derive(Clone, Debug, BorshSerialize)]

@@ -2,7 +2,7 @@
 
 use lightcone_tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 31] = [
+pub(super) static SCENARIOS: [Builtin; 35] = [
     Builtin::new(
         "counter",
         1_700_000,
@@ -105,7 +105,12 @@ pub(super) static SCENARIOS: [Builtin; 31] = [
         include_str!("scenarios/moved.json"),
         "c1's delete is delayed between zk1 and the leader. By the time it arrives, c1 has moved to zk2, so the leader rejects the request from the old connection.",
     ),
-Builtin::new("close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed while it waits. Its request fails and its node is deleted, so c3 gets the lock after c1."),
+    Builtin::new(
+        "close",
+        1_600_000,
+        include_str!("scenarios/close.json"),
+        "c2 is closed while it waits. Its request fails and its node is deleted, so c3 gets the lock after c1.",
+    ),
     Builtin::new(
         "broken-fencing",
         2_450_000,
@@ -179,8 +184,14 @@ Builtin::new("close", 1_600_000, include_str!("scenarios/close.json"), "c2 is cl
     )
     .broken(&["deaf-to-expiry"])
     .titled("Broken: a client ignores session expiry"),
-Builtin::new("broken-close", 1_600_000, include_str!("scenarios/close.json"), "c2 is closed, but its request queues again in a new session. It gets a lock that nobody will release, and c3 waits forever.")
-.broken(&["close-keeps-waiting"]).titled("Broken: a closed client keeps waiting"),
+    Builtin::new(
+        "broken-close",
+        1_600_000,
+        include_str!("scenarios/close.json"),
+        "c2 is closed, but its request queues again in a new session. It gets a lock that nobody will release, and c3 waits forever.",
+    )
+    .broken(&["close-keeps-waiting"])
+    .titled("Broken: a closed client keeps waiting"),
     Builtin::new(
         "own-timeouts",
         1_730_000,
@@ -193,4 +204,32 @@ Builtin::new("broken-close", 1_600_000, include_str!("scenarios/close.json"), "c
         include_str!("scenarios/data-watch.json"),
         "c2 reads a node and watches it. It is notified of the first change only, and must read again to see the latest value.",
     ),
+    Builtin::new(
+        "reentrant",
+        950_000,
+        include_str!("scenarios/reentrant.json"),
+        "c1 locks twice but creates only one node. c2 gets the lock after c1's second unlock.",
+    ),
+    Builtin::new(
+        "downgrade",
+        1_920_000,
+        include_str!("scenarios/downgrade.json"),
+        "c1 takes the read lock, then releases its write lock. The read node reuses the write node's number, so c2 keeps waiting.",
+    ),
+    Builtin::new(
+        "broken-hold-count",
+        1_100_000,
+        include_str!("scenarios/reentrant.json"),
+        "c1 locks twice, but its first unlock deletes the node. c2 gets the lock while c1 still relies on it.",
+    )
+    .broken(&["no-hold-count"])
+    .titled("Broken: no hold count"),
+    Builtin::new(
+        "broken-downgrade",
+        1_920_000,
+        include_str!("scenarios/downgrade.json"),
+        "c1's read node queues behind c2. When c1 releases its write lock, c2 may write while c1 is still reading. Curator had this bug.",
+    )
+    .broken(&["downgrade-requeues"])
+    .titled("Broken: a downgrade lets a writer in"),
 ];

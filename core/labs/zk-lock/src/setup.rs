@@ -61,7 +61,8 @@ pub enum Job {
     },
     /// Stops waiting for a lock.
     Cancel(Path),
-    Unlock(Path),
+    /// The flag selects the shared lock. The trace hash covers it through the request.
+    Unlock(Path, #[borsh(skip)] bool),
     /// Increments the counter `times` times, each time under a lock.
     Increment {
         times: u32,
@@ -89,7 +90,7 @@ impl Job {
         match self {
             Job::Lock { .. } => "lock",
             Job::Cancel(_) => "cancel",
-            Job::Unlock(_) => "unlock",
+            Job::Unlock(..) => "unlock",
             Job::Increment { .. } => "increment",
             Job::Append { .. } => "append",
             Job::Read { .. } => "read",
@@ -121,6 +122,7 @@ pub struct Setup {
     /// Waiters watch the whole queue instead of only their predecessor.
     pub(super) watch_all: bool,
     pub(super) local_expiry: bool,
+    pub(super) reentrant: bool,
     /// The number that a lock's first node gets.
     pub(super) first_sequence: i64,
     pub(super) counter: u64,
@@ -170,6 +172,8 @@ pub(super) struct Broken {
     pub(super) watches_forgotten: bool,
     pub(super) deaf_to_expiry: bool,
     pub(super) close_keeps_waiting: bool,
+    pub(super) no_hold_count: bool,
+    pub(super) downgrade_requeues: bool,
 }
 
 impl Setup {
@@ -208,6 +212,7 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
         snapshot_every: given.int("snapshot_every") as u32,
         watch_all: given.text("watch") == "all",
         local_expiry: given.flag("local_expiry"),
+        reentrant: given.flag("reentrant") || on("no-hold-count") || on("downgrade-requeues"),
         first_sequence: given.int("first_sequence") as i64,
         counter,
         lines,
@@ -223,6 +228,8 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             watches_forgotten: on("watches-forgotten"),
             deaf_to_expiry: on("deaf-to-expiry"),
             close_keeps_waiting: on("close-keeps-waiting"),
+            no_hold_count: on("no-hold-count"),
+            downgrade_requeues: on("downgrade-requeues"),
         },
     })
 }
@@ -322,7 +329,7 @@ pub(super) fn request(operation: &str, args: Values<'_>) -> Result<Job, Misfit> 
             blocking: args.flag("blocking"),
         },
         "cancel" => Job::Cancel(path(args, "path")?),
-        "unlock" => Job::Unlock(path(args, "path")?),
+        "unlock" => Job::Unlock(path(args, "path")?, args.flag("shared")),
         "increment" => Job::Increment { times: args.int("times") as u32, path: path_or_none(args)? },
         "append" => Job::Append { text: args.text("text").into(), path: path_or_none(args)? },
         "read" => Job::Read { path: path_or_none(args)? },

@@ -20,7 +20,7 @@ const fn millis(name: &'static str, least_us: u64, max_us: u64, default: &'stati
     Param::millis(name, least_us..=max_us, default, says)
 }
 
-pub(super) static SETUP: [Param; 12] = [
+pub(super) static SETUP: [Param; 13] = [
     Param::int("servers", 1..=SERVERS_MAX, "3", "Number of servers: 1, 3 or 5."),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
     millis(
@@ -65,6 +65,12 @@ pub(super) static SETUP: [Param; 12] = [
         "{}",
         "A client's first server and own session timeout, such as {\"c1\": {\"server\": \"zk2\", \"session_ms\": 500}}.",
     ),
+    Param::new(
+        "reentrant",
+        Takes::Bool,
+        "false",
+        "As in Curator, a holder may lock again. A writer can downgrade: lock in shared mode, then unlock.",
+    ),
 ];
 
 const PATH: Param = Param::new("path", Takes::Text { max_bytes: PATH_BYTES_MAX }, "\"/lock\"", "The lock's path.");
@@ -87,6 +93,10 @@ pub(super) static LOCK: [Param; 4] = [
     Param::millis("timeout_ms", 0..=PATIENCE_US_MAX, "0", "Maximum time to wait; 0 means no limit."),
     Param::new("blocking", Takes::Bool, "true", "Wait if the lock is taken."),
 ];
+static UNLOCK: [Param; 2] = [
+    PATH,
+    Param::new("shared", Takes::Bool, "false", "Release the shared lock, even if an exclusive one is also held."),
+];
 static ONE_PATH: [Param; 1] = [PATH];
 pub(super) static INCREMENT: [Param; 2] = [Param::int("times", 1..=1_000, "1", "Number of increments."), UNDER];
 static APPEND: [Param; 2] = [TEXT, UNDER];
@@ -108,7 +118,7 @@ const fn client(name: &'static str, args: &'static [Param], says: &'static str) 
 static OPERATIONS: [Operation; 15] = [
     client("lock", &LOCK, "Acquire and hold a lock. The reply arrives when the lock is granted or the request fails."),
     client("cancel", &ONE_PATH, "Stop waiting for a lock."),
-    client("unlock", &ONE_PATH, "Release a lock."),
+    client("unlock", &UNLOCK, "Release a lock."),
     client("increment", &INCREMENT, "Lock, read the counter, add one, write it back and unlock, one or more times."),
     client("append", &APPEND, "Append a line to the file while holding a lock."),
     client("read", &READ, "Read the file while holding a shared lock."),
@@ -123,7 +133,7 @@ static OPERATIONS: [Operation; 15] = [
     client("close", &[], "End the session. Waiting requests fail; a later request opens a new session."),
 ];
 
-static RULES: [Rule; 9] = [
+static RULES: [Rule; 10] = [
     Rule::safety(
         "mutual-exclusion",
         "A lock is granted only after every conflicting node ahead in the queue is gone: released, removed with its session or deleted manually.",
@@ -165,9 +175,14 @@ static RULES: [Rule; 9] = [
         "Eventually there is a leader, all servers have applied the same transactions, and no client waits needlessly.",
         "liveness after faults have ended",
     ),
+    Rule::safety(
+        "balanced-unlock",
+        "A client releases a reentrant lock only after unlocking it as often as it has locked it.",
+        "Apache Curator, InterProcessMutex",
+    ),
 ];
 
-static SWITCHES: [Switch; 11] = [
+static SWITCHES: [Switch; 13] = [
     Switch::safety(
         "no-fencing",
         "no-stale-access",
@@ -233,6 +248,18 @@ static SWITCHES: [Switch; 11] = [
         "no-orphan-lock",
         "Closing a client does not end its waiting requests: they queue again in a new session.",
         "broken-close",
+    ),
+    Switch::safety(
+        "no-hold-count",
+        "balanced-unlock",
+        "Locks are reentrant but keep no hold count, so the first unlock releases the lock.",
+        "broken-hold-count",
+    ),
+    Switch::safety(
+        "downgrade-requeues",
+        "mutual-exclusion",
+        "Locks are reentrant, but in a downgrade the read node joins the end of the queue, behind waiting writers.",
+        "broken-downgrade",
     ),
 ];
 

@@ -5,6 +5,7 @@ mod dialogue;
 mod ensemble;
 mod lost;
 mod recipe;
+mod reentrant;
 mod reports;
 mod scenarios;
 mod setup;

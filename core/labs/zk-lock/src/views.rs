@@ -7,7 +7,7 @@ mod queue;
 mod sessions;
 pub(super) mod situations;
 
-use super::client::recipe::{End, Phase};
+use super::client::recipe::{Attempt, End, Phase};
 use super::client::work::Step;
 use super::client::{Client, Stage};
 use super::file::File;
@@ -62,6 +62,7 @@ fn name_or(ctx: &Ctx, node: Option<NodeId>) -> String {
 /// A short description of a lock attempt's phase.
 fn phase_text(phase: &Phase) -> &'static str {
     match phase {
+        Phase::Deferred => "waiting for an earlier request",
         Phase::Create => "creating its node",
         Phase::MakePath(_) => "creating the path",
         Phase::Sync => "syncing",
@@ -113,10 +114,15 @@ fn server_fields(ctx: &Ctx, server: &Server) -> Vec<Field> {
     ]
 }
 
+/// A suffix for a lock that is held more than once.
+fn hold_count(attempt: &Attempt) -> String {
+    if attempt.holds > 1 { format!(" ×{}", attempt.holds) } else { String::new() }
+}
+
 fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
     let held = client.locks.values().filter(|a| a.is_held()).map(|a| {
         let token = a.node.as_ref().map_or_else(String::new, |node| format!(" ({})", node.token));
-        format!("{} {}{token}", a.path, a.mode.name())
+        format!("{} {}{token}{}", a.path, a.mode.name(), hold_count(a))
     });
     let held: Vec<String> = held.collect();
     let mut fields = vec![

@@ -54,7 +54,7 @@ struct Numbers {
 }
 
 impl Beliefs {
-    fn believe(&mut self, who: NodeId, state: &LockState) {
+    fn believe(&mut self, who: NodeId, state: &LockState, reentrant: bool) {
         let numbers = &mut self.numbers;
         if state.word == LockWord::Granted {
             numbers.grants += 1;
@@ -69,7 +69,9 @@ impl Beliefs {
             numbers.ends += 1;
             numbers.held_us += state.held_us.unwrap_or(0);
             if let Some(believers) = self.believers.get_mut(&state.path)
-                && let Some(at) = believers.iter().position(|b| b.who == who)
+                && let Some(at) = believers
+                    .iter()
+                    .position(|b| b.who == who && (!reentrant || b.shared == (state.mode == LockMode::Shared)))
             {
                 believers.remove(at);
             }
@@ -108,12 +110,12 @@ impl Check<ZkLock> for Beliefs {
         let numbers = &mut self.numbers;
         match watch.history.note(record)? {
             Note::Lock(state) => {
-                self.believe(record.node, state);
+                self.believe(record.node, state, watch.ctx.setup.reentrant);
                 self.compare(record.at_us);
             }
             Note::Accessed(access) if access.accepted => {
                 numbers.accepted += 1;
-                numbers.late += u64::from(!self.places.open.contains_key(&access.access.token));
+                numbers.late += u64::from(self.places.open.values().all(|place| place.token != access.access.token));
             }
             Note::Accessed(_) => numbers.rejected += 1,
             Note::Notified { count, .. } => numbers.notified += u64::from(*count),

@@ -1,4 +1,4 @@
-//! Checks for locks: mutual exclusion and FIFO order.
+//! Checks for locks: mutual exclusion, FIFO order and hold counts.
 
 use super::super::note::{LockState, LockWord};
 use super::super::setup::LockMode;
@@ -18,10 +18,12 @@ pub(super) struct Place {
     pub(super) path: Path,
     pub(super) shared: bool,
     pub(super) client: NodeId,
+    /// The zxid that created the node or, after a downgrade, the write node.
+    pub(super) token: Zxid,
     since: RecordId,
 }
 
-/// All live lock nodes by token, built from the transactions. `MutualExclusion` also removes a node as soon as its
+/// All live lock nodes by zxid, built from the transactions. `MutualExclusion` also removes a node as soon as its
 /// client sends the delete.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Places {
@@ -34,6 +36,13 @@ impl Places {
         if let Some(entry) = self.stream.next(watch, record) {
             self.apply(id, entry);
         }
+        // The read lock of a downgrade takes over the write lock's position, whatever its node is called.
+        if watch.ctx.setup.reentrant
+            && let Some(state) = lock_state(watch, record).filter(|state| state.word == LockWord::Granted)
+            && let Some(place) = self.open.values_mut().find(|place| place.path == state.node)
+        {
+            place.token = state.token;
+        }
     }
 
     fn apply(&mut self, id: RecordId, entry: &Entry) {
@@ -44,7 +53,10 @@ impl Places {
                     return;
                 };
                 let (lock, path, client) = (lock.into(), Rc::clone(path), origin.client);
-                self.open.insert(entry.zxid, Place { lock, path, shared: place.shared, client, since: id });
+                self.open.insert(
+                    entry.zxid,
+                    Place { lock, path, shared: place.shared, client, token: entry.zxid, since: id },
+                );
             }
             Change::Delete { path } => self.open.retain(|_, place| place.path != *path),
             Change::Close { gone, .. } => self.open.retain(|_, place| !gone.contains(&place.path)),
@@ -53,9 +65,9 @@ impl Places {
     }
 
     /// The first conflicting node with a lower token.
-    fn in_the_way(&self, state: &LockState) -> Option<(&Zxid, &Place)> {
+    fn in_the_way(&self, state: &LockState) -> Option<&Place> {
         let conflicts = |place: &Place| state.mode == LockMode::Exclusive || !place.shared;
-        self.open.range(..state.token).find(|(_, place)| place.lock == state.path && conflicts(place))
+        self.open.values().find(|place| place.token < state.token && place.lock == state.path && conflicts(place))
     }
 }
 
@@ -81,12 +93,15 @@ impl Check<ZkLock> for MutualExclusion {
         self.places.observe(watch, id, record);
         let state = lock_state(watch, record)?;
         if state.word != LockWord::Granted {
-            if state.word == LockWord::Released {
+            if state.word == LockWord::Released && watch.ctx.setup.reentrant {
+                // Two nodes may share the token.
+                self.places.open.retain(|_, place| place.path != state.node);
+            } else if state.word == LockWord::Released {
                 self.places.open.remove(&state.token);
             }
             return None;
         }
-        let (token, place) = self.places.in_the_way(state)?;
+        let place @ Place { token, .. } = self.places.in_the_way(state)?;
         let (me, other) = (watch.ctx.name(record.node), watch.ctx.name(place.client));
         let explain = format!(
             "{me} is granted {} with token {}, but {other}'s node with token {token} is still ahead of it.",
@@ -121,5 +136,35 @@ impl Check<ZkLock> for FifoGrants {
             state.token
         );
         Some(Broken { explain, events: vec![when, id] })
+    }
+}
+
+/// A client releases a lock only after every nested lock request has been matched by an unlock.
+#[derive(Clone, Debug, Default)]
+pub(super) struct BalancedUnlock {
+    /// The token, mode and reply of each unmatched nested grant.
+    nested: Vec<(Zxid, LockMode, RecordId)>,
+}
+
+impl Check<ZkLock> for BalancedUnlock {
+    fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
+        let mut take = |lock| {
+            let at = self.nested.iter().rposition(|(token, mode, _)| (*token, *mode) == lock)?;
+            Some(self.nested.remove(at).2)
+        };
+        match watch.history.note(record)? {
+            Note::Nested(nested) if nested.acquired => self.nested.push((nested.token, nested.mode, id)),
+            Note::Nested(nested) => {
+                take((nested.token, nested.mode));
+            }
+            Note::Lock(state) if state.word == LockWord::Released && state.held => {
+                let grant = take((state.token, state.mode))?;
+                let (me, lock) = (watch.ctx.name(record.node), quote_name(&state.path));
+                let explain = format!("{me} releases {lock}, although it has locked it more often than unlocked it.");
+                return Some(Broken { explain, events: vec![grant, id] });
+            }
+            _ => {}
+        }
+        None
     }
 }

@@ -88,6 +88,9 @@ impl Stuck {
         }
         for (me, client) in clients(seen) {
             for attempt in client.locks.values() {
+                if ctx.setup.reentrant && attempt.end.is_some() && client.stage == Stage::Connected {
+                    return Some(format!("{} never releases {}.", ctx.name(me), quote_name(&attempt.path)));
+                }
                 let Phase::Wait(on) = &attempt.phase else { continue };
                 if let Some(why) = Stuck::waits(watch, seen, (me, &attempt.path), on) {
                     return Some(why);
@@ -108,7 +111,7 @@ impl Stuck {
         let orphan = tree.nodes.iter().filter(|(path, _)| parent(path) == Some(lock) && place(name(path)).is_some());
         for (path, node) in orphan {
             let known = clients(seen).any(|(_, client)| {
-                client.locks.values().any(|a| a.node.as_ref().is_some_and(|n| n.path == *path && n.token == node.czxid))
+                client.locks.values().any(|a| a.node.as_ref().is_some_and(|n| n.path == *path && n.czxid == node.czxid))
             });
             let deserted = clients(seen).all(|(_, client)| client.session != node.owner);
             if !known && deserted && has_time(watch, leader, node.owner) {
@@ -163,7 +166,7 @@ impl News {
             }
             for attempt in client.locks.values().filter(|a| a.is_held()) {
                 let node = attempt.node.as_ref()?;
-                if tree.nodes.get(&node.path).is_none_or(|there| there.czxid != node.token) {
+                if tree.nodes.get(&node.path).is_none_or(|there| there.czxid != node.czxid) {
                     let explain =
                         format!("{name_of} believes it holds {}, but its node is gone", quote_name(&attempt.path));
                     return Some(match self.deleted.get(&node.path) {

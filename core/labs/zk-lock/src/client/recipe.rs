@@ -1,7 +1,7 @@
 //! The lock recipe, a state machine for each lock that a client has or wants.
 
-use super::{CLOSED, Client, Job, LockMode, Op, Path, note_watch, work};
-use crate::note::{LockState, LockWord, Replied};
+use super::{CLOSED, Client, Job, LockMode, Op, Path, note_watch, reentrant, work};
+use crate::note::{DOWNGRADE, LockState, LockWord, Replied};
 use crate::tree::{self, Kind, LOCK, READ, Watch};
 use crate::{Answer, Ctx, Effects, Fault, Note, Timer, Zxid};
 use lightcone_trace::RecordId;
@@ -10,6 +10,8 @@ use std::rc::Rc;
 /// The progress of a lock attempt. Step numbers refer to the recipe in the parent module.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
+    /// A reentrant request waits for the outcome of the client's earlier requests.
+    Deferred,
     /// Step 1: creating the node.
     Create,
     /// Creating the missing ancestor at this depth.
@@ -43,9 +45,11 @@ pub(crate) enum End {
     Closed,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Node {
     pub(crate) path: Path,
+    /// The transaction that created the node. Also its token, except after a downgrade.
+    pub(crate) czxid: Zxid,
     pub(crate) token: Zxid,
     pub(crate) seq: i64,
 }
@@ -54,11 +58,11 @@ pub(crate) struct Node {
 #[derive(Clone, Debug)]
 pub(crate) struct Attempt {
     /// The user's request; `None` if the client takes the lock for a file job.
-    asked: Option<(RecordId, Job)>,
+    pub(super) asked: Option<(RecordId, Job)>,
     answered: bool,
     pub(crate) path: Path,
     pub(crate) mode: LockMode,
-    blocking: bool,
+    pub(super) blocking: bool,
     due_us: Option<u64>,
     guid: Rc<str>,
     pub(crate) node: Option<Node>,
@@ -72,9 +76,24 @@ pub(crate) struct Attempt {
     woken_us: Option<u64>,
     /// Number of file accesses under this lock.
     pub(super) accesses: u32,
+    /// Number of unlocks needed to release the lock.
+    pub(crate) holds: u32,
+    /// The client's own write node, if this is the read lock of a downgrade.
+    pub(super) under: Option<Node>,
 }
 
 impl Attempt {
+    /// The result of a successful lock or unlock. The lock model for histories has no downgrade, so that read lock gets
+    /// results of its own, which the model does not count as a grant or a release.
+    pub(super) fn result(&self, acquired: bool) -> &'static str {
+        match (acquired, &self.under) {
+            (true, None) => "granted",
+            (true, Some(_)) => "granted-shared",
+            (false, None) => "released",
+            (false, Some(_)) => "released-shared",
+        }
+    }
+
     /// Whether the client thinks it holds the lock.
     pub(crate) fn is_held(&self) -> bool {
         self.phase == Phase::Held && !self.released
@@ -87,13 +106,18 @@ impl Attempt {
 }
 
 /// Starts an attempt for a user's request. `asked` must hold a `Job::Lock`.
-pub(super) fn start(client: &mut Client, asked: Option<(RecordId, Job)>, now_us: u64) {
+pub(super) fn start(ctx: &Ctx, client: &mut Client, asked: Option<(RecordId, Job)>, now_us: u64) {
     let Some((_, Job::Lock { path, mode, timeout_us, blocking })) = &asked else {
-        unreachable!("who has no request says path and mode")
+        unreachable!("only a lock request starts an attempt")
     };
     let (path, mode, blocking) = (Rc::clone(path), *mode, *blocking);
     let due_us = timeout_us.map(|us| now_us + us);
-    add(client, asked, (path, mode), (blocking, due_us), now_us);
+    let id = add(client, asked, (path, mode), (blocking, due_us), now_us);
+    if ctx.setup.reentrant
+        && let Some(attempt) = client.locks.get_mut(&id)
+    {
+        attempt.phase = Phase::Deferred;
+    }
 }
 
 /// Starts an attempt for a file job and returns its id.
@@ -125,6 +149,8 @@ fn add(
         granted_us: None,
         woken_us: None,
         accesses: 0,
+        holds: 1,
+        under: None,
     };
     client.locks.insert(client.attempts, attempt);
     client.attempts
@@ -139,10 +165,14 @@ pub(super) fn cancel(client: &mut Client, path: &Path, id: RecordId, job: &Job, 
     }
 }
 
-/// Starts releasing a lock that the user holds.
-pub(super) fn unlock(client: &mut Client, path: &Path, id: RecordId, job: &Job, out: &mut Effects) {
+/// Starts releasing a lock that the user holds: the oldest, which in a downgrade is the write lock, unless `shared`.
+pub(super) fn unlock(client: &mut Client, (path, shared): (&Path, bool), id: RecordId, job: &Job, out: &mut Effects) {
     let holds = |a: &Attempt| a.path == *path && a.is_asked() && a.is_held() && a.end.is_none();
-    match client.locks.iter_mut().find(|(_, attempt)| holds(attempt)) {
+    match client.locks.iter_mut().find(|(_, a)| holds(a) && (!shared || a.mode == LockMode::Shared)) {
+        Some((_, attempt)) if attempt.holds > 1 => {
+            attempt.holds -= 1;
+            reentrant::reply(attempt, id, false, out);
+        }
         Some((&number, attempt)) => {
             attempt.end = Some(End::Unlock(Some(id)));
             work::on_given_back(client, number);
@@ -178,9 +208,17 @@ pub(super) fn next_question(ctx: &Ctx, client: &mut Client, out: &mut Effects) -
         // An attempt that ends before creating its node has nothing to delete.
         if attempt.end.is_some()
             && attempt.node.is_none()
-            && matches!(attempt.phase, Phase::Create | Phase::MakePath(_))
+            && matches!(attempt.phase, Phase::Deferred | Phase::Create | Phase::MakePath(_))
         {
+            let was_downgrade = attempt.under.is_some();
             finish(ctx, client, id, out);
+            if was_downgrade {
+                // The write lock, skipped above, may now be released.
+                return next_question(ctx, client, out);
+            }
+            continue;
+        }
+        if reentrant::is_downgrading(client, attempt) {
             continue;
         }
         if let Some(op) = question(ctx, client, id, out) {
@@ -214,7 +252,12 @@ fn question(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Optio
         Phase::Create => {
             let word = if attempt.mode == LockMode::Shared { READ } else { LOCK };
             let name = if broken.no_guid { word.to_string() } else { format!("{}-{word}", attempt.guid) };
-            let kind = Kind { ephemeral: !broken.persistent_nodes, sequential: true };
+            let reused = attempt.under.as_ref().filter(|_| !broken.downgrade_requeues);
+            let name = match reused {
+                Some(write) => format!("{name}{:010}", write.seq),
+                None => name,
+            };
+            let kind = Kind { ephemeral: !broken.persistent_nodes, sequential: reused.is_none() };
             Op::Create { path: tree::child(&path, &name), data: ctx.name(me).into(), kind }
         }
         Phase::MakePath(parts) => {
@@ -227,7 +270,7 @@ fn question(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) -> Optio
         Phase::List => Op::List { path, watch: watch_all && !broken.check_then_watch },
         Phase::Watch(_) if watch_all => Op::List { path, watch: true },
         Phase::Watch(other) => Op::Exists { path: Rc::clone(other), watch: true },
-        Phase::Wait(_) | Phase::Held => return None,
+        Phase::Deferred | Phase::Wait(_) | Phase::Held => return None,
     })
 }
 
@@ -262,15 +305,16 @@ pub(super) fn on_answer(ctx: &Ctx, client: &mut Client, id: u32, op: &Op, answer
         (Phase::Watch(_), Answer::Stat(None)) if !ctx.setup.broken.check_then_watch => Phase::List,
         (Phase::Watch(other), Answer::Stat(_) | Answer::Children(_)) => Phase::Wait(other),
         (Phase::List | Phase::Watch(_), _) => return start_again(attempt, session, out),
-        (phase @ (Phase::Wait(_) | Phase::Held), _) => phase,
+        (phase @ (Phase::Deferred | Phase::Wait(_) | Phase::Held), _) => phase,
     };
     attempt.phase = next;
 }
 
 /// Records the attempt's node and moves on to step 2.
-fn has_node(attempt: &mut Attempt, session: u32, path: &Path, token: Zxid, out: &mut Effects) {
+fn has_node(attempt: &mut Attempt, session: u32, path: &Path, czxid: Zxid, out: &mut Effects) {
     let seq = tree::place(tree::name(path)).map_or(0, |place| place.seq);
-    attempt.node = Some(Node { path: Rc::clone(path), token, seq });
+    let token = attempt.under.as_ref().map_or(czxid, |write| write.token);
+    attempt.node = Some(Node { path: Rc::clone(path), czxid, token, seq });
     attempt.phase = Phase::List;
     show(attempt, session, LockWord::Waiting, "its node is in the queue", out);
 }
@@ -283,6 +327,14 @@ fn judge(ctx: &Ctx, client: &mut Client, id: u32, names: &[Path], out: &mut Effe
     let own = tree::name(&node.path);
     if !names.iter().any(|name| **name == *own) {
         return start_again(attempt, session, out);
+    }
+    if let Some(write) = &attempt.under {
+        if names.iter().any(|name| **name == *tree::name(&write.path)) {
+            return granted(ctx, client, id, out);
+        }
+        // The write node was deleted by hand, so another client may hold the lock by now.
+        attempt.end = attempt.end.or(Some(End::Refused));
+        return;
     }
     let by_name = ctx.setup.broken.sort_by_name;
     let rank = |name: &str, seq: i64| if by_name { (name.to_string(), 0) } else { (String::new(), seq) };
@@ -316,7 +368,7 @@ fn granted(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     show(attempt, session, LockWord::Granted, "nobody is before it", out);
     if let Some((request, job)) = attempt.asked.clone() {
         attempt.answered = true;
-        tell(request, job, ("granted", true), attempt.node.as_ref(), out);
+        tell(request, job, (attempt.result(true), true), attempt.node.as_ref(), out);
     }
     work::on_granted(ctx, client, id, out);
 }
@@ -354,7 +406,7 @@ fn finish(ctx: &Ctx, client: &mut Client, id: u32, out: &mut Effects) {
     }
     match attempt.end {
         Some(End::Unlock(Some(request))) => {
-            tell(request, Job::Unlock(attempt.path.clone()), ("released", true), node, out);
+            tell(request, Job::Unlock(attempt.path.clone(), false), (attempt.result(false), true), node, out);
         }
         Some(End::Cancel(request)) => tell(request, Job::Cancel(attempt.path.clone()), ("ok", true), node, out),
         _ => {}
@@ -404,7 +456,8 @@ pub(super) fn session_over(ctx: &Ctx, client: &mut Client, closed: bool, out: &m
             }
             attempt.node = None;
             attempt.guid = "".into();
-            attempt.phase = Phase::Create;
+            attempt.under = None;
+            attempt.phase = if ctx.setup.reentrant && attempt.is_asked() { Phase::Deferred } else { Phase::Create };
         }
     }
 }
@@ -463,7 +516,7 @@ fn show(attempt: &Attempt, session: u32, word: LockWord, because: &'static str, 
         waited_us: is_grant.then(|| now_us - attempt.asked_us),
         held_us: attempt.granted_us.filter(|_| ends).map(|us| now_us - us),
         handover_us: attempt.woken_us.filter(|_| is_grant).map(|us| now_us.saturating_sub(us)),
-        because,
+        because: if attempt.under.is_some() && !ends { DOWNGRADE } else { because },
     };
     out.state(Note::Lock(Box::new(state)));
 }

@@ -91,7 +91,9 @@ fn start_round(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let fits = |a: &recipe::Attempt| {
         a.is_asked() && a.is_held() && a.end.is_none() && wanted.as_ref().is_none_or(|path| a.path == *path)
     };
-    let held = client.locks.iter().filter(|(_, a)| fits(a)).max_by_key(|(_, a)| a.granted_us);
+    // During a downgrade, use the write lock for as long as it is held.
+    let is_covered = |a: &recipe::Attempt| client.locks.values().any(|write| fits(write) && write.node == a.under);
+    let held = client.locks.iter().filter(|(_, a)| fits(a) && !is_covered(a)).max_by_key(|(_, a)| a.granted_us);
     // Also reuse a lock that the user is still waiting for. A second request would queue behind it and deadlock.
     let comes = |a: &recipe::Attempt| {
         let path = wanted.as_deref().unwrap_or(LOCK_PATH);
@@ -167,7 +169,19 @@ fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
         return lose(ctx, client, out);
     };
     attempt.accesses += 1;
-    doing.access = Some(Access { token: node.token, n: attempt.accesses, deed });
+    let n = attempt.accesses;
+    // Both locks of a downgrade use one token, and the file would take a repeated number for a duplicate.
+    for other in client.locks.values_mut() {
+        if other
+            .under
+            .as_ref()
+            .or(other.node.as_ref())
+            .is_some_and(|shared| ctx.setup.reentrant && shared.token == node.token)
+        {
+            other.accesses = n;
+        }
+    }
+    doing.access = Some(Access { token: node.token, n, deed });
     send(ctx, client, out);
 }
 

@@ -1,6 +1,6 @@
 //! Panels for the tree, and for the lock queues with their watches.
 
-use super::{Saw, client_of, newest};
+use super::{Saw, client_of, hold_count, newest};
 use crate::client::recipe::{Attempt, Phase};
 use crate::server::Server;
 use crate::tree::{Path, Tree, Watch, Znode, name, parent, place};
@@ -22,7 +22,7 @@ const QUEUE_MAX: usize = 15;
 /// The client and attempt that a lock node belongs to.
 fn attempt_of<'a>(seen: &'a [Saw<'_>], path: &Path, node: &Znode) -> Option<(NodeId, &'a Attempt)> {
     seen.iter().enumerate().find_map(|(i, seen)| {
-        let ours = |a: &&Attempt| a.node.as_ref().is_some_and(|n| n.path == *path && n.token == node.czxid);
+        let ours = |a: &&Attempt| a.node.as_ref().is_some_and(|n| n.path == *path && n.czxid == node.czxid);
         Some((i as NodeId, client_of(seen)?.locks.values().find(ours)?))
     })
 }
@@ -97,7 +97,8 @@ fn draw(
                 None => (node.data.to_string(), "no owner", Mark::Bad),
             },
         };
-        let says = format!("{says} #{}", spot.seq);
+        let count = attempt_of(seen, path, node).map(|(_, attempt)| hold_count(attempt)).unwrap_or_default();
+        let says = format!("{says} #{}{count}", spot.seq);
         nodes.push(GraphNode { label, says, tone: None, mark, at });
         let watched = attempt_of(seen, path, node).and_then(|(_, a)| match &a.phase {
             Phase::Wait(on) => Some(Rc::clone(on)),

@@ -53,6 +53,13 @@ pub(crate) fn note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoti
             data.int("session", connection.session).text("because", connection.because);
             Some(format!("{}: session {}", connection.linked.name(), connection.session))
         }
+        Note::Nested(nested) => {
+            data.bool("ok", true).text("result", nested.result).text("path", &nested.path);
+            data.text("mode", nested.mode.name()).raw("token", &zxid_json(nested.token));
+            let (op, count) = if nested.acquired { ("lock", "holds") } else { ("unlock", "left") };
+            data.int(count, nested.holds);
+            Some(format!("{op}: hold count {}", nested.holds))
+        }
         Note::Lock(state) => Some(self::lock(state, data)),
         Note::Accessed(access) => Some(self::accessed(ctx, access, data, quoting)),
         Note::Replied(replied) => Some(self::replied(replied, data, quoting)),
@@ -132,7 +139,7 @@ fn replied(replied: &Replied, data: &mut JsonObject, quoting: Quoting) -> String
         Job::Lock { path, mode, .. } => {
             data.text("path", path).text("mode", mode.name());
         }
-        Job::Cancel(path) | Job::Unlock(path) => {
+        Job::Cancel(path) | Job::Unlock(path, _) => {
             data.text("path", path);
         }
         Job::Increment { times, .. } => {

@@ -2,7 +2,7 @@
 
 use super::{change_text, vote_text};
 use crate::file::Deed;
-use crate::note::{FileAccess, Heard, LockState, LockWord, Saved, SessionEvent, Stands, Turned};
+use crate::note::{DOWNGRADE, FileAccess, Heard, LockState, LockWord, Saved, SessionEvent, Stands, Turned};
 use crate::tree::Change;
 use crate::{Ctx, Entry, Note, Standing, Word};
 use lightcone_kit::words;
@@ -10,6 +10,7 @@ use lightcone_trace::NodeId;
 use std::cmp::Ordering;
 
 const RECIPE: &str = "ZooKeeper recipes, Locks";
+const CURATOR: &str = "Apache Curator, InterProcessReadWriteLock";
 const SESSIONS: &str = "ZooKeeper programmer's guide, Sessions";
 const ELECTION: &str = "ZooKeeper's fast leader election";
 const BROADCAST: &str = "Zab §4.3";
@@ -59,6 +60,8 @@ pub(crate) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
         Note::Connection(connection) => {
             Some((format!("Session {}: {}.", connection.linked.name(), reason(connection.because)), SESSIONS))
         }
+        Note::Nested(nested) => Some((self::nested(ctx, me, nested.acquired), CURATOR)),
+        Note::Lock(state) if state.because == DOWNGRADE => Some((downgrade(ctx, me, state), CURATOR)),
         Note::Lock(state) => Some(lock(me, state)),
         Note::Accessed(access) => Some(accessed(ctx, access)),
         Note::Replied(_) => None,
@@ -231,6 +234,24 @@ fn lock(me: &str, state: &LockState) -> (String, &'static str) {
         LockWord::Lost => format!("{me} loses its place in the queue (number {seq}): {}.", reason(state.because)),
     };
     (says, RECIPE)
+}
+
+fn nested(ctx: &Ctx, me: &str, acquired: bool) -> String {
+    match acquired {
+        true if ctx.setup.broken.no_hold_count => format!("Broken on purpose: {me} locks again without counting."),
+        true => format!("{me} already holds this lock, so it raises its hold count without asking a server."),
+        false => format!("{me} has locked more often than it has unlocked, so it keeps its node."),
+    }
+}
+
+fn downgrade(ctx: &Ctx, me: &str, LockState { word, seq, token, .. }: &LockState) -> String {
+    if *word == LockWord::Granted {
+        format!("{me} holds the write lock, so it gets the read lock without waiting. It keeps token {token}.")
+    } else if ctx.setup.broken.downgrade_requeues {
+        format!("Broken on purpose: {me}'s read node gets the new number {seq}, behind any waiting writers.")
+    } else {
+        format!("{me}'s read node reuses number {seq} from its write node, so it is ahead of any waiting writers.")
+    }
 }
 
 fn accessed(ctx: &Ctx, access: &FileAccess) -> (String, &'static str) {

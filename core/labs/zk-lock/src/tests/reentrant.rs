@@ -1,0 +1,161 @@
+//! Reentrant locks and downgrades: exact runs, bug reports and random faults.
+
+use super::dialogue::{Subject, act, ask, golden, grants, lock, metric, on, results, unlock};
+use super::labels;
+use lightcone_base::random::Dice;
+use lightcone_engine::explore::{Search, random_scenario, run_and_settle};
+use lightcone_scenario::Scenario;
+
+const REENTRANT: &str = r#""reentrant":true"#;
+
+fn share(client: u64) -> String {
+    ask(client, "lock", r#""mode":"shared""#)
+}
+
+/// Schedules acts far enough apart for each to finish.
+fn in_turn(acts: &[String]) -> Vec<(u64, String)> {
+    (500..).step_by(250).zip(acts.iter().cloned()).collect()
+}
+
+/// github.com/apache/dolphinscheduler/pull/17744: each acquisition needs its own release.
+#[test]
+fn the_last_unlock_releases_the_lock() {
+    let mut acts = in_turn(&[lock(1), lock(2), unlock(1), unlock(1), unlock(1)]);
+    acts.push((501, lock(1)));
+    assert_eq!(grants(&act(REENTRANT, &acts, 1_240)), ["c1 /lock"]);
+    let run = act(REENTRANT, &acts, 1_600);
+    assert_eq!(grants(&run), ["c1 /lock", "c2 /lock"]);
+    assert_eq!(
+        labels(&run, "c1", "reply"),
+        ["lock granted", "lock: hold count 2", "unlock: hold count 1", "unlock released", "unlock not-held"]
+    );
+}
+
+/// github.com/apache/curator/issues/796 and pull/445: a waiting writer got the lock after a downgrade.
+#[test]
+fn a_waiting_writer_stays_behind_a_downgraded_lock() {
+    // The unlock comes before the read node exists.
+    let acts = [(500, lock(1)), (750, lock(2)), (900, share(1)), (900, unlock(1)), (1_300, unlock(1))];
+    assert_eq!(grants(&act(REENTRANT, &acts, 1_300)), ["c1 /lock"; 2]);
+    let run = golden("downgrade", Subject::Clients, REENTRANT, &acts, 1_500);
+    assert_eq!((grants(&run).len(), run.violations()), (3, vec![]));
+}
+
+#[test]
+fn a_downgrade_admits_waiting_readers() {
+    let run = act(REENTRANT, &in_turn(&[lock(1), share(2), lock(3), share(1), unlock(1)]), 2_000);
+    assert_eq!(grants(&run), ["c1 /lock", "c1 /lock", "c2 /lock"]);
+    assert_eq!((metric(&run, "double_beliefs"), run.violations()), (0, vec![]));
+}
+
+#[test]
+fn a_downgraded_lock_can_read_and_does_not_fence_out_the_next_writer() {
+    let add = |client| ask(client, "increment", "");
+    let acts = [lock(1), add(2), share(1), add(1), unlock(1), ask(1, "read", ""), add(1), unlock(1)];
+    let run = act(REENTRANT, &in_turn(&acts), 2_700);
+    assert_eq!(results(&run, "c1", "increment"), ["ok", "held-shared"]);
+    assert_eq!(
+        ["accesses_accepted", "accesses_rejected", "late_accesses_accepted"].map(|m| metric(&run, m)),
+        [5, 0, 0]
+    );
+}
+
+/// github.com/harlowja/fasteners/issues/4: write, read, then write again.
+#[test]
+fn a_writer_may_nest_both_modes_but_a_reader_cannot_upgrade() {
+    let acts = [lock(1), share(1), lock(1), ask(1, "unlock", r#""shared":true"#), unlock(1), share(2)];
+    let run = act(REENTRANT, &in_turn(&acts), 2_200);
+    assert_eq!(results(&run, "c1", "lock"), ["granted", "granted-shared", "granted"]);
+    assert_eq!(results(&run, "c1", "unlock"), ["released-shared", "released"]);
+    assert!(results(&run, "c2", "lock").is_empty());
+    let run = act(REENTRANT, &in_turn(&[share(1), ask(1, "lock", r#""timeout_ms":300"#)]), 1_300);
+    assert_eq!(results(&run, "c1", "lock"), ["granted", "timeout"]);
+}
+
+#[test]
+fn the_hold_count_ends_with_the_session() {
+    let acts = in_turn(&[lock(1), lock(1), ask(1, "close", ""), lock(1), lock(2), unlock(1)]);
+    assert_eq!(grants(&act(REENTRANT, &acts, 2_000)), ["c1 /lock", "c1 /lock", "c2 /lock"]);
+}
+
+#[test]
+fn a_downgrade_fails_if_the_write_node_was_deleted() {
+    let lines = super::lines(&act(REENTRANT, &[(500, lock(1))], 750));
+    let node = &lines.iter().find(|line| line["data"]["lock"] == "granted").expect("a grant")["data"]["node"];
+    let acts = in_turn(&[lock(1), lock(2), ask(3, "delete", &format!(r#""path":{node}"#)), share(1)]);
+    assert_eq!(results(&act(REENTRANT, &acts, 1_600), "c1", "lock"), ["granted", "refused"]);
+}
+
+#[test]
+fn a_downgrade_survives_a_server_crash_at_any_step() {
+    for crash_ms in (905..1_050).step_by(20) {
+        let acts = [(500, lock(1)), (750, lock(2)), (900, share(1)), (900, unlock(1)), (crash_ms, on("crash", "zk1"))];
+        let run = act(REENTRANT, &acts, 3_000);
+        assert_eq!(grants(&run), ["c1 /lock"; 2], "{crash_ms}");
+        assert_eq!(results(&run, "c1", "unlock"), ["released"], "{crash_ms}");
+    }
+}
+
+/// Many lock requests by clients with their own settings, on the engine's random network and with its faults.
+fn random(seed: u64) -> Scenario {
+    let mut dice = Dice::new(seed ^ 0x5ee);
+    let (server, session_ms, local) = (dice.range(1, 3), dice.range(400, 1_200), dice.percent(30));
+    let watch = if dice.percent(25) { "all" } else { "predecessor" };
+    let setup = format!(
+        r#"{REENTRANT},"clients":2,"watch":"{watch}","local_expiry":{local},
+        "per_client":{{"c1":{{"server":"zk{server}","session_ms":{session_ms}}}}}"#
+    );
+    let mut acts = Vec::new();
+    for _ in 0..50 {
+        let (at_ms, client) = (dice.range(8, 70) * 50, dice.range(1, 2));
+        let request = match dice.range(0, 40) {
+            0..=9 => lock(client),
+            10..=16 => share(client),
+            17 | 18 => ask(client, "lock", r#""mode":"shared","timeout_ms":30"#),
+            19 | 20 => ask(client, "unlock", r#""shared":true"#),
+            21 => ask(client, "get", r#""path":"/lock","watch":true"#),
+            n @ 22..=26 => ask(client, ["cancel", "cancel", "read", "increment", "close"][n as usize - 22], ""),
+            27 | 28 => {
+                let node = ["zk1", "zk2", "zk3", "c1", "c2"][dice.range(0, 4) as usize];
+                let (fault, end) = if dice.percent(50) { ("crash", "restart") } else { ("pause", "resume") };
+                acts.push((at_ms + dice.range(1, 1_200), on(end, node)));
+                on(fault, node)
+            }
+            _ => unlock(client),
+        };
+        acts.push((at_ms, request));
+    }
+    let requests = act(&setup, &acts, 0).scenario().clone();
+    let mut scenario = random_scenario(&crate::LAB, &requests.setup, seed);
+    scenario.acts.retain(|planned| seed.is_multiple_of(4) || !matches!(planned.act, lightcone_trace::Act::Workload(_)));
+    scenario.acts.extend(requests.acts);
+    Scenario { until_us: 3_600_000, ..scenario }
+}
+
+#[test]
+fn random_faults_break_no_rule() {
+    let percent: u64 = std::env::var("LIGHTCONE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(100);
+    let (mut nested, mut downgrades) = (0, 0);
+    for seed in 0..percent {
+        let run = run_and_settle(random(seed));
+        assert_eq!(run.violations(), [], "seed {seed}: {}", run.scenario().to_json());
+        for id in (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == lightcone_trace::Kind::Reply) {
+            nested += u32::from(run.label(id).starts_with("lock: hold count"));
+            downgrades += u32::from(run.label(id) == "lock granted-shared");
+        }
+    }
+    println!("{percent} runs: {nested} nested grants, {downgrades} read locks under a write lock");
+    assert!(percent < 20 || nested > 0 && downgrades > 0);
+}
+
+#[test]
+fn the_search_finds_each_switch_within_two_hundred_runs() {
+    for (switch, rule) in [("no-hold-count", "balanced-unlock"), ("downgrade-requeues", "mutual-exclusion")] {
+        let mut base = Scenario::empty(&crate::LAB);
+        base.setup.turn(switch);
+        let search = Search::new(base);
+        let mut found = (0..200).filter_map(|number| search.attempt(number).found);
+        let found = found.find(|found| found.violation.rule == rule).expect(switch);
+        println!("{switch}: run {}", found.number + 1);
+    }
+}
