@@ -17,8 +17,9 @@ use std::sync::LazyLock;
 const CPUS_MAX: u64 = 64;
 
 /// The values of `--protocol`.
-fn protocols() -> [&'static str; 4] {
-    static NAMES: LazyLock<[String; 4]> = LazyLock::new(|| PROTOCOLS.map(|family| family.name().to_lowercase()));
+fn protocols() -> [&'static str; PROTOCOLS.len()] {
+    static NAMES: LazyLock<[String; PROTOCOLS.len()]> =
+        LazyLock::new(|| PROTOCOLS.map(|family| family.name().to_lowercase()));
     NAMES.each_ref().map(String::as_str)
 }
 

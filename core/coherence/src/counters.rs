@@ -52,9 +52,15 @@ impl Counters {
         if let Some(fetched) = miss {
             self.read_misses += u64::from(!write);
             self.write_misses += u64::from(write);
-            self.cache_to_cache += u64::from(fetched == Fetched::Cache);
-            self.memory += u64::from(fetched == Fetched::Memory);
+            self.fetched(fetched);
         }
+    }
+
+    /// Counts the transfer of a line. Without BusUpgr, even a write hit can cause one.
+    #[inline]
+    pub fn fetched(&mut self, fetched: Fetched) {
+        self.cache_to_cache += u64::from(fetched == Fetched::Cache);
+        self.memory += u64::from(fetched == Fetched::Memory);
     }
 
     /// Counts a completed bus request of this cache.
@@ -65,7 +71,7 @@ impl Counters {
             Transaction::BusRdX => self.rdx += 1,
             Transaction::BusUpgr => self.upgr += 1,
             Transaction::WriteBack => self.wrote_back(),
-            Transaction::BusWr => {
+            Transaction::BusWr | Transaction::BusUpd => {
                 self.through += 1;
                 self.memory += 1;
             }
@@ -105,10 +111,10 @@ impl Counters {
         ]
     }
 
-    /// Like [`Counters::named`], plus `wt` (words written through) for write-through protocols.
+    /// Like [`Counters::named`], plus `wt` (words written through) for write-through and Firefly.
     pub fn named_in(&self, family: Family) -> Vec<(&'static str, u64)> {
         let mut named = self.named().to_vec();
-        if family.writes_through() {
+        if family.writes_through() || family.updates() {
             named.push(("wt", self.through));
         }
         named

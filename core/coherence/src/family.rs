@@ -7,6 +7,9 @@
 //! - MESIF: Goodman & Hum 2009 ("MESIF: A Two-Hop Cache Coherency Protocol for Point-to-Point Interconnects"), on a
 //!   bus. The most recent requester of a shared line holds it in F and is its only supplier.
 //! - Write-through with invalidation, states V and I: Culler & Singh 1999, §5.3.1; with and without write-allocate.
+//! - MOSI is MOESI without E. MSI-RdX is MSI without BusUpgr.
+//! - Firefly, the write-update protocol of the DEC Firefly workstation. Its states valid-exclusive, shared and dirty
+//!   are called E, S and M here. I only means that the line is absent, since nothing is ever invalidated.
 
 use super::{Event, State, Transaction};
 
@@ -26,6 +29,12 @@ pub enum Family {
     Through,
     /// Write-through with write-allocate: a write miss first fetches the line.
     ThroughAllocate,
+    /// With O, but without E.
+    Mosi,
+    /// MSI without BusUpgr: a write to a shared line fetches it again with BusRdX.
+    MsiRdx,
+    /// Write-update: a write to a shared line goes to memory and to all other copies.
+    Firefly,
 }
 
 /// The source of clean lines on a miss.
@@ -52,7 +61,8 @@ impl From<Family> for Rules {
 }
 
 /// The write-back protocols, default first. Settings use their names in lower case.
-pub const PROTOCOLS: [Family; 4] = [Family::Mesi, Family::Msi, Family::Moesi, Family::Mesif];
+pub const PROTOCOLS: [Family; 7] =
+    [Family::Mesi, Family::Msi, Family::Moesi, Family::Mesif, Family::Mosi, Family::MsiRdx, Family::Firefly];
 /// Names of the write policies, default first.
 pub const WRITES: [&str; 3] = ["back", "through", "through-allocate"];
 /// Names of the suppliers, default first.
@@ -68,7 +78,7 @@ pub fn rules_of(protocol: &str, write: &str, supplier: &str) -> Result<Rules, (u
     let supplier = if supplier == "memory" { Supplier::Memory } else { Supplier::Cache };
     let family = match (family, write) {
         (family, "back") => family,
-        (Family::Moesi | Family::Mesif, _) => {
+        _ if !matches!(family, Family::Mesi | Family::Msi) => {
             let what = "write-through uses only the states V and I, so protocol";
             return Err((1, format!("{what} {protocol} does not apply; leave it out")));
         }
@@ -82,8 +92,17 @@ pub fn rules_of(protocol: &str, write: &str, supplier: &str) -> Result<Rules, (u
 }
 
 impl Family {
-    pub const ALL: [Family; 6] =
-        [Family::Msi, Family::Mesi, Family::Moesi, Family::Mesif, Family::Through, Family::ThroughAllocate];
+    pub const ALL: [Family; 9] = [
+        Family::Msi,
+        Family::Mesi,
+        Family::Moesi,
+        Family::Mesif,
+        Family::Through,
+        Family::ThroughAllocate,
+        Family::Mosi,
+        Family::MsiRdx,
+        Family::Firefly,
+    ];
 
     pub const fn name(self) -> &'static str {
         match self {
@@ -91,6 +110,9 @@ impl Family {
             Family::Mesi => "MESI",
             Family::Moesi => "MOESI",
             Family::Mesif => "MESIF",
+            Family::Mosi => "MOSI",
+            Family::MsiRdx => "MSI-RdX",
+            Family::Firefly => "Firefly",
             Family::Through => "write-through",
             Family::ThroughAllocate => "write-through with allocation",
         }
@@ -111,8 +133,9 @@ impl Family {
     pub const fn states(self) -> &'static [State] {
         use State::{E, F, I, M, O, S, V};
         match self {
-            Family::Msi => &[M, S, I],
-            Family::Mesi => &[M, E, S, I],
+            Family::Mosi => &[M, O, S, I],
+            Family::Msi | Family::MsiRdx => &[M, S, I],
+            Family::Mesi | Family::Firefly => &[M, E, S, I],
             Family::Moesi => &[M, O, E, S, I],
             Family::Mesif => &[M, E, F, S, I],
             Family::Through | Family::ThroughAllocate => &[V, I],
@@ -122,11 +145,26 @@ impl Family {
     /// The state after a read miss.
     pub const fn after_read(self, others_have_it: bool) -> State {
         match (self, others_have_it) {
-            (Family::Mesi | Family::Moesi | Family::Mesif, false) => State::E,
+            (Family::Mesi | Family::Moesi | Family::Mesif | Family::Firefly, false) => State::E,
             (Family::Mesif, true) => State::F,
-            (Family::Msi | Family::Mesi | Family::Moesi, _) => State::S,
             (Family::Through | Family::ThroughAllocate, _) => State::V,
+            _ => State::S,
         }
+    }
+
+    /// The state after a write that used the bus, given the state `alone` from the [`table`].
+    pub const fn after_write(self, alone: State, others_have_it: bool) -> State {
+        if self.updates() && others_have_it { State::S } else { alone }
+    }
+
+    /// Whether a write updates the other copies instead of invalidating them.
+    pub const fn updates(self) -> bool {
+        matches!(self, Family::Firefly)
+    }
+
+    /// Whether it has the state O.
+    pub const fn has_owner(self) -> bool {
+        matches!(self, Family::Moesi | Family::Mosi)
     }
 
     /// The state of a plain shared copy: S, or V with write-through.
@@ -165,7 +203,8 @@ pub enum Does {
 /// An entry of the transition table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cell {
-    /// The next state. For a read miss, assumes that no other cache has the line: see [`Family::after_read`].
+    /// The next state. Assumes that no other cache has the line: see [`Family::after_read`] and
+    /// [`Family::after_write`].
     pub to: State,
     pub does: Does,
 }
@@ -188,19 +227,27 @@ const fn cell(to: State, does: Does) -> Option<Cell> {
 ///
 /// A read miss ends in E if no other cache has the line, otherwise in S (MESIF: F). MSI always uses S, and
 /// write-through V. With write-through, a write miss issues BusWr; write-allocate issues BusRd → V first.
+///
+/// MOSI treats M as MOESI does. MSI-RdX issues BusRdX in place of BusUpgr. In Firefly, a write in S issues BusUpd and
+/// ends in E if no other copy is left; a write miss issues BusRd, followed by BusUpd if the line is shared.
 #[inline]
 pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
     use Does::{Ask, Flush, Hit, Nothing, Supply};
-    use Event::{BusRd, BusRdX, BusUpgr, BusWr, Evict, PrRd, PrWr};
+    use Event::{BusRd, BusRdX, BusUpd, BusUpgr, BusWr, Evict, PrRd, PrWr};
     use State::{E, F, I, M, O, S, V};
     match (state, event) {
+        (S, BusUpd) if family.updates() => cell(S, Nothing),
+        (M | E | S, BusRdX | BusUpgr) if family.updates() => None,
+        (S, BusUpgr) if matches!(family, Family::MsiRdx) => None,
+        (M | O | E | F | S | V, BusUpd) => None,
+
         (M, PrRd | PrWr) => cell(M, Hit),
         (M, BusRd) => match family {
-            Family::Moesi => cell(O, Supply),
+            Family::Moesi | Family::Mosi => cell(O, Supply),
             _ => cell(S, Flush),
         },
         (M, BusRdX) => match family {
-            Family::Moesi => cell(I, Supply),
+            Family::Moesi | Family::Mosi => cell(I, Supply),
             _ => cell(I, Flush),
         },
         (M | O, Evict) => cell(I, Ask(Transaction::WriteBack)),
@@ -233,7 +280,11 @@ pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
         (F, BusUpgr | Evict) => cell(I, Nothing),
 
         (S, PrRd) => cell(S, Hit),
-        (S, PrWr) => cell(M, Ask(Transaction::BusUpgr)),
+        (S, PrWr) => match family {
+            Family::Firefly => cell(E, Ask(Transaction::BusUpd)),
+            Family::MsiRdx => cell(M, Ask(Transaction::BusRdX)),
+            _ => cell(M, Ask(Transaction::BusUpgr)),
+        },
         (S, BusRd) => cell(S, Nothing),
         (S, BusRdX | BusUpgr | Evict) => cell(I, Nothing),
 
@@ -247,9 +298,10 @@ pub const fn table(family: Family, state: State, event: Event) -> Option<Cell> {
             Family::Through => cell(I, Ask(Transaction::BusWr)),
             // The word is written through once the line has arrived.
             Family::ThroughAllocate => cell(V, Ask(Transaction::BusRd)),
+            Family::Firefly => cell(M, Ask(Transaction::BusRd)),
             _ => cell(M, Ask(Transaction::BusRdX)),
         },
-        (I, BusRd | BusRdX | BusUpgr | BusWr | Evict) => cell(I, Nothing),
+        (I, BusRd | BusRdX | BusUpgr | BusWr | BusUpd | Evict) => cell(I, Nothing),
 
         // Write-through and write-back caches never share a bus.
         (M | O | E | F | S, BusWr) | (V, BusRdX | BusUpgr) => None,

@@ -45,7 +45,7 @@ pub enum State {
     E,
     /// Modified: dirty, and the only copy.
     M,
-    /// Owned (MOESI): dirty and possibly shared. This cache supplies it and writes it back.
+    /// Owned (MOSI, MOESI): dirty and possibly shared. This cache supplies it and writes it back.
     O,
     /// Forward (MESIF): clean and possibly shared. This cache supplies it.
     F,
@@ -124,6 +124,8 @@ pub enum Event {
     /// Another line needs the slot.
     #[strum(serialize = "evict")]
     Evict,
+    /// Another cache broadcasts a word that it writes.
+    BusUpd,
 }
 
 impl Event {
@@ -153,6 +155,8 @@ pub enum Transaction {
     BusWr,
     /// Issued by the bus after a line's owner has crashed, to find a surviving copy.
     Rescue,
+    /// Writes a word to memory and to all other copies.
+    BusUpd,
 }
 
 impl Transaction {
@@ -170,8 +174,14 @@ impl Transaction {
             Transaction::BusWr => Some(Event::BusWr),
             Transaction::BusRdX => Some(Event::BusRdX),
             Transaction::BusUpgr => Some(Event::BusUpgr),
+            Transaction::BusUpd => Some(Event::BusUpd),
             Transaction::WriteBack => None,
         }
+    }
+
+    /// Whether the transaction writes a single word to memory.
+    pub const fn writes_word(self) -> bool {
+        matches!(self, Transaction::BusWr | Transaction::BusUpd)
     }
 
     /// Whether the transaction fetches the line.

@@ -317,7 +317,8 @@ impl Study {
         if let Some((evicted, _)) = outcome.evicted {
             self.left[processor].insert(evicted, Left { at: index, taken: false });
         }
-        if write && others.holders != 0 {
+        let invalidates = write && others.holders != 0 && !self.system.rules().family.updates();
+        if invalidates {
             for (other, left) in self.left.iter_mut().enumerate().filter(|(p, _)| others.holders >> p & 1 == 1) {
                 debug_assert_ne!(other, processor, "who writes keeps the line");
                 left.insert(line, Left { at: index, taken: true });
@@ -330,14 +331,15 @@ impl Study {
                 (Course::UPGRADE, outcome.asked == Some(Transaction::BusUpgr)),
                 (Course::WRITE_BACK, outcome.evicted.is_some_and(|(_, state)| state.is_dirty())),
                 (Course::FLUSH, others.flushes),
-                (Course::TAKES, write && others.holders != 0),
+                (Course::TAKES, invalidates),
             ],
         )
     }
 
     fn others(&self, processor: usize, address: u64, write: bool) -> Others {
         let others = (0..self.left.len()).filter(|&p| p != processor);
-        let (family, event) = (self.system.rules().family, if write { Event::BusRdX } else { Event::BusRd });
+        let family = self.system.rules().family;
+        let event = if write && !family.updates() { Event::BusRdX } else { Event::BusRd };
         others.fold(Others::default(), |all, p| {
             let state = self.system.state(p, address);
             let holders = all.holders | u64::from(state.is_valid()) << p;

@@ -29,7 +29,7 @@ pub struct Held {
 pub struct Outcome {
     /// The bus transaction, if any, not counting a write-back to make room.
     pub asked: Option<Transaction>,
-    /// The second bus transaction: the write-through after a write-allocate fetch.
+    /// The second bus transaction: the write-through or update after a write miss has fetched the line.
     pub then: Option<Transaction>,
     /// Line number and state of the evicted line.
     pub evicted: Option<(u64, State)>,
@@ -129,9 +129,13 @@ impl System {
         self.counters[processor].served(write, None);
         match cell.does {
             Does::Ask(transaction) => {
-                self.snoop(processor, transaction, line, set);
+                let Others { had_it, from } = self.snoop(processor, transaction, line, set);
+                self.caches[processor].set_state(slot, self.rules.family.after_write(cell.to, had_it));
                 self.counters[processor].asked(transaction);
-                Outcome { asked: Some(transaction), ..HIT }
+                if transaction.needs_data() {
+                    self.counters[processor].fetched(from.map_or(Fetched::Memory, |_| Fetched::Cache));
+                }
+                Outcome { asked: Some(transaction), from, ..HIT }
             }
             _ => HIT,
         }
@@ -150,7 +154,8 @@ impl System {
         }
         let evicted = self.evict(processor, self.caches[processor].victim(set, &line));
         let Others { had_it, from } = self.snoop(processor, transaction, line, set);
-        let to = if write { cell.to } else { self.rules.family.after_read(had_it) };
+        let family = self.rules.family;
+        let to = if write { family.after_write(cell.to, had_it) } else { family.after_read(had_it) };
         let cache = &mut self.caches[processor];
         let slot = cache.victim(set, &line);
         cache.put(slot, line, to, ());
@@ -191,7 +196,7 @@ impl System {
             others.had_it = true;
             let from = cache.at(slot).state;
             let cell = table(self.rules.family, from, event)
-                .expect("who upgrades has the line, so nobody has it for himself alone");
+                .expect("the requester of an upgrade or update has a copy, so no other is exclusive");
             if matches!(cell.does, Does::Flush | Does::Supply) && !must {
                 (others.from, must) = (Some(other), true);
             } else if others.from.is_none() && supplies(self.rules, from, event) {

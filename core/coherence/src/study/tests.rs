@@ -229,3 +229,22 @@ fn what_is_too_much_is_refused() {
     assert!(all.push(Access { processor: 63, write: true, address: u64::MAX, escape: None }));
     assert_eq!(all.get(0), Access { processor: 63, write: true, address: u64::MAX, escape: None });
 }
+
+#[test]
+fn write_update_has_no_sharing_misses() {
+    let mix = Mix {
+        pattern: Pattern::Mixed,
+        count: 2_000,
+        processors: PROCESSORS,
+        write_percent: 40,
+        shared_percent: 80,
+        words: 200,
+        seed: 1,
+    };
+    let sharing_misses = |family| {
+        let [misses] = study(&mix.accesses(), geometry(256, 2, 32), family).stretches(1)[..] else { panic!() };
+        misses[Cause::TrueSharing as usize] + misses[Cause::FalseSharing as usize]
+    };
+    assert!(sharing_misses(Family::Mesi) > 0);
+    assert_eq!(sharing_misses(Family::Firefly), 0);
+}

@@ -14,7 +14,7 @@ use super::line::{Content, Line};
 use super::note::{Began, BusNote, Closed};
 use super::setup::{Arbitration, Setup};
 use super::{Answer, Change, Ctx, Disk, Effects, Mesi, Message, Note, Timer, Traffic, Txn, Write};
-use lightcone_coherence::{Family, State, Supplier, Transaction};
+use lightcone_coherence::{State, Supplier, Transaction};
 use lightcone_protocol::{Crash, Input};
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -126,7 +126,7 @@ impl Open {
         let with_data = answers.filter_map(|(i, answer)| Some((i as NodeId, answer.as_ref()?)));
         let with_data: Vec<(NodeId, &Answer)> = with_data.filter(|(_, answer)| answer.content.is_some()).collect();
         let must = |answer: &Answer| answer.flush || answer.had.is_dirty() || answer.had == State::F;
-        let may = setup.family() != Family::Moesi || setup.rules.supplier == Supplier::Cache || orphan;
+        let may = !setup.family().has_owner() || setup.rules.supplier == Supplier::Cache || orphan;
         with_data.iter().find(|(_, answer)| must(answer)).or(with_data.first().filter(|_| may)).copied()
     }
 
@@ -417,15 +417,19 @@ impl<'a> Turn<'a> {
 
     /// Sends the snoop to the caches that have not responded yet.
     fn ask_around(&mut self) {
-        let Open { txn, asked: Asked { transaction, line, .. }, answers, .. } =
+        let Open { txn, asked: Asked { transaction, line, content, .. }, answers, .. } =
             self.bus.open.clone().expect("it is open");
         let silent = answers.iter().enumerate().filter(|(_, answer)| answer.is_none());
         let silent: Vec<NodeId> = silent.map(|(i, _)| i as NodeId).collect();
         if !silent.is_empty() {
             arm_retry(self.ctx, self.out);
         }
+        let message = match content {
+            Some(word) if transaction == Transaction::BusUpd => Message::Update { txn, line, word },
+            _ => Message::Snoop { txn, transaction, line },
+        };
         for cache in silent {
-            self.out.send(cache, Message::Snoop { txn, transaction, line: line.clone() });
+            self.out.send(cache, message.clone());
         }
     }
 

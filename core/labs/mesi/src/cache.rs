@@ -26,7 +26,7 @@ pub(super) struct Cached {
     pub(super) queue: VecDeque<(RecordId, Rc<Access>)>,
     /// The access that waits for the bus.
     pub(super) doing: Option<(RecordId, Rc<Access>)>,
-    /// With write-through and allocation: the completed fetch of a write miss whose BusWr is still pending.
+    /// The completed fetch of a write miss whose BusWr or BusUpd is still pending.
     fetched: Option<Fetch>,
     /// The pending bus request.
     pub(super) pending: Option<Pending>,
@@ -110,7 +110,10 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, cached: &mut Cached, disk: &Disk, inpu
             turn.out.reply(id, Note::Told("its numbers", told));
         }
         Input::Message { message: Message::Snoop { txn, transaction, line }, .. } => {
-            turn.snoop(*txn, *transaction, line);
+            turn.snoop(*txn, *transaction, line, None);
+        }
+        Input::Message { message: Message::Update { txn, line, word }, .. } => {
+            turn.snoop(*txn, Transaction::BusUpd, line, Some(word));
         }
         Input::Message {
             message: Message::Grant { txn, life, serial, transaction, content, shared, from, .. },
@@ -231,7 +234,7 @@ impl Turn<'_> {
                 Some(self.cached.lines.at(slot.expect("it stays until it is written back")).value.clone())
             }
             // Send only the written word.
-            Transaction::BusWr => {
+            Transaction::BusWr | Transaction::BusUpd => {
                 let (_, access) = self.cached.doing.as_ref().expect("the processor waits for it");
                 let value = access.value.as_ref().expect("it writes");
                 Some(Content::default().written(&access.key, value, self.origin()))
@@ -331,8 +334,8 @@ impl Turn<'_> {
         self.cached.granted = txn;
         self.out.disarm(Timer::Retry);
         self.tally.counters.asked(transaction);
-        if transaction == Transaction::BusWr {
-            return self.wrote_through(done);
+        if transaction.writes_word() {
+            return self.wrote_through(transaction, data.shared, done);
         }
         if transaction == Transaction::WriteBack {
             let slot = self.cached.lines.find(pending.line.set, &pending.line.name).expect("it was to be written back");
@@ -368,28 +371,32 @@ impl Turn<'_> {
             self.cached.lines.put(slot, name, state, content);
             taken
         };
-        let exclusive = self.ctx.setup.broken.exclusive_without_snoop;
+        let exclusive = self.ctx.setup.broken.exclusive_without_snoop && access.value.is_none();
         let to = match transaction {
+            Transaction::BusRd if access.value.is_some() && self.family().updates() && !shared => State::M,
             Transaction::BusRd => self.family().after_read(shared && !exclusive),
             _ => State::M,
         };
-        if transaction == Transaction::BusRd && access.value.is_some() {
+        if access.value.is_some() && to != State::M {
             let fetch = Fetch { shared, from, taken };
             return self.fetched_to_write(slot, (request, access), to, fetch, done);
         }
         let told = self.install(slot, &access, to, Some((transaction, state)));
         self.out.send(self.ctx.setup.bus(), done);
-        let missed = transaction != Transaction::BusUpgr;
+        let missed = transaction.needs_data() && had.is_none();
+        if transaction.needs_data() && !missed {
+            self.tally.counters.fetched(self.fetched(shared, from));
+        }
         self.tally.counters.served(access.value.is_some(), missed.then_some(self.fetched(shared, from)));
         if let Some(taken) = &taken {
             self.tally.missed_again(taken);
         }
-        let from = missed.then_some((shared, from));
+        let from = transaction.needs_data().then_some((shared, from));
         self.reply(request, &access, slot, Outcome { hit: !missed, told, before: None, from, taken });
         self.work();
     }
 
-    /// Installs the line fetched for a write-through miss, then issues the BusWr.
+    /// Installs the line fetched for a write miss, then issues the BusWr or BusUpd.
     fn fetched_to_write(
         &mut self,
         slot: usize,
@@ -406,21 +413,22 @@ impl Turn<'_> {
         self.out.send(self.ctx.setup.bus(), done);
         let line = access.line.clone();
         self.cached.doing = Some((request, access));
-        self.ask(Transaction::BusWr, line);
+        self.ask(if self.family().updates() { Transaction::BusUpd } else { Transaction::BusWr }, line);
     }
 
-    /// Completes a BusWr: updates the local copy, if it is still valid, and serves the processor.
-    fn wrote_through(&mut self, done: Message) {
+    /// Completes a BusWr or BusUpd: updates the local copy, if it is still valid, and serves the processor.
+    fn wrote_through(&mut self, transaction: Transaction, shared: bool, done: Message) {
         let (request, access) = self.cached.doing.take().expect("the processor waits for it");
         let fetch = self.cached.fetched.take();
         let slot = self.cached.lines.find(access.line.set, &access.line.name);
         let hit = slot.is_some() && fetch.is_none();
         let before = slot.map(|slot| self.cached.lines.at(slot).value.clone());
-        if let Some(slot) = slot {
+        let told = slot.is_some_and(|slot| {
             self.cached.lines.touch(slot);
             let state = self.cached.lines.at(slot).state;
-            self.install(slot, &access, state, Some((Transaction::BusWr, state)));
-        }
+            // Memory has the word too, so the line is as clean as after a read.
+            self.install(slot, &access, self.family().after_read(shared), Some((transaction, state)))
+        });
         self.out.send(self.ctx.setup.bus(), done);
         let miss = fetch.as_ref().map_or(Fetched::No, |fetch| self.fetched(fetch.shared, fetch.from));
         self.tally.counters.served(true, (!hit).then_some(miss));
@@ -429,7 +437,7 @@ impl Turn<'_> {
         if let Some(taken) = &taken {
             self.tally.missed_again(taken);
         }
-        let outcome = Outcome { hit, told: false, before, from, taken };
+        let outcome = Outcome { hit, told, before, from, taken };
         self.reply_value(request, &access, access.value.clone(), outcome);
         self.work();
     }
@@ -489,9 +497,13 @@ impl Cached {
         let name = match (pending.transaction, state) {
             (Transaction::BusRd | Transaction::Rescue, _) => match family {
                 Family::Mesif => "I→F/E",
+                Family::Mosi | Family::MsiRdx => "I→S",
+                Family::Firefly if self.doing.as_ref().is_some_and(|(_, access)| access.value.is_some()) => "I→S/M",
                 Family::Through | Family::ThroughAllocate => "I→V",
                 _ => "I→S/E",
             },
+            (Transaction::BusUpd, _) => "S→S/E",
+            (Transaction::BusRdX, State::S) => "S→M",
             (Transaction::BusRdX, _) => "I→M",
             (Transaction::BusUpgr, State::O) => "O→M",
             (Transaction::BusUpgr, State::F) => "F→M",

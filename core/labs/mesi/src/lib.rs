@@ -1,6 +1,6 @@
 //! MESI caches on a snooping bus (Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.2; transient states as in Sorin,
-//! Hill & Wood 2011, §7), and the variants MSI, MOESI, MESIF and write-through. [`lightcone_coherence`] defines the
-//! states, transition table and counters; this crate runs them as a message-passing protocol.
+//! Hill & Wood 2011, §7), and the variants MSI, MOSI, MOESI, MESIF, Firefly and write-through. [`lightcone_coherence`]
+//! defines the states, transition table and counters; this crate runs them as a message-passing protocol.
 //!
 //! **Caches** serve one access at a time. A hit is served at once. A miss, or a write to a shared line, waits for a bus
 //! transaction. If the set is full, the least recently used line is evicted first, with a write-back if it is dirty.
@@ -17,6 +17,9 @@
 //! **Write-through.** A BusWr writes a word to memory, after which the cache updates its own copy. A write miss fetches
 //! the line first or, without allocation, not at all. If the line is invalidated while the BusWr waits, the word still
 //! goes to memory.
+//!
+//! **Write-update (Firefly).** A BusUpd carries a word to all sharers and to memory. Each sharer sees the write when it
+//! snoops it, so until the transaction commits, one may read the new value while another still reads the old one.
 //!
 //! **Message loss** is handled by retries. Requests carry serial numbers; snoops and grants carry transaction numbers.
 //! A duplicate gets the same response again and an outdated message is ignored, so loss never produces two writers.
@@ -195,7 +198,7 @@ pub enum Message {
         serial: u32,
         transaction: Transaction,
         line: Line,
-        /// The line for a write-back, or the word for a BusWr.
+        /// The line for a write-back, or the word for a BusWr or BusUpd.
         content: Option<Content>,
     },
     /// The bus announces a transaction to another cache.
@@ -219,6 +222,8 @@ pub enum Message {
     },
     /// The requester confirms the grant.
     Done { txn: Txn, life: u32 },
+    /// The snoop of a BusUpd, which carries the written word.
+    Update { txn: Txn, line: Line, word: Content },
 }
 
 /// The timers of the caches and the bus.
@@ -347,7 +352,7 @@ impl Story for Mesi {
     fn message_kind(message: &Message) -> &'static str {
         match message {
             Message::Request { .. } => "request",
-            Message::Snoop { .. } => "snoop",
+            Message::Snoop { .. } | Message::Update { .. } => "snoop",
             Message::Answer { .. } => "answer",
             Message::Grant { .. } => "grant",
             Message::Done { .. } => "done",

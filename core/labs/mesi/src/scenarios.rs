@@ -2,7 +2,7 @@
 
 use lightcone_tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 25] = [
+pub(super) static SCENARIOS: [Builtin; 29] = [
     Builtin::new(
         "all-states",
         137_000,
@@ -187,4 +187,35 @@ pub(super) static SCENARIOS: [Builtin; 25] = [
         "C1's request is lost and never retried, so its processor waits forever.",
     )
     .broken(&["no-retry"]),
+    Builtin::new(
+        "mosi",
+        150_000,
+        include_str!("scenarios/mosi.json"),
+        "MOSI has no E state, so C1's first write needs a BusUpgr. C1 then becomes the owner (O) and supplies both \
+         readers without updating memory.",
+    ),
+    Builtin::new(
+        "without-upgrade",
+        150_000,
+        include_str!("scenarios/without-upgrade.json"),
+        "Without BusUpgr, a write to a shared line issues a BusRdX. Both writers fetch a line that they already \
+         have.",
+    )
+    .with_views(&["Counters", "Caches"]),
+    Builtin::new(
+        "write-update",
+        310_000,
+        include_str!("scenarios/write-update.json"),
+        "Firefly: each of C1's writes updates C2's copy with a BusUpd, so C2 misses only once. Compare the next \
+         scenario.",
+    )
+    .with_views(&["Counters", "Caches"]),
+    Builtin::new(
+        "write-invalidate",
+        310_000,
+        include_str!("scenarios/write-invalidate.json"),
+        "The same accesses with MESI: each write invalidates C2's copy, so all four of C2's reads miss. That takes \
+         eight bus transactions instead of five.",
+    )
+    .with_views(&["Counters", "Caches"]),
 ];

@@ -23,10 +23,11 @@ pub(super) static SETUP: [Param; 16] = [
     Param::int("caches", CACHES_MIN..=CACHES_MAX, "3", "Number of caches."),
     Param::new(
         "protocol",
-        Takes::Choice(&["mesi", "msi", "moesi", "mesif"]),
+        Takes::Choice(&["mesi", "msi", "moesi", "mesif", "mosi", "msi-rdx", "firefly"]),
         "\"mesi\"",
         "The coherence protocol. MSI has no E state. MOESI adds an owner (O) for dirty shared lines. MESIF adds a \
-         forwarder (F) that supplies clean shared lines.",
+         forwarder (F) that supplies clean shared lines. MOSI is MOESI without E. MSI-RdX is MSI without BusUpgr. \
+         Firefly updates other copies instead of invalidating them.",
     ),
     Param::new(
         "write",
@@ -154,7 +155,7 @@ static SWITCHES: [Switch; 5] = [
     Switch::safety(
         "no-invalidate",
         "single-writer",
-        "A cache that snoops another cache's write keeps its copy instead of invalidating it.",
+        "A cache that snoops another cache's write keeps its old copy instead of invalidating or updating it.",
         "broken-no-invalidate",
     ),
     Switch::safety(
@@ -191,7 +192,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     id: "mesi",
     title: "MESI caches",
     says: "Caches on a snooping bus stay coherent by marking each line as modified, exclusive, shared or invalid. Also \
-         covers MSI, MOESI, MESIF and write-through.",
+         covers MSI, MOSI, MOESI, MESIF, Firefly and write-through.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,

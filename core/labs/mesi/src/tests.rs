@@ -5,6 +5,7 @@ mod golden;
 mod model;
 mod scenarios;
 mod sharing;
+mod variants;
 mod walk;
 
 use lightcone_engine::{Run, run};

@@ -10,7 +10,7 @@ use super::line::Line;
 use super::words::{had, named_moves, names};
 use super::{Content, Ctx, Mesi, Tally};
 use lightcone_base::tag::Tag;
-use lightcone_coherence::{Counters, Family, State, Transaction};
+use lightcone_coherence::{Counters, State, Transaction};
 use lightcone_kit::words::shorten;
 use lightcone_protocol::Seen;
 use lightcone_trace::NodeId;
@@ -231,6 +231,7 @@ fn log(ctx: &Ctx, log: &VecDeque<Rc<Logged>>) -> Vec<BusPast> {
     let one = |past: &Rc<Logged>| {
         let data = match (past.transaction, past.from) {
             (Transaction::WriteBack | Transaction::BusWr, _) => "to memory".into(),
+            (Transaction::BusUpd, _) => "to memory and sharers".into(),
             (Transaction::Rescue, None) => "no copy left".into(),
             (Transaction::BusUpgr, None) => "no data".into(),
             (_, None) => "from memory".into(),
@@ -340,7 +341,7 @@ pub(super) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static
     // Include the elapsed time of the open transaction.
     let open_us = bus.bus.open.as_ref().map_or(0, |open| now_us.saturating_sub(open.since_us));
     let busy_us = bus.traffic.busy_us + open_us;
-    let [bus_rd, bus_rdx, bus_upgr, write_back, bus_wr, rescue] = bus.traffic.transactions;
+    let [bus_rd, bus_rdx, bus_upgr, write_back, bus_wr, rescue, bus_upd] = bus.traffic.transactions;
     let lines = caches.iter().filter_map(cached_of).map(|cached| cached.lines.valid().count() as u64).sum();
     metrics.extend([
         ("bus_rd", bus_rd),
@@ -358,7 +359,10 @@ pub(super) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static
     if family.writes_through() {
         metrics.push(("bus_wr", bus_wr));
     }
-    if family == Family::Moesi {
+    if family.updates() {
+        metrics.push(("bus_upd", bus_upd));
+    }
+    if family.has_owner() {
         metrics.push(("bus_rescue", rescue));
     }
     metrics

@@ -28,12 +28,12 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'sta
             CRASHES,
         )),
         Note::Served(served) => {
-            let text = served_text(name, ctx.setup.family().writes_through(), served);
+            let text = served_text(name, ctx.setup.family(), served);
             let Some(taken) = &served.taken else { return Some((text, table_of(ctx.setup.family()))) };
             Some((format!("{text} {}", again(ctx, name, served, taken)), SHARING))
         }
         Note::Waits { transaction, line } => {
-            Some((waits(name, *transaction, &quote_name(&line.name)), table_of(ctx.setup.family())))
+            Some((waits(name, ctx.setup.family(), *transaction, &quote_name(&line.name)), table_of(ctx.setup.family())))
         }
         Note::Bus(bus) => {
             let cache = ctx.name(bus.down?);
@@ -104,7 +104,7 @@ fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
             );
             (text, OWNER)
         }
-        State::S if ctx.setup.family() == Family::Moesi => {
+        State::S if ctx.setup.family().has_owner() => {
             let text = format!(
                 "{name} crashed and lost its copy of {key}. It was only a sharer: the line's owner is responsible for \
                  the value, or memory if there is no owner."
@@ -134,8 +134,9 @@ fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
                  the next one."
             )
         }
-        _ if ctx.setup.family() == Family::Msi => {
-            format!("{name} reads {key}. MSI has no E state, so the line is in S even if this is the only copy.")
+        _ if !ctx.setup.family().states().contains(&State::E) => {
+            let family = ctx.setup.family().name();
+            format!("{name} reads {key}. {family} has no E state, so the line is in S even if this is the only copy.")
         }
         _ => format!("Another cache also has {key}, so {name} loads it in S."),
     }
@@ -147,6 +148,11 @@ fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
     match (change.from, change.to) {
         (State::E, _) => {
             format!("{name} had {key} in E, so it writes without using the bus. This is the benefit of E.")
+        }
+        (_, State::S) => format!("{name} fetches {key} first. Another cache has it too, so a BusUpd must follow."),
+        (_, State::E) => format!("No other cache has {key} any more, so {name}'s next write will not need the bus."),
+        (State::S, _) if change.asked == Some(Transaction::BusRdX) && !broken.no_invalidate => {
+            format!("All other copies of {key} are now invalid. Without BusUpgr, {name} had to fetch the line again.")
         }
         (_, State::V) => {
             format!("{name} fetches {key} first, and will then write the word through to memory.")
@@ -171,6 +177,7 @@ fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
         (Event::Evict, State::M | State::O, _) => {
             format!("{name} has written {key} back to memory and evicts it. It was the {LRU}.")
         }
+        (Event::BusUpd, ..) => format!("Another cache writes to {key}. {name} updates its copy, which stays valid."),
         (Event::Evict, ..) => {
             format!("{name} makes room by evicting {key}, the {LRU}. No write-back is needed.")
         }
@@ -191,21 +198,25 @@ fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
 /// The reference for a protocol's transition table.
 const fn table_of(family: Family) -> &'static str {
     match family {
-        Family::Msi | Family::Mesi => TABLE,
-        Family::Moesi => "Sweazey & Smith 1986; AMD64 Architecture Programmer's Manual 2, §7.3",
+        Family::Msi | Family::MsiRdx | Family::Mesi => TABLE,
+        Family::Firefly => "the write-update protocol of the DEC Firefly",
+        Family::Moesi | Family::Mosi => "Sweazey & Smith 1986; AMD64 Architecture Programmer's Manual 2, §7.3",
         Family::Mesif => "Goodman & Hum 2009",
         Family::Through | Family::ThroughAllocate => "Culler & Singh 1999, §5.3.1",
     }
 }
 
-fn served_text(name: &str, through: bool, served: &Served) -> String {
+fn served_text(name: &str, family: Family, served: &Served) -> String {
     let key = quote_name(&served.key);
     match (served.hit, served.write, served.from) {
         (true, false, _) => format!("A hit: {name} has a valid copy."),
         (true, true, _) if served.told => {
             format!("{name} already had {key}, so the write counts as a hit even if it needed the bus.")
         }
-        (true, true, _) if through => format!("A hit: {name} has {key}, and the write also goes to memory."),
+        (true, true, _) if family.writes_through() => {
+            format!("A hit: {name} has {key}, and the write also goes to memory.")
+        }
+        (true, true, _) if family.updates() => format!("A hit: {name} has {key}. Only a write in S needs a BusUpd."),
         (true, true, _) => format!("A hit: {name} already has {key} in M."),
         (false, true, None) => format!("A miss: {name} writes the word to memory without fetching the line."),
         (false, _, Some((true, None))) => "A miss: memory supplies the line, although another cache has it.".into(),
@@ -236,9 +247,13 @@ fn again(ctx: &Ctx, name: &str, served: &Served, taken: &Taken) -> String {
     }
 }
 
-fn waits(name: &str, transaction: Transaction, line: &str) -> String {
+fn waits(name: &str, family: Family, transaction: Transaction, line: &str) -> String {
     match transaction {
         Transaction::BusRd => format!("{name} has no valid copy of {line}, so it requests one on the bus."),
+        Transaction::BusUpd => format!("{name} writes to {line} in S, so it sends the word to memory and all sharers."),
+        Transaction::BusRdX if family == Family::MsiRdx => {
+            format!("{name} wants to write to {line}. Without BusUpgr, it requests the line even if it has a copy.")
+        }
         Transaction::BusRdX => {
             format!(
                 "{name} wants to write to {line} but has no valid copy. It requests the line and asks the other caches \
@@ -274,6 +289,7 @@ fn committed(ctx: &Ctx, commit: &Commit) -> String {
     }
     let data = match (commit.transaction, commit.from) {
         (Transaction::BusWr, _) => "the word is written to memory".to_string(),
+        (Transaction::BusUpd, _) => "the word is written to memory and to every copy".to_string(),
         (Transaction::BusUpgr, None) => "no data is needed".to_string(),
         (Transaction::WriteBack, _) => "the line is written to memory".to_string(),
         (_, Some(cache)) => format!("{} supplies the line", ctx.name(cache)),

@@ -4,7 +4,7 @@ use super::line::value_json;
 use super::note::{BusNote, Change, Commit, Served, Taken, Why};
 use super::{Access, Answer, Ctx, Message, Note, Tally};
 use lightcone_base::json::{JsonObject, quote};
-use lightcone_coherence::{Family, State, Transaction};
+use lightcone_coherence::{Event, Family, State, Transaction};
 use lightcone_kit::words::{Quoting, short_name, shorten};
 use lightcone_trace::NodeId;
 use std::rc::Rc;
@@ -30,6 +30,10 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
         Message::Snoop { txn, transaction, line } => {
             data.int("txn", *txn).text("snoop", transaction.name()).text("line", &line.name);
             format!("snoop {} {}", transaction.name(), short_name(&line.name))
+        }
+        Message::Update { txn, line, word } => {
+            data.int("txn", *txn).text("snoop", "BusUpd").text("line", &line.name).raw("value", &word.json(by_address));
+            format!("snoop BusUpd {}", short_name(&line.name))
         }
         Message::Answer { txn, life, answer } => {
             data.int("txn", *txn).int("life", *life).text("had", answer.had.letter()).bool("flush", answer.flush);
@@ -59,6 +63,7 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
                     format!("{name} from {}", from.map_or("memory", |cache| ctx.name(cache)))
                 }
                 Transaction::BusUpgr => format!("{name} upgraded"),
+                Transaction::BusUpd => format!("{name} updated"),
                 Transaction::WriteBack | Transaction::BusWr => format!("{name} is in memory"),
             }
         }
@@ -116,6 +121,7 @@ fn changed(ctx: &Ctx, change: &Change, data: &mut JsonObject) -> String {
             label += words;
         }
     };
+    add("updated", *why == Why::By(Event::BusUpd), ", updated");
     add("flush", *flushed, ", flushed");
     add("supply", *gave, ", supplied");
     add("write_back_cancelled", *cancelled, ", no write-back");
@@ -215,8 +221,9 @@ pub(super) fn named_moves(family: Family, tally: &Tally) -> Vec<(&'static str, u
         ("s_to_i", S, I),
     ];
     match family {
-        Family::Msi | Family::Mesi => {}
-        Family::Moesi => kinds.extend([("m_to_o", M, O), ("o_to_m", O, M), ("o_to_i", O, I)]),
+        Family::Msi | Family::MsiRdx | Family::Mesi => {}
+        Family::Firefly => kinds.extend([("s_to_e", S, E), ("s_to_s", S, S)]),
+        Family::Moesi | Family::Mosi => kinds.extend([("m_to_o", M, O), ("o_to_m", O, M), ("o_to_i", O, I)]),
         Family::Mesif => kinds.extend([("i_to_f", I, F), ("f_to_m", F, M), ("f_to_s", F, S), ("f_to_i", F, I)]),
         Family::Through | Family::ThroughAllocate => kinds = vec![("i_to_v", I, V), ("v_to_i", V, I)],
     }

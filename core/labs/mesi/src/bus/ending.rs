@@ -23,7 +23,7 @@ impl Turn<'_> {
         let flushed = supplier.as_ref().filter(|(_, answer)| answer.flush || saves(transaction, gone, orphan, answer));
         let taken = match transaction {
             Transaction::WriteBack => asked.clone(),
-            Transaction::BusWr => asked.as_ref().map(|word| known().overwritten(word)),
+            Transaction::BusWr | Transaction::BusUpd => asked.as_ref().map(|word| known().overwritten(word)),
             _ => flushed.and_then(|(_, answer)| answer.content.clone()),
         };
         // These leave the requester with the only copy.
@@ -44,7 +44,7 @@ impl Turn<'_> {
             line: line.clone(),
             lines_before,
             lines: lines_before + u64::from(new),
-            wrote: asked.filter(|_| transaction == Transaction::BusWr),
+            wrote: asked.filter(|_| transaction.writes_word()),
             saved: (orphan && transaction != Transaction::WriteBack).then_some(supplier.is_some()),
         };
         // A crashed cache's serial numbers start over, so do not record this one.

@@ -1,14 +1,14 @@
 //! How a cache reacts to other caches' transactions.
 
-use super::super::line::Line;
+use super::super::line::{Content, Line};
 use super::super::note::{Change, Why};
 use super::super::{Answer, Message, Timer, Txn};
 use super::{Turn, blank};
-use lightcone_coherence::{Does, Family, State, Transaction, supplies, table};
+use lightcone_coherence::{Does, State, Transaction, supplies, table};
 
 impl Turn<'_> {
     /// Responds to a snoop. A repeated snoop gets the same response.
-    pub(super) fn snoop(&mut self, txn: Txn, transaction: Transaction, line: &Line) {
+    pub(super) fn snoop(&mut self, txn: Txn, transaction: Transaction, line: &Line, word: Option<&Content>) {
         let bus = self.ctx.setup.bus();
         let life = self.cached.life;
         match &self.cached.answered {
@@ -21,7 +21,7 @@ impl Turn<'_> {
         }
         self.cached.seen = txn;
         let answer = match self.cached.lines.find(line.set, &line.name) {
-            Some(slot) => self.snoop_line(slot, txn, transaction, line),
+            Some(slot) => self.snoop_line(slot, txn, transaction, line, word),
             None => Answer::NOTHING,
         };
         self.cached.answered = Some((txn, line.clone(), answer.clone()));
@@ -33,7 +33,14 @@ impl Turn<'_> {
     }
 
     /// Applies the transition table to a cached line and returns the snoop response.
-    fn snoop_line(&mut self, slot: usize, txn: Txn, transaction: Transaction, line: &Line) -> Answer {
+    fn snoop_line(
+        &mut self,
+        slot: usize,
+        txn: Txn,
+        transaction: Transaction,
+        line: &Line,
+        word: Option<&Content>,
+    ) -> Answer {
         let broken = self.ctx.setup.broken;
         let event = transaction.snooped().expect("a write-back is not snooped");
         let way = self.cached.lines.at(slot);
@@ -62,7 +69,11 @@ impl Turn<'_> {
             instead: instead.is_some(),
             ..blank(Why::By(event), content.clone())
         };
-        if to != from {
+        if let Some(word) = word.filter(|_| !broken.no_invalidate) {
+            let after = content.overwritten(word);
+            self.cached.lines.set_value(slot, after.clone());
+            self.change(slot, line, to, Change { after, ..change });
+        } else if to != from {
             if to == State::I {
                 self.cached.taken.insert(line.clone());
             }
@@ -76,7 +87,7 @@ impl Turn<'_> {
     /// In MOESI a shared line may be newer than memory, so sharers also include it in their response. Memory takes that
     /// copy if the owner or the requester crashes.
     fn offers(&self, state: State) -> bool {
-        self.family() == Family::Moesi && state != State::E
+        self.family().has_owner() && state != State::E
     }
 
     /// Resolves a race between a snoop and this cache's pending request for the same line. Returns the serial numbers

@@ -2,8 +2,8 @@
 
 use super::super::Ctx;
 use super::super::line::{Content, value_json};
-use super::super::note::{Note, Why};
-use lightcone_coherence::{Family, State, Transaction};
+use super::super::note::{Commit, Note, Why};
+use lightcone_coherence::{Event, State, Transaction};
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -33,6 +33,8 @@ struct Last {
     returns: Option<NodeId>,
     /// A holder has crashed and memory may be stale. The next transaction shows whether the latest value survived.
     orphan: bool,
+    /// The content of the caches that have snooped the open BusUpd. Their reads come after it in bus order.
+    updated: BTreeMap<NodeId, Content>,
 }
 
 /// A read's actual and expected values, as JSON.
@@ -50,7 +52,7 @@ pub(super) struct Model {
     memory: BTreeMap<Name, Content>,
     last: BTreeMap<Name, Last>,
     open: Option<Name>,
-    moesi: bool,
+    has_owner: bool,
 }
 
 impl Model {
@@ -65,7 +67,7 @@ impl Model {
             last: memory.iter().map(last).collect(),
             memory,
             open: None,
-            moesi: ctx.setup.family() == Family::Moesi,
+            has_owner: ctx.setup.family().has_owner(),
         }
     }
 
@@ -112,6 +114,9 @@ impl Model {
                 if change.why == Why::Start && change.to.is_dirty() {
                     last.content = change.after.clone();
                 }
+                if change.why == Why::By(Event::BusUpd) {
+                    last.updated.insert(node, change.after.clone());
+                }
                 if change.flushed || change.gave {
                     last.flushes = Some(node);
                 }
@@ -123,7 +128,7 @@ impl Model {
                     // The latest value is lost, so reads must now return memory's.
                     last.content = self.memory.get(line).cloned().unwrap_or_default();
                     last.writes.clear();
-                } else if change.why == Why::Crash && self.moesi {
+                } else if change.why == Why::Crash && self.has_owner {
                     last.orphan = true;
                 }
             }
@@ -131,27 +136,7 @@ impl Model {
                 let last = self.last.entry(Rc::clone(&line.name)).or_default();
                 last.in_doubt |= last.flushes == Some(node);
             }
-            Note::Committed(commit) => {
-                let line = &commit.line.name;
-                let alive = self.copies(line).next().is_some();
-                self.memory.insert(Rc::clone(line), commit.memory.clone());
-                let last = self.last.entry(Rc::clone(line)).or_default();
-                last.flushes = None;
-                if let Some(word) = &commit.wrote {
-                    last.content = last.content.overwritten(word);
-                }
-                let back = commit.transaction == Transaction::WriteBack && last.returns == Some(commit.by);
-                let nowhere = !alive && (commit.from.is_none() || commit.transaction == Transaction::Rescue);
-                let rescued = commit.transaction == Transaction::Rescue;
-                let orphan = last.orphan || rescued;
-                let unsure = std::mem::take(&mut last.in_doubt) && (commit.flushed.is_some() || commit.from.is_none());
-                if unsure || back || orphan && nowhere {
-                    last.content = commit.memory.clone();
-                    last.writes.clear();
-                }
-                // Memory can still be stale if the owner supplied the line and crashed before the commit.
-                last.orphan &= !rescued && last.content != commit.memory;
-            }
+            Note::Committed(commit) => self.committed(commit),
             Note::Bus(bus) => {
                 if bus.closed.is_some() {
                     self.open = None;
@@ -166,6 +151,29 @@ impl Model {
         None
     }
 
+    fn committed(&mut self, commit: &Commit) {
+        let line = &commit.line.name;
+        let alive = self.copies(line).next().is_some();
+        self.memory.insert(Rc::clone(line), commit.memory.clone());
+        let last = self.last.entry(Rc::clone(line)).or_default();
+        last.flushes = None;
+        last.updated.clear();
+        if let Some(word) = &commit.wrote {
+            last.content = last.content.overwritten(word);
+        }
+        let back = commit.transaction == Transaction::WriteBack && last.returns == Some(commit.by);
+        let nowhere = !alive && (commit.from.is_none() || commit.transaction == Transaction::Rescue);
+        let rescued = commit.transaction == Transaction::Rescue;
+        let orphan = last.orphan || rescued;
+        let unsure = std::mem::take(&mut last.in_doubt) && (commit.flushed.is_some() || commit.from.is_none());
+        if unsure || back || orphan && nowhere {
+            last.content = commit.memory.clone();
+            last.writes.clear();
+        }
+        // Memory can still be stale if the owner supplied the line and crashed before the commit.
+        last.orphan &= !rescued && last.content != commit.memory;
+    }
+
     fn served(&mut self, id: RecordId, node: NodeId, served: &super::super::note::Served) -> Option<Read> {
         let line = &served.line.name;
         let last = self.last.entry(Rc::clone(line)).or_default();
@@ -173,7 +181,7 @@ impl Model {
             return Some(Read {
                 key: Rc::clone(&served.key),
                 got: value_json(served.value.as_ref()).into(),
-                expected: value_json(last.content.get(&served.key)).into(),
+                expected: value_json(last.updated.get(&node).unwrap_or(&last.content).get(&served.key)).into(),
                 written: last.writes.get(&served.key).copied(),
             });
         }

@@ -9,7 +9,7 @@ use super::super::line::{Content, Line};
 use super::super::note::{Note, Why};
 use super::super::{Access, Change, Ctx, Disk, Effects, Mesi, Message, Request, State, Tally, Timer, Write};
 use lightcone_base::json::Payload;
-use lightcone_coherence::{Family, State as LineState, Transaction};
+use lightcone_coherence::{State as LineState, Transaction};
 use lightcone_protocol::{Crash, Input, Out, Protocol, What, context};
 use lightcone_trace::NodeId;
 use std::collections::{BTreeSet, VecDeque};
@@ -164,7 +164,7 @@ impl Explorer {
                 if change.why == Why::Crash && change.from == LineState::M {
                     world.last = world.memory.get("x").cloned().unwrap_or_default();
                 } else if change.why == Why::Crash {
-                    world.orphan = self.ctx.setup.family() == Family::Moesi;
+                    world.orphan = self.ctx.setup.family().has_owner();
                 }
             }
             Note::Committed(commit) if commit.line == self.x => {
@@ -183,6 +183,8 @@ impl Explorer {
             }
             Note::Served(served) if served.line == self.x => match &served.value {
                 Some(value) if served.write && !served.told => world.last = world.last.with(&served.key, value),
+                // A sharer sees a BusUpd before it commits. `check` compares the copies afterwards.
+                _ if world.bus.open.as_ref().is_some_and(|open| open.asked.transaction == Transaction::BusUpd) => {}
                 value if !served.write && value.as_ref() != world.last.get(&served.key) => {
                     self.violations.insert("read-last-write");
                 }
@@ -437,5 +439,15 @@ fn each_switch_breaks_its_rule_in_some_order() {
         let explored = explore(Bounds { setup, accesses, faults, ..PLAIN });
         println!("{switch}: {} states, {:?}", explored.states, explored.violations);
         assert!(explored.violations.contains(rule), "{switch}");
+    }
+}
+
+#[test]
+fn no_order_of_deliveries_breaks_a_rule_in_the_other_variants() {
+    for setup in [r#","protocol":"mosi""#, r#","protocol":"msi-rdx""#, r#","protocol":"firefly""#] {
+        hold(&[
+            (setup, Bounds { setup, evicts: true, accesses: [2; 2], ..PLAIN }),
+            (setup, Bounds { setup, accesses: few(), faults: 1, ..PLAIN }),
+        ]);
     }
 }

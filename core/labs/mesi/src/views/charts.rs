@@ -19,7 +19,7 @@ const MOVES: &str = "Changes of state so far";
 /// States that only the variants of MESI have.
 const RELATIVES: &str = "Changes of O, F and V so far";
 
-pub(crate) static SERIES: [Series; 35] = [
+pub(crate) static SERIES: [Series; 36] = [
     line(HITS, "of reads", "%", Fold::Percent),
     line(HITS, "of writes", "%", Fold::Percent),
     line(MISSES, "no sharing", "", Fold::Total),
@@ -55,6 +55,7 @@ pub(crate) static SERIES: [Series; 35] = [
     line(RELATIVES, "I→V", "", Fold::Bar),
     line(RELATIVES, "V→I", "", Fold::Bar),
     line("Words written through so far", "BusWr", "", Fold::Total),
+    line("Updates so far", "BusUpd", "", Fold::Total),
 ];
 
 // Index in `SERIES` at which each group starts.
@@ -69,6 +70,7 @@ const IN_CACHES: usize = 13;
 const IN_MEMORY: usize = 14;
 const MOVE: usize = 15;
 const THROUGH: usize = 34;
+const UPDATE: usize = 35;
 
 const fn one(series: usize) -> Sample {
     Sample { series, value: 1, of: 0 }
@@ -89,6 +91,7 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
                     Some(one(TRANSACTION + commit.transaction as usize))
                 }
                 Transaction::BusWr => Some(one(THROUGH)),
+                Transaction::BusUpd => Some(one(UPDATE)),
                 Transaction::Rescue => None,
             };
             transaction.into_iter().chain([memory]).collect()

@@ -107,8 +107,9 @@ fn ways(ctx: &Ctx, from: State, event: Event) -> Vec<(State, Does)> {
             ends.dedup();
             ends
         }
+        (State::I | State::S, Event::PrWr) if family.updates() => vec![(cell.to, cell.does), (State::S, cell.does)],
         // An invalid line ignores snoops and cannot be evicted.
-        (State::I, Event::BusRd | Event::BusRdX | Event::BusUpgr | Event::BusWr | Event::Evict) => Vec::new(),
+        (State::I, _) if event != Event::PrWr => Vec::new(),
         _ => vec![(cell.to, cell.does)],
     }
 }

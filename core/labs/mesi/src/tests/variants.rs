@@ -1,0 +1,78 @@
+//! MOSI, MSI without BusUpgr, and Firefly.
+
+use crate::tables::SPEC;
+use lightcone_coherence::{Access, Family, Geometry, Row, System};
+use lightcone_engine::explore::{Search, attempt};
+use lightcone_scenario::Scenario;
+
+/// Checks rows of access, resulting states, bus transactions and supplier. Each cache holds one line.
+fn walk(family: Family, rows: &[&str]) {
+    let mut system = System::new(2, Geometry::new(64, 1, 64).expect("a cache"), family);
+    for row in rows {
+        let (processor, address) = (usize::from(&row[1..2] == "1"), if &row[2..3] == "x" { 0 } else { 64 });
+        let access = Access { processor, write: row.starts_with('w'), address, escape: None };
+        let outcome = system.serve(access);
+        assert_eq!(Row::of_access(&system, 1, access, outcome).cells()[2..6].join(" "), row[4..], "{family:?} {row}");
+    }
+}
+
+#[test]
+fn each_variant_makes_its_transitions() {
+    walk(
+        Family::Mosi,
+        &["r0x S I BusRd memory", "w0x M I BusUpgr none", "r1x O S BusRd P0", "r0y S I WriteBack BusRd memory"],
+    );
+    walk(Family::MsiRdx, &["r0x S I BusRd memory", "w0x M I BusRdX memory", "r1x S S BusRd P0", "w1x I M BusRdX P0"]);
+    walk(
+        Family::Firefly,
+        &[
+            "w0x M I BusRd memory",
+            "w1x S S BusRd BusUpd P0",
+            "r0x S S none none",
+            "w0x S S BusUpd none",
+            "r1y I E BusRd memory",
+            "w0x E I BusUpd none",
+            "w0x M I none none",
+        ],
+    );
+}
+
+#[test]
+fn the_scenarios_cost_what_they_say() {
+    for (id, expected) in [
+        ("mosi", [4, 3, 1]),
+        ("without-upgrade", [4, 2, 3]),
+        ("write-update", [5, 2, 4]),
+        ("write-invalidate", [8, 5, 4]),
+    ] {
+        let metrics = super::play(&SPEC.scenario(id).expect("a scenario").json()).metrics();
+        let value = |name| metrics.iter().find(|metric| metric.0 == name).expect("a metric").1;
+        assert_eq!(["bus_transactions", "read_misses", "memory_transactions"].map(value), expected, "{id}");
+    }
+}
+
+fn empty(setup: &str) -> Scenario {
+    crate::parse(&format!(r#"{{"format":"lightcone/1","lab":"mesi","setup":{{{setup}}}}}"#)).expect("a scenario")
+}
+
+#[test]
+fn random_runs_with_faults_keep_all_rules() {
+    let percent = std::env::var("LIGHTCONE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(5);
+    for seed in 0..20 * percent {
+        let protocol = ["mosi", "msi-rdx", "firefly"][seed % 3];
+        let shape = [r#""lines":1"#, r#""caches":4"#, r#""size":128"#, r#""supplier":"memory""#][seed % 4];
+        if let Some(found) = attempt(&empty(&format!(r#""protocol":"{protocol}",{shape}"#)), seed as u64) {
+            panic!("{:?}\n{}", found.violation, found.scenario.to_json());
+        }
+    }
+}
+
+#[test]
+fn the_search_finds_mistakes_in_each_variant() {
+    for protocol in ["mosi", "msi-rdx", "firefly"] {
+        for switch in ["no-invalidate", "no-flush"] {
+            let search = Search::new(empty(&format!(r#""protocol":"{protocol}","broken":["{switch}"]"#)));
+            assert!((0..200).any(|number| search.attempt(number).found.is_some()), "{protocol} {switch}");
+        }
+    }
+}
