@@ -34,7 +34,7 @@ fn what_makes_no_sense_is_refused_with_its_place() {
         ("\"write\":\"through\",\"protocol\":\"moesi\"", "", "$.setup.write: write-through uses only"),
         ("\"protocol\":\"mesif\",\"supplier\":\"memory\"", "", "$.setup.supplier: the supplier must be"),
         ("\"contents\":[]", "", "$.setup.contents: expected an object"),
-        ("\"contents\":{\"C4\":{}}", "", "$.setup.contents.C4: this key is unknown"),
+        ("\"contents\":{\"C4\":{}}", "", "$.setup.contents.C4: unknown key"),
         ("\"contents\":{\"C1\":{\"x\":\"O\"}}", "", "$.setup.contents.C1.x: MESI has the states M, E, S, I, not \"O\""),
         ("\"contents\":{\"C1\":{\"x\":{\"value\":1}}}", "", "$.setup.contents.C1.x: the key \"state\" is missing"),
         (
