@@ -186,6 +186,12 @@ fn busy(dice: &mut Dice, cast: &Cast, until_us: u64) -> Vec<String> {
     for _ in 0..dice.range(0, 9) {
         fault(dice, cast, until_us, &mut acts);
     }
+    if dice.percent(50) {
+        for op in ["nack", "extend", "redrive"] {
+            let (consumers, count) = (cast.names("w", cast.consumers), dice.range(5, 40));
+            acts.push(workload(dice.range(0, 300_000), op, &consumers, count, until_us / count, ""));
+        }
+    }
     acts
 }
 

@@ -1,11 +1,13 @@
 //! A broker: its in-memory state, its input dispatch, and its view of which broker owns each queue.
 
+mod calls;
 mod copies;
 mod front;
 mod journal;
 mod places;
 mod ready;
 pub(super) mod store;
+mod visibility;
 mod watch;
 
 use super::item::{Id, Item, Phase, Receipt};
@@ -50,6 +52,8 @@ pub(super) struct Broker {
     pub(super) moved_ppm: Option<(u64, u64)>,
     /// When the visibility timer expires.
     visible_us: Option<u64>,
+    /// When the delay timer expires.
+    due_us: Option<u64>,
     /// Contents of the last `state` record: standing, `serves`, suspects and table.
     shown: Option<(Standing, bool, Vec<NodeId>, Table)>,
     /// The note and the writes to attach to this step's input record.
@@ -127,6 +131,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
         moved: 0,
         moved_ppm: None,
         visible_us: None,
+        due_us: None,
         shown: None,
         noted: None,
         writes: vec![Change::Life(disk.life + 1)],
@@ -160,7 +165,8 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, broker: &mut Broker, input: Input<'_, 
         Input::Message { from, message } => on_message(at, broker, from, message, out),
         Input::Timeout(Timer::Heartbeat) => watch::on_timeout(at, broker, out),
         Input::Timeout(Timer::Disk) => journal::on_written(at, broker, out),
-        Input::Timeout(Timer::Visibility) => front::on_visibility(at, broker, out),
+        Input::Timeout(Timer::Visibility) => visibility::on_expiry(at, broker, out),
+        Input::Timeout(Timer::Delay) => visibility::on_due(at, broker, out),
         Input::Request { id, request: Request::Status } => watch::on_status(at, broker, id, out),
         Input::Request { id, request: Request::Join } => watch::on_join(at, broker, id, out),
         Input::Request { id, request: Request::Leave } => watch::on_leave(at, broker, id, out),
@@ -192,7 +198,7 @@ impl Broker {
         watch::go_on(at, self, out);
         self.show(out, at);
         self.begin_write(at, out);
-        front::arm_visibility(at, self, out);
+        visibility::arm(at, self, out);
         let writes = std::mem::take(&mut self.writes);
         out.with_input(self.noted.take(), (!writes.is_empty()).then_some(Write(writes)));
     }
@@ -332,7 +338,7 @@ impl Share {
         });
         let before = known.phase;
         known.merge(item);
-        self.live -= u64::from(before == Phase::Live && known.phase != before);
+        self.live = self.live + u64::from(known.phase == Phase::Live) - u64::from(before == Phase::Live);
     }
 
     pub(super) fn forget(&mut self, id: Id) {

@@ -3,6 +3,7 @@
 //! Disk contents, processed messages and answered producers are derived from the trace alone, independently of what the
 //! brokers believe. Only the liveness check inspects the processes' state.
 
+mod invisible;
 mod ledger;
 mod settled;
 
@@ -24,6 +25,7 @@ pub(super) fn all(_: &Ctx) -> Vec<Guard<Queue>> {
         Guard::of("ack-own-delivery", AckOwnDelivery::default()),
         Guard::of("replicas-distinct", ReplicasDistinct::default()),
         Guard::of("stuck", settled::Stuck::default()),
+        Guard::of("stays-invisible", invisible::StaysInvisible::default()),
     ]
 }
 
@@ -81,7 +83,7 @@ impl NothingLost {
             ));
         }
         let setup = &ctx.setup;
-        let few = setup.acks_all && !setup.shared && down.len() < setup.replicas;
+        let few = setup.acks_all && !setup.shared && down.len() < setup.min_replicas;
         if !few || down.is_empty() || !kept.iter().all(|holder| down.contains(holder)) {
             return None;
         }
@@ -89,7 +91,7 @@ impl NothingLost {
         Some(format!(
             "{name} was confirmed to its producer and has not been processed, but it is unavailable. It should be on \
              {} disks so that it stays available with {} down, but every broker that stores it ({}) is down.",
-            setup.replicas,
+            setup.min_replicas,
             if down.len() == 1 { "one broker".into() } else { format!("{} brokers", down.len()) },
             holders.join(", ")
         ))
@@ -186,15 +188,16 @@ impl Check<Queue> for ReplicasDistinct {
         let ctx = watch.ctx;
         let disks = self.ledger.ever.get(message).map(|disks| disks.iter().map(|b| ctx.name(*b)).collect::<Vec<_>>());
         let disks = disks.unwrap_or_default();
-        if disks.len() >= setup.replicas || self.ledger.processed.contains_key(message) {
+        if disks.len() >= setup.min_replicas || self.ledger.processed.contains_key(message) {
             return None;
         }
         let on =
             if disks.is_empty() { "not on any disk".into() } else { format!("stored only on {}", disks.join(", ")) };
         let explain = format!(
-            "{} was confirmed to its producer, but it is {on}. The replication factor is {}.",
+            "{} was confirmed to its producer, but it is {on}. The {} is {}.",
             id_text(ctx, *message),
-            setup.replicas
+            if setup.min_replicas < setup.replicas { "minimum number of replicas" } else { "replication factor" },
+            setup.min_replicas
         );
         Some(Broken { explain, events: vec![id] })
     }

@@ -21,7 +21,7 @@ pub struct Receipt {
     pub n: u32,
 }
 
-/// The stage of a message's life cycle. It only advances.
+/// The phase of a message's life cycle. Only a redrive moves it back: see [`Stage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Phase {
@@ -38,6 +38,33 @@ impl Phase {
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
+}
+
+/// How far a message has progressed. It only advances, so the newer of two copies is the one with the later stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
+pub struct Stage {
+    /// Compared first, so that no redrive revives an acknowledged message.
+    #[borsh(skip)]
+    acked: bool,
+    #[borsh(serialize_with = "unless_default")]
+    redriven_at: u32,
+    pub phase: Phase,
+}
+
+/// When a producer wants its message to be delivered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize)]
+pub struct Schedule {
+    pub delay_us: u64,
+    /// Higher priorities are delivered first.
+    pub priority: u8,
+}
+
+/// Leaves a default value out of the trace hash, so that an option does not affect runs that do not use it.
+pub(crate) fn unless_default<T: BorshSerialize + Default + PartialEq>(
+    value: &T,
+    out: &mut impl borsh::io::Write,
+) -> borsh::io::Result<()> {
+    if *value == T::default() { Ok(()) } else { value.serialize(out) }
 }
 
 /// The last delivery of a message.
@@ -61,6 +88,11 @@ pub struct Item {
     pub phase: Phase,
     /// The latest delivery or, in a tombstone, the acknowledged one.
     pub last: Option<Delivery>,
+    #[borsh(serialize_with = "unless_default")]
+    pub schedule: Schedule,
+    /// The receive count at the latest redrive; 0 if there was none, and in a tombstone.
+    #[borsh(serialize_with = "unless_default")]
+    pub redriven_at: u32,
 }
 
 impl Item {
@@ -69,14 +101,24 @@ impl Item {
         self.last.map_or(0, |last| last.count)
     }
 
-    /// Merges another copy into this one. The later phase wins, then the later delivery, so the order of merges does
+    /// The deliveries that count towards the limit: those since the latest redrive.
+    pub fn attempts(&self) -> u32 {
+        self.receives().saturating_sub(self.redriven_at)
+    }
+
+    pub fn stage(&self) -> Stage {
+        Stage { acked: self.phase == Phase::Acked, redriven_at: self.redriven_at, phase: self.phase }
+    }
+
+    /// Merges another copy into this one. The later stage wins, then the later delivery, so the order of merges does
     /// not matter.
     pub fn merge(&mut self, other: &Item) {
-        if other.phase > self.phase {
+        if other.stage() > self.stage() {
+            self.redriven_at = other.redriven_at;
             self.phase = other.phase;
             self.body.clone_from(&other.body);
             self.last = other.last;
-        } else if other.phase == self.phase {
+        } else if other.stage() == self.stage() {
             self.last = self.last.max(other.last);
         }
         // Two brokers may have accepted the message independently; keep the earlier time.
@@ -85,7 +127,7 @@ impl Item {
 
     /// The tombstone left when the delivery `by` is acknowledged.
     pub fn acked(&self, by: Option<Delivery>) -> Item {
-        Item { phase: Phase::Acked, body: None, last: by, ..self.clone() }
+        Item { phase: Phase::Acked, body: None, last: by, redriven_at: 0, ..self.clone() }
     }
 }
 
@@ -97,7 +139,16 @@ mod tests {
         let receipt = Receipt { broker: 0, n: count };
         let last = (count > 0).then_some(Delivery { count, receipt, consumer: 9 });
         let body = (phase != Phase::Acked).then(|| Payload::from_text("x"));
-        Item { id: Id { producer: 3, n: 1 }, queue: "q".into(), body, born_us: 5, phase, last }
+        Item {
+            id: Id { producer: 3, n: 1 },
+            queue: "q".into(),
+            body,
+            born_us: 5,
+            phase,
+            last,
+            schedule: Schedule::default(),
+            redriven_at: 0,
+        }
     }
 
     #[test]
@@ -105,6 +156,7 @@ mod tests {
         let all: Vec<Item> = [Phase::Live, Phase::Dead, Phase::Acked]
             .into_iter()
             .flat_map(|phase| (0..3).map(move |count| item(phase, count)))
+            .chain([Phase::Live, Phase::Dead].map(|phase| Item { redriven_at: 1, ..item(phase, 2) }))
             .collect();
         let merged = |a: &Item, b: &Item| {
             let mut a = a.clone();

@@ -14,10 +14,14 @@
 //! dead-letter queue. This is *at-least-once* delivery as in AMQP 0-9-1 and SQS: a message may arrive twice, so
 //! consumers must be idempotent.
 //!
+//! **Scheduling.** A message may have a delay and a priority. Its consumer may return it (`nack`) or restart its
+//! visibility timeout (`extend`). Only the owner's memory holds these two changes, so a new owner starts an ordinary
+//! timeout instead. `redrive` makes dead letters ready again, with the same id and `max_receives` more attempts.
+//!
 //! **Failures.** Brokers send heartbeats and suspect a peer that is silent for `suspect_ms`. The next broker on the
 //! walk takes over with the messages it has and replicates them to its successor. A restarted broker does not serve
 //! until its peers confirm that it has caught up. Both sides of a partition keep serving, so duplicates are possible
-//! but nothing is lost. A side with fewer than R brokers cannot answer a producer.
+//! but nothing is lost. A side with fewer than `min_replicas` brokers (by default R) cannot answer a producer.
 //!
 //! **Membership.** A table has one seat per broker, which only that broker changes ([`members`]). A joining broker
 //! receives its copies before it becomes a member; a leaving one serves until it has handed everything over. A broker
@@ -34,6 +38,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod broker;
+mod call;
 mod checks;
 mod clients;
 mod item;
@@ -50,9 +55,10 @@ mod words;
 
 use borsh::BorshSerialize;
 use broker::{Broker, Store};
+use call::{Call, CallRequest, CallResult, Verb};
 use clients::consumer::Consumer;
 use clients::producer::Producer;
-pub use item::{Delivery, Id, Item, Phase, Receipt};
+pub use item::{Delivery, Id, Item, Phase, Receipt, Schedule, Stage};
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_kit::words::Quoting;
 use lightcone_protocol::{
@@ -166,6 +172,8 @@ pub enum Ask {
     Produce {
         queue: Rc<str>,
         body: Payload,
+        #[borsh(serialize_with = "item::unless_default")]
+        schedule: Schedule,
     },
     Consume {
         queue: Rc<str>,
@@ -175,12 +183,18 @@ pub enum Ask {
         id: Id,
         receipt: Receipt,
     },
+    Call {
+        queue: Rc<str>,
+        call: Call,
+    },
 }
 
 impl Ask {
     pub fn queue(&self) -> &Rc<str> {
         match self {
-            Ask::Produce { queue, .. } | Ask::Consume { queue } | Ask::Ack { queue, .. } => queue,
+            Ask::Produce { queue, .. } | Ask::Consume { queue } | Ask::Ack { queue, .. } | Ask::Call { queue, .. } => {
+                queue
+            }
         }
     }
 }
@@ -202,9 +216,10 @@ pub enum Answer {
     },
     Empty,
     Acked(Result<(), Refusal>),
+    Called(Verb, CallResult),
 }
 
-/// Why an acknowledgement is refused.
+/// Why an acknowledgement or a call is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Refusal {
     /// The delivery has expired or been superseded.
@@ -251,12 +266,12 @@ pub enum Message {
     /// Messages for the receiver to keep.
     Copy { queue: Rc<str>, items: Rc<[Item]> },
     /// Asks which of these messages the receiver has.
-    Offer { queue: Rc<str>, ids: Rc<[(Id, Phase)]> },
+    Offer { queue: Rc<str>, ids: Rc<[(Id, Stage)]> },
     /// The reply to `Copy` or `Offer`.
     Stored {
         queue: Rc<str>,
         /// Messages on the sender's disk.
-        has: Rc<[(Id, Phase)]>,
+        has: Rc<[(Id, Stage)]>,
         lacks: Rc<[Id]>,
         /// What the owner knows to be on all R disks under this table.
         safe: Rc<[Id]>,
@@ -284,19 +299,24 @@ pub enum Timer {
     Retry,
     /// A consumer is done with a message.
     Work,
+    /// The first delayed message becomes ready.
+    Delay,
+    /// A consumer resends its call.
+    Resend,
 }
 
 /// A user's request. The optional `NodeId` is the broker to try first. `Status`, `Join` and `Leave` go to brokers.
 #[derive(Clone, Debug)]
 pub enum Request {
     /// Producer: put a message into the named queue.
-    Produce(Rc<str>, Payload, Option<NodeId>),
+    Produce(Rc<str>, Payload, Schedule, Option<NodeId>),
     /// Consumer: get one message from the named queue.
     Consume(Rc<str>, Option<NodeId>),
     /// Consumer: get messages until the named queue is empty.
     Drain(Rc<str>, Option<NodeId>),
     /// Consumer: acknowledge a message, by default with its last receipt.
-    Ack(Id, Option<Receipt>, Option<NodeId>),
+    Ack(Option<Id>, Option<Receipt>, Option<NodeId>),
+    Call(CallRequest),
     Status,
     Join,
     Leave,
@@ -364,7 +384,7 @@ impl Protocol for Queue {
     }
 
     fn is_periodic(timer: Timer) -> bool {
-        matches!(timer, Timer::Heartbeat | Timer::Retry)
+        matches!(timer, Timer::Heartbeat | Timer::Retry | Timer::Resend)
     }
 
     fn timer_name(timer: Timer) -> &'static str {
@@ -374,6 +394,8 @@ impl Protocol for Queue {
             Timer::Visibility => "visibility",
             Timer::Retry => "retry",
             Timer::Work => "work",
+            Timer::Delay => "delay",
+            Timer::Resend => "resend",
         }
     }
 }
@@ -410,7 +432,7 @@ impl Disk {
                 }
                 self.log.retain(|_, log| !log.is_empty());
             }
-            Change::Asked(n) => self.asked = n,
+            Change::Asked(n) => self.asked = self.asked.max(n),
             Change::Produced => self.tally.produced += 1,
             Change::Received { latency_us } => {
                 self.tally.received += 1;

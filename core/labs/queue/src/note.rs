@@ -2,7 +2,7 @@
 
 use super::item::{Delivery, Id, Item, Phase};
 use super::members::{Standing, Table};
-use super::{Ask, Refusal};
+use super::{Ask, Call, CallResult, Refusal};
 use borsh::BorshSerialize;
 use lightcone_base::json::Payload;
 use lightcone_trace::NodeId;
@@ -131,6 +131,9 @@ pub(super) enum Fate {
     Old,
     /// A retry whose delivery the shared store has not confirmed yet.
     Unmarked,
+    Called(Result<(), Refusal>),
+    /// A duplicate call gets the same answer again.
+    CallKnown,
 }
 
 /// Messages are on disk.
@@ -159,6 +162,7 @@ pub(super) enum Place {
     InFlight,
     Acked,
     Dead,
+    Delayed,
 }
 
 impl Place {
@@ -168,6 +172,7 @@ impl Place {
             Place::InFlight => "in-flight",
             Place::Acked => "acked",
             Place::Dead => "dead",
+            Place::Delayed => "delayed",
         }
     }
 }
@@ -186,6 +191,11 @@ pub(super) enum Because {
     TooOften,
     /// Another broker sent the message or a newer state of it.
     Copied,
+    /// Its consumer sent a nack.
+    Returned,
+    /// Its delay ended.
+    Due,
+    Redriven,
 }
 
 impl Because {
@@ -199,6 +209,9 @@ impl Because {
             Because::WithDelivery => "handed out",
             Because::TooOften => "delivered too often",
             Because::Copied => "copied",
+            Because::Returned => "returned",
+            Because::Due => "due",
+            Because::Redriven => "redriven",
         }
     }
 }
@@ -259,4 +272,7 @@ pub enum Replied {
         /// Number of messages handed over.
         items: u32,
     },
+    Called(Call, CallResult),
+    /// The request refers to a delivery that this consumer has not received.
+    NotReceived,
 }

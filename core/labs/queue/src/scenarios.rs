@@ -2,7 +2,7 @@
 
 use lightcone_tables::Builtin;
 
-pub(super) static SCENARIOS: [Builtin; 24] = [
+pub(super) static SCENARIOS: [Builtin; 32] = [
     Builtin::new(
         "happy-path",
         190_000,
@@ -186,4 +186,65 @@ pub(super) static SCENARIOS: [Builtin; 24] = [
     )
     .broken(&["no-redelivery"])
     .titled("Broken: no redelivery"),
+    Builtin::new(
+        "nack",
+        230_000,
+        include_str!("scenarios/nack.json"),
+        "w1 returns “tea” with a nack, so w2 receives it without waiting for the visibility timeout. w1's second \
+         nack has a stale receipt and is refused.",
+    ),
+    Builtin::new(
+        "extend",
+        350_000,
+        include_str!("scenarios/extend.json"),
+        "w1 needs more time than the visibility timeout allows, so it extends the timeout. w2 finds no ready \
+         message, and “tea” is processed only once.",
+    ),
+    Builtin::new(
+        "redrive",
+        330_000,
+        include_str!("scenarios/redrive.json"),
+        "“tea” becomes a dead letter after one failed delivery. w2 lists the dead letters, moves them back and \
+         processes the message.",
+    )
+    .with_views(&["Queues and lag"]),
+    Builtin::new(
+        "schedule",
+        340_000,
+        include_str!("scenarios/schedule.json"),
+        "The messages are delivered in reverse order: “bread” has a higher priority than “milk”, and “tea” is \
+         delayed by 250 ms.",
+    ),
+    Builtin::new(
+        "min-replicas",
+        980_000,
+        include_str!("scenarios/min-replicas.json"),
+        "With three replicas and a minimum of two, “tea” is confirmed although b1 is down. When b3 crashes too, the \
+         producer of “milk” must wait until b3 restarts.",
+    )
+    .with_views(&["Queues and lag"]),
+    Builtin::new(
+        "broken-stale-nack",
+        230_000,
+        include_str!("scenarios/nack.json"),
+        "w1's second nack makes “tea” visible again while w2 is still processing it.",
+    )
+    .broken(&["stale-nack-accepted"])
+    .titled("Broken: stale nack accepted"),
+    Builtin::new(
+        "broken-extend",
+        290_000,
+        include_str!("scenarios/extend.json"),
+        "b2 confirms the extension, but the old timeout still expires. w2 receives “tea” while w1 is processing it.",
+    )
+    .broken(&["extend-ignored"])
+    .titled("Broken: extension ignored"),
+    Builtin::new(
+        "broken-min-replicas",
+        980_000,
+        include_str!("scenarios/min-replicas.json"),
+        "b2 suspects both other replicas and confirms “milk” although it has the only copy.",
+    )
+    .broken(&["no-min-replicas"])
+    .titled("Broken: no minimum of replicas"),
 ];

@@ -1,6 +1,7 @@
 //! Builds settings, processes and requests from validated fields.
 
-use super::item::{Id, Receipt};
+use super::call::{CallRequest, Subject, Verb};
+use super::item::{Id, Receipt, Schedule};
 use super::{Ctx, Request};
 use lightcone_base::json::Payload;
 use lightcone_kit::cast::{self, Servers};
@@ -25,6 +26,8 @@ pub struct Setup {
     pub(super) virtual_nodes: usize,
     /// The replication factor R, capped at the number of brokers.
     pub(super) replicas: usize,
+    /// The fewest copies with which a message is confirmed while other replicas are suspected.
+    pub(super) min_replicas: usize,
     /// Answer a producer only once R disks have the message.
     pub(super) acks_all: bool,
     /// All brokers use one durable store.
@@ -52,6 +55,9 @@ pub(super) struct Broken {
     pub(super) no_redelivery: bool,
     pub(super) points_not_brokers: bool,
     pub(super) no_checksum: bool,
+    pub(super) stale_nack_accepted: bool,
+    pub(super) extend_ignored: bool,
+    pub(super) no_min_replicas: bool,
 }
 
 impl Setup {
@@ -74,13 +80,18 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
         0 => brokers,
         members => members,
     };
+    let replicas = given.count("replicas").min(brokers);
     let setup = Setup {
         brokers: Servers(brokers),
         producers: given.count("producers"),
         consumers: given.count("consumers"),
         members,
         virtual_nodes: given.count("virtual_nodes"),
-        replicas: given.count("replicas").min(brokers),
+        replicas,
+        min_replicas: match given.count("min_replicas") {
+            0 => replicas,
+            min => min,
+        },
         acks_all: given.text("acks") == "all",
         shared: given.text("storage") == "shared",
         visibility_us: given.int("visibility_ms"),
@@ -100,6 +111,9 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
             no_redelivery: on("no-redelivery"),
             points_not_brokers: on("points-not-brokers"),
             no_checksum: on("no-checksum"),
+            stale_nack_accepted: on("stale-nack-accepted"),
+            extend_ignored: on("extend-ignored"),
+            no_min_replicas: on("no-min-replicas"),
         },
     };
     if members > brokers {
@@ -109,6 +123,10 @@ pub(super) fn read(given: Values<'_>, broken: &[&'static str]) -> Result<Setup, 
         let what =
             format!("{} replicas need at least as many members, or producers would never get a reply", setup.replicas);
         return Err(Misfit::new(given.first_given(["members", "replicas"]), what));
+    }
+    if setup.min_replicas > replicas {
+        let what = format!("min_replicas must not exceed the number of replicas ({replicas})");
+        return Err(Misfit::new("min_replicas", what));
     }
     if setup.suspect_us <= setup.heartbeat_us {
         let what = "suspect_ms must be longer than heartbeat_ms, or brokers would be suspected between heartbeats";
@@ -127,20 +145,30 @@ pub(super) fn processes(setup: &Setup) -> Vec<ProcessInfo> {
 
 pub(super) fn request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Request, Misfit> {
     let queue = || Rc::from(args.text("queue"));
+    let via = args.node_or_none("via");
+    let schedule = || Schedule { delay_us: args.int("delay_ms"), priority: args.int("priority") as u8 };
+    let subject = || delivery(ctx, args).map(|(id, receipt)| Subject::Delivery(id, receipt));
+    let call = |verb, subject, hide_us| Request::Call(CallRequest { verb, subject, hide_us, via });
     Ok(match operation {
-        "produce" => Request::Produce(queue(), args.json("message"), args.node_or_none("via")),
-        "consume" => Request::Consume(queue(), args.node_or_none("via")),
-        "drain" => Request::Drain(queue(), args.node_or_none("via")),
-        "ack" => {
-            let id = id(ctx, &args.text("message_id")).map_err(|what| ("message_id", what))?;
-            let receipt = receipt(ctx, &args.json("receipt")).map_err(|what| ("receipt", what))?;
-            Request::Ack(id, receipt, args.node_or_none("via"))
-        }
+        "produce" => Request::Produce(queue(), args.json("message"), schedule(), via),
+        "consume" => Request::Consume(queue(), via),
+        "drain" => Request::Drain(queue(), via),
+        "ack" => delivery(ctx, args).map(|(id, receipt)| Request::Ack(id, receipt, via))?,
+        "nack" => call(Verb::Nack, subject()?, args.int("delay_ms")),
+        "extend" => call(Verb::Extend, subject()?, args.int("visibility_ms")),
+        "dead_letters" => call(Verb::DeadLetters, Subject::Queue(queue()), 0),
+        "redrive" => call(Verb::Redrive, Subject::Queue(queue()), 0),
         "status" => Request::Status,
         "join" => Request::Join,
         "leave" => Request::Leave,
         other => unreachable!("{other} is not in the table of operations"),
     })
+}
+
+fn delivery(ctx: &Ctx, args: Values<'_>) -> Result<(Option<Id>, Option<Receipt>), Misfit> {
+    let text = args.text("message_id");
+    let id = (!text.is_empty()).then(|| id(ctx, &text)).transpose().map_err(|what| ("message_id", what))?;
+    Ok((id, receipt(ctx, &args.json("receipt")).map_err(|what| ("receipt", what))?))
 }
 
 /// Parses a name such as `p1-3`: a process with the given role and a positive number.
@@ -164,10 +192,10 @@ fn receipt(ctx: &Ctx, payload: &Payload) -> Result<Option<Receipt>, String> {
     found.ok_or_else(|| "expected a receipt (broker and delivery number) such as \"b1-7\"".into())
 }
 
-pub(super) fn random_argument(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
     match param {
         "queue" => Some(Value::Text(MADE_UP[(bits % MADE_UP.len() as u64) as usize].into())),
-        "message_id" => {
+        "message_id" if operation == "ack" => {
             let producer = ctx.roles.iter().position(|role| *role == "producer")?;
             Some(Value::Text(format!("{}-{}", ctx.names[producer], 1 + bits % MADE_UP_IDS)))
         }

@@ -24,7 +24,7 @@ const fn millis(name: &'static str, min_us: u64, max_us: u64, default: &'static 
     Param::millis(name, min_us..=max_us, default, says)
 }
 
-pub(super) static SETUP: [Param; 17] = [
+pub(super) static SETUP: [Param; 18] = [
     Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers."),
     Param::int("producers", 1..=CLIENTS_MAX, "1", "Number of producers."),
     Param::int("consumers", 1..=CLIENTS_MAX, "2", "Number of consumers."),
@@ -70,6 +70,13 @@ pub(super) static SETUP: [Param; 17] = [
         "150",
         "How long to wait for a reply before retrying. Clients add up to 50% of random jitter.",
     ),
+    Param::int(
+        "min_replicas",
+        0..=BROKERS_MAX,
+        "0",
+        "With acks all, the fewest copies needed to confirm a message while other brokers are suspected (Kafka's \
+         min.insync.replicas); 0 means all replicas.",
+    ),
 ];
 
 const QUEUE: Param = Param::new("queue", Takes::Text { max_bytes: NAME_BYTES_MAX }, "\"orders\"", "The queue.");
@@ -81,7 +88,19 @@ const VIA: Param = Param::new(
     "The broker to contact first; “any” means the one the client last used.",
 );
 
-pub(super) static PRODUCE: [Param; 3] = [
+const DELAY: Param = millis("delay_ms", 0, PATIENCE_US_MAX, "0", "How long until the message can be delivered.");
+
+const MESSAGE_ID: Param = Param::new(
+    "message_id",
+    Takes::Text { max_bytes: NAME_BYTES_MAX },
+    "\"\"",
+    "The message id, such as \"p1-3\". Not needed with a receipt.",
+);
+
+const RECEIPT: Param =
+    Param::new("receipt", Takes::Json, "null", "The receipt, such as \"b1-7\". Defaults to this consumer's latest.");
+
+pub(super) static PRODUCE: [Param; 5] = [
     QUEUE,
     Param::new(
         "message",
@@ -90,20 +109,20 @@ pub(super) static PRODUCE: [Param; 3] = [
         "The message body: any JSON value. Consumers fail to process an object with \"poison\": true.",
     ),
     VIA,
+    DELAY,
+    Param::int("priority", 0..=9, "0", "Ready messages with a higher priority are delivered first."),
 ];
 pub(super) static CONSUME: [Param; 2] = [QUEUE, VIA];
-pub(super) static ACK: [Param; 3] = [
-    Param::needed("message_id", Takes::Text { max_bytes: NAME_BYTES_MAX }, "The message id, such as \"p1-3\"."),
-    Param::new(
-        "receipt",
-        Takes::Json,
-        "null",
-        "The receipt, such as \"b1-7\". Defaults to that of the last delivery this consumer processed.",
-    ),
+pub(super) static ACK: [Param; 3] = [MESSAGE_ID, RECEIPT, VIA];
+static NACK: [Param; 4] = [MESSAGE_ID, RECEIPT, DELAY, VIA];
+static EXTEND: [Param; 4] = [
+    MESSAGE_ID,
+    RECEIPT,
+    millis("visibility_ms", 1_000, PATIENCE_US_MAX, "600", "The new visibility timeout, counted from now."),
     VIA,
 ];
 
-static OPERATIONS: [Operation; 7] = [
+static OPERATIONS: [Operation; 11] = [
     Operation {
         name: "produce",
         at: &["producer"],
@@ -117,10 +136,34 @@ static OPERATIONS: [Operation; 7] = [
         says: "Receives a message, processes it and acknowledges it.",
     },
     Operation { name: "drain", at: &["consumer"], args: &CONSUME, says: "Consumes messages until no more are ready." },
-    Operation { name: "ack", at: &["consumer"], args: &ACK, says: "Acknowledges a processed message." },
+    Operation {
+        name: "ack",
+        at: &["consumer"],
+        args: &ACK,
+        says: "Acknowledges a processed message, by default the last one received.",
+    },
     Operation { name: "status", at: &["broker"], args: &[], says: "Shows the state of the broker and its queues." },
     Operation { name: "join", at: &["broker"], args: &[], says: "Copies its share of the data, then joins the ring." },
     Operation { name: "leave", at: &["broker"], args: &[], says: "Hands over its data, then leaves the ring." },
+    Operation {
+        name: "nack",
+        at: &["consumer"],
+        args: &NACK,
+        says: "Returns a message to its queue, by default the last one received.",
+    },
+    Operation {
+        name: "extend",
+        at: &["consumer"],
+        args: &EXTEND,
+        says: "Restarts the visibility timeout of a message, by default the last one received.",
+    },
+    Operation { name: "dead_letters", at: &["consumer"], args: &CONSUME, says: "Lists a queue's dead letters." },
+    Operation {
+        name: "redrive",
+        at: &["consumer"],
+        args: &CONSUME,
+        says: "Moves all dead letters back to their queue.",
+    },
 ];
 
 /// An HTTP request that a client performs, trying the addressed broker first.
@@ -144,29 +187,48 @@ const fn status(path: &'static str) -> HttpForm {
     }
 }
 
-static HTTP: [HttpForm; 7] = [
+static HTTP: [HttpForm; 11] = [
     HttpForm {
-        body: &[HttpKey::needed("queue"), HttpKey::needed("message")],
+        body: &[
+            HttpKey::needed("queue"),
+            HttpKey::needed("message"),
+            HttpKey::optional("delay_ms"),
+            HttpKey::optional("priority"),
+        ],
         ..form("/produce", "produce", "producer", "producer_id")
     },
     HttpForm { body: &[HttpKey::needed("queue")], ..form("/consume", "consume", "consumer", "consumer_id") },
     HttpForm {
-        body: &[HttpKey::needed("message_id"), HttpKey::optional("receipt")],
+        body: &[HttpKey::optional("message_id"), HttpKey::optional("receipt")],
         ..form("/ack", "ack", "consumer", "consumer_id")
     },
     HttpForm { method: "POST", operation: "join", ..status("/join") },
     HttpForm { method: "POST", operation: "leave", ..status("/leave") },
     status("/status"),
     status("/"),
+    HttpForm {
+        body: &[HttpKey::optional("message_id"), HttpKey::optional("receipt"), HttpKey::optional("delay_ms")],
+        ..form("/nack", "nack", "consumer", "consumer_id")
+    },
+    HttpForm {
+        body: &[HttpKey::optional("message_id"), HttpKey::optional("receipt"), HttpKey::optional("visibility_ms")],
+        ..form("/extend", "extend", "consumer", "consumer_id")
+    },
+    HttpForm {
+        method: "GET",
+        query: &[HttpKey::needed("queue")],
+        ..form("/dead_letters", "dead_letters", "consumer", "consumer_id")
+    },
+    HttpForm { body: &[HttpKey::needed("queue")], ..form("/redrive", "redrive", "consumer", "consumer_id") },
 ];
 
 const TOTAL_QUEUE: &str = "Kingsbury 2014, Jepsen: total-queue";
 
-static RULES: [Rule; 5] = [
+static RULES: [Rule; 6] = [
     Rule::safety(
         "nothing-lost",
-        "A message confirmed to its producer stays on disk until it is processed. With acks `all` and R replicas, it \
-         also stays available while at most R−1 brokers are down.",
+        "A message confirmed to its producer stays on disk until it is processed. With acks `all` and a minimum of R \
+         replicas, it also stays available while at most R−1 brokers are down.",
         TOTAL_QUEUE,
     ),
     Rule::safety("nothing-unexpected", "Every processed message was sent by a producer and is unaltered.", TOTAL_QUEUE),
@@ -178,8 +240,8 @@ static RULES: [Rule; 5] = [
     ),
     Rule::safety(
         "replicas-distinct",
-        "With acks `all` and R replicas, a message confirmed to its producer is on the disks of R different brokers, \
-         unless it has already been processed.",
+        "With acks `all` and a minimum of R replicas, a message confirmed to its producer is on the disks of R \
+         different brokers, unless it has already been processed.",
         "DeCandia et al. 2007, §4.3",
     ),
     Rule::liveness(
@@ -188,9 +250,15 @@ static RULES: [Rule; 5] = [
          dead-lettered. It is stored on all its replicas and nowhere else, and no client is waiting for a reply.",
         "DeCandia et al. 2007, §4.7",
     ),
+    Rule::safety(
+        "stays-invisible",
+        "An owner keeps a message invisible for as long as it has promised. Only the latest receipt can change that \
+         time.",
+        "Amazon SQS, visibility timeout",
+    ),
 ];
 
-static SWITCHES: [Switch; 7] = [
+static SWITCHES: [Switch; 10] = [
     Switch::safety(
         "ack-on-delivery",
         "nothing-lost",
@@ -233,9 +301,27 @@ static SWITCHES: [Switch; 7] = [
         "The visibility timeout never expires, so unacknowledged messages stay invisible.",
         "broken-no-redelivery",
     ),
+    Switch::safety(
+        "stale-nack-accepted",
+        "stays-invisible",
+        "A nack returns the message even if its receipt is from an earlier delivery.",
+        "broken-stale-nack",
+    ),
+    Switch::safety(
+        "extend-ignored",
+        "stays-invisible",
+        "The broker confirms a new visibility timeout but leaves the old timer running.",
+        "broken-extend",
+    ),
+    Switch::safety(
+        "no-min-replicas",
+        "replicas-distinct",
+        "The owner waits only for the replicas that it can reach, even if there are none.",
+        "broken-min-replicas",
+    ),
 ];
 
-static TIMERS: [TimerSpec; 5] = [
+static TIMERS: [TimerSpec; 7] = [
     TimerSpec::new(
         "heartbeat",
         "The broker sends heartbeats, checks which brokers have been silent for too long, and retries unanswered \
@@ -262,6 +348,12 @@ static TIMERS: [TimerSpec; 5] = [
         "work",
         "The consumer has finished processing and can now acknowledge the message. If it had crashed earlier, the \
          message would have been redelivered.",
+        "at-least-once delivery",
+    ),
+    TimerSpec::new("delay", "A message's delay has ended, so it can now be delivered.", "Amazon SQS, message timers"),
+    TimerSpec::new(
+        "resend",
+        "No reply has arrived, so the consumer sends its request again.",
         "at-least-once delivery",
     ),
 ];

@@ -1,12 +1,13 @@
 //! Events in words: labels and `data`.
 
+mod calls;
 pub(super) mod why;
 
-use super::item::{Delivery, Id, Item, Phase, Receipt};
+use super::item::{Delivery, Id, Item, Phase, Receipt, Schedule};
 use super::members::{Standing, Table};
 use super::note::{Asked, Booted, Fate, Moved, Replied, Saved, Stands};
 use super::{Answer, Ask, Ctx, Message, Note, Refusal};
-use lightcone_base::json::{JsonObject, list, quote};
+use lightcone_base::json::{JsonObject, list, millis_text, quote};
 use lightcone_kit::words::{Quoting, short_name, shorten};
 use lightcone_trace::{Kind, NodeId};
 
@@ -154,7 +155,11 @@ fn delivery_data(ctx: &Ctx, delivery: Delivery, data: &mut JsonObject) {
 fn ask_words(ctx: &Ctx, ask: &Ask, data: &mut JsonObject, quoting: Quoting) -> String {
     data.text("queue", ask.queue());
     match ask {
-        Ask::Produce { queue, body } => {
+        Ask::Call { queue, call } => calls::request(ctx, queue, *call, data),
+        Ask::Produce { queue, body, schedule } => {
+            if *schedule != Schedule::default() {
+                data.raw("delay_ms", &millis_text(schedule.delay_us)).int("priority", schedule.priority);
+            }
             data.text("ask", "produce").raw("message", body.json());
             format!("{} ← {}", short_name(queue), quoting.value(body, shorten))
         }
@@ -180,12 +185,13 @@ fn answer_words(ctx: &Ctx, answer: &Answer, data: &mut JsonObject, quoting: Quot
             data.text("queue", &item.queue).text("message_id", &id_text(ctx, item.id));
             data.raw("message", item.body.as_ref().map_or("null", |body| body.json()));
             delivery_data(ctx, *delivery, data);
-            data.raw("visibility_ms", &lightcone_base::json::millis_text(*visibility_us));
+            data.raw("visibility_ms", &millis_text(*visibility_us));
             data.int("depth", *depth).int("lag", *lag);
             let text = item.body.as_ref().map_or_else(String::new, |body| quoting.value(body, shorten));
             let times = if delivery.count > 1 { format!(" (no. {})", delivery.count) } else { String::new() };
             format!("{} {text}{times}", id_text(ctx, item.id))
         }
+        Answer::Called(verb, result) => calls::answer(ctx, *verb, result, data),
         Answer::Empty => {
             data.bool("empty", true);
             "empty".into()
@@ -276,7 +282,7 @@ fn asked_data(ctx: &Ctx, asked: &Asked, data: &mut JsonObject) {
         Fate::Left => "left",
         Fate::Waits => "waits",
         Fate::Taken => "taken",
-        Fate::Known(_) => "known",
+        Fate::Known(_) | Fate::CallKnown => "known",
         Fate::Served => "served",
         Fate::Again => "served again",
         Fate::Empty => "empty",
@@ -285,6 +291,8 @@ fn asked_data(ctx: &Ctx, asked: &Asked, data: &mut JsonObject) {
         Fate::AckRefused(_) => "ack refused",
         Fate::Old => "old",
         Fate::Unmarked => "not noted yet",
+        Fate::Called(Ok(())) => "accepted",
+        Fate::Called(Err(_)) => "refused",
     };
     data.text("fate", fate);
     if let Some(owner) = asked.owner {
@@ -380,6 +388,14 @@ fn replied_words(ctx: &Ctx, replied: &Replied, data: &mut JsonObject, quoting: Q
                 data.text("reason", refusal_text(*refusal));
             }
             format!("{} {}", id_text(ctx, *id), if result.is_ok() { "acked" } else { "ack refused" })
+        }
+        Replied::Called(call, result) => {
+            calls::delivery_data(ctx, *call, data);
+            calls::answer(ctx, call.verb, result, data)
+        }
+        Replied::NotReceived => {
+            data.bool("ok", false).text("reason", "this consumer has not received it");
+            "no such delivery".into()
         }
         Replied::Status { standing, serves, members, suspects, queues } => {
             data.text("standing", standing.name()).bool("serves", *serves);

@@ -7,10 +7,10 @@
 
 use super::journal::Then;
 use super::{At, Broker, Remote, Share, all_ids, front};
-use crate::item::{Delivery, Id, Item, Phase};
+use crate::item::{Delivery, Id, Item, Phase, Stage};
 use crate::members::Standing;
 use crate::note::Because;
-use crate::{Change, Effects, Message, Note, Write};
+use crate::{Change, Effects, Message, Note, Setup, Write};
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -31,8 +31,8 @@ pub(crate) struct Other {
 /// What this broker knows about one message at another broker.
 #[derive(Clone, Copy, Debug, Default)]
 struct Known {
-    /// The phase on that broker's disk; `None` if the message is not known to be there.
-    phase: Option<Phase>,
+    /// The stage on that broker's disk; `None` if the message is not known to be there.
+    stage: Option<Stage>,
     /// Confirmed under the current membership table.
     sure: bool,
     /// The owner reports that all keepers have the message on disk under the current table.
@@ -54,13 +54,13 @@ impl Other {
         self.known.clear();
     }
 
-    /// Whether the other broker has all `items`, in the same or a later phase.
+    /// Whether the other broker has all `items`, in the same or a later stage.
     pub(super) fn has_all(&self, items: &BTreeMap<Id, Item>) -> bool {
-        self.todo.iter().all(|id| items.get(id).is_none_or(|item| self.phase(*id) >= Some(item.phase)))
+        self.todo.iter().all(|id| items.get(id).is_none_or(|item| self.stage(*id) >= Some(item.stage())))
     }
 
-    fn phase(&self, id: Id) -> Option<Phase> {
-        self.known.get(&id).and_then(|known| known.phase)
+    fn stage(&self, id: Id) -> Option<Stage> {
+        self.known.get(&id).and_then(|known| known.stage)
     }
 }
 
@@ -115,7 +115,7 @@ impl Share {
         let Some(item) = self.items.get(&id) else { return false };
         let has = |keeper: &NodeId| {
             let known = self.others.get(keeper).and_then(|other| other.known.get(&id));
-            *keeper == at.me || known.is_some_and(|known| known.sure && known.phase >= Some(item.phase))
+            *keeper == at.me || known.is_some_and(|known| known.sure && known.stage >= Some(item.stage()))
         };
         self.owner == Some(at.me) && self.keepers.len() >= at.ctx.setup.replicas && self.keepers.iter().all(has)
     }
@@ -143,15 +143,31 @@ impl Share {
 
     /// How many brokers of the ring have a message on disk, this one included.
     pub(super) fn copies(&self, at: At<'_>, id: Id) -> usize {
-        let has = |b: &&NodeId| **b != at.me && self.others.get(b).and_then(|other| other.phase(id)).is_some();
+        let has = |b: &&NodeId| **b != at.me && self.others.get(b).and_then(|other| other.stage(id)).is_some();
         1 + self.walk.iter().filter(has).count()
+    }
+
+    /// The copies needed to confirm a message: one on every unsuspected replica, and at least `min_replicas`.
+    pub(crate) fn copies_needed(&self, setup: &Setup) -> usize {
+        if setup.broken.points_not_brokers {
+            return self.targets.len();
+        }
+        let in_sync = self.walk.iter().filter(|broker| self.targets.contains(broker)).take(setup.replicas).count();
+        if setup.broken.no_min_replicas { in_sync } else { in_sync.max(setup.min_replicas) }
+    }
+
+    /// The replicas, suspected or not, that have not confirmed a message to the owner.
+    pub(crate) fn missing(&self, id: Id) -> Vec<NodeId> {
+        let is_replica = |b: &NodeId| Some(*b) != self.owner && (self.keepers.contains(b) || self.targets.contains(b));
+        let lacks = |b: &NodeId| self.others.get(b).and_then(|other| other.stage(id)).is_none();
+        self.walk.iter().copied().filter(is_replica).filter(lacks).collect()
     }
 
     /// Whether a recipient has nothing left to confirm about a message.
     fn is_settled(&self, at: At<'_>, standing: Standing, id: Id, known: &Known) -> bool {
         let Some(item) = self.items.get(&id) else { return true };
         let word = if self.wants_word(at, standing) { known.safe } else { self.owner != Some(at.me) || known.sure };
-        known.phase >= Some(item.phase) && word
+        known.stage >= Some(item.stage()) && word
     }
 }
 
@@ -165,8 +181,8 @@ impl Broker {
         share.keep_recipients(at);
         let mut others = std::mem::take(&mut share.others);
         for other in others.values_mut() {
-            // Send a new phase at once, even if an older one was sent recently.
-            if let Some(known) = other.known.get_mut(&item.id).filter(|known| known.phase < Some(item.phase)) {
+            // Send a new stage at once, even if an older one was sent recently.
+            if let Some(known) = other.known.get_mut(&item.id).filter(|known| known.stage < Some(item.stage())) {
                 known.sent_us = 0;
             }
             let known = other.known.get(&item.id).copied().unwrap_or_default();
@@ -202,9 +218,9 @@ pub(super) fn push(at: At<'_>, broker: &mut Broker, name: &Rc<str>, new: bool, o
             let first = !all.contains_key(id);
             let known = all.entry(*id).or_default();
             let due = first || known.sent_us == 0 || at.now_us >= known.sent_us + resend_us;
-            let has = known.phase >= Some(item.phase);
+            let has = known.stage >= Some(item.stage());
             if due && (has || (first && !new)) && offers.len() < OFFER_MAX {
-                offers.push((*id, item.phase));
+                offers.push((*id, item.stage()));
                 known.sent_us = at.now_us.max(1);
             } else if due && !has && copies.len() < COPY_MAX {
                 copies.push(item.clone());
@@ -235,10 +251,10 @@ pub(super) fn on_copy(
     }
     let mut known = Vec::new();
     for item in items.iter() {
-        learn(broker.share(at, queue), from, item.id, item.phase);
-        if broker.share(at, queue).items.get(&item.id).is_some_and(|mine| mine.phase >= item.phase) {
+        learn(broker.share(at, queue), from, item.id, item.stage());
+        if broker.share(at, queue).items.get(&item.id).is_some_and(|mine| mine.stage() >= item.stage()) {
             known.push(item.id);
-        } else if !broker.journal.of(item.id).any(|e| e.item.phase >= item.phase && e.then == Then::Confirm(from)) {
+        } else if !broker.journal.of(item.id).any(|e| e.item.stage() >= item.stage() && e.then == Then::Confirm(from)) {
             broker.save(at, item.clone(), Then::Confirm(from), out);
         }
     }
@@ -253,14 +269,14 @@ pub(super) fn on_offer(
     at: At<'_>,
     broker: &mut Broker,
     from: NodeId,
-    (queue, ids): (&Rc<str>, &[(Id, Phase)]),
+    (queue, ids): (&Rc<str>, &[(Id, Stage)]),
     out: &mut Effects,
 ) {
     let share = broker.share(at, queue);
     let mut new = 0;
-    for (id, phase) in ids.iter() {
-        learn(share, from, *id, *phase);
-        new += u32::from(share.items.get(id).is_none_or(|mine| mine.phase < *phase));
+    for (id, stage) in ids.iter() {
+        learn(share, from, *id, *stage);
+        new += u32::from(share.items.get(id).is_none_or(|mine| mine.stage() < *stage));
     }
     broker.noted = Some(Note::Copied { new, known: ids.len() as u32 - new });
     let ids: Vec<Id> = ids.iter().map(|(id, _)| *id).collect();
@@ -268,11 +284,11 @@ pub(super) fn on_offer(
 }
 
 /// Records that `from` has a message on its disk.
-fn learn(share: &mut Share, from: NodeId, id: Id, phase: Phase) {
+fn learn(share: &mut Share, from: NodeId, id: Id, stage: Stage) {
     if let Some(other) = share.others.get_mut(&from) {
         let known = other.known.entry(id).or_default();
-        known.phase = known.phase.max(Some(phase));
-        if share.items.get(&id).is_some_and(|mine| mine.phase > phase) {
+        known.stage = known.stage.max(Some(stage));
+        if share.items.get(&id).is_some_and(|mine| mine.stage() > stage) {
             other.todo.insert(id);
         }
     }
@@ -282,7 +298,7 @@ fn learn(share: &mut Share, from: NodeId, id: Id, phase: Phase) {
 pub(super) fn tell(at: At<'_>, broker: &mut Broker, to: NodeId, queue: &Rc<str>, ids: &[Id], out: &mut Effects) {
     let table = broker.table.clone();
     let share = broker.share(at, queue);
-    let has: Vec<(Id, Phase)> = ids.iter().filter_map(|id| Some((*id, share.items.get(id)?.phase))).collect();
+    let has: Vec<(Id, Stage)> = ids.iter().filter_map(|id| Some((*id, share.items.get(id)?.stage()))).collect();
     let lacks: Vec<Id> = ids.iter().copied().filter(|id| !share.items.contains_key(id)).collect();
     let safe: Vec<Id> = ids.iter().copied().filter(|id| share.is_safe(at, *id)).collect();
     let queue = Rc::clone(queue);
@@ -297,12 +313,12 @@ pub(super) fn on_stored(at: At<'_>, broker: &mut Broker, from: NodeId, message: 
     let same = *table == broker.table;
     let Some(share) = broker.queues.get_mut(queue) else { return };
     let Some(other) = share.others.get_mut(&from) else { return };
-    for (id, phase) in has.iter() {
+    for (id, stage) in has.iter() {
         let known = other.known.entry(*id).or_default();
-        // Replies may be reordered, but the phase on a disk only advances.
-        *known = Known { phase: known.phase.max(Some(*phase)), sure: same || known.sure, ..*known };
-        // The sender has an older phase, so send the newer one at once.
-        if share.items.get(id).is_some_and(|mine| Some(mine.phase) > known.phase) {
+        // Replies may be reordered, but the stage on a disk only advances.
+        *known = Known { stage: known.stage.max(Some(*stage)), sure: same || known.sure, ..*known };
+        // The sender has an older stage, so send the newer one at once.
+        if share.items.get(id).is_some_and(|mine| Some(mine.stage()) > known.stage) {
             known.sent_us = 0;
             other.todo.insert(*id);
         }
@@ -365,11 +381,11 @@ pub(super) fn save_remote(at: At<'_>, broker: &mut Broker, store: NodeId, item: 
 }
 
 /// Completes the writes that the store has confirmed.
-fn on_stored_remote(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, has: &[(Id, Phase)], out: &mut Effects) {
+fn on_stored_remote(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, has: &[(Id, Stage)], out: &mut Effects) {
     let mut done: Vec<(Item, Then)> = Vec::new();
-    for (id, phase) in has {
+    for (id, stage) in has {
         let key = (Rc::clone(queue), *id);
-        if broker.remote.get(&key).is_none_or(|remote| remote.item.phase > *phase) {
+        if broker.remote.get(&key).is_none_or(|remote| remote.item.stage() > *stage) {
             continue;
         }
         let Remote { item, then, .. } = broker.remote.remove(&key).expect("it is there");

@@ -1,11 +1,12 @@
 //! Serving a queue: what its owner does for producers and consumers.
 
+use super::calls::{self, LastCall};
 use super::journal::Then;
 use super::ready::Ready;
 use super::{At, Broker, Share};
-use crate::item::{Delivery, Id, Item, Phase, Receipt};
+use crate::item::{Delivery, Id, Item, Phase, Receipt, Schedule};
 use crate::note::{Asked, Because, Fate, Moved, Place};
-use crate::{Answer, Ask, Change, Effects, Message, Note, Refusal, Timer, Write};
+use crate::{Answer, Ask, Call, Change, Effects, Message, Note, Refusal, Write};
 use lightcone_base::json::Payload;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +18,7 @@ const HOPS_MAX: u8 = 3;
 /// The owner's delivery state for a queue. It is volatile and is rebuilt from the messages on takeover.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Front {
-    /// Messages that can be delivered, the oldest first.
+    /// Messages that can be delivered.
     pub(crate) ready: Ready,
     /// Messages in flight, invisible to other consumers.
     pub(crate) flying: BTreeMap<Id, Flight>,
@@ -25,6 +26,10 @@ pub(crate) struct Front {
     pub(crate) closing: BTreeSet<Id>,
     /// Messages whose producers wait for an answer.
     pub(crate) waiting: BTreeSet<Id>,
+    /// Delayed messages, with the time at which each becomes ready.
+    pub(crate) delayed: BTreeMap<Id, u64>,
+    /// Each consumer's latest call.
+    pub(super) calls: BTreeMap<NodeId, LastCall>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -41,13 +46,10 @@ impl Front {
     /// as in flight, with a fresh visibility timeout, because its consumer may still be processing it.
     pub(super) fn place(&mut self, at: At<'_>, item: &Item) -> Option<Place> {
         let id = item.id;
-        let known = self.ready.has(id) || self.flying.contains_key(&id);
-        match (item.phase, item.last) {
+        let known = self.ready.has(id) || self.flying.contains_key(&id) || self.delayed.contains_key(&id);
+        match (item.phase, item.last.filter(|_| item.attempts() > 0)) {
             (Phase::Live, _) if known || self.closing.contains(&id) => None,
-            (Phase::Live, None) => {
-                self.ready.insert(item);
-                Some(Place::Ready)
-            }
+            (Phase::Live, None) => Some(self.enqueue(at, item, item.born_us + item.schedule.delay_us)),
             (Phase::Live, Some(delivery)) => {
                 let until_us = at.now_us + at.ctx.setup.visibility_us;
                 self.flying.insert(id, Flight { delivery, until_us, waits: None });
@@ -61,7 +63,18 @@ impl Front {
         }
     }
 
+    /// Makes a message ready, or delays it until `due_us`.
+    pub(super) fn enqueue(&mut self, at: At<'_>, item: &Item, due_us: u64) -> Place {
+        if due_us > at.now_us {
+            self.delayed.insert(item.id, due_us);
+            return Place::Delayed;
+        }
+        self.ready.insert(item);
+        Place::Ready
+    }
+
     fn remove(&mut self, id: Id) {
+        self.delayed.remove(&id);
         self.flying.remove(&id);
         self.ready.remove(id);
     }
@@ -88,16 +101,21 @@ pub(super) fn on_ask(
     }
     // Other brokers may have written to the shared store, so fetch again before reporting an empty queue.
     let finds_nothing = matches!(ask, Ask::Consume { .. }) && share.front.as_ref().is_some_and(|f| f.ready.is_empty());
-    let old = !share.loaded || (finds_nothing && !share.fresh);
+    let needs_all = matches!(ask, Ask::Call { call: Call { delivery: None, .. }, .. });
+    let old = !share.loaded || ((finds_nothing || needs_all) && !share.fresh);
     if let Some(store) = at.ctx.setup.store().filter(|_| old) {
         share.loaded = false;
-        share.held.retain(|(other, ..)| *other != client);
+        let is_call = |ask: &Ask| matches!(ask, Ask::Call { .. });
+        share.held.retain(|(other, _, held)| *other != client || is_call(held) != is_call(ask));
         share.held.push((client, n, ask.clone()));
         out.send(store, Message::Fetch { queue: Rc::clone(queue) });
         return note(Fate::Waits);
     }
     let fate = match ask {
-        Ask::Produce { body, .. } => produce(at, broker, queue, Id { producer: client, n }, body, out),
+        Ask::Produce { body, schedule, .. } => {
+            produce(at, broker, queue, Id { producer: client, n }, body, *schedule, out)
+        }
+        Ask::Call { call, .. } => calls::on_call(at, broker, queue, (client, n), *call, out),
         Ask::Consume { .. } => consume(at, broker, queue, (client, n), out),
         Ask::Ack { id, receipt, .. } => acknowledge(at, broker, queue, (client, n), (*id, *receipt), out),
     };
@@ -105,7 +123,15 @@ pub(super) fn on_ask(
 }
 
 /// Writes a new message to disk. The producer is answered once enough brokers have it.
-fn produce(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, body: &Payload, out: &mut Effects) -> Fate {
+fn produce(
+    at: At<'_>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    id: Id,
+    body: &Payload,
+    schedule: Schedule,
+    out: &mut Effects,
+) -> Fate {
     let share = broker.share(at, queue);
     let known = share.items.get(&id).map(|item| item.phase);
     if let Some(front) = &mut share.front {
@@ -120,7 +146,8 @@ fn produce(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, body: &Payl
         return Fate::Known(Phase::Live);
     }
     let (queue, born_us) = (Rc::clone(queue), at.now_us);
-    let item = Item { id, queue, body: Some(body.clone()), born_us, phase: Phase::Live, last: None };
+    let item =
+        Item { id, queue, body: Some(body.clone()), born_us, phase: Phase::Live, last: None, schedule, redriven_at: 0 };
     broker.save(at, item, Then::Serve, out);
     if at.ctx.setup.broken.ack_before_disk {
         out.send(id.producer, Message::Answer { n: id.n, answer: Answer::Produced });
@@ -128,7 +155,7 @@ fn produce(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, id: Id, body: &Payl
     Fate::Taken
 }
 
-/// Answers the producers whose messages are on enough disks: R, or just the owner's, depending on the settings.
+/// Answers the producers whose messages are on enough disks.
 pub(super) fn answer_producers(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, out: &mut Effects) {
     let setup = &at.ctx.setup;
     let Some(share) = broker.queues.get_mut(queue) else { return };
@@ -137,9 +164,7 @@ pub(super) fn answer_producers(at: At<'_>, broker: &mut Broker, queue: &Rc<str>,
     front.waiting.retain(|id| {
         let Some(item) = share.items.get(id) else { return true };
         let alone = !setup.acks_all || setup.shared || setup.broken.no_replication;
-        // Broken on purpose: require only as many copies as there are brokers among the next R points.
-        let needs = if setup.broken.points_not_brokers { share.targets.len() } else { setup.replicas };
-        let enough = alone || item.phase == Phase::Acked || share.copies(at, *id) >= needs;
+        let enough = alone || item.phase == Phase::Acked || share.copies(at, *id) >= share.copies_needed(setup);
         if enough {
             answered.push(*id);
         }
@@ -151,7 +176,7 @@ pub(super) fn answer_producers(at: At<'_>, broker: &mut Broker, queue: &Rc<str>,
     }
 }
 
-/// Delivers the oldest ready message. A retry gets the same delivery while that is still in flight.
+/// Delivers the first ready message. A retry gets the same delivery while that is still in flight.
 fn consume(at: At<'_>, broker: &mut Broker, queue: &Rc<str>, (client, n): (NodeId, u32), out: &mut Effects) -> Fate {
     if let Some((before, id, receipt)) = broker.answered.get(&client).copied() {
         let flight = broker.share(at, queue).front.as_ref().and_then(|front| front.flying.get(&id).copied());
@@ -325,7 +350,8 @@ fn judge(at: At<'_>, share: &Share, client: NodeId, id: Id, receipt: Receipt) ->
         return Ok(Some(Delivery { count: item.receives(), receipt, consumer: client }));
     }
     let in_flight = front.flying.get(&id).map(|flight| flight.delivery).filter(|d| d.receipt == receipt);
-    let timed_out = last.filter(|_| at.ctx.setup.accept_late_ack && front.ready.has(id));
+    let waits = front.ready.has(id) || front.delayed.contains_key(&id);
+    let timed_out = last.filter(|_| at.ctx.setup.accept_late_ack && waits && item.attempts() > 0);
     match in_flight.or(timed_out) {
         Some(delivery) if delivery.consumer == client => Ok(Some(delivery)),
         Some(_) => Err(Refusal::NotYours),
@@ -354,49 +380,4 @@ pub(super) fn close(share: &mut Share, done: &Item, because: Because, out: &mut 
     let to = if dead { Place::Dead } else { Place::Acked };
     let (queue, receives) = (Rc::clone(&share.name), done.receives());
     out.state(Note::Moved(Box::new(Moved { id, queue, to, receives, delivery: done.last, because })));
-}
-
-/// Makes expired messages ready again, or dead-letters those that were delivered too often.
-pub(super) fn on_visibility(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
-    let max = at.ctx.setup.max_receives;
-    let mut dead = Vec::new();
-    for share in broker.queues.values_mut() {
-        let Some(mut front) = share.front.take() else { continue };
-        let over: Vec<Id> = front.flying.iter().filter(|(_, f)| f.until_us <= at.now_us).map(|(id, _)| *id).collect();
-        for id in over {
-            front.flying.remove(&id);
-            let Some(item) = share.items.get(&id) else { continue };
-            if max > 0 && item.receives() >= max {
-                front.closing.insert(id);
-                dead.push(Item { phase: Phase::Dead, ..item.clone() });
-            } else {
-                front.ready.insert(item);
-                out.state(share.moved(id, Place::Ready, Because::Expired));
-            }
-        }
-        share.front = Some(front);
-    }
-    for item in dead {
-        broker.save(at, item, Then::Bury, out);
-    }
-}
-
-/// Arms the timer for the earliest visibility timeout.
-pub(super) fn arm_visibility(at: At<'_>, broker: &mut Broker, out: &mut Effects) {
-    if at.ctx.setup.broken.no_redelivery {
-        return;
-    }
-    let fronts = broker.queues.values().filter_map(|share| share.front.as_ref());
-    let first = fronts.flat_map(|front| front.flying.values().map(|flight| flight.until_us)).min();
-    if first == broker.visible_us && first.is_none_or(|us| us > at.now_us) {
-        return;
-    }
-    broker.visible_us = first;
-    match first {
-        Some(until_us) => {
-            let left_us = until_us.saturating_sub(at.now_us);
-            out.arm(Timer::Visibility, left_us, left_us);
-        }
-        None => out.disarm(Timer::Visibility),
-    }
 }

@@ -5,7 +5,7 @@
 use super::copies;
 use super::front;
 use super::{At, Broker};
-use crate::item::{Id, Item};
+use crate::item::{Id, Item, Phase};
 use crate::note::{Because, Saved};
 use crate::{Answer, Change, Disk, Effects, Message, Note, Timer, Write};
 use lightcone_base::json::Payload;
@@ -24,6 +24,8 @@ pub(crate) enum Then {
     Forget,
     /// Move the message to the dead-letter queue.
     Bury,
+    /// Make the former dead letter available for delivery.
+    Redrive,
     /// Confirm the copy to its sender.
     Confirm(NodeId),
 }
@@ -144,6 +146,14 @@ pub(super) fn stored(at: At<'_>, broker: &mut Broker, done: &[(Item, Then)], out
             Then::Confirm(_) => front::offer(at, broker, item, Because::Copied, out),
             Then::Acknowledge(..) => front::close(share, item, Because::Acknowledged, out),
             Then::Forget => front::close(share, item, Because::WithDelivery, out),
+            Then::Redrive => front::offer(at, broker, item, Because::Redriven, out),
+            // Another broker's redrive has overtaken this write.
+            Then::Bury if share.items.get(&item.id).is_some_and(|known| known.phase == Phase::Live) => {
+                if let Some(front) = &mut share.front {
+                    front.closing.remove(&item.id);
+                }
+                front::offer(at, broker, item, Because::Copied, out);
+            }
             Then::Bury => front::close(share, item, Because::TooOften, out),
         }
     }
@@ -162,6 +172,7 @@ pub(super) fn stored(at: At<'_>, broker: &mut Broker, done: &[(Item, Then)], out
     }
     for name in names {
         front::answer_producers(at, broker, name, out);
+        super::calls::answer(broker.share(at, name), out);
         // This may be a late copy of a message already known to be safe elsewhere.
         copies::drop_surplus(at, broker, name, out);
     }

@@ -1,45 +1,49 @@
-//! Deliverable messages, ordered by age. Each appears once, even if its copies disagree about its age.
+//! Deliverable messages, ordered by priority and age. Each appears once, even if its copies disagree about its age.
 
 use crate::item::{Id, Item};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+
+type Rank = (Reverse<u8>, u64);
 
 /// Messages in the order in which they are delivered.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ready {
-    by_age: BTreeSet<(u64, Id)>,
-    born_us: BTreeMap<Id, u64>,
+    by_rank: BTreeSet<(Rank, Id)>,
+    ranks: BTreeMap<Id, Rank>,
 }
 
 impl Ready {
     pub(crate) fn insert(&mut self, item: &Item) {
         if !self.has(item.id) {
-            self.by_age.insert((item.born_us, item.id));
-            self.born_us.insert(item.id, item.born_us);
+            let rank = (Reverse(item.schedule.priority), item.born_us);
+            self.by_rank.insert((rank, item.id));
+            self.ranks.insert(item.id, rank);
         }
     }
 
-    /// Takes the oldest.
+    /// Takes the first.
     pub(crate) fn pop(&mut self) -> Option<Id> {
-        let (_, id) = self.by_age.pop_first()?;
-        self.born_us.remove(&id);
+        let (_, id) = self.by_rank.pop_first()?;
+        self.ranks.remove(&id);
         Some(id)
     }
 
     pub(crate) fn remove(&mut self, id: Id) {
-        if let Some(born_us) = self.born_us.remove(&id) {
-            self.by_age.remove(&(born_us, id));
+        if let Some(rank) = self.ranks.remove(&id) {
+            self.by_rank.remove(&(rank, id));
         }
     }
 
     pub(crate) fn has(&self, id: Id) -> bool {
-        self.born_us.contains_key(&id)
+        self.ranks.contains_key(&id)
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.by_age.len()
+        self.by_rank.len()
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.by_age.is_empty()
+        self.by_rank.is_empty()
     }
 }

@@ -57,8 +57,8 @@ pub(crate) fn step(ctx: &Ctx, store: &mut Store, input: Input<'_, Queue>, out: &
 /// Writes new messages to disk and confirms known ones at once.
 fn on_copy(ctx: &Ctx, store: &mut Store, from: NodeId, items: &[Item], out: &mut Effects) {
     for item in items {
-        let known = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map(|known| known.phase);
-        if known >= Some(item.phase) {
+        let known = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map(Item::stage);
+        if known >= Some(item.stage()) {
             tell(store, from, item, out);
         } else {
             store.journal.take(Entry { item: item.clone(), then: Then::Confirm(from) });
@@ -105,8 +105,8 @@ fn on_written(ctx: &Ctx, store: &mut Store, out: &mut Effects) {
 }
 
 fn tell(store: &Store, to: NodeId, item: &Item, out: &mut Effects) {
-    let phase = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map_or(item.phase, |known| known.phase);
+    let stage = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map_or(item.stage(), Item::stage);
     let (none, table) = (Rc::new([]), store.table.clone());
     let queue = Rc::clone(&item.queue);
-    out.send(to, Message::Stored { queue, has: Rc::new([(item.id, phase)]), lacks: none.clone(), safe: none, table });
+    out.send(to, Message::Stored { queue, has: Rc::new([(item.id, stage)]), lacks: none.clone(), safe: none, table });
 }

@@ -2,7 +2,7 @@
 
 use super::{Watching, is_kept, messages};
 use crate::note::Replied;
-use crate::{Answer, Ask, Ctx, Id, Message, Note, Phase};
+use crate::{Answer, Ask, Ctx, Id, Message, Note, Stage};
 use lightcone_base::json::Payload;
 use lightcone_trace::{Kind, NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,8 +17,8 @@ pub(super) struct Ledger {
     pub(super) open: BTreeMap<Id, RecordId>,
     /// How often each message was processed.
     pub(super) processed: BTreeMap<Id, u32>,
-    /// Each message's phase on each disk.
-    disks: BTreeMap<Id, BTreeMap<NodeId, Phase>>,
+    /// Each message's stage on each disk.
+    disks: BTreeMap<Id, BTreeMap<NodeId, Stage>>,
     /// All disks that have ever held each message.
     pub(super) ever: BTreeMap<Id, BTreeSet<NodeId>>,
     /// Deliveries in transit, by network message id.
@@ -47,8 +47,8 @@ impl Ledger {
         match watch.history.note(record) {
             Some(Note::Saved(saved)) => {
                 for item in saved.items.iter() {
-                    let disk = self.disks.entry(item.id).or_default().entry(record.node).or_insert(item.phase);
-                    *disk = item.phase.max(*disk);
+                    let disk = self.disks.entry(item.id).or_default().entry(record.node).or_insert(item.stage());
+                    *disk = item.stage().max(*disk);
                     self.ever.entry(item.id).or_default().insert(record.node);
                     self.took_away |= !is_kept(item.phase);
                 }
@@ -79,7 +79,7 @@ impl Ledger {
     fn sent(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) {
         for (number, message) in messages(watch, record) {
             match message {
-                Message::Ask { n, ask: Ask::Produce { queue, body } } => {
+                Message::Ask { n, ask: Ask::Produce { queue, body, .. } } => {
                     let made = Id { producer: record.node, n: *n };
                     self.made.entry(made).or_insert_with(|| (body.clone(), Rc::clone(queue), id));
                 }
@@ -102,7 +102,7 @@ impl Ledger {
     /// The disks that keep a message, live or as a dead letter.
     pub(super) fn kept(&self, id: Id) -> Vec<NodeId> {
         let disks = self.disks.get(&id).into_iter().flatten();
-        disks.filter(|(_, phase)| is_kept(**phase)).map(|(node, _)| *node).collect()
+        disks.filter(|(_, stage)| is_kept(stage.phase)).map(|(node, _)| *node).collect()
     }
 
     /// Whether the message is being processed or is in transit to a consumer.
@@ -114,7 +114,7 @@ impl Ledger {
         self.down.iter().copied().filter(|node| ctx.setup.brokers.has(*node)).collect()
     }
 
-    pub(super) fn phase(&self, id: Id, node: NodeId) -> Option<Phase> {
+    pub(super) fn stage(&self, id: Id, node: NodeId) -> Option<Stage> {
         self.disks.get(&id).and_then(|disks| disks.get(&node)).copied()
     }
 

@@ -4,7 +4,7 @@ use super::ledger::Ledger;
 use super::{Watching, is_kept};
 use crate::members::{Rings, Standing};
 use crate::words::id_text;
-use crate::{Broker, Ctx, Id, Phase, Queue, Role};
+use crate::{Broker, Ctx, Id, Phase, Queue, Role, Stage};
 use lightcone_kit::words::quote_name;
 use lightcone_protocol::{Broken, Check, Seen};
 use lightcone_trace::{NodeId, Record, RecordId};
@@ -47,9 +47,8 @@ fn client_waits(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<String> {
             let doing = producer.doing.as_ref()?;
             Some(format!("{name} is still waiting for {name}-{} to be confirmed.", doing.n))
         }
-        Some(Role::Consumer(consumer)) => {
-            consumer.doing.as_ref().map(|_| format!("{name} has still not completed its request."))
-        }
+        Some(Role::Consumer(consumer)) => (consumer.doing.is_some() || consumer.calls.is_busy())
+            .then(|| format!("{name} has still not completed its request.")),
         _ => None,
     }
 }
@@ -99,13 +98,13 @@ impl Stuck {
             let queue = Rc::clone(&self.ledger.made.get(&id)?.1);
             let walk = rings.now.walk(rings.now.place(&queue));
             let keepers = &walk[..ctx.setup.replicas.min(walk.len())];
-            let phase = self.furthest(ctx, id)?;
-            let (name, word) = (id_text(ctx, id), phase.name());
+            let stage = self.furthest(ctx, id)?;
+            let (name, word) = (id_text(ctx, id), stage.phase.name());
             for node in ctx.setup.brokers.all() {
-                let (here, who) = (self.ledger.phase(id, node), ctx.name(node));
+                let (here, who) = (self.ledger.stage(id, node), ctx.name(node));
                 match here {
-                    Some(here) if here != phase => {
-                        return Some(format!("{name} is {word}, but {who} still stores it as {}.", here.name()));
+                    Some(here) if here != stage => {
+                        return Some(format!("{name} is {word}, but {who} still stores it as {}.", here.phase.name()));
                     }
                     Some(_) if !keepers.contains(&node) => {
                         return Some(format!(
@@ -129,14 +128,14 @@ impl Stuck {
         None
     }
 
-    fn furthest(&self, ctx: &Ctx, id: Id) -> Option<Phase> {
+    fn furthest(&self, ctx: &Ctx, id: Id) -> Option<Stage> {
         let nodes = (0..ctx.processes() as NodeId).filter(|node| ctx.roles[usize::from(*node)] != "producer");
-        nodes.filter_map(|node| self.ledger.phase(id, node)).max()
+        nodes.filter_map(|node| self.ledger.stage(id, node)).max()
     }
 
     /// A live message that no broker has ready.
     fn unready(&self, ctx: &Ctx, seen: &[Saw<'_>], id: Id) -> Option<String> {
-        let phase = self.furthest(ctx, id)?;
+        let phase = self.furthest(ctx, id)?.phase;
         if !is_kept(phase) || phase == Phase::Dead {
             return None;
         }

@@ -3,6 +3,8 @@
 //! After a crash during processing, the work is not done. After a crash between processing and acknowledging, it is
 //! done but the queue does not know. Both cases lead to redelivery.
 
+mod calls;
+
 use crate::item::{Delivery, Id, Item, Receipt};
 use crate::note::Replied;
 use crate::{Answer, Ask, Change, Ctx, Disk, Effects, Message, Note, Queue, Refusal, Request, Timer, Write};
@@ -20,7 +22,7 @@ pub(crate) enum Job {
     /// Consume until the queue is empty.
     Drain(Rc<str>),
     /// Acknowledge a processed message.
-    Ack(Id, Option<Receipt>),
+    Ack(Option<Id>, Option<Receipt>),
 }
 
 /// The job in progress.
@@ -51,15 +53,31 @@ pub(crate) struct Consumer {
     pub(crate) jobs: Jobs<(Job, Option<NodeId>)>,
     /// Messages processed since the last boot, with their queue and delivery.
     pub(crate) done: BTreeMap<Id, (Rc<str>, Delivery)>,
+    /// Deliveries since the last boot, oldest first.
+    received: Vec<(Id, Receipt, Rc<str>)>,
+    pub(crate) calls: calls::Calls,
+}
+
+impl Consumer {
+    /// The latest delivery of the message `id` or, without an id, the one with this receipt or the latest of all.
+    fn delivery(&self, id: Option<Id>, receipt: Option<Receipt>) -> Option<&(Id, Receipt, Rc<str>)> {
+        self.received.iter().rfind(|got| id.map_or(receipt.is_none_or(|receipt| receipt == got.1), |id| id == got.0))
+    }
 }
 
 pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Consumer {
     let broker = Target::new(ctx.setup.brokers.turn(me, 0));
-    Consumer { broker, doing: None, jobs: Jobs::new(disk.asked), done: BTreeMap::new() }
+    let calls = calls::Calls::new(broker.server);
+    Consumer { broker, doing: None, jobs: Jobs::new(disk.asked), done: BTreeMap::new(), received: Vec::new(), calls }
 }
 
 pub(crate) fn step(ctx: &Ctx, consumer: &mut Consumer, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
+        Input::Request { id, request: Request::Call(call) } => consumer.calls.waiting.push_back((id, call.clone())),
+        Input::Message { message: Message::Answer { n, answer: Answer::Called(_, result) }, .. } => {
+            consumer.calls.on_answer(*n, result, out);
+        }
+        Input::Timeout(Timer::Resend) => consumer.calls.resend(ctx, out),
         Input::Request { id, request } => {
             let job = match request {
                 Request::Consume(queue, via) => (Job::Consume(Rc::clone(queue)), *via),
@@ -78,6 +96,7 @@ pub(crate) fn step(ctx: &Ctx, consumer: &mut Consumer, input: Input<'_, Queue>, 
         Input::Timeout(Timer::Work) => processed(ctx, consumer, out),
         Input::Message { .. } | Input::Timeout(_) => unreachable!("this is a consumer"),
     }
+    calls::next(ctx, consumer, out);
 }
 
 /// Starts the next job if the consumer is idle.
@@ -86,15 +105,16 @@ fn next(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     consumer.broker.server = via.unwrap_or(consumer.broker.server);
     let phase = match &job {
         Job::Consume(queue) | Job::Drain(queue) => Phase::Asks(Rc::clone(queue)),
-        Job::Ack(id, receipt) => match consumer.done.get(id) {
-            Some((queue, last)) => Phase::Acks(*id, Rc::clone(queue), receipt.unwrap_or(last.receipt)),
-            None => {
+        &Job::Ack(id, receipt) => {
+            let id = id.or_else(|| Some(consumer.delivery(None, receipt)?.0));
+            let Some((id, (queue, last))) = id.and_then(|id| consumer.done.get_key_value(&id)) else {
                 let result = Err(Refusal::NotProcessed);
-                let replied = Replied::Acked { id: *id, receipt: *receipt, result };
+                let replied = id.map_or(Replied::NotReceived, |id| Replied::Acked { id, receipt, result });
                 out.reply(request, Note::Replied(Box::new(replied)));
                 return next(ctx, consumer, out);
-            }
-        },
+            };
+            Phase::Acks(*id, Rc::clone(queue), receipt.unwrap_or(last.receipt))
+        }
     };
     consumer.doing = Some(Doing { request, job, n: 0, phase, count: 0 });
     ask_anew(ctx, consumer, out);
@@ -173,6 +193,7 @@ fn take(ctx: &Ctx, consumer: &mut Consumer, item: &Item, delivery: Delivery, out
     consumer.broker.heard();
     out.disarm(Timer::Retry);
     doing.count += 1;
+    consumer.received.push((item.id, delivery.receipt, Rc::clone(&item.queue)));
     let item = Item { last: Some(delivery), ..item.clone() };
     if matches!(doing.job, Job::Consume(_)) {
         let replied = Replied::Consumed { queue: Rc::clone(&item.queue), got: Some((item.clone(), delivery)) };
@@ -197,11 +218,7 @@ fn processed(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let (item, job) = (item.clone(), job.clone());
     let (id, queue) = (item.id, Rc::clone(&item.queue));
     if is_poison(&item) {
-        out.state(Note::Failed { id, queue: Rc::clone(&queue) });
-        return match job {
-            Job::Drain(_) => again(ctx, consumer, &queue, out),
-            _ => end(ctx, consumer, None, out),
-        };
+        return give_up(ctx, consumer, id, &queue, out);
     }
     let (Some(body), Some(delivery)) = (item.body, item.last) else { return };
     let times = 1 + u32::from(consumer.done.contains_key(&id));
@@ -217,6 +234,15 @@ fn processed(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
         again(ctx, consumer, &queue, out);
     } else {
         end(ctx, consumer, None, out);
+    }
+}
+
+/// Stops processing a message without acknowledging it.
+fn give_up(ctx: &Ctx, consumer: &mut Consumer, id: Id, queue: &Rc<str>, out: &mut Effects) {
+    out.state(Note::Failed { id, queue: Rc::clone(queue) });
+    match consumer.doing {
+        Some(Doing { job: Job::Drain(_), .. }) => again(ctx, consumer, queue, out),
+        _ => end(ctx, consumer, None, out),
     }
 }
 

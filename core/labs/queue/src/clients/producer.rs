@@ -1,6 +1,6 @@
 //! A producer sends one message at a time. It persists the message's number first and retries until it is answered.
 
-use crate::item::Id;
+use crate::item::{Id, Schedule};
 use crate::note::Replied;
 use crate::{Answer, Ask, Change, Ctx, Disk, Effects, Message, Note, Queue, Request, Timer, Write};
 use lightcone_base::json::Payload;
@@ -9,8 +9,8 @@ use lightcone_protocol::Input;
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
-/// Queue, body and the broker to try first.
-type Job = (Rc<str>, Payload, Option<NodeId>);
+/// Queue, body, schedule and the broker to try first.
+type Job = (Rc<str>, Payload, Schedule, Option<NodeId>);
 
 /// The message awaiting confirmation.
 #[derive(Clone, Debug)]
@@ -18,6 +18,7 @@ pub(crate) struct Doing {
     request: RecordId,
     pub(crate) queue: Rc<str>,
     body: Payload,
+    schedule: Schedule,
     pub(crate) n: u32,
 }
 
@@ -38,8 +39,8 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Producer {
 
 pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
-        Input::Request { id, request: Request::Produce(queue, body, via) } => {
-            producer.jobs.push(id, (Rc::clone(queue), body.clone(), *via));
+        Input::Request { id, request: Request::Produce(queue, body, schedule, via) } => {
+            producer.jobs.push(id, (Rc::clone(queue), body.clone(), *schedule, *via));
             next(ctx, producer, out);
         }
         Input::Message { message: Message::Answer { n, answer: Answer::Produced }, .. } => {
@@ -61,17 +62,17 @@ pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, 
 
 /// Sends the next message if the producer is idle.
 fn next(ctx: &Ctx, producer: &mut Producer, out: &mut Effects) {
-    let Some((request, (queue, body, via))) = producer.jobs.next(producer.doing.as_ref()) else { return };
+    let Some((request, (queue, body, schedule, via))) = producer.jobs.next(producer.doing.as_ref()) else { return };
     let n = producer.jobs.number();
     producer.broker.server = via.unwrap_or(producer.broker.server);
-    producer.doing = Some(Doing { request, queue, body, n });
+    producer.doing = Some(Doing { request, queue, body, schedule, n });
     ask(ctx, producer, Some(Write(vec![Change::Asked(n)])), out);
 }
 
 /// Sends or resends the pending message.
 fn ask(ctx: &Ctx, producer: &mut Producer, write: Option<Write>, out: &mut Effects) {
     let Some(doing) = &producer.doing else { return };
-    let ask = Ask::Produce { queue: Rc::clone(&doing.queue), body: doing.body.clone() };
+    let ask = Ask::Produce { queue: Rc::clone(&doing.queue), body: doing.body.clone(), schedule: doing.schedule };
     let message = Message::Ask { n: doing.n, ask };
     producer.broker.asked();
     out.send_noting(producer.broker.server, message, Note::Nothing, write);

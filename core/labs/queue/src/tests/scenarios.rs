@@ -55,6 +55,9 @@ fn scenarios_show_what_they_say() {
     assert_eq!(of("consumer-crash-after", &["processed", "redelivered", "duplicates"]), [2, 1, 1]);
     assert_eq!(of("late-ack", &["acks_refused", "acked"]), [1, 1]);
     assert_eq!(of("owner-crash-before", &["produced", "processed", "duplicates", "lag"]), [1, 1, 0, 0]);
+    for (id, delivered) in [("nack", 2), ("extend", 1), ("redrive", 2)] {
+        assert_eq!(of(id, &["delivered", "processed", "acked", "dead"]), [delivered, 1, 1, 0], "{id}");
+    }
     assert_eq!(of("poison", &["processed", "dead", "lag"]), [1, 1, 0]);
     assert_eq!(of("partition", &["produced", "duplicates", "lag"]), [3, 1, 0]);
     assert_eq!(of("comeback", &["produced", "processed", "duplicates"]), [3, 3, 0]);

@@ -3,9 +3,9 @@
 use super::{Saw, broker_of};
 use crate::members::{Rings, Standing};
 use crate::note::{Because, Place, Replied};
-use crate::{Ctx, Id, Note, Phase};
+use crate::{Ctx, Id, Note, Phase, Stage};
 use lightcone_tables::{Fold, Sample, Series};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const fn series(title: &'static str, line: &'static str, unit: &'static str, fold: Fold) -> Series {
     Series { title, line, unit, fold }
@@ -55,16 +55,18 @@ pub(crate) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static
     for (id, n) in seen.iter().flat_map(|s| &s.durable.processed) {
         *times.entry(*id).or_default() += u64::from(*n);
     }
-    let mut phases: BTreeMap<Id, Phase> = BTreeMap::new();
+    let mut stages: BTreeMap<Id, Stage> = BTreeMap::new();
     for item in seen.iter().flat_map(|s| s.durable.log.values()).flat_map(BTreeMap::values) {
-        let phase = phases.entry(item.id).or_insert(item.phase);
-        *phase = item.phase.max(*phase);
+        let stage = stages.entry(item.id).or_insert(item.stage());
+        *stage = item.stage().max(*stage);
     }
-    let in_phase = |phase| phases.values().filter(|p| **p == phase).count() as u64;
+    let in_phase = |phase| stages.values().filter(|stage| stage.phase == phase).count() as u64;
     let fronts = seen.iter().filter_map(broker_of).flat_map(|b| b.queues.values()).filter_map(|s| s.front.as_ref());
-    let flying: std::collections::BTreeSet<Id> = fronts.flat_map(|front| front.flying.keys().copied()).collect();
+    let delayed: BTreeSet<Id> = fronts.clone().flat_map(|front| front.delayed.keys().copied()).collect();
+    let flying: BTreeSet<Id> = fronts.flat_map(|front| front.flying.keys().copied()).collect();
     let lag = in_phase(Phase::Live);
-    let in_flight = flying.iter().filter(|id| phases.get(id) == Some(&Phase::Live)).count() as u64;
+    let in_flight =
+        flying.iter().filter(|id| stages.get(id).is_some_and(|stage| stage.phase == Phase::Live)).count() as u64;
     let processed: u64 = times.values().sum();
     let mean = |total: u64, count: u64| total.checked_div(count).unwrap_or(0);
     let ring = seen
@@ -80,7 +82,7 @@ pub(crate) fn metrics(ctx: &Ctx, seen: &[Saw<'_>], now_us: u64) -> Vec<(&'static
         ("processed", processed),
         ("processed_a_second", mean(processed * 1_000_000, now_us)),
         ("delivery_us_mean", mean(sum(|t| t.latency_us), sum(|t| t.received))),
-        ("depth", lag.saturating_sub(in_flight)),
+        ("depth", lag.saturating_sub(in_flight + delayed.len() as u64)),
         ("in_flight", in_flight),
         ("lag", lag),
         ("acked", in_phase(Phase::Acked)),

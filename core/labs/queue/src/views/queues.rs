@@ -27,18 +27,25 @@ pub(super) fn union(seen: &[Saw<'_>], queue: &Rc<str>) -> BTreeMap<Id, Item> {
     all
 }
 
-/// A queue's message counts: ready, in flight, dead, acknowledged.
-fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> [usize; 4] {
+/// A queue's message counts: live, ready, in flight, dead, acknowledged.
+fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> [usize; 5] {
     let all = union(seen, queue);
     let of = |phase| all.values().filter(|item| item.phase == phase).count();
     let flying = all.keys().filter(|id| flight(ctx, seen, queue, **id).is_some());
     let in_flight = flying.filter(|id| all[*id].phase == Phase::Live).count();
-    [of(Phase::Live) - in_flight, in_flight, of(Phase::Dead), of(Phase::Acked)]
+    let delayed = all.values().filter(|item| item.phase == Phase::Live && due_us(seen, item).is_some()).count();
+    [of(Phase::Live), of(Phase::Live).saturating_sub(in_flight + delayed), in_flight, of(Phase::Dead), of(Phase::Acked)]
 }
 
 /// When an in-flight message becomes visible again, according to the serving brokers.
 fn flight(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, id: Id) -> Option<u64> {
     servers(ctx, seen, queue).into_iter().filter_map(|b| flight_at(seen, queue, id, b)).max()
+}
+
+/// When a delayed message becomes ready.
+fn due_us(seen: &[Saw<'_>], item: &Item) -> Option<u64> {
+    let mut fronts = seen.iter().filter_map(|seen| broker_of(seen)?.queues.get(&item.queue)?.front.as_ref());
+    fronts.find_map(|front| front.delayed.get(&item.id).copied())
 }
 
 fn flight_at(seen: &[Saw<'_>], queue: &Rc<str>, id: Id, broker: NodeId) -> Option<u64> {
@@ -94,7 +101,7 @@ fn matrix(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Option<Panel> {
     Some(Panel::Matrix {
         title: format!("Queue {}", shorten(queue)),
         says: format!(
-            "The messages on each disk. Filled: ready. Outlined: in flight until the time shown. Hatched: \
+            "The messages on each disk. Filled: ready. Outlined: invisible until the time shown. Hatched: \
              acknowledged. Struck through: dead letter.{rest}"
         ),
         columns: shown.iter().map(|item| id_text(ctx, item.id)).collect(),
@@ -106,6 +113,10 @@ fn cell(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, item: Option<&Item>, broke
     let Some(item) = item else { return MatrixCell { span: 1, ..MatrixCell::default() } };
     let until_us = flight_at(seen, queue, item.id, broker);
     let text = item.body.as_ref().map_or_else(String::new, |body| shorten(&body.shown()));
+    let priority = match item.schedule.priority {
+        0 => String::new(),
+        n => format!(", priority {n}"),
+    };
     let times = match item.receives() {
         0 => String::new(),
         n => format!(", delivered {}", crate::words::times_text(n)),
@@ -116,22 +127,25 @@ fn cell(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, item: Option<&Item>, broke
             let until = format!("→ {to} {}", millis_text(until_us / 1_000 * 1_000));
             (until, 1, Look::Open, format!("in flight to {to} until {} ms", millis_text(until_us)))
         }
-        (Phase::Live, None) => (text, 2, Look::Solid, "ready, or a replica's copy".into()),
+        (Phase::Live, None) => match due_us(seen, item) {
+            Some(us) => (format!("due {}", us / 1_000), 4, Look::Open, format!("delayed until {} ms", millis_text(us))),
+            None => (text, 2, Look::Solid, "ready, or a replica's copy".into()),
+        },
         (Phase::Dead, _) => (text, 3, Look::Struck, "dead letter".into()),
         (Phase::Acked, _) => ("acked".into(), 0, Look::Hatched, "acknowledged".into()),
     };
-    MatrixCell { text, span: 1, tone: Some(tone), look, word: format!("{word}{times}"), was: None }
+    MatrixCell { text, span: 1, tone: Some(tone), look, word: format!("{word}{priority}{times}"), was: None }
 }
 
 /// The consumer lag of each queue. It counts distinct messages, so it is never negative.
 pub(super) fn lag(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let row = |queue: &Rc<str>| {
-        let [ready, in_flight, dead, acked] = counts(ctx, seen, queue);
+        let [live, ready, in_flight, dead, acked] = counts(ctx, seen, queue);
         let works = (0..ctx.processes() as NodeId).filter(|w| works_on(&seen[usize::from(*w)], queue));
         let marked = |n: usize, mark| Cell::marked(n.to_string(), if n > 0 { mark } else { Mark::Plain });
         let cells = vec![
             Cell::plain(names(ctx, servers(ctx, seen, queue))),
-            marked(ready + in_flight, Mark::Behind),
+            marked(live, Mark::Behind),
             Cell::plain(ready.to_string()),
             marked(in_flight, Mark::Held),
             Cell::plain(acked.to_string()),
@@ -151,7 +165,25 @@ pub(super) fn lag(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     } else {
         ["served by", "lag", "ready", "in flight", "acked", "dead", "consumers"].map(String::from).to_vec()
     };
-    Panel::Table { title: "Queues and lag".into(), says: says.into(), columns, rows }
+    Panel::Table { title: "Queues and lag".into(), says: says.to_string() + &waiting(ctx, seen), columns, rows }
+}
+
+/// A sentence for each message that cannot be confirmed because a replica is down, suspected or slow.
+fn waiting(ctx: &Ctx, seen: &[Saw<'_>]) -> String {
+    let mut text = String::new();
+    for share in seen.iter().filter_map(broker_of).flat_map(|broker| broker.queues.values()) {
+        let waiting = share.front.iter().flat_map(|front| &front.waiting);
+        for id in waiting.filter(|id| share.items.contains_key(id)) {
+            text += &format!(
+                " {} is waiting: {} needs {} copies, but has no confirmation from {}.",
+                ctx.name(id.producer),
+                id_text(ctx, *id),
+                share.copies_needed(&ctx.setup),
+                lightcone_kit::words::names(ctx, &share.missing(*id), "or")
+            );
+        }
+    }
+    text
 }
 
 fn works_on(seen: &Saw<'_>, queue: &Rc<str>) -> bool {

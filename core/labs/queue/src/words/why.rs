@@ -1,10 +1,10 @@
 //! Explanations of events, with references to the literature.
 
-use super::{counted, id_text, receipt_text, refusal_text, times_text};
+use super::{calls, counted, id_text, receipt_text, refusal_text, times_text};
 use crate::item::Phase;
 use crate::members::Standing;
 use crate::note::{Asked, Because, Fate, Moved, Place, Replied, Saved, Stands};
-use crate::{Ask, Ctx, Note};
+use crate::{Ask, Call, Ctx, Note, Refusal};
 use lightcone_base::json::millis_text;
 use lightcone_kit::words::{names, quoted, shorten};
 use lightcone_trace::{Kind, NodeId};
@@ -95,14 +95,13 @@ fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
         Fate::Taken if ctx.setup.broken.ack_before_disk => {
             (format!("Broken on purpose: {name} owns {queue} and confirms the message before it is on disk."), REPLICAS)
         }
-        Fate::Taken if ctx.setup.acks_all && !ctx.setup.shared => (
-            format!(
-                "{name} owns {queue} and writes the message to its log. It replies once the message is on {}: {}.",
-                counted(ctx.setup.replicas, "disk"),
-                names(ctx, &asked.replicas, "and")
-            ),
-            REPLICAS,
-        ),
+        Fate::Taken if ctx.setup.acks_all && !ctx.setup.shared => {
+            (format!("{name} owns {queue} and writes the message to its log. {}", awaited(ctx, asked)), REPLICAS)
+        }
+        Fate::Called(result) => {
+            let Ask::Call { call, .. } = asked.ask else { unreachable!("only a call has this fate") };
+            called(ctx, call, result.err())
+        }
         Fate::Taken => {
             (format!("{name} owns {queue}. It writes the message to stable storage and then replies."), REPLICAS)
         }
@@ -115,7 +114,7 @@ fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
         ),
         Fate::Served if ctx.setup.marks_first() => (
             format!(
-                "The oldest ready message becomes invisible for {} ms. It is sent only after the store has recorded \
+                "The first ready message becomes invisible for {} ms. It is sent only after the store has recorded \
                  the delivery, so that any future owner knows about it.",
                 millis_text(ctx.setup.visibility_us)
             ),
@@ -129,12 +128,14 @@ fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
         ),
         Fate::Served => (
             format!(
-                "The oldest ready message is delivered and becomes invisible for {} ms.",
+                "The first ready message is delivered and becomes invisible for {} ms.",
                 millis_text(ctx.setup.visibility_us)
             ),
             VISIBILITY,
         ),
-        Fate::Again => ("This request is a duplicate, so the broker resends the same delivery.".into(), AT_LEAST_ONCE),
+        Fate::Again | Fate::CallKnown => {
+            ("This request is a duplicate, so it gets the same reply.".into(), AT_LEAST_ONCE)
+        }
         Fate::Empty => (format!("{name} has no message ready in {queue}."), VISIBILITY),
         Fate::AckTaken => (ack_taken(ctx, name, &asked.ask), VISIBILITY),
         Fate::AckKnown => ("This acknowledgement is a duplicate.".into(), AT_LEAST_ONCE),
@@ -143,6 +144,25 @@ fn asked(ctx: &Ctx, name: &str, asked: &Asked) -> (String, &'static str) {
         }
         Fate::Old => ("This is a late duplicate of a completed request, so it is ignored.".into(), AT_LEAST_ONCE),
     }
+}
+
+fn called(ctx: &Ctx, call: Call, refusal: Option<Refusal>) -> (String, &'static str) {
+    (calls::why(ctx, call, refusal), if call.delivery.is_some() { VISIBILITY } else { DEAD })
+}
+
+/// Names the replicas that a producer has to wait for.
+fn awaited(ctx: &Ctx, asked: &Asked) -> String {
+    let (setup, replicas) = (&ctx.setup, &asked.replicas);
+    if replicas.len() >= setup.min_replicas || setup.broken.points_not_brokers || setup.broken.no_min_replicas {
+        let disks = counted(replicas.len().min(setup.replicas), "disk");
+        return format!("It replies once the message is on {disks}: {}.", names(ctx, replicas, "and"));
+    }
+    let missing: Vec<NodeId> = setup.brokers.all().filter(|broker| !replicas.contains(broker)).collect();
+    format!(
+        "The producer must wait: {} copies are needed, but none can go to {} (suspected or not on the ring).",
+        setup.min_replicas,
+        names(ctx, &missing, "or")
+    )
 }
 
 fn ack_taken(ctx: &Ctx, name: &str, ask: &Ask) -> String {
@@ -185,10 +205,16 @@ fn saved(ctx: &Ctx, name: &str, saved: &Saved) -> (String, &'static str) {
 fn moved(ctx: &Ctx, name: &str, moved: &Moved) -> (String, &'static str) {
     let id = id_text(ctx, moved.id);
     match moved.because {
+        _ if moved.to == Place::Delayed => (format!("{id} stays invisible until its delay ends."), VISIBILITY),
+        Because::Due => (format!("The delay of {id} has ended, so it can now be delivered."), VISIBILITY),
+        Because::Returned => {
+            (format!("{id} was returned, so it is ready without waiting for its timeout."), VISIBILITY)
+        }
+        Because::Redriven => (format!("{id} is back in its queue, and its delivery limit starts again."), DEAD),
         Because::Produced => (format!("{id} is on stable storage and can now be delivered."), VISIBILITY),
         Because::Delivered if moved.receives > 1 => (
             format!(
-                "Delivery {} of {id}: the previous delivery was not acknowledged in time. The message is hidden from \
+                "Delivery {} of {id}: the previous delivery was not acknowledged. The message is hidden from \
                  other consumers for another {} ms.",
                 moved.receives,
                 millis_text(ctx.setup.visibility_us)
@@ -268,10 +294,13 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
                 (false, true) if ctx.setup.broken.no_replication => {
                     format!("Broken on purpose: {id} is confirmed although it is only on the owner's disk.")
                 }
+                (false, true) if ctx.setup.broken.no_min_replicas => {
+                    format!("Broken on purpose: {id} is confirmed however few copies there are.")
+                }
                 (false, true) => {
                     format!(
-                        "{id} is on {}. It stays available as long as one copy is reachable.",
-                        counted(ctx.setup.replicas, "disk")
+                        "{id} is on at least {}. It stays available as long as one copy is reachable.",
+                        counted(ctx.setup.min_replicas, "disk")
                     )
                 }
                 (false, false) => format!("{id} is on the owner's disk but may not have been replicated yet."),
@@ -279,7 +308,7 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
             (text, REPLICAS)
         }
         Replied::Consumed { got: None, queue } | Replied::Drained { queue, .. } => {
-            (format!("No message in {} is ready, though some may be in flight.", quoted(&shorten(queue))), VISIBILITY)
+            (format!("No message in {} is ready, though some may be invisible.", quoted(&shorten(queue))), VISIBILITY)
         }
         Replied::Consumed { got: Some((item, delivery)), .. } => (
             format!(
@@ -306,6 +335,8 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
                 VISIBILITY,
             ),
         },
+        Replied::Called(call, result) => called(ctx, *call, result.clone().err()),
+        Replied::NotReceived => (format!("{name} has received no such delivery since it started."), VISIBILITY),
         Replied::Status { .. } => (format!("This is {name}'s local view; other brokers may disagree."), RING),
         Replied::Moved { ok, joins, standing, .. } => (membership_reply(name, *ok, *joins, *standing), RING),
     }

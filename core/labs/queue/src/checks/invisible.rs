@@ -1,0 +1,92 @@
+//! Checks that an owner keeps each message invisible for as long as it has promised.
+
+use super::Watching;
+use crate::note::{Asked, Because, Fate, Moved};
+use crate::words::{id_text, receipt_text};
+use crate::{Ask, Ctx, Id, Note, Queue, Receipt};
+use lightcone_base::json::millis_text;
+use lightcone_protocol::{Broken, Check};
+use lightcone_trace::{Kind, NodeId, Record, RecordId};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct StaysInvisible {
+    promises: BTreeMap<(NodeId, Id), Promise>,
+    /// When each process last received a message. A pause can postpone the other records of that step.
+    received_us: BTreeMap<NodeId, u64>,
+}
+
+#[derive(Clone, Debug)]
+struct Promise {
+    queue: Rc<str>,
+    receipt: Receipt,
+    until_us: u64,
+    made: RecordId,
+}
+
+impl Check<Queue> for StaysInvisible {
+    fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
+        match record.kind {
+            Kind::Receive => drop(self.received_us.insert(record.node, record.at_us)),
+            Kind::Crash => self.promises.retain(|(owner, _), _| *owner != record.node),
+            _ => {}
+        }
+        match watch.history.note(record)? {
+            Note::Asked(asked) => self.asked(watch.ctx, id, record.node, asked),
+            Note::Moved(moved) => self.moved(watch.ctx, id, record, moved),
+            Note::Serves { queue, .. } => {
+                self.promises.retain(|(owner, _), promise| *owner != record.node || promise.queue != *queue);
+                None
+            }
+            _ => None,
+        }
+    }
+}
+
+impl StaysInvisible {
+    fn asked(&mut self, ctx: &Ctx, id: RecordId, owner: NodeId, asked: &Asked) -> Option<Broken> {
+        let (Ask::Call { call, .. }, Fate::Called(Ok(()))) = (&asked.ask, asked.fate) else { return None };
+        let (message, receipt) = call.delivery?;
+        let promise = self.promises.get_mut(&(owner, message))?;
+        let made = std::mem::replace(&mut promise.made, id);
+        promise.until_us = self.received_us.get(&owner)? + call.hide_us;
+        (promise.receipt != receipt).then(|| {
+            let explain = format!(
+                "{} accepted the stale receipt {} for {}, which is in flight with receipt {}.",
+                ctx.name(owner),
+                receipt_text(ctx, receipt),
+                id_text(ctx, message),
+                receipt_text(ctx, promise.receipt)
+            );
+            Broken { explain, events: vec![made, id] }
+        })
+    }
+
+    fn moved(&mut self, ctx: &Ctx, id: RecordId, record: &Record, moved: &Moved) -> Option<Broken> {
+        let key = (record.node, moved.id);
+        let ended = match moved.because {
+            Because::Delivered => {
+                let until_us = self.received_us.get(&record.node)? + ctx.setup.visibility_us;
+                let (queue, receipt) = (Rc::clone(&moved.queue), moved.delivery?.receipt);
+                self.promises.insert(key, Promise { queue, receipt, until_us, made: id })?
+            }
+            Because::Expired | Because::Due => self.promises.remove(&key)?,
+            Because::Returned => return None,
+            _ => {
+                self.promises.remove(&key);
+                return None;
+            }
+        };
+        (record.at_us < ended.until_us).then(|| {
+            let explain = format!(
+                "{} made {} visible at {} ms, but had promised to hide it until {} ms.",
+                ctx.name(record.node),
+                id_text(ctx, moved.id),
+                millis_text(record.at_us),
+                millis_text(ended.until_us)
+            );
+            Broken { explain, events: vec![ended.made, id] }
+        })
+    }
+}

@@ -1,0 +1,124 @@
+//! Nacks, extensions, dead letters, scheduling and the minimum number of replicas, through their HTTP forms.
+
+use lightcone_engine::Run;
+use lightcone_engine::explore::run_and_settle;
+use lightcone_scenario::Scenario;
+use lightcone_trace::Kind;
+use serde_json::{Value, json};
+
+const PRODUCE: &str = r#"POST b2 /produce {"queue":"orders","message":"tea"}"#;
+const CONSUME: &str = r#"POST b3 /consume {"queue":"orders"}"#;
+const NACK: &str = "POST b3 /nack {}";
+const LIST: &str = "GET b3 /dead_letters?queue=orders";
+const REDRIVE: &str = r#"POST b3 /redrive {"queue":"orders"}"#;
+
+/// Steps are 100 ms apart: an HTTP request, a fault such as `crash b2`, or nothing. Every message is duplicated.
+fn scenario(setup: &Value, steps: &[&str]) -> Result<Scenario, String> {
+    let act = |(i, step): (usize, &&str)| {
+        let (fault, node) = step.split_once(' ')?;
+        let act = if step.contains('/') { json!({"http": step}) } else { json!({fault: {"node": node}}) };
+        Some(json!({"at_ms": 10 + 100 * i, "act": act}))
+    };
+    let acts: Vec<Value> = steps.iter().enumerate().filter_map(act).collect();
+    let network = json!({"delay_ms": 5, "duplicate": 1});
+    let mut all = json!({"format": "lightcone/1", "lab": "queue", "setup": setup, "network": network, "acts": acts});
+    all["until_ms"] = json!(100 * steps.len() + 100);
+    crate::parse(&all.to_string()).map_err(|e| e.to_string())
+}
+
+fn play(setup: &Value, steps: &[&str]) -> Run {
+    let run = run_and_settle(scenario(setup, steps).expect("a scenario"));
+    assert_eq!(run.violations(), []);
+    run
+}
+
+/// The replies to consumers, which must be the same with both kinds of storage.
+fn replies(max_receives: u32, steps: &[&str]) -> String {
+    let [replicated, shared] = ["replicated", "shared"].map(|storage| {
+        let run = play(&json!({"auto_ack": false, "max_receives": max_receives, "storage": storage}), steps);
+        let ids = (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == Kind::Reply);
+        ids.map(|id| run.label(id)).filter(|label| !label.ends_with("confirmed")).collect::<Vec<_>>().join("; ")
+    });
+    assert_eq!(replicated, shared);
+    shared
+}
+
+/// nats-io/nats-streaming-server#1049: a failed task should not have to wait for the timeout.
+#[test]
+fn a_returned_message_is_ready_at_once_or_after_its_delay() {
+    let later = r#"POST b3 /nack {"delay_ms":150}"#;
+    assert_eq!(
+        replies(0, &[PRODUCE, NACK, CONSUME, NACK, CONSUME, later, CONSUME, CONSUME]),
+        "no such delivery; p1-1 tea; returned; p1-1 tea; returned; orders is empty; p1-1 tea"
+    );
+}
+
+/// nats-io/nats-server#4956: a delayed nack of the last allowed delivery should retire the message at once.
+#[test]
+fn the_last_nack_makes_a_dead_letter_despite_its_delay() {
+    let later = r#"POST b3 /nack {"delay_ms":60000}"#;
+    assert!(replies(3, &[PRODUCE, CONSUME, NACK, CONSUME, NACK, CONSUME, later, LIST]).ends_with("; 1 dead letter"));
+}
+
+#[test]
+fn an_extension_expires_too() {
+    let extend = r#"POST b3 /extend {"visibility_ms":350}"#;
+    assert_eq!(
+        replies(0, &[PRODUCE, CONSUME, extend, "", "", CONSUME, extend, CONSUME]),
+        "p1-1 tea; extended; orders is empty; extend refused; p1-1 tea"
+    );
+}
+
+#[test]
+fn a_receipt_identifies_its_message() {
+    let [unknown, old, new] = [9, 1, 2].map(|n| format!(r#"POST b3 /ack {{"receipt":"b2-{n}"}}"#));
+    assert_eq!(replies(0, &[PRODUCE, CONSUME, "POST b3 /ack {}"]), "p1-1 tea; p1-1 acked");
+    let foreign = r#"POST b3 /nack {"message_id":"p1-1","receipt":"b2-2"}"#;
+    let other = r#"POST b3 /consume {"queue":"orders","consumer_id":"w2"}"#;
+    assert!(replies(0, &[PRODUCE, CONSUME, NACK, other, foreign]).ends_with("nack refused"));
+    assert!(
+        replies(0, &[PRODUCE, CONSUME, NACK, CONSUME, &unknown, &old, &new])
+            .ends_with("no such delivery; p1-1 ack refused; p1-1 acked")
+    );
+}
+
+#[test]
+fn a_redrive_survives_a_takeover_and_restarts_the_limit() {
+    let fail = [CONSUME, NACK, CONSUME, NACK];
+    let steps = [&[PRODUCE][..], &fail, &[REDRIVE, "crash b2", "", "", "", "", LIST], &fail, &[LIST]].concat();
+    let failed = "p1-1 tea; returned; p1-1 tea; returned";
+    assert_eq!(replies(2, &steps), format!("{failed}; 1 dead letter moved; 0 dead letters; {failed}; 1 dead letter"));
+}
+
+#[test]
+fn delay_and_priority_survive_a_takeover() {
+    let [late, urgent] =
+        [r#","delay_ms":1050,"priority":9}"#, r#","priority":1}"#].map(|end| PRODUCE.replace('}', end));
+    let steps = [&late, PRODUCE, &urgent, "crash b2", "", "", "", "", CONSUME, CONSUME, CONSUME, CONSUME];
+    assert_eq!(replies(0, &steps), "p1-3 tea; p1-2 tea; orders is empty; p1-1 tea");
+}
+
+/// apache/kafka#19973: the minimum is no shortcut; all in-sync replicas must confirm. thomhurst/Dekaf#2252: below the
+/// minimum, a write succeeds only after recovery.
+#[test]
+fn a_producer_waits_for_all_unsuspected_replicas_and_for_the_minimum() {
+    let steps = ["crash b1", PRODUCE, "", "", "", "crash b3", "", "", "", "", PRODUCE, "", "restart b3", "", ""];
+    let mut run = play(&json!({"replicas": 3, "min_replicas": 2}), &steps);
+    assert!((0..run.trace().len()).filter_map(|id| run.why(id)).any(|why| why.0.contains("none can go to b1 or b3")));
+    for (ms, produced, sentence) in [
+        (300, 0, "p1-1 needs 3 copies, but has no confirmation from b1."),
+        (500, 1, ""),
+        (1_200, 1, "p1-2 needs 2 copies, but has no confirmation from b3 or b1."),
+        (1_500, 2, ""),
+    ] {
+        run.seek_time(ms * 1_000, u32::MAX);
+        assert!(run.metrics().contains(&("produced", produced)), "{ms}");
+        assert!(format!("{:?}", run.panels()).contains(sentence), "{ms}");
+    }
+}
+
+#[test]
+fn impossible_input_is_refused() {
+    assert!(scenario(&json!({"min_replicas": 3}), &[]).unwrap_err().contains("$.setup.min_replicas"));
+    assert!(scenario(&json!({}), &[r#"POST b1 /nack {"receipt":"w1-1"}"#]).unwrap_err().contains("expected a receipt"));
+}

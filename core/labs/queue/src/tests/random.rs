@@ -1,0 +1,75 @@
+//! Random runs with all operations, and the search for each switch.
+
+use crate::LAB;
+use crate::tables::SPEC;
+use lightcone_engine::explore::{BATCH, Search, run_and_settle, variant};
+use lightcone_scenario::Scenario;
+use lightcone_tables::Value;
+use lightcone_trace::{Act, Kind};
+
+/// Uses a single queue and a low delivery limit, so that dead letters are common.
+fn busy(seed: u64) -> Scenario {
+    let more = [
+        r#""replicas":2"#,
+        r#""storage":"shared""#,
+        r#""replicas":3,"min_replicas":2"#,
+        r#""brokers":4"#,
+        r#""min_replicas":1"#,
+    ][seed as usize % 5];
+    let setup =
+        format!(r#""virtual_nodes":4,"max_receives":{},"auto_ack":{},{more}"#, 1 + seed % 2, seed.is_multiple_of(3));
+    let base = crate::parse(&format!(r#"{{"format":"lightcone/1","lab":"queue","setup":{{{setup}}}}}"#));
+    let mut scenario = variant(&base.expect("a scenario"), seed);
+    scenario.until_us *= 3;
+    for act in &mut scenario.acts {
+        let Act::Workload(load) = &mut act.act else { continue };
+        load.count *= 3;
+        for param in load.operation.args {
+            match param.name {
+                "queue" => load.args.set("queue", Value::Text("orders".into())),
+                "delay_ms" => load.args.set("delay_ms", Value::Int(load.every_us % 3 * 60_000)),
+                _ => {}
+            }
+        }
+    }
+    scenario
+}
+
+#[test]
+fn random_runs_with_faults_keep_all_rules() {
+    let percent = std::env::var("LIGHTCONE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(2);
+    let mut counts = [("returned", 0), ("extended", 0), ("1 dead letter moved", 0)];
+    for seed in 0..20 * percent {
+        let run = run_and_settle(busy(seed));
+        assert_eq!(run.violations(), [], "{}", busy(seed).to_json());
+        for id in (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == Kind::Reply) {
+            let label = run.label(id);
+            counts.iter_mut().for_each(|(known, count)| *count += u32::from(*known == label));
+        }
+    }
+    println!("{counts:?}");
+    assert!(counts.iter().all(|(_, count)| *count > 0), "{counts:?}");
+}
+
+#[test]
+fn the_search_finds_each_switch_within_two_hundred_runs() {
+    let is_found = |switch| {
+        let mut base = Scenario::empty(&LAB);
+        base.setup.turn(switch);
+        let (mut search, mut batch) = (Search::new(base), Vec::new());
+        (0..200).any(|number| {
+            let tried = search.attempt(number);
+            if let Some(found) = &tried.found {
+                println!("{switch}: {} in run {}", found.violation.rule, number + 1);
+                return true;
+            }
+            batch.push(tried);
+            if batch.len() as u64 == BATCH {
+                search.take(std::mem::take(&mut batch));
+            }
+            false
+        })
+    };
+    let missed: Vec<_> = SPEC.switches.iter().map(|switch| switch.name).filter(|name| !is_found(name)).collect();
+    assert_eq!(missed, [""; 0]);
+}

@@ -1,0 +1,58 @@
+//! Labels, `data` and explanations of calls.
+
+use super::{counted, id_text, receipt_text, refusal_text};
+use crate::{Call, CallResult, Ctx, Item, Refusal, Verb};
+use lightcone_base::json::{JsonObject, millis_text};
+use lightcone_kit::words::short_name;
+
+pub(super) fn delivery_data(ctx: &Ctx, call: Call, data: &mut JsonObject) {
+    if let Some((id, receipt)) = call.delivery {
+        data.text("message_id", &id_text(ctx, id)).text("receipt", &receipt_text(ctx, receipt));
+        data.raw("invisible_ms", &millis_text(call.hide_us));
+    }
+}
+
+pub(super) fn request(ctx: &Ctx, queue: &str, call: Call, data: &mut JsonObject) -> String {
+    let verb = call.verb.into_str();
+    delivery_data(ctx, call, data.text("ask", verb));
+    match call.delivery {
+        Some((id, receipt)) => format!("{verb} {} ({})", id_text(ctx, id), receipt_text(ctx, receipt)),
+        None => format!("{} {}", verb.replace('_', " "), short_name(queue)),
+    }
+}
+
+pub(super) fn answer(ctx: &Ctx, verb: Verb, result: &CallResult, data: &mut JsonObject) -> String {
+    data.bool("ok", result.is_ok());
+    let json = |item: &Item| {
+        let mut o = JsonObject::new();
+        o.text("message_id", &id_text(ctx, item.id)).int("receive_count", item.receives());
+        o.raw("message", item.body.as_ref().map_or("null", |body| body.json())).end()
+    };
+    match (verb, result) {
+        (_, Err(refusal)) => {
+            data.text("reason", refusal_text(*refusal));
+            format!("{} refused", verb.into_str())
+        }
+        (Verb::Nack, _) => "returned".into(),
+        (Verb::Extend, _) => "extended".into(),
+        (_, Ok(items)) => {
+            data.list("messages", items.iter().map(json));
+            counted(items.len(), "dead letter") + if verb == Verb::Redrive { " moved" } else { "" }
+        }
+    }
+}
+
+pub(super) fn why(ctx: &Ctx, call: Call, refusal: Option<Refusal>) -> String {
+    if let Some(refusal) = refusal {
+        return format!("The receipt is refused: {}.", refusal_text(refusal));
+    }
+    let (ms, broken) = (millis_text(call.hide_us), ctx.setup.broken);
+    match call.verb {
+        Verb::Nack if broken.stale_nack_accepted => "Broken on purpose: the owner does not check the receipt.".into(),
+        Verb::Nack => "The owner takes the message back. This delivery still counts towards the limit.".into(),
+        Verb::Extend if broken.extend_ignored => "Broken on purpose: the owner leaves the old timer running.".into(),
+        Verb::Extend => format!("The owner hides the message for {ms} ms from the arrival of the request."),
+        Verb::DeadLetters => "The owner lists the dead letters without changing them.".into(),
+        Verb::Redrive => "The owner makes the dead letters ready again, and replies once that is on disk.".into(),
+    }
+}
