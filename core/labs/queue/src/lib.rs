@@ -38,7 +38,6 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod broker;
-mod call;
 mod checks;
 mod clients;
 mod item;
@@ -55,7 +54,7 @@ mod words;
 
 use borsh::BorshSerialize;
 use broker::{Broker, Store};
-use call::{Call, CallRequest, CallResult, Verb};
+use clients::call::{Call, CallRequest, CallResult, Verb};
 use clients::consumer::Consumer;
 use clients::producer::Producer;
 pub use item::{Delivery, Id, Item, Phase, Receipt, Schedule, Stage};

@@ -1,6 +1,6 @@
 //! Builds settings, processes and requests from validated fields.
 
-use super::call::{CallRequest, Subject, Verb};
+use super::clients::call::{CallRequest, Subject, Verb};
 use super::item::{Id, Receipt, Schedule};
 use super::{Ctx, Request};
 use lightcone_base::json::Payload;

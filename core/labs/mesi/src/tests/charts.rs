@@ -53,6 +53,7 @@ fn counted(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
         (_, "in memory") => of("memory_lines"),
         // A metric that this protocol lacks counts as 0.
         (_, "BusWr") => all.get("bus_wr").copied().unwrap_or(0),
+        (_, "BusUpd") => all.get("bus_upd").copied().unwrap_or(0),
         (_, way) => all.get(&*way.to_lowercase().replace('→', "_to_")).copied().unwrap_or(0),
     };
     SERIES.iter().map(|series| ((series.title, series.line), value(series.title, series.line))).collect()

@@ -314,7 +314,7 @@ fn what_makes_no_sense_is_refused_with_a_path() {
         ("p1", "produce", r#""queue":7"#, "queue"),
         ("p1", "produce", r#""via":"w1""#, "via"),
         ("w1", "consume", r#""message":1"#, "message"),
-        ("w1", "ack", "", "message_id"),
+        ("w1", "nack", r#""message_id":"tea""#, "message_id"),
         ("w1", "ack", r#""message_id":"p9-1""#, "message_id"),
         ("w1", "ack", r#""message_id":"b1-1""#, "message_id"),
         ("w1", "ack", r#""message_id":"p1-0""#, "message_id"),

@@ -1,7 +1,7 @@
 //! A consumer's calls. They run alongside its jobs, since `extend` and `nack` cannot wait until processing ends.
 
 use super::{Consumer, Doing, Phase, give_up};
-use crate::call::{Call, CallRequest, CallResult, Subject, Verb};
+use crate::clients::call::{Call, CallRequest, CallResult, Subject, Verb};
 use crate::note::Replied;
 use crate::{Ask, Change, Ctx, Effects, Message, Note, Timer, Write};
 use lightcone_kit::client::Target;
