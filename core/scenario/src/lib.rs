@@ -76,9 +76,24 @@ impl Scenario {
         })
     }
 
-    /// The built-in scenario that equals this one, apart from end time and display setting.
+    /// The built-in scenario that equals this one, apart from end time and display setting. Saved runs may carry
+    /// a former title, so the title only decides between built-in scenarios with the same content.
     pub fn builtin(&self) -> Option<&'static Builtin> {
-        self.builtins().find(|(_, found)| found == self).map(|(builtin, _)| builtin)
+        let mut retitled = None;
+        for (builtin, found) in self.builtins() {
+            if found == *self {
+                return Some(builtin);
+            }
+            if !self.title.is_empty() && self.equals_ignoring_title(&found) {
+                retitled.get_or_insert(builtin);
+            }
+        }
+        retitled
+    }
+
+    /// Whether the two differ at most in their titles.
+    pub fn equals_ignoring_title(&self, other: &Scenario) -> bool {
+        *self == Scenario { title: self.title.clone(), ..other.clone() }
     }
 
     /// Whether this has the title of a built-in scenario, and differs from it in more than its seed and its end.

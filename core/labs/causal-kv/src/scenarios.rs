@@ -82,7 +82,7 @@ pub(super) static SCENARIOS: [Builtin; 15] = [
          public album.",
     )
     .broken(&["one-by-one"])
-    .titled("Broken: two keys read one by one"),
+    .titled("Broken: two keys read separately"),
     Builtin::new(
         "broken-no-buffer",
         142_000,

@@ -92,7 +92,7 @@ pub(super) static SCENARIOS: [Builtin; 15] = [
         "The lost message is never resent. P3 waits forever and holds back everything that depends on it.",
     )
     .broken(&["raw-links"])
-    .titled("Broken: one loss holds back all for ever"),
+    .titled("Broken: one lost message blocks the rest"),
     Builtin::new(
         "broken-single-pass",
         110_000,

@@ -1,4 +1,4 @@
-//! Commands for the challenges (“Make it go wrong yourself”).
+//! Commands for the challenges.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ChallengeCommand {

@@ -1,4 +1,4 @@
-//! Challenges (“Make it go wrong yourself”): a rule is switched off, and the user must cause a violation.
+//! Challenges: a rule is switched off, and the user must cause a violation.
 //!
 //! Each safety switch has a card, which opens the switch's demo scenario without its actions. The hints describe the
 //! rule, then the scenario, then list its shrunk actions.
@@ -92,7 +92,7 @@ fn bare(lab: &'static dyn Lab, switch: &Switch, holds: bool) -> Option<Scenario>
     if holds {
         scenario.setup.broken.retain(|broken| *broken != switch.name);
     }
-    let title = if holds { "Show that it is needed" } else { "Make it go wrong" };
+    let title = if holds { "Show the rule is needed" } else { "Cause a violation" };
     scenario.title = format!("{title}: {}", switch.name);
     scenario.until_us = scenario.until_us.max(Scenario::empty(lab).until_us);
     Some(scenario)
@@ -181,7 +181,9 @@ impl Challenge {
 
     /// Replays the user's actions without the rule.
     fn without(&mut self, session: &Session) -> Deed {
-        let Some(taken) = self.taken.as_mut().filter(|t| t.holds && *session.tree().origin == t.start) else {
+        let Some(taken) =
+            self.taken.as_mut().filter(|t| t.holds && session.tree().origin.equals_ignoring_title(&t.start))
+        else {
             return Deed::Say("A different run is open. Restart the challenge.");
         };
         let mut scenario = session.run().scenario().clone();
@@ -243,7 +245,7 @@ impl Challenge {
             && !taken.holds
             && session.run().is_violated()
             && !session.run().scenario().acts.is_empty()
-            && *session.tree().origin == taken.start
+            && session.tree().origin.equals_ignoring_title(&taken.start)
             // The user must not have changed any switch.
             && session.run().scenario().setup.broken == taken.start.setup.broken
     }
