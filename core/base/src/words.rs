@@ -24,9 +24,44 @@ pub fn grouped(number: u64) -> String {
     text
 }
 
+/// A count with its noun: "1 process", "1,200 processes".
+pub fn counted(count: impl Into<u64>, singular: &str, plural: &str) -> String {
+    let count: u64 = count.into();
+    format!("{} {}", grouped(count), if count == 1 { singular } else { plural })
+}
+
+/// If all of `text` matches the template `from`, fills the template `to` with what each `{}` matched.
+pub fn reword(text: &str, from: &str, to: &str) -> Option<String> {
+    let (mut from, mut to) = (from.split("{}").peekable(), to.split("{}"));
+    let mut rest = text.strip_prefix(from.next()?)?;
+    let mut result = to.next()?.to_string();
+    while let Some(fixed) = from.next() {
+        let (value, after) =
+            if from.peek().is_some() { rest.split_once(fixed)? } else { (rest.strip_suffix(fixed)?, "") };
+        result.extend([value, to.next()?]);
+        rest = after;
+    }
+    rest.is_empty().then_some(result)
+}
+
 #[cfg(test)]
 mod tests {
-    use super::{grouped, shorten};
+    use super::*;
+
+    #[test]
+    fn only_one_is_singular() {
+        assert_eq!(
+            [0u32, 1, 1_200].map(|n| counted(n, "child", "children")),
+            ["0 children", "1 child", "1,200 children"]
+        );
+    }
+
+    #[test]
+    fn a_template_must_match_the_whole_text() {
+        assert_eq!(reword("a of b.c.", "{} of {}.", "({}, {})").as_deref(), Some("(a, b.c)"));
+        assert_eq!(reword("up", "up", "down").as_deref(), Some("down"));
+        assert_eq!([reword("upper", "up", "down"), reword("a of b", "{} of {}.", "{}{}")], [None, None]);
+    }
 
     #[test]
     fn large_numbers_can_be_read() {

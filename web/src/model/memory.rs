@@ -4,7 +4,7 @@ use crate::model::branches::opened::{Opened, TEXT_MAX};
 use crate::model::{Model, Store};
 use lightcone_core::base::json::list;
 use lightcone_core::base::text::Decoder;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::coherence::{
     ACCESSES_MAX, Access, Accesses, BadLine, Family, LineTally, Mix, PROCESSORS_MAX, Row, Shape, Sort, Step, Study,
     Supplier, System, TraceError, TraceFile, TraceReader, Wanted, WordUse, sheet,
@@ -271,7 +271,7 @@ impl Desk {
         self.parts = vec![Accesses::default()];
         self.reader = self.reader_of(0);
         if left_out > 0 {
-            let skipped = if left_out == 1 { "1 file was".into() } else { format!("{left_out} files were") };
+            let skipped = counted(left_out as u64, "file was", "files were");
             self.trouble = Some(format!("The limit is {PROCESSORS_MAX} processors, so {skipped} skipped."));
         }
         self.ticket

@@ -1,7 +1,6 @@
-//! Glossary terms in text, explained on hover, focus or tap, and counted nouns.
+//! Glossary terms in text, explained on hover, focus or tap.
 
 use crate::platform;
-use lightcone_core::base::words::grouped;
 use lightcone_core::views::glossary::{Entry, Glossary};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -13,12 +12,6 @@ const WIDE: f64 = 300.0;
 const HIGH: f64 = 130.0;
 /// Margin to the window's edge.
 const EDGE: f64 = 10.0;
-
-/// A count with its noun: "1 process", "1,200 processes".
-pub(crate) fn many(count: impl Into<u64>, singular: &str, plural: &str) -> String {
-    let count: u64 = count.into();
-    format!("{} {}", grouped(count), if count == 1 { singular } else { plural })
-}
 
 /// The context that provides the glossary and the current lab.
 #[derive(Clone)]

@@ -1,8 +1,8 @@
 //! The space-time diagram as text: one column per process, one row per event, and time running downwards.
 
-use super::summary::counted;
 use crate::terminal::{BAD, BOLD, FAINT, printable};
 use anstyle::Style;
+use lightcone_core::base::words::counted;
 use lightcone_core::engine::Run;
 use lightcone_core::trace::{Kind, LAYER_LINK, NO_NODE, NONE, NodeId, Record, RecordId};
 use lightcone_core::views::diagram::Index;
@@ -50,7 +50,10 @@ pub(super) fn write(run: &Run, width: usize) -> String {
     }
     out += &format!("\n{LEGEND}\n");
     if hidden > 0 {
-        out += &format!("Not shown: {} (heartbeats, link frames, disk writes)\n", counted(hidden, "routine event"));
+        out += &format!(
+            "Not shown: {} (heartbeats, link frames, disk writes)\n",
+            counted(hidden, "routine event", "routine events")
+        );
     }
     out + "\n"
 }

@@ -3,7 +3,7 @@
 use super::Options;
 use crate::terminal::{BAD, BOLD, FAINT, GOOD, printable, shell_word};
 use lightcone_core::base::json::millis_text;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::counted;
 use lightcone_core::engine::Run;
 use lightcone_core::tables::RuleKind;
 
@@ -15,8 +15,8 @@ pub(super) fn write(run: &Run, options: &Options, width: usize) -> String {
         format!("{BOLD}{title}{BOLD:#} ({lab}, seed {})", scenario.seed),
         format!(
             "{} and {} in {} ms; trace hash {:016x}",
-            counted(run.trace().len(), "event"),
-            counted(run.trace().message_count(), "message"),
+            counted(run.trace().len(), "event", "events"),
+            counted(run.trace().message_count(), "message", "messages"),
             millis_text(scenario.until_us),
             run.hash()
         ),
@@ -28,11 +28,6 @@ pub(super) fn write(run: &Run, options: &Options, width: usize) -> String {
     let wrapped: Vec<String> = lines.iter().map(|line| textwrap::fill(line, &wrapping)).collect();
     // Commands are not wrapped, so that they can be copied.
     format!("{}\n\n{}\n", wrapped.join("\n"), next_commands(run, options).join("\n"))
-}
-
-/// A number with its noun: "1 event", "1,200 events".
-pub(super) fn counted(count: u32, noun: &str) -> String {
-    format!("{} {noun}{}", grouped(count.into()), if count == 1 { "" } else { "s" })
 }
 
 fn rules(run: &Run, settled: bool) -> Vec<String> {
@@ -49,7 +44,11 @@ fn rules(run: &Run, settled: bool) -> Vec<String> {
         .map(|v| format!("{BAD}✗ {} violated{BAD:#} at event {}: {}", v.rule, v.id, printable(&v.explain)))
         .collect();
     if !held.is_empty() {
-        lines.push(format!("{GOOD}✓ {} held:{GOOD:#} {}", counted(held.len() as u32, "rule"), held.join(", ")));
+        lines.push(format!(
+            "{GOOD}✓ {} held:{GOOD:#} {}",
+            counted(held.len() as u32, "rule", "rules"),
+            held.join(", ")
+        ));
     }
     if !unchecked.is_empty() {
         lines.push(format!("{FAINT}– Add --settle to check liveness:{FAINT:#} {}", unchecked.join(", ")));

@@ -19,7 +19,7 @@ use crate::sim::{Plan, Stage, World};
 use crate::{Run, run};
 use known::Known;
 use lightcone_base::random::{Dice, stir};
-use lightcone_base::words::grouped;
+use lightcone_base::words::counted;
 use lightcone_scenario::Scenario;
 use lightcone_tables::LinkRule;
 use lightcone_trace::{Act, Kind, MessageId, NodeId, PlannedAct, When};
@@ -78,7 +78,7 @@ pub struct Seen {
 impl Seen {
     /// What was covered and what was not, in words.
     pub fn covers(&self, whole: bool, depth: usize) -> String {
-        let states = format!("{} {}", grouped(self.states), if self.states == 1 { "state" } else { "states" });
+        let states = counted(self.states, "state", "states");
         let all = if whole {
             format!("Every order was tried: {states}.")
         } else if self.cut > 0 {

@@ -5,6 +5,7 @@ use super::replica::{Slot, VersionId};
 use super::words::{id_text, ids_text, missing_text, pair};
 use super::{CausalKv, Ctx, Question, Role};
 use lightcone_base::clock;
+use lightcone_base::words::counted;
 use lightcone_kit::words::{Quoting, short_name, shorten};
 use lightcone_protocol::Seen;
 use lightcone_trace::frame::{Band, Cell, Field, Mark, Panel};
@@ -37,7 +38,7 @@ pub(super) fn question_text(question: &Question) -> String {
 }
 
 fn writes_text(count: usize) -> String {
-    if count == 1 { "1 write".into() } else { format!("{count} writes") }
+    counted(count as u64, "write", "writes")
 }
 
 pub(super) fn fields(ctx: &Ctx, seen: &Saw<'_>) -> Vec<Field> {

@@ -5,6 +5,9 @@ use lightcone_base::words as base;
 use lightcone_protocol::{Context, Protocol};
 use lightcone_trace::NodeId;
 
+/// The source of a liveness rule that no paper states.
+pub const LIVENESS_SOURCE: &str = "liveness after faults have ended";
+
 /// Maximum length of a message's label in the diagram. The inspector shows the full text.
 const MESSAGE_CHARS_MAX: usize = 24;
 /// Longest name or value within a label, in characters.

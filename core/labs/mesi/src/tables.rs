@@ -146,7 +146,7 @@ static RULES: [Rule; 4] = [
     Rule::liveness(
         "stuck",
         "Eventually every access completes and the bus is idle.",
-        "liveness after faults have ended",
+        lightcone_kit::words::LIVENESS_SOURCE,
     ),
 ];
 

@@ -223,7 +223,7 @@ static RULES: [Rule; 19] = [
     Rule::liveness(
         "stuck",
         "Eventually there is a leader, all servers have applied the same entries, and no client waits needlessly.",
-        "liveness after faults have ended",
+        lightcone_kit::words::LIVENESS_SOURCE,
     ),
 ];
 

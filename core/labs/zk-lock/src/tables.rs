@@ -158,7 +158,7 @@ static RULES: [Rule; 9] = [
     Rule::liveness(
         "stuck",
         "Eventually there is a leader, all servers have applied the same transactions, and no client waits needlessly.",
-        "liveness after faults have ended",
+        lightcone_kit::words::LIVENESS_SOURCE,
     ),
 ];
 

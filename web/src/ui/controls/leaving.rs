@@ -7,9 +7,8 @@ use crate::model::command::export::{Choice, ExportCommand, What};
 use crate::model::session::{Session, read_millis};
 use crate::model::work::picture::{CAPTION_LINK_CHARS, caption_link, picture, records};
 use crate::platform::{self, paint};
-use crate::ui::words::many;
 use lightcone_core::base::json::millis_text;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::views::diagram::Preset;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
@@ -244,7 +243,7 @@ fn Preview(props: &PreviewProps) -> Html {
     html! {
         <figure class="preview">
             <pre class="scroll" tabindex="0">{ lines.join("\n") }</pre>
-            if more > 0 { <figcaption>{ format!("and {}", many(more as u64, "more line", "more lines")) }</figcaption> }
+            if more > 0 { <figcaption>{ format!("and {}", counted(more as u64, "more line", "more lines")) }</figcaption> }
         </figure>
     }
 }

@@ -13,8 +13,8 @@ use crate::model::Model;
 use crate::model::command::{Command, Menu, Target};
 use crate::model::look::ViewCommand;
 use crate::model::session::Session;
-use crate::ui::words::many;
 use gloo_timers::callback::Timeout;
+use lightcone_core::base::words::counted;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::Orientation;
 use lightcone_core::views::diagram::scene::{Point, Scene};
@@ -131,8 +131,8 @@ impl Component for Diagram {
         let session = ctx.props().model.get();
         let label = format!(
             "Space-time diagram: {}, {} so far, at {} milliseconds. The event table has the same information as text.",
-            many(session.frame().processes.len() as u64, "process", "processes"),
-            many(session.frame().position, "event", "events"),
+            counted(session.frame().processes.len() as u64, "process", "processes"),
+            counted(session.frame().position, "event", "events"),
             lightcone_core::base::json::millis_text(session.view_us() as u64),
         );
         let link = ctx.link();

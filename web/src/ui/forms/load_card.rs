@@ -5,9 +5,8 @@ use crate::model::load::{Load, LoadCommand, Stage};
 use crate::model::session::Session;
 use crate::model::words::listed_metrics;
 use crate::ui::controls::Props;
-use crate::ui::words::many;
 use lightcone_core::base::json::millis_text;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::trace::frame::{Cell, Panel};
 use yew::prelude::*;
 
@@ -60,7 +59,7 @@ fn ended(load: &Load, s: &Session) -> String {
     let left = load.left();
     match load.stage {
         _ if left > 0 && s.frame().position < s.run().trace().len() => {
-            format!("You are viewing an earlier time, with {} still unanswered.", many(left, "request", "requests"))
+            format!("You are viewing an earlier time, with {} still unanswered.", counted(left, "request", "requests"))
         }
         Stage::Stopped if left > 0 => "Stopped. The results so far are kept.".into(),
         _ if left == 0 && load.count.refused + load.count.lost == 0 => "All requests were answered.".into(),
@@ -68,7 +67,7 @@ fn ended(load: &Load, s: &Session) -> String {
             "Finished. A crashed process refuses new requests and loses those it had not yet answered.".into()
         }
         _ if !load.has_answers() => "All requests were sent. This kind of request has no reply.".into(),
-        _ => format!("The load ended with {} still unanswered.", many(left, "request", "requests")),
+        _ => format!("The load ended with {} still unanswered.", counted(left, "request", "requests")),
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel};
 use crate::platform::{self, paint};
-use crate::ui::words::many;
+use lightcone_core::base::words::counted;
 use lightcone_core::histories::in_words;
 use lightcone_core::views::diagram::HistoryLook;
 use lightcone_core::views::diagram::theme::Theme;
@@ -120,7 +120,7 @@ pub(super) fn Chart(props: &Props) -> Html {
     let (width, height) = bench.map.extent(USUAL_PX);
     let says = format!(
         "{}. {} Use the arrow keys to step through the operations.",
-        many(bench.history.operations.len() as u64, "operation", "operations"),
+        counted(bench.history.operations.len() as u64, "operation", "operations"),
         bench.sentence()
     );
     let chosen = bench.chosen.and_then(|n| bench.history.operations.get(n)).map(in_words);

@@ -6,7 +6,7 @@ use crate::model::command::Command;
 use crate::model::command::history::HistoryCommand;
 use crate::model::work::judge::{Bench, BenchModel, Finding};
 use crate::ui::controls::{Drop, choice, close, files_of, value_of};
-use crate::ui::words::many;
+use lightcone_core::base::words::counted;
 use lightcone_core::histories::{Consistency, KNOSSOS_DIFFERENCES, Model as Object, Verdict};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -86,7 +86,7 @@ fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
     html! {
         <div class="head">
             <p class="what"><b>{ bench.file.clone().unwrap_or_else(|| "Client requests and replies in this run".into()) }</b>
-                if !empty { { format!(" · {}", many(bench.history.operations.len() as u64, "operation", "operations")) } }
+                if !empty { { format!(" · {}", counted(bench.history.operations.len() as u64, "operation", "operations")) } }
             </p>
             if bench.file.is_some() {
                 <label class="row"><span>{ "check as" }</span>

@@ -8,8 +8,7 @@ use crate::model::command::Command;
 use crate::model::log::{Desk, DeskModel, LogCommand, Sheet, cut_words};
 use crate::ui::controls::{Drop, choice, close, files_of, input_number, input_value, segmented, value_of};
 use crate::ui::diagram::SceneRef;
-use crate::ui::words::many;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::imports::{Event as Happened, Execution};
 use lightcone_core::views::export::Form;
 use yew::prelude::*;
@@ -104,8 +103,8 @@ fn label(execution: &Execution) -> String {
 }
 
 fn size(execution: &Execution) -> String {
-    let events = many(execution.events.len() as u64, "event", "events");
-    format!("{events} on {}", many(execution.hosts.len() as u64, "host", "hosts"))
+    let events = counted(execution.events.len() as u64, "event", "events");
+    format!("{events} on {}", counted(execution.hosts.len() as u64, "host", "hosts"))
 }
 
 fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> Html {
@@ -140,7 +139,7 @@ fn executions(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     let on_choice = on.reform(|e: Event| LogCommand::Execution(value_of(&e).parse().unwrap_or_default()));
     let option = |(n, execution): (usize, &Execution)| {
         let name = if execution.label.is_empty() { "execution" } else { &execution.label };
-        let text = format!("{}. {name}: {}", n + 1, many(execution.events.len() as u64, "event", "events"));
+        let text = format!("{}. {name}: {}", n + 1, counted(execution.events.len() as u64, "event", "events"));
         choice(n.to_string(), n == desk.shown, text)
     };
     let on_other = on.reform(|e: Event| LogCommand::Against(value_of(&e).parse().ok()));

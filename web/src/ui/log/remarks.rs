@@ -1,7 +1,7 @@
 //! Notes on a log: the source of its order, missing events and contradictions.
 
 use crate::model::log::{Desk, LogCommand};
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::imports::{Clocks, Execution, Remark};
 use yew::prelude::*;
 
@@ -21,7 +21,7 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogComma
         ),
     };
     let left = desk.log.left_over.map(|(line, count)| {
-        let lines = if count == 1 { "1 line is".into() } else { format!("{} lines are", grouped(count as u64)) };
+        let lines = counted(count as u64, "line is", "lines are");
         format!("{lines} not part of any event, starting at {}.", desk.place(line))
     });
     let skipped = desk.skipped().join(" ");

@@ -2,8 +2,7 @@
 
 use crate::model::memory::{DeskModel, MemoryCommand};
 use crate::ui::controls::{Drop, Typed, choice, close, files_of, is_checked, value_of};
-use crate::ui::words::many;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::coherence::{ACCESSES_MAX, Family, LINES_MAX, Mix, Pattern, SIZE_BYTES_MAX, Shape, Supplier};
 use yew::prelude::*;
 
@@ -54,7 +53,7 @@ pub(super) fn Head(props: &Props) -> Html {
                 </label>
                 <MakeUp on={on.clone()} />
                 if !empty {
-                    <p class="what"><b>{ &desk.name }</b>{ format!(": {}, {}", many(desk.accesses.len() as u64, "access", "accesses"), processors(desk.accesses.processors())) }</p>
+                    <p class="what"><b>{ &desk.name }</b>{ format!(": {}, {}", counted(desk.accesses.len() as u64, "access", "accesses"), processors(desk.accesses.processors())) }</p>
                 }
             </div>
             if empty && !desk.is_busy() {
@@ -78,7 +77,7 @@ pub(super) fn Head(props: &Props) -> Html {
 }
 
 fn processors(n: usize) -> String {
-    if n == 1 { "1 processor".into() } else { format!("{n} processors") }
+    counted(n as u64, "processor", "processors")
 }
 
 fn field(name: &'static str, value: u64, (min, max): (u64, u64), unit: &'static str, set: Callback<u64>) -> Html {

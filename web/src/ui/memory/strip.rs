@@ -2,8 +2,7 @@
 
 use crate::model::memory::{Desk, MemoryCommand};
 use crate::ui::controls::{Typed, choice, input_number, is_checked, value_of};
-use crate::ui::words::many;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::coherence::{Cause, Sort, Study};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -60,7 +59,7 @@ fn legend(stretches: &[[u32; 4]], all: u32) -> Html {
     };
     html! {
         <>
-            <b>{ format!("{}, {} of all accesses", many(misses, "miss", "misses"), share(misses)) }</b>
+            <b>{ format!("{}, {} of all accesses", counted(misses, "miss", "misses"), share(misses)) }</b>
             <ul class="causes">{ for Cause::ALL.map(one) }</ul>
         </>
     }

@@ -6,8 +6,8 @@ use crate::model::words::words_in;
 use crate::model::{Model, look};
 use crate::ui::controls::input_number;
 use crate::ui::diagram::{SceneRef, Tip};
-use crate::ui::words::many;
 use lightcone_core::base::json::millis_text;
+use lightcone_core::base::words::counted;
 use lightcone_core::engine::Run;
 use lightcone_core::views::diagram::scene::Point;
 use std::cell::RefCell;
@@ -40,7 +40,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let wish = |wish: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
-        many(compare.frame.position, "event", "events"),
+        counted(compare.frame.position, "event", "events"),
         millis_text(compare.now_us(s.view_us()) as u64)
     );
     let swap = compare.other;

@@ -4,6 +4,7 @@ use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::work::challenge::{Challenge, ChallengeCommand, HINTS_MAX, Machine, Taken, cards};
 use crate::ui::words::explained;
+use lightcone_core::base::words::counted;
 use lightcone_core::labs;
 use yew::prelude::*;
 
@@ -78,7 +79,7 @@ fn about(t: &Taken) -> Html {
                 <p class="done" role="status">{ if t.holds {
                     format!("Your run passes with the rule but violates {rule} without it, so the rule is needed.")
                 } else {
-                    format!("You violated {rule} with {acts} {}.", if *acts == 1 { "action" } else { "actions" })
+                    format!("You violated {rule} with {}.", counted(*acts as u64, "action", "actions"))
                 } }</p>
             } else if t.holds {
                 <p class="open">{ "The rule is in force in this run. Do something that would fail without it." }</p>

@@ -4,9 +4,9 @@ use super::press;
 use crate::model::Model;
 use crate::model::work::explore::{ExploreCommand, Explorer, Found, Going, Outcome, State};
 use crate::model::work::{Bad, Step};
-use crate::ui::words::{explained, many};
+use crate::ui::words::explained;
 use lightcone_core::base::json::millis_text;
-use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::engine::explore::CONDITION;
 use yew::prelude::*;
 
@@ -59,7 +59,7 @@ fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
             }
             if let Some(bad) = &going.bad { { broke(bad) } }
             if let Some(step) = &going.step {
-                <p class="step"><span>{ format!("Now {}, after {}: {}.", size(step.acts, step.processes, step.events), many(step.runs, "attempt", "attempts"), step.says) }</span></p>
+                <p class="step"><span>{ format!("Now {}, after {}: {}.", size(step.acts, step.processes, step.events), counted(step.runs, "attempt", "attempts"), step.says) }</span></p>
             }
         </>
     }
@@ -89,8 +89,8 @@ fn states(seen: u64, again: u64, rate: Option<f64>) -> Html {
 }
 
 fn size(acts: u32, processes: u32, events: u32) -> String {
-    let (acts, processes) = (many(acts, "action", "actions"), many(processes, "process", "processes"));
-    format!("{acts}, {processes}, {}", many(events, "event", "events"))
+    let (acts, processes) = (counted(acts, "action", "actions"), counted(processes, "process", "processes"));
+    format!("{acts}, {processes}, {}", counted(events, "event", "events"))
 }
 
 fn broke(bad: &Bad) -> Html {
@@ -110,7 +110,7 @@ fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
     let says = match (bad, &outcome.error) {
         (_, Some(what)) => format!("The search failed. {what}"),
         (Some(_), None) if outcome.orders => {
-            format!("Found a violation after {}.", many(outcome.tried, "state", "states"))
+            format!("Found a violation after {}.", counted(outcome.tried, "state", "states"))
         }
         (Some(bad), None) if searched => {
             let does = if bad.rule == CONDITION { "meets the condition" } else { "violates a rule" };
@@ -171,7 +171,7 @@ fn sizes(outcome: &Outcome) -> Html {
 /// The result of each shrinking pass.
 fn passes(steps: &[Step]) -> Html {
     let row = |step: &Step| {
-        html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", size(step.acts, step.processes, step.events), many(step.runs, "attempt", "attempts")) }</li> }
+        html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", size(step.acts, step.processes, step.events), counted(step.runs, "attempt", "attempts")) }</li> }
     };
     html! {
         <details class="fold">
