@@ -93,8 +93,7 @@ impl<'de: 'a, 'a> Deserialize<'de> for Pairs<'a> {
                 let mut pairs: Vec<(String, &'de RawValue)> = Vec::new();
                 while let Some((key, value)) = map.next_entry::<String, &'de RawValue>()? {
                     if pairs.iter().any(|(k, _)| *k == key) {
-                        // This text can become the reason of a refused action, which is hashed.
-                        return Err(de::Error::custom(format!("the key {} stands there twice", quote(&key))));
+                        return Err(de::Error::custom(format!("the key {} appears twice", quote(&key))));
                     }
                     pairs.push((key, value));
                 }

@@ -54,7 +54,7 @@ impl TraceHash {
             Some(Detail::Link(note)) => self.put(note),
             Some(Detail::Refused(refusal)) => {
                 self.put(&refusal.act.json(names));
-                self.put(&refusal.reason);
+                self.put(&refusal.stable_reason());
             }
             Some(Detail::Violation(violation)) => self.put(&**violation),
         }

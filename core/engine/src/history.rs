@@ -236,7 +236,7 @@ impl History {
             }
             Some(Detail::Refused(refusal)) => {
                 let Refusal { act, reason } = &**refusal;
-                data.raw("act", &act.json(self.machine.names())).text("reason", reason);
+                data.raw("act", &act.json(self.machine.names())).text("reason", &refusal.stable_reason());
                 format!("refused: {reason}")
             }
             Some(Detail::Violation(violation)) => {

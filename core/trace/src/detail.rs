@@ -5,6 +5,7 @@ use super::record::{DropReason, Record};
 use borsh::BorshSerialize;
 use lightcone_base::ids::{MessageId, NONE, NodeId, NoteId, RecordId, TimerId};
 use lightcone_base::log::RunLog;
+use lightcone_base::words::reword;
 use std::sync::Arc;
 
 /// Data that does not fit into a fixed-size [`Record`]. Notes are indices into the machine's log.
@@ -29,10 +30,50 @@ pub struct Refusal {
     pub reason: String,
 }
 
+/// Reasons as they are shown, and as they are hashed. Add a row when you reword one, in the engine or in a lab.
+const STABLE_REASONS: &[(&str, &str)] = &[
+    ("the network is not partitioned", "nothing is cut"),
+    ("the link from a process to itself cannot be changed", "a process's way to itself is no link that can change"),
+    ("{} is already down", "{} is down already"),
+    ("{} crashed before it handled this request", "{} crashed before it took this in"),
+    ("this message is not in transit", "this message is not under way"),
+    ("no value can be generated for the argument {} of {}", "nothing fits the argument {} of {}"),
+    ("the key {} appears twice", "the key {} stands there twice"),
+    ("expected 1 to {} keys", "name 1 to {} keys"),
+    (
+        "expected an object that maps nodes to write counts, such as {}",
+        "expected an object from nodes to numbers of writes, such as {}",
+    ),
+    ("there is no node {} (available: {})", "there is no node {}; there are {}"),
+    ("the key must not be empty", "a key has a character at least"),
+    (
+        "expected a message id (producer and sequence number) such as {}",
+        "a message is named by its producer and its number there, such as {}",
+    ),
+    (
+        "expected a receipt (broker and delivery number) such as {}",
+        "a receipt is named by the broker and the number of its delivery, such as {}",
+    ),
+    ("only a server can become leader", "only a server can lead"),
+    ("expected 1 to {} resource names", "name 1 to {} resources"),
+    ("expected a path such as \"/lock\", found {}", "a path such as \"/lock\" is needed here, and {} is none"),
+    ("expected a whole number or \"any\", found {}", "a whole number or \"any\" is needed here, and {} is neither"),
+];
+
+impl Refusal {
+    /// The reason for the trace hash and the record's `data`, which must not change when the text is reworded.
+    pub fn stable_reason(&self) -> String {
+        let stable = STABLE_REASONS.iter().find_map(|(shown, stable)| reword(&self.reason, shown, stable));
+        stable.unwrap_or_else(|| self.reason.clone())
+    }
+}
+
 /// A rule violation, with a one-sentence explanation.
 #[derive(Debug, BorshSerialize)]
 pub struct Violation {
     pub rule: &'static str,
+    /// Not hashed, so that rewording it does not change the trace hash.
+    #[borsh(skip)]
     pub explain: String,
     /// The records that show it, the offending one last.
     pub events: Vec<RecordId>,

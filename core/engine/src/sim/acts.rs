@@ -26,13 +26,13 @@ impl World {
                 self.accept(stage, Kind::Partition, act);
                 Ok(())
             }
-            Act::Heal if !self.network.heal() => Err("nothing is cut".to_string()),
+            Act::Heal if !self.network.heal() => Err("the network is not partitioned".to_string()),
             Act::Heal => {
                 self.accept(stage, Kind::Heal, act);
                 Ok(())
             }
             Act::Link { from, to, .. } if from == to => {
-                Err("a process's way to itself is no link that can change".to_string())
+                Err("the link from a process to itself cannot be changed".to_string())
             }
             Act::Link { from, to, change } => {
                 self.network.change_link(usize::from(*from), usize::from(*to), change);
@@ -95,7 +95,7 @@ impl World {
     fn crash(&mut self, stage: &mut Stage<'_>, node: NodeId) -> Result<(), String> {
         let process = &mut self.processes[usize::from(node)];
         if process.status == Status::Crashed {
-            return Err(format!("{} is down already", stage.history.name(node)));
+            return Err(format!("{} is already down", stage.history.name(node)));
         }
         process.status = Status::Crashed;
         let lost_state = stage.history.machine.lost_state(&mut *self.interior, node);
@@ -150,7 +150,7 @@ impl World {
             // The detector is notified again when it restarts.
             Intake::Crash(..) => {}
             Intake::Request { act, .. } => {
-                let reason = format!("{} crashed before it took this in", stage.history.name(node));
+                let reason = format!("{} crashed before it handled this request", stage.history.name(node));
                 self.refuse(stage, act, reason);
             }
         }
@@ -224,7 +224,7 @@ impl World {
                 }
         });
         let Some(slot) = found else {
-            return Err("this message is not under way".into());
+            return Err("this message is not in transit".into());
         };
         let flight = self.flights[slot];
         match surgery {
@@ -300,7 +300,10 @@ impl World {
         let missing = |p: &&Param| p.default.is_none() && request.args.given(p.name).is_none();
         if let Some(param) = request.operation.args.iter().find(missing) {
             // Only generated requests can lack an argument, such as a receiver in a one-process run.
-            return Err(format!("nothing fits the argument {} of {}", param.name, request.operation.name));
+            return Err(format!(
+                "no value can be generated for the argument {} of {}",
+                param.name, request.operation.name
+            ));
         }
         let request = stage.history.machine.request(request).map_err(|misfit| misfit.what)?;
         let intake = Intake::Request { act: Arc::clone(act), request };

@@ -481,7 +481,7 @@ fn keys(payload: &Payload) -> Result<Arc<[Arc<str>]>, Misfit> {
         let doc = Doc::parse(payload.json())?;
         let keys = doc.list()?.iter().map(|key| Ok(Arc::from(key.string()?))).collect::<Result<Vec<_>, _>>()?;
         if keys.is_empty() || keys.len() > tables::KEYS_MAX {
-            return doc.error(format!("name 1 to {} keys", tables::KEYS_MAX));
+            return doc.error(format!("expected 1 to {} keys", tables::KEYS_MAX));
         }
         Ok(keys)
     };
@@ -496,7 +496,7 @@ fn vector(ctx: &Ctx, payload: &Payload) -> Result<Option<Arc<[u32]>>, Misfit> {
         return Ok(None);
     }
     if !doc.is_object() {
-        return Err(wrong("expected an object from nodes to numbers of writes, such as {\"node1\": 2}".into()));
+        return Err(wrong("expected an object that maps nodes to write counts, such as {\"node1\": 2}".into()));
     }
     let mut object = doc.object().map_err(|e| wrong(e.what))?;
     let mut vector = vec![0; ctx.setup.nodes.count()];
@@ -510,7 +510,7 @@ fn vector(ctx: &Ctx, payload: &Payload) -> Result<Option<Arc<[u32]>>, Misfit> {
         None => Ok(Some(vector.into())),
         Some(key) => {
             let nodes = ctx.names[..ctx.setup.nodes.count()].join(", ");
-            Err(wrong(format!("there is no node {}; there are {nodes}", lightcone_base::json::quote(key))))
+            Err(wrong(format!("there is no node {} (available: {nodes})", lightcone_base::json::quote(key))))
         }
     }
 }
