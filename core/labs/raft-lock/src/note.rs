@@ -41,7 +41,7 @@ impl Note {
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
-            Note::Believes(believes) if matches!(believes.became, Became::Over { .. }) => Some("lease over"),
+            Note::Believes(believes) if matches!(believes.became, Became::Over { .. }) => Some("lease expired"),
             _ => None,
         }
     }

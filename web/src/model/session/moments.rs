@@ -1,5 +1,6 @@
 //! Key moments of a run: a scenario's scripted steps, or else events such as a crash, a timeout or a new leader.
 
+mod former;
 mod present;
 
 use super::Session;
@@ -12,14 +13,6 @@ use lightcone_core::views::diagram::Moment;
 const ASKED_MAX: usize = 40;
 /// Records simulated per look-ahead, so that a long run does not block the page.
 const KNOWN_MAX: u32 = 50_000;
-/// Current and former wording of moments. Existing links may name a moment by its former wording.
-const FORMER_WORDING: [(&str, &str); 5] = [
-    ("first reply", "first answer"),
-    ("no winner", "nobody wins"),
-    ("gets a request", "is asked"),
-    ("restarts from disk", "restarts from its disk"),
-    ("resumes", "goes on"),
-];
 
 impl Session {
     /// The built-in scenario's scripted steps, if any.
@@ -63,10 +56,11 @@ impl Session {
         // A link may name a message with or without its quotes.
         let plain = |text: &str| text.trim().to_lowercase().replace(['"', '“', '”'], "");
         let words = plain(asked);
-        let former = |text: &str| FORMER_WORDING.iter().fold(plain(text), |text, (new, old)| text.replace(new, old));
-        let by_words =
-            |m: &&Moment| !words.is_empty() && (plain(&m.words).contains(&words) || former(&m.words).contains(&words));
-        let Some(found) = number.map_or_else(|| all.iter().find(by_words), |n| all.get(n.checked_sub(1)?)) else {
+        let matches = |text: &str| !words.is_empty() && plain(text).contains(&words);
+        // The former wording comes first, so that an existing link still opens the same moment.
+        let formerly = |m: &&Moment| matches(&former::wording(self.lab().spec().id, self.builtin_id(), &m.words));
+        let by_words = || all.iter().find(formerly).or_else(|| all.iter().find(|m| matches(&m.words)));
+        let Some(found) = number.map_or_else(by_words, |n| all.get(n.checked_sub(1)?)) else {
             let first = all.first().map(|m| format!(", starting with “{}”", m.words)).unwrap_or_default();
             let asked: String = asked.chars().take(ASKED_MAX).collect();
             return Err(format!("There is no moment “{asked}”: this run has {}{first}.", all.len()));
@@ -201,6 +195,24 @@ mod tests {
             s.selection.choose(Some(0));
             s.seek_named_moment("leads").expect("a leader is elected");
             assert_eq!(s.shown().map(|id| crate::model::words::words(&s, id)).as_deref(), Some(vote));
+        }
+    }
+
+    #[test]
+    fn a_link_may_use_the_former_wording_of_a_lab() {
+        for (lab, former, current) in [
+            ("raft-lock", "S1 leads again", "(c) S5 is down"),
+            ("raft-lock", "lease over: lets go", "lease expired"),
+            ("queue", "visibility timeout over", "visibility timeout expired"),
+            ("queue", "c1: works", "c1: processing"),
+        ] {
+            let time = |builtin: &lightcone_core::tables::Builtin, words| {
+                let mut s = Session::new(labs::parse(&builtin.json()).expect("it is valid"));
+                s.seek_named_moment(words).ok().map(|()| s.playback.view_us)
+            };
+            let mut all = labs::find(lab).expect("it exists").spec().scenarios.iter();
+            let (builtin, at) = all.find_map(|builtin| Some((builtin, time(builtin, current)?))).expect(current);
+            assert_eq!(time(builtin, former), Some(at), "{former}");
         }
     }
 
