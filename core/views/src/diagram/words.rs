@@ -6,6 +6,7 @@ use lightcone_base::clock::{self, Relation};
 use lightcone_base::json::millis_text;
 use lightcone_engine::Run;
 use lightcone_trace::causality::relation;
+use lightcone_trace::frame::Band;
 use lightcone_trace::{Kind, MessageId, NO_NODE, NONE, RecordId};
 
 /// An event in a few words.
@@ -78,10 +79,18 @@ pub fn message(run: &Run, id: MessageId) -> String {
     format!("{} ({} → {})", run.message_label(id), names[usize::from(m.from)], names[usize::from(m.to)])
 }
 
+/// A band's text, naming the phase if its number is one: "follower (term 0)".
+pub fn band_label(run: &Run, band: Band) -> String {
+    match (run.scenario().lab.spec().phases, band.number) {
+        (Some(phases), Some(number)) if phases.counts(band.word) => format!("{} ({} {number})", band.word, phases.word),
+        _ => band.text(),
+    }
+}
+
 /// The lines of an event's tooltip.
 pub fn event_lines(run: &Run, index: &Index, id: RecordId) -> Vec<String> {
     let mut lines = vec![event(run, id), when(run, id)];
-    lines.extend(index.band(run.trace().record(id).node, id).map(|band| band.text()));
+    lines.extend(index.band(run.trace().record(id).node, id).map(|band| band_label(run, band)));
     lines.extend(own_clock(run, id));
     lines
 }

@@ -4,6 +4,7 @@ use crate::model::Model;
 use crate::model::words::words;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::NO_NODE;
+use lightcone_core::views::diagram::words::band_label;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -19,7 +20,7 @@ pub(crate) fn Presented(props: &Props) -> Html {
     let band = told.and_then(|id| {
         let node = s.run().trace().record(id).node;
         let band = s.index().band(node, id).filter(|_| node != NO_NODE)?;
-        Some(format!("{}: {}", s.run().names()[usize::from(node)], band.text()))
+        Some(format!("{}: {}", s.run().names()[usize::from(node)], band_label(s.run(), band)))
     });
     let share = s.view_us() / s.end_us().max(1.0);
     html! {

@@ -15,6 +15,46 @@ const DASHES: [&str; 4] = ["none", "6 4", "2 3", "10 3 2 3"];
 /// Colours that stay distinct where lines overlap.
 const TONES: [&str; 4] = ["tone0", "tone1", "tone2", "tone3"];
 
+/// Labels for charts, lines and metrics whose names cannot be reworded, because they are CSV headers or JSON keys.
+const LABELS: &[(&str, &str)] = &[
+    ("From sending to delivery", "Time from send to delivery"),
+    ("Held back", "Time held back"),
+    ("Waiting at one process", "Hold-back queue length"),
+    ("Without a leader until elected", "Time without a leader"),
+    ("From append to commit", "Time from append to commit"),
+    ("From asking for a lock to the grant", "Time to acquire a lock"),
+    ("Requests of the leader for each command so far", "Leader requests per command so far"),
+    ("Followed by a majority", "Time with a majority following the leader"),
+    ("Waiting for a lock", "Lock wait time"),
+    ("Holding a lock", "Lock hold time"),
+    ("From making way to the next grant", "Lock handover time"),
+    ("From a message's birth to its delivery", "Time from production to delivery"),
+    ("Depth: ready messages when one was delivered", "Depth: ready messages at each delivery"),
+    ("Lag: messages not acknowledged when one was delivered", "Lag: unacknowledged messages at each delivery"),
+    ("Once more", "Duplicates"),
+    ("Balance of the ring: largest share of the mean share", "Ring balance: largest share relative to the mean"),
+    ("Misses so far by their cause", "Misses so far, by cause"),
+    ("Given up or written back so far", "Lines given up or written back so far"),
+    ("Changes of state so far", "State transitions so far"),
+    ("Changes of O, F and V so far", "Transitions involving O, F and V so far"),
+    ("answered", "confirmed"),
+    ("each", "count"),
+    ("in all", "total"),
+    ("most", "maximum"),
+    ("of reads", "reads"),
+    ("of writes", "writes"),
+    ("messages_a_command", "messages per command"),
+    ("processed_a_second", "processed per second"),
+    ("acquisition_mean", "mean time to acquire"),
+    ("consensus_mean", "mean time to commit"),
+    ("delivery_mean", "mean delivery time"),
+    ("election_mean", "mean election time"),
+];
+
+fn label(name: &str) -> &str {
+    LABELS.iter().find(|(key, _)| *key == name).map_or(name, |(_, label)| label)
+}
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
@@ -43,7 +83,7 @@ fn figure(name: &str, value: u64) -> Html {
         (None, Some(at)) => (format!("{}{}", &name[..at], &name[at + 3..]), value_text(value, "µs")),
         _ => (name.to_string(), grouped(value)),
     };
-    html! { <div><dt>{ name.replace('_', " ") }</dt><dd>{ value }</dd></div> }
+    html! { <div><dt>{ label(&name).replace('_', " ") }</dt><dd>{ value }</dd></div> }
 }
 
 fn value_text(value: u64, unit: &str) -> String {
@@ -69,16 +109,16 @@ fn chart(chart: &Chart) -> Html {
         html! {
             <span>
                 <svg viewBox="0 0 26 4" aria-hidden="true">{ stroke(i, "M0 2H26".into()) }</svg>
-                { l.name }<b>{ now_text(l, chart.unit) }</b>
+                { label(l.name) }<b>{ now_text(l, chart.unit) }</b>
             </span>
         }
     };
-    let said = |l: &Line| format!("; {} {}", l.name, now_text(l, chart.unit));
+    let said = |l: &Line| format!("; {} {}", label(l.name), now_text(l, chart.unit));
     let now: String = chart.lines.iter().filter(|l| l.now.is_some()).map(said).collect();
-    let says = format!("{}, maximum {}{now}", chart.title, value_text(most, chart.unit).trim_end());
+    let says = format!("{}, maximum {}{now}", label(chart.title), value_text(most, chart.unit).trim_end());
     html! {
         <figure class="chart">
-            <h3>{ chart.title }{ for chart.lines.iter().enumerate().map(key) }</h3>
+            <h3>{ label(chart.title) }{ for chart.lines.iter().enumerate().map(key) }</h3>
             <svg viewBox={format!("0 0 {BUCKETS} {HEIGHT}")} preserveAspectRatio="none" role="img" aria-label={says}>
                 <path class="axis" d={format!("M0 0V{HEIGHT}H{BUCKETS}")} />
                 { for chart.lines.iter().enumerate().map(|(i, l)| stroke(i, path(l, top))) }
@@ -95,7 +135,7 @@ fn bars(chart: &Chart) -> Html {
         let now = l.now.unwrap_or(0);
         html! {
             <tr>
-                <th scope="row">{ l.name }</th>
+                <th scope="row">{ label(l.name) }</th>
                 <td><i style={format!("width:{}%", 100 * now / most)}></i></td>
                 <td>{ now }</td>
             </tr>
@@ -103,8 +143,8 @@ fn bars(chart: &Chart) -> Html {
     };
     html! {
         <figure class="chart bars">
-            <h3>{ chart.title }</h3>
-            <table aria-label={chart.title}><tbody>{ for chart.lines.iter().map(row) }</tbody></table>
+            <h3>{ label(chart.title) }</h3>
+            <table aria-label={label(chart.title)}><tbody>{ for chart.lines.iter().map(row) }</tbody></table>
         </figure>
     }
 }

@@ -3,6 +3,7 @@
 use super::super::scene::{Rect, Shape};
 use super::super::theme::{Ink, TONES};
 use super::{LABEL, Sheet, within};
+use crate::diagram::words::band_label;
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::Band;
 
@@ -51,18 +52,23 @@ impl Sheet<'_> {
     /// Labels the bands that are long enough.
     pub(super) fn draw_band_words(&mut self) {
         for Stretch { node, from, to, band } in std::mem::take(&mut self.bands) {
-            let text = band.text();
-            let (w, h) = self.ground(&text, LABEL);
-            let (room, y) = (to - from - w, self.lane(node));
-            if room < 2.0 {
-                continue;
+            // The short text is the fallback where the full one does not fit.
+            let mut texts = vec![band_label(self.run, band), band.text()];
+            texts.dedup();
+            for text in texts {
+                let (w, h) = self.ground(&text, LABEL);
+                let (room, y) = (to - from - w, self.lane(node));
+                if room < 2.0 {
+                    continue;
+                }
+                let off = self.band_half() + 1.5;
+                let sides = [y - off - h, y + off];
+                let places = [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().flat_map(|share| sides.map(|y| (share, y)));
+                let places = places.map(|(share, y)| Rect { x: from + 1.0 + (room - 2.0) * share, y, w, h });
+                let Some(rect) = self.room.place(places) else { continue };
+                self.write(rect, text, LABEL, Self::word_ink(NodeId::from(band.tone)), 1.0);
+                break;
             }
-            let off = self.band_half() + 1.5;
-            let sides = [y - off - h, y + off];
-            let places = [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().flat_map(|share| sides.map(|y| (share, y)));
-            let places = places.map(|(share, y)| Rect { x: from + 1.0 + (room - 2.0) * share, y, w, h });
-            let Some(rect) = self.room.place(places) else { continue };
-            self.write(rect, text, LABEL, Self::word_ink(NodeId::from(band.tone)), 1.0);
         }
     }
 }

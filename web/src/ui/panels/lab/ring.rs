@@ -28,6 +28,10 @@ const LINE: f32 = 15.0;
 /// Maximum line spacing of the legend, which allows for a presentation's larger text, and its total height.
 const MEMBER: f32 = 27.0;
 const MEMBERS: f32 = 146.0;
+/// Up to this many names on a side have room for two more lines, with their owner and replicas.
+const WITH_ROLES_MAX: usize = 6;
+/// Spacing of those lines, which allows for a presentation's larger text.
+const ROLE_LINE: f32 = 21.0;
 /// Distance of the name columns from the centre.
 const COLUMN: f32 = 176.0;
 /// With more points, ticks are omitted.
@@ -146,23 +150,25 @@ fn names(members: &[RingMember], keys: &[RingKey]) -> Vec<Html> {
     for right in [true, false] {
         let mut side: Vec<&RingKey> = keys.iter().filter(|key| (key.at < 1 << 31) == right).collect();
         side.sort_by_key(|key| if right { key.at } else { !key.at });
-        for (key, y) in side.iter().zip(heights(&side)) {
-            drawn.push(name(members, key, right, y));
+        let with_roles = side.len() <= WITH_ROLES_MAX;
+        for (key, y) in side.iter().zip(heights(&side, with_roles)) {
+            drawn.push(name(members, key, right, y, with_roles));
         }
     }
     drawn
 }
 
 /// The names' y coordinates: in order, without overlap and inside the picture.
-fn heights(keys: &[&RingKey]) -> Vec<f32> {
-    let step = LINE.min((HEIGHT - 2.0 * NAME) / keys.len().max(1) as f32);
+fn heights(keys: &[&RingKey], with_roles: bool) -> Vec<f32> {
+    let below = if with_roles { 2.0 * ROLE_LINE } else { 0.0 };
+    let step = (LINE + below).min((HEIGHT - 2.0 * NAME) / keys.len().max(1) as f32);
     let mut heights: Vec<f32> = keys.iter().map(|key| at(angle(key.at), TURN).1).collect();
     let mut least = NAME;
     for y in &mut heights {
         *y = y.max(least);
         least = *y + step;
     }
-    let mut most = HEIGHT - NAME;
+    let mut most = HEIGHT - NAME - below;
     for y in heights.iter_mut().rev() {
         *y = y.min(most);
         most = *y - step;
@@ -170,18 +176,27 @@ fn heights(keys: &[&RingKey]) -> Vec<f32> {
     heights
 }
 
-fn name(members: &[RingMember], key: &RingKey, right: bool, y: f32) -> Html {
+fn name(members: &[RingMember], key: &RingKey, right: bool, y: f32, with_roles: bool) -> Html {
     let side = if right { 1.0 } else { -1.0 };
     let x = CENTRE.0 + side * COLUMN;
     let (start, turn) = (at(angle(key.at), KEY), at(angle(key.at), TURN));
     let line = format!("M{}L{}L{} {}", xy(start), xy(turn), n(x - side * 3.0), n(y));
     let met: Vec<&str> =
         key.walk.iter().filter_map(|(m, _)| Some(members.get(usize::from(*m))?.name.as_str())).collect();
+    let row = |text: String| html! { <tspan x={n(x)} dy="1.05em">{ text }</tspan> };
+    let holders = match met.as_slice() {
+        [owner] if with_roles => html! { <>{ ": " }{ row(format!("owner {owner}")) }</> },
+        [owner, replicas @ ..] if with_roles => {
+            let noun = if replicas.len() == 1 { "replica" } else { "replicas" };
+            html! { <>{ ": " }{ row(format!("owner {owner}, ")) }{ row(format!("{noun} {}", replicas.join(" "))) }</> }
+        }
+        _ => html! { { format!(" {}", met.join(" ")) } },
+    };
     html! {
         <g class={classes!("name", class(key.mark))}>
             <path d={line} />
             <text x={n(x)} y={n(y + NAME * 0.35)} font-size={n(NAME)} text-anchor={if right { "start" } else { "end" }}>
-                <tspan class="label">{ &key.label }</tspan>{ format!(" {}", met.join(" ")) }
+                <tspan class="label">{ &key.label }</tspan>{ holders }
                 <title>{ &key.says }</title>
             </text>
         </g>
