@@ -55,7 +55,10 @@ pub fn sentence(history: &History, judgement: &Judgement) -> String {
                     let against = judgement.against.iter().find(before).map(|n| &history.operations[*n]);
                     let why =
                         against.map(|o| format!(", since {} finished before it began", by(o))).unwrap_or_default();
-                    format!("{} fits no order. Given the other replies, it should have seen {found}{why}.", by(broken))
+                    format!(
+                        "{} cannot be placed in any order. Given the other replies, it should have seen {found}{why}.",
+                        by(broken)
+                    )
                 }
                 Consistency::Sequential => {
                     format!(

@@ -97,7 +97,7 @@ impl Execution {
                 if own == 0 {
                     wrong(format!("the clock has no entry for its own host, {name}"));
                 } else if own <= last {
-                    wrong(format!("{name}'s own entry goes from {last} to {own}, but must grow with each event"));
+                    wrong(format!("{name}'s own entry goes from {last} to {own}, but must increase with each event"));
                 } else if own > last + 1 {
                     let what = match own - last - 1 {
                         1 => format!("event {} of {name} is missing", last + 1),

@@ -29,7 +29,7 @@ impl Check<TokenRing> for MutualExclusion {
                 self.inside[node] = Some(id);
                 let other = other?;
                 let (mine, theirs) = (&watch.ctx.names[node], &watch.ctx.names[other]);
-                let explain = format!("{mine} enters while {theirs} is inside.");
+                let explain = format!("{mine} enters the critical section while {theirs} is in it.");
                 Some(Broken { explain, events: self.inside[other].into_iter().chain([id]).collect() })
             }
             Some(Note::Leaves) => {
@@ -66,6 +66,6 @@ impl Check<TokenRing> for Stuck {
     fn settled(&mut self, watch: &Watch<'_, TokenRing>, _: &[Seen<'_, TokenRing>]) -> Option<Broken> {
         let first = *self.waiting.first()?;
         let name = watch.ctx.name(watch.history.trace.record(first).node);
-        Some(Broken { explain: format!("The request {first} of {name} waits for ever."), events: vec![first] })
+        Some(Broken { explain: format!("{name}'s request {first} is never granted."), events: vec![first] })
     }
 }

@@ -223,17 +223,17 @@ impl Story for TokenRing {
     fn why(ctx: &Context<Self>, _: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         let name = ctx.name(node);
         let text = match note {
-            Note::Asks => format!("{name} enters when it has the token, not before; the request waits on its disk."),
+            Note::Asks => format!("{name} stores the request on disk and waits for the token."),
             Note::Takes if ctx.setup.token_in_memory => {
-                format!("Broken on purpose: {name} keeps the token in memory only, where a crash takes it along.")
+                format!("Broken on purpose: {name} keeps the token only in memory, so a crash loses it.")
             }
             Note::Takes => {
-                format!("{name} has the token now, on its disk; as long as it stays there nobody else enters.")
+                format!("{name} stores the token on disk. No other process can enter while it is there.")
             }
-            Note::Enters(_) => format!("{name} has the token, and of the requests here this one has waited longest."),
-            Note::Leaves => format!("The time is over. One turn in each round: {name} passes the token on."),
-            Note::Passes => format!("The token leaves {name}'s disk in the instant in which it is sent: there is one."),
-            Note::Alarm => format!("{name} has waited too long. In the paper it would now see to a new token."),
+            Note::Enters(_) => format!("{name} has the token, and this is its oldest request."),
+            Note::Leaves => format!("{name}'s turn ends. It gets one turn per round, so it passes the token on."),
+            Note::Passes => format!("{name} deletes the token from disk as it sends it, so there is only ever one."),
+            Note::Alarm => format!("{name} has waited too long. In the paper, it would now regenerate the token."),
         };
         Some((text, "Le Lann 1977"))
     }
@@ -261,8 +261,8 @@ impl Story for TokenRing {
         };
         vec![Panel::Table {
             title: "The ring".into(),
-            says: "Where the token is, and who waits for it. Nobody is marked while it travels.".into(),
-            columns: ["is", "requests that wait", "turns so far"].map(String::from).to_vec(),
+            says: "Who has the token and who is waiting. No process is marked while it is in transit.".into(),
+            columns: ["is", "pending requests", "turns so far"].map(String::from).to_vec(),
             rows: ctx.names.iter().zip(seen).map(row).collect(),
         }]
     }

@@ -4,10 +4,11 @@ use lightcone_core::tables::{Builtin, LabSpec, Operation, Param, Rule, Switch, T
 
 pub(crate) static SETUP: [Param; 2] = [
     Param::int("processes", 2..=26, "4", "Number of processes on the ring."),
-    Param::millis("rest_ms", 1_000..=100_000, "100", "How long a process that wants nothing keeps the token."),
+    Param::millis("rest_ms", 1_000..=100_000, "100", "How long a process without requests keeps the token."),
 ];
 
-pub(crate) static ENTER: [Param; 1] = [Param::millis("for_ms", 1..=1_000_000, "20", "How long it wants to be inside.")];
+pub(crate) static ENTER: [Param; 1] =
+    [Param::millis("for_ms", 1..=1_000_000, "20", "How long to stay in the critical section.")];
 
 static OPERATIONS: [Operation; 1] =
     [Operation { name: "enter", at: &[], args: &ENTER, says: "Asks for a turn in the critical section." }];
@@ -18,7 +19,7 @@ pub(crate) static RULES: [Rule; 2] = [
         "At most one process is in its critical section at any time.",
         "Dijkstra 1965; Le Lann 1977",
     ),
-    Rule::liveness("stuck", "When faults have ended, everybody who asked gets a turn.", "Le Lann 1977"),
+    Rule::liveness("stuck", "Once all faults are over, every request is granted.", "Le Lann 1977"),
 ];
 
 static SWITCHES: [Switch; 2] = [
@@ -26,7 +27,7 @@ static SWITCHES: [Switch; 2] = [
     Switch::liveness(
         "token-in-memory",
         "stuck",
-        "Who gets the token does not write it to disk, so a crash takes it along.",
+        "The token is not written to disk, so a crash loses it.",
         "token-in-memory",
     ),
 ];
@@ -43,29 +44,28 @@ static SCENARIOS: [Builtin; 3] = [
         "two-tokens",
         22_000,
         include_str!("scenarios/two-tokens.json"),
-        "R1 and R3 begin with a token each, and both are inside at the same time.",
+        "R1 and R3 each start with a token, so both enter the critical section at once.",
     )
     .broken(&["two-tokens"]),
     Builtin::new(
         "token-in-memory",
         90_000,
         include_str!("scenarios/token-in-memory.json"),
-        "The same crash as in the first scenario, but now the token was in R3's memory: R1 and R4 wait until the alarm,
-                and for ever.",
+        "R3 crashes with the token only in memory, so the token is lost. R1 and R4 wait forever.",
     )
     .broken(&["token-in-memory"]),
 ];
 
 static TIMERS: [TimerSpec; 3] = [
-    TimerSpec::new("leave", "Its turn in the critical section is over, so the token goes on.", "Le Lann 1977"),
-    TimerSpec::new("rest", "The token has rested here where nobody wanted it, and goes on.", "the setting rest_ms"),
-    TimerSpec::new("alarm", "It has waited long for its turn: the token may be lost.", "Le Lann 1977"),
+    TimerSpec::new("leave", "The process leaves the critical section and passes the token on.", "Le Lann 1977"),
+    TimerSpec::new("rest", "No request has arrived, so the process passes the token on.", "the rest_ms setting"),
+    TimerSpec::new("alarm", "The process has waited too long: the token may be lost.", "Le Lann 1977"),
 ];
 
 pub(crate) static SPEC: LabSpec = LabSpec {
     id: "token-ring",
     title: "Token ring",
-    says: "Processes on a ring enter a critical section in turn: who has the token may.",
+    says: "Processes on a ring pass a token around. Only its holder may enter the critical section.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,

@@ -80,7 +80,7 @@ impl Seen {
     pub fn covers(&self, whole: bool, depth: usize) -> String {
         let states = counted(self.states, "state", "states");
         let all = if whole {
-            format!("Every order was tried: {states}.")
+            format!("All orders were explored: {states}.")
         } else if self.cut > 0 {
             format!("Explored {states}; orders were cut off at depth {depth}.")
         } else {

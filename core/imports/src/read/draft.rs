@@ -251,7 +251,7 @@ impl Execution {
             let before = std::mem::replace(&mut last[event.host as usize], value);
             if value <= before {
                 let host = &self.hosts[event.host as usize];
-                let what = format!("{host}'s clock goes from {before} to {value}, but must grow with each event");
+                let what = format!("{host}'s clock goes from {before} to {value}, but must increase with each event");
                 self.impossible.push(Remark::new(event.line, &what));
             }
         }

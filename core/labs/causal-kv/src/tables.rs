@@ -200,7 +200,7 @@ static TIMERS: [TimerSpec; 5] = [
         "No reply has arrived. The client retries with the same request number, so a write is never applied twice.",
         "at most once, using request numbers",
     ),
-    TimerSpec::new("give-up", "No reply arrived in time, so the client gives up.", "the setting answer_ms"),
+    TimerSpec::new("give-up", "No reply arrived in time, so the client gives up.", "the answer_ms setting"),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {

@@ -74,7 +74,7 @@ impl Saved {
         let branches = read_branches(&branches_doc)?;
         let known = |id| branches.iter().any(|b| b.id == id);
         if !known(current) || branches.iter().any(|b| b.scenario.lab.spec().id != origin.lab.spec().id) {
-            return branches_doc.error("these branches do not belong together");
+            return branches_doc.error("these branches do not come from the same run");
         }
         let spec = origin.lab.spec();
         let builtin = builtin.and_then(|id| spec.scenario(&id)).map(|b| b.id);

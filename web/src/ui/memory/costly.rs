@@ -12,9 +12,9 @@ pub(super) fn costly(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
     let lines = &desk.overview.costly;
     html! {
         <section aria-label="Costly lines">
-            <h2>{ "Most costly lines" }</h2>
+            <h2>{ "Costliest lines" }</h2>
             <p class="says">{ "Lines with the most sharing misses come first. Open one to see which processor uses each word." }</p>
-            <div class="scroll" tabindex="0" role="region" aria-label="Most costly lines">
+            <div class="scroll" tabindex="0" role="region" aria-label="Costliest lines">
                 <table class="matrix costly">
                     <thead><tr>
                         <th scope="col">{ "line" }</th>

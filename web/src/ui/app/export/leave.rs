@@ -183,7 +183,7 @@ pub(super) fn copied(what: &str, worked: bool) -> Msg {
     let text = if worked {
         format!("Copied the {what} to the clipboard.")
     } else {
-        format!("The browser did not allow copying the {what}. Save a file instead.")
+        format!("The browser blocked copying the {what}. Save a file instead.")
     };
     Msg::Notice { text, is_error: !worked }
 }

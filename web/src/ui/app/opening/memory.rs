@@ -109,8 +109,11 @@ impl App {
     fn copy_counters(&self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
         platform::copy(&self.desk.read().counters_json(), move |worked| {
-            let text =
-                if worked { "Copied the counters to the clipboard." } else { "The browser did not allow copying." };
+            let text = if worked {
+                "Copied the counters to the clipboard."
+            } else {
+                "The browser blocked access to the clipboard."
+            };
             link.send_message(Msg::Notice { text: text.into(), is_error: !worked });
         });
     }

@@ -82,7 +82,7 @@ fn about(t: &Taken) -> Html {
                     format!("You violated {rule} with {}.", counted(*acts as u64, "action", "actions"))
                 } }</p>
             } else if t.holds {
-                <p class="open">{ "The rule is in force in this run. Do something that would fail without it." }</p>
+                <p class="open">{ "The rule is in force in this run. Add actions that would cause a violation without it." }</p>
             } else {
                 <p class="open">{ "In progress" }</p>
             }
