@@ -37,8 +37,7 @@ static SCENARIOS: [Builtin; 3] = [
         "crash",
         90_000,
         include_str!("scenarios/crash.json"),
-        "R3 crashes inside. Its turn is over, but the token is on its disk: when it starts again, R1 and R4 get \
-                theirs.",
+        "R3 crashes in its critical section. The token is on its disk, so R1 and R4 get their turns once it restarts.",
     ),
     Builtin::new(
         "two-tokens",
