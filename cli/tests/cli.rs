@@ -264,15 +264,15 @@ fn a_request_in_http_form_runs_as_the_operation_that_it_asks_for() {
         (r#"{"http":"DELETE node1 /put"}"#, "$.acts[0].act.http: this lab has no DELETE /put; it has POST <node> /put"),
         (
             r#"{"http":"GET node9 /"}"#,
-            "$.acts[0].act.http: there is no process \"node9\"; there are node1, node2, node3",
+            "$.acts[0].act.http: there is no process \"node9\" (available: node1, node2, node3)",
         ),
         (
             r#"{"http":"POST node1 /put {\"key\":\"x\",\"value\":1,\"client_id\":\"client7\"}"}"#,
-            "$.acts[0].act.http.body.client_id: there is no process \"client7\"; there are client1, client2",
+            "$.acts[0].act.http.body.client_id: there is no process \"client7\" (available: client1, client2)",
         ),
         (
             r#"{"http":"POST node1 /put {\"key\":\"x\",\"value\":1,\"vector\":{\"node7\":1}}"}"#,
-            "$.acts[0].act.http: vector: there is no node \"node7\"; there are node1, node2, node3",
+            "$.acts[0].act.http: vector: there is no node \"node7\" (available: node1, node2, node3)",
         ),
     ] {
         let output = lightcone(&["run", "-"], &scenario(act, r#"{"heal":{}}"#));

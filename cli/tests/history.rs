@@ -74,13 +74,13 @@ fn what_is_wrong_is_said_in_a_sentence() {
     let appends = file("appends.edn", "{:process 0, :type :invoke, :f :append, :key 1, :value \"a\"}\n");
     for (args, words) in [
         (&["history"][..], "needs a file"),
-        (&["history", &broken], "line 2: process 0 has called :read"),
+        (&["history", &broken], "line 2: process 0 called :read"),
         (
             &["history", "causal-kv/concurrent", "--model", "kv", "-o", "chart.bmp"],
             "the file extension must be one of .svg .png",
         ),
         (&["history", &broken, "--model", "stack"], "expected one of register, cas-register, kv, lock"),
-        (&["history", &broken, "--model", "register"], "line 2: process 0 has called :read"),
+        (&["history", &broken, "--model", "register"], "line 2: process 0 called :read"),
         (&["history", &broken, "--model", "register", "--states", "0"], "from 1 to"),
         (&["history", &broken, "--model", "register", "--consistency", "strong"], "expected one of linearizable"),
         (&["history", &appends, "--model", "kv", "--consistency", "causal"], "line 1: causal consistency is about"),
@@ -107,7 +107,7 @@ fn a_history_is_drawn_in_every_form() {
         assert!(head.contains(begins), "{ending}: {head}");
         if ending == "svg" {
             let text = String::from_utf8(bytes).expect("text");
-            for words in ["linearizable up to here", "fits nowhere", "data-operation=\"0\""] {
+            for words in ["linearizable up to here", "cannot be placed", "data-operation=\"0\""] {
                 assert!(text.contains(words), "{words}");
             }
         }

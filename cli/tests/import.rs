@@ -76,7 +76,7 @@ fn the_upload_form_brings_its_expression_and_its_delimiter() {
     assert_eq!(said(&output).lines().count(), 2);
     let words = complaint(&output);
     assert!(words.contains("execution 2 (two): line 7: event 1 of b is missing"), "{words}");
-    assert!(words.contains("line 9: the entry of b is 1, and was 2 before"), "{words}");
+    assert!(words.contains("line 9: b's own entry goes from 2 to 1"), "{words}");
     assert!(output.status.success(), "what can be counted is counted");
     let windows = file("windows.log", &text.replace('\n', "\r\n"));
     assert_eq!(said(&lightcone(&["import", &windows])), said(&output));
@@ -116,11 +116,11 @@ fn what_is_wrong_is_said_in_a_sentence() {
     for (args, words) in [
         (&["import"][..], "needs a log"),
         (&["import", "no-such.log"], "no-such.log"),
-        (&["import", &log], "--parser says how"),
+        (&["import", &log], "describe the format with --parser"),
         (&["import", &log, "--parser", "(?<host>x)"], "lacks the group (?<clock>"),
-        (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z"], "no regular expression"),
+        (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z"], "invalid regular expression"),
         (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z)"], "matches nothing"),
-        (&["import", &log, "--delimiter", "["], "--delimiter: this is no regular expression"),
+        (&["import", &log, "--delimiter", "["], "--delimiter: this is invalid regular expression"),
     ] {
         let output = lightcone(args);
         let words_said = complaint(&output);

@@ -85,7 +85,7 @@ fn every_order_of_a_small_run_is_tried_and_a_bad_one_written() {
     let sound = lightcone(&["explore", &scenario("orders.json", ""), "--systematic"]);
     let said = json(&sound);
     assert_eq!((sound.status.code(), &said["whole"], &said["cut"]), (Some(0), &Value::from(1), &Value::from(0)));
-    assert!(String::from_utf8_lossy(&sound.stderr).contains("Every order was tried"));
+    assert!(String::from_utf8_lossy(&sound.stderr).contains("All orders were explored"));
     let (bad, report) = (file("orders-bad.json", ""), file("orders.report", ""));
     let (bad, report) = (bad.to_str().expect("a path"), report.to_str().expect("a path"));
     let broken = scenario("orders-broken.json", r#""broken":["no-buffer"]"#);
@@ -113,7 +113,7 @@ fn a_condition_is_looked_for_and_the_faults_are_those_allowed() {
     let none = lightcone(&["explore", path, "--runs", "60", "--condition", "1 down", "--faults", "none"]);
     assert_eq!(none.status.code(), Some(0));
     for (option, value, words) in [
-        ("--condition", "two down", "no condition"),
+        ("--condition", "two down", "unknown condition"),
         ("--faults", "crash,fire", "no fault \"fire\""),
         ("--watch", "peace", "no rule \"peace\""),
     ] {

@@ -254,7 +254,7 @@ fn what_is_wrong_is_named_with_its_line() {
     let cases: [(&str, usize, &str); 19] = [
         ("", 4, "there is no entry"),
         ("- **a**: It is so.", 5, "under a heading"),
-        ("## A\n\ntext", 7, "entries alone"),
+        ("## A\n\ntext", 7, "only entries"),
         ("## A\n- a: It is so.", 6, "an entry is"),
         ("## A\n- **a** It is so.", 6, "an entry is"),
         ("## A\n- **a** (also: b) It is so.", 6, "an entry is"),
@@ -262,15 +262,15 @@ fn what_is_wrong_is_named_with_its_line() {
         ("## A\n- **a** (like: b): It is so.", 6, "not like"),
         ("## A\n- **a** (labs: mesi; also: b): It is so.", 6, "not also"),
         ("## A\n- **a** (labs: mossi): It is so.", 6, "there is no lab mossi"),
-        ("## A\n- **a** (also: b,  ): It is so.", 6, "is not empty"),
+        ("## A\n- **a** (also: b,  ): It is so.", 6, "must not be empty"),
         ("## A\n- **a**: It is *so*.", 6, "without *"),
-        ("## A\n- **a**: It is so", 6, "ends with a dot"),
+        ("## A\n- **a**: It is so", 6, "end with a full stop"),
         ("## A\n- **a**: It is so. It is.", 6, "one sentence"),
         (&long, 6, "46 words"),
-        ("## A\n- **a** (also: a): It is so.", 6, "a stands there twice"),
-        ("## A\n- **a**: It is\n  so.\n- **b** (also: a): It is so.", 8, "a is explained already, as a"),
-        ("## A\n- **a** (labs: mesi): It is so.\n- **a**: It is so.", 7, "in mesi, a is explained"),
-        ("## A\n- **a**: It is so.\n- **a** (labs: queue): It is so.", 7, "in queue, a is explained"),
+        ("## A\n- **a** (also: a): It is so.", 6, "a is listed twice"),
+        ("## A\n- **a**: It is\n  so.\n- **b** (also: a): It is so.", 8, "a is already defined under a"),
+        ("## A\n- **a** (labs: mesi): It is so.\n- **a**: It is so.", 7, "in mesi, a is already defined"),
+        ("## A\n- **a**: It is so.\n- **a** (labs: queue): It is so.", 7, "in queue, a is already defined"),
     ];
     for (body, line, what) in cases {
         let found = wrong(body);

@@ -172,7 +172,7 @@ fn what_is_about_a_key_is_there_and_a_picture_of_it_has_no_other_lanes() {
     let only = Only::key(&run, "x").expect("there is such a key");
     let named = |id: RecordId| run.trace().record(id).kind == Kind::Request && run.line(id).contains("\"x\"");
     assert!((0..run.trace().len()).filter(|&id| named(id)).all(|id| !only.leaves_out(id)));
-    assert_eq!(Only::key(&run, "nowhere").unwrap_err(), "nothing in this run is about \"nowhere\"");
+    assert_eq!(Only::key(&run, "nowhere").unwrap_err(), "no event in this run mentions \"nowhere\"");
     let (run, _) = played_builtin("raft-lock", "first-election");
     let asked = (0..run.trace().len()).find(|&id| run.trace().record(id).kind == Kind::Request).expect("a request");
     let index = Index::only_of(&run, Only::request(&run, asked).expect("a request"));
@@ -191,5 +191,5 @@ fn what_is_no_request_is_said_to_be_none() {
         Only::request(&run, 9_999).unwrap_err(),
         format!("there is no event 9999; the run has {}", run.trace().len())
     );
-    assert_eq!(Only::request(&run, 0).unwrap_err(), "event 0 is no request, and came of none");
+    assert_eq!(Only::request(&run, 0).unwrap_err(), "event 0 is neither a request nor caused by one");
 }

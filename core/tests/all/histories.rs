@@ -44,7 +44,7 @@ fn the_longest_prefix_and_what_breaks_it_are_told() {
     let said = report(&history, &judgement);
     assert!(said.starts_with("not linearizable\nlongest linearizable prefix: 3 of 5 operations"), "{said}");
     assert!(said.contains("cannot be placed: read → 1, by 1 (called in line 7, returned in line 8)"), "{said}");
-    assert!(said.contains("would have found: 2"), "{said}");
+    assert!(said.contains("would have seen: 2"), "{said}");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn a_limit_is_answered_with_unknown() {
     assert_eq!(with(1_000_000, "cas", "[77 1]", "[77 1]").0, Verdict::No);
     // An impossible read is detected at once, but finding the longest valid prefix still needs a search.
     let (verdict, text) = with(10, "read", "nil", "77");
-    assert!(verdict == Verdict::No && text.contains("how far one comes is not known"), "{text}");
+    assert!(verdict == Verdict::No && text.contains("the longest valid prefix is unknown"), "{text}");
     let (verdict, text) = with(1_000, "read", "nil", "77");
     assert!(verdict == Verdict::No && text.contains("cannot be placed: read → 77"), "{text}");
 }

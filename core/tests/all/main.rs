@@ -28,6 +28,7 @@ mod queue;
 mod raft_lock;
 mod reasons;
 mod replay;
+mod rewording;
 mod ring;
 mod sentences;
 mod series;

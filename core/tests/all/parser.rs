@@ -372,38 +372,35 @@ fn act(act: &str) -> String {
 #[test]
 fn what_is_wrong_at_the_top_is_named_with_its_path() {
     for (text, expected) in [
-        ("", "$: this is not JSON: EOF while parsing a value at line 1 column 0"),
-        ("{", "$: this is not JSON: EOF while parsing an object at line 1 column 1"),
+        ("", "$: this is not valid JSON: EOF while parsing a value at line 1 column 0"),
+        ("{", "$: this is not valid JSON: EOF while parsing an object at line 1 column 1"),
         ("[]", "$: expected an object, found []"),
         ("{}", "$: the key \"format\" is missing"),
         (r#"{"format":"lightcone/1"}"#, "$: the key \"lab\" is missing"),
         (r#"{"format":1}"#, "$.format: expected a string, found 1"),
-        (r#"{"format":"lightcone/2","lab":"x"}"#, "$.format: this program reads the format \"lightcone/1\""),
-        (r#"{"format":"lightcone/1","format":"lightcone/1"}"#, "$: the key \"format\" stands there twice"),
+        (r#"{"format":"lightcone/2","lab":"x"}"#, "$.format: unsupported format; expected \"lightcone/1\""),
+        (r#"{"format":"lightcone/1","format":"lightcone/1"}"#, "$: the key \"format\" appears twice"),
     ] {
         assert_eq!(error(text), expected, "{text}");
     }
     let unknown_lab = error(r#"{"format":"lightcone/1","lab":"paxos"}"#);
-    assert!(unknown_lab.starts_with("$.lab: there is no such lab; there are vector-clocks"), "{unknown_lab}");
+    assert!(unknown_lab.starts_with("$.lab: there is no such lab (available: vector-clocks"), "{unknown_lab}");
     for (fields, expected) in [
-        (
-            r#""sede":1"#,
-            "$.sede: this key is unknown (known here: format, lab, title, seed, setup, network, until_ms, acts)",
-        ),
+        (r#""sede":1"#, "$.sede: unknown key (valid keys: format, lab, title, seed, setup, network, until_ms, acts)"),
         (r#""seed":-1"#, "$.seed: expected a whole number from 0 to 18446744073709551615, found -1"),
         (r#""seed":1.5"#, "$.seed: expected a whole number from 0 to 18446744073709551615, found 1.5"),
         (r#""title":7"#, "$.title: expected a string, found 7"),
         (r#""until_ms":-1"#, "$.until_ms: expected milliseconds from 0 to 3600000000, found -1"),
-        (r#""until_ms":0.0005"#, "$.until_ms: expected milliseconds with at most three decimals, found 0.0005"),
+        (r#""until_ms":0.0005"#, "$.until_ms: expected milliseconds with at most three decimal places, found 0.0005"),
         (r#""until_ms":"1""#, "$.until_ms: expected a number of milliseconds from 0 to 3600000000, found \"1\""),
         (r#""setup":{"processes":27}"#, "$.setup.processes: expected a whole number from 1 to 26, found 27"),
         (r#""setup":{"processes":"3"}"#, "$.setup.processes: expected a whole number from 1 to 26, found \"3\""),
-        (r#""setup":{"nodes":3}"#, "$.setup.nodes: this key is unknown (known here: processes, clocks, broken)"),
+        (r#""setup":{"nodes":3}"#, "$.setup.nodes: unknown key (valid keys: processes, clocks, broken)"),
         (
             r#""setup":{"broken":["no-clue"]}"#,
-            "$.setup.broken[0]: there is no switch \"no-clue\"; there are no-merge, no-tick-on-receive",
+            "$.setup.broken[0]: there is no switch \"no-clue\" (available: no-merge, no-tick-on-receive)",
         ),
-        (r#""setup":{"broken":["no-merge","no-merge"]}"#, "$.setup.broken[1]: this switch stands there twice"),
+        (r#""setup":{"broken":["no-merge","no-merge"]}"#, "$.setup.broken[1]: this switch is listed twice"),
         (r#""network":{"loss":1.5}"#, "$.network.loss: expected a probability from 0 to 1, found 1.5"),
         (r#""network":{"delay_ms":0}"#, "$.network.delay_ms: expected milliseconds from 0.001 to 3600000000, found 0"),
         (
@@ -414,7 +411,7 @@ fn what_is_wrong_at_the_top_is_named_with_its_path() {
         (r#""network":{"fifo":1}"#, "$.network.fifo: expected true or false, found 1"),
         (
             r#""network":{"blocked":true}"#,
-            "$.network.blocked: this key is unknown (known here: delay_ms, loss, duplicate, fifo)",
+            "$.network.blocked: unknown key (valid keys: delay_ms, loss, duplicate, fifo)",
         ),
         (r#""acts":{}"#, "$.acts: expected a list, found {}"),
         (r#""acts":[{"act":{"heal":{}}}]"#, "$.acts[0]: exactly one of at_ms and after_event must be given"),
@@ -425,7 +422,7 @@ fn what_is_wrong_at_the_top_is_named_with_its_path() {
         ),
         (
             r#""acts":[{"at_ms":1,"act":{"heal":{}},"why":1}]"#,
-            "$.acts[0].why: this key is unknown (known here: at_ms, after_event, act)",
+            "$.acts[0].why: unknown key (valid keys: at_ms, after_event, act)",
         ),
     ] {
         assert_eq!(error(&with(fields)), expected, "{fields}");
@@ -437,17 +434,17 @@ fn what_is_wrong_at_the_top_is_named_with_its_path() {
 fn what_is_wrong_in_an_act_is_named_with_its_path() {
     let at = "$.acts[0].act";
     for (text, path, what) in [
-        ("{}", "", "an act has one key, such as {\"crash\":{\"node\":…}}"),
-        (r#"{"heal":{},"crash":{}}"#, "", "an act has one key, such as {\"crash\":{\"node\":…}}"),
+        ("{}", "", "an action must have exactly one key, as in {\"crash\":{\"node\":…}}"),
+        (r#"{"heal":{},"crash":{}}"#, "", "an action must have exactly one key, as in {\"crash\":{\"node\":…}}"),
         (r#"{"crash":{}}"#, ".crash", "the key \"node\" is missing"),
-        (r#"{"crash":{"node":"P4"}}"#, ".crash.node", "there is no process \"P4\"; there are P1, P2, P3"),
+        (r#"{"crash":{"node":"P4"}}"#, ".crash.node", "there is no process \"P4\" (available: P1, P2, P3)"),
         (r#"{"crash":{"node":1}}"#, ".crash.node", "expected a string, found 1"),
-        (r#"{"crash":{"node":"P1","hard":true}}"#, ".crash.hard", "this key is unknown (known here: node)"),
-        (r#"{"heal":{"all":1}}"#, ".heal.all", "this key is unknown (no key is known here)"),
+        (r#"{"crash":{"node":"P1","hard":true}}"#, ".crash.hard", "unknown key (valid keys: node)"),
+        (r#"{"heal":{"all":1}}"#, ".heal.all", "unknown key (no keys are allowed here)"),
         (r#"{"partition":{"groups":[["P1"],["P1"]]}}"#, ".partition.groups[1][0]", "P1 is in two groups"),
         (r#"{"partition":{"groups":["P1"]}}"#, ".partition.groups[0]", "expected a list, found \"P1\""),
         (r#"{"link":{"from":"P1"}}"#, ".link", "the key \"to\" is missing"),
-        (r#"{"link":{"from":"P1","to":"P2","reset":false}}"#, ".link.reset", "only true makes sense here"),
+        (r#"{"link":{"from":"P1","to":"P2","reset":false}}"#, ".link.reset", "the only valid value is true"),
         (
             r#"{"message":{"id":1,"copy":0,"drop":true}}"#,
             ".message.copy",
@@ -459,7 +456,7 @@ fn what_is_wrong_in_an_act_is_named_with_its_path() {
             ".message",
             "exactly one of drop, duplicate and deliver_in_ms must be given",
         ),
-        (r#"{"message":{"id":1,"drop":false}}"#, ".message.drop", "only true makes sense here"),
+        (r#"{"message":{"id":1,"drop":false}}"#, ".message.drop", "the only valid value is true"),
         (r#"{"message":{"drop":true}}"#, ".message", "the key \"from\" is missing"),
         (
             r#"{"message":{"from":"P1","to":"P2","n":0,"drop":true}}"#,
@@ -476,7 +473,7 @@ fn what_is_wrong_in_an_act_is_named_with_its_path() {
         (
             r#"{"request":{"node":"P1","op":"send","args":{"to":"P9"}}}"#,
             ".request.args.to",
-            "there is no process \"P9\"; there are P1, P2, P3",
+            "there is no process \"P9\" (available: P1, P2, P3)",
         ),
         (
             r#"{"request":{"node":"P1","op":"multicast","args":{"to":["P2","P9"]}}}"#,
@@ -491,7 +488,7 @@ fn what_is_wrong_in_an_act_is_named_with_its_path() {
         (
             r#"{"request":{"node":"P1","op":"local","args":{"x":1}}}"#,
             ".request.args.x",
-            "this key is unknown (no key is known here)",
+            "unknown key (no keys are allowed here)",
         ),
         (
             r#"{"workload":{"op":"local","nodes":[],"count":1,"every_ms":1}}"#,
@@ -532,11 +529,14 @@ fn what_is_wrong_in_an_act_is_named_with_its_path() {
         assert_eq!(error(&act(text)), format!("{at}{path}: {what}"), "{text}");
     }
     let unknown = error(&act(r#"{"explode":{}}"#));
-    assert!(unknown.starts_with("$.acts[0].act.explode: this act is unknown (known here: crash, "), "{unknown}");
+    assert!(unknown.starts_with("$.acts[0].act.explode: unknown action (valid actions: crash, "), "{unknown}");
     let deep = format!("{}1{}", "[".repeat(65), "]".repeat(65));
     let text =
         act(&format!("{{\"request\":{{\"node\":\"P1\",\"op\":\"multicast\",\"args\":{{\"message\":{deep}}}}}}}"));
-    assert_eq!(error(&text), "$.acts[0].act.request.args.message: a value may be nested 64 deep, this is 65 deep");
+    assert_eq!(
+        error(&text),
+        "$.acts[0].act.request.args.message: this value is nested 65 levels deep; the limit is 64"
+    );
 }
 
 /// 50 per second is one every 20 ms. For 3 per second the interval is rounded up, so the rate is never exceeded.

@@ -170,14 +170,14 @@ fn what_cannot_be_is_refused_by_file_and_console_alike() {
                 args.clone(),
                 format!("{node} {operation} {arg}={huge}"),
                 at.clone(),
-                "a value may have 100000 bytes, this has 100003".into(),
+                "this value is 100003 bytes long; the limit is 100000".into(),
             ),
             (
                 mouth.act(&deep),
                 args,
                 format!("{node} {operation} {arg}={deep}"),
                 at,
-                "a value may be nested 64 deep, this is 65 deep".into(),
+                "this value is nested 65 levels deep; the limit is 64".into(),
             ),
         ] {
             let file = mouth.scenario(&format!("{{\"at_ms\":1,\"act\":{act}}}")).expect_err("refused");

@@ -238,7 +238,7 @@ fn a_message_is_named_by_its_number_or_by_its_place_on_its_link() {
     for which in ["\"id\":1", "\"from\":\"P1\",\"to\":\"P2\",\"n\":2"] {
         let operate = |what: &str| said(&toy(&format!("{ping}\n5 {{\"message\":{{{which},{what}}}}}")));
         let dropped = operate("\"drop\":true");
-        assert!(dropped.contains(&"5 - drop b lost: taken away on purpose".to_string()), "{dropped:?}");
+        assert!(dropped.contains(&"5 - drop b lost: dropped on purpose".to_string()), "{dropped:?}");
         assert!(!dropped.iter().any(|s| s.contains("receive b")));
         let earlier = operate("\"deliver_in_ms\":1");
         assert!(earlier.contains(&"6 P2 receive b".to_string()), "{earlier:?}");
@@ -269,7 +269,7 @@ fn one_copy_can_be_meant_and_the_other_travels_on() {
     assert_eq!(received(&acts(r#""copy":2,"drop":true"#)), ["11 P2 receive ping"]);
     assert_eq!(received(&acts(r#""copy":1,"drop":true"#)), ["12 P2 receive ping"]);
     let none = acts(r#""copy":3,"drop":true"#);
-    assert!(none.iter().any(|s| s.contains("this message is not under way")), "{none:?}");
+    assert!(none.iter().any(|s| s.contains("this message is not in transit")), "{none:?}");
 }
 
 #[test]
@@ -300,8 +300,12 @@ fn what_arrives_across_a_partition_while_it_is_cut_is_lost_and_nothing_else() {
     let said = said(&toy(&acts));
     let ends: Vec<&str> =
         said.iter().map(String::as_str).filter(|s| s.contains("receive") || s.contains("drop")).collect();
-    let expected =
-        ["15 P3 receive ping", "25 - drop ping lost: it met a partition", "26 P2 receive ping", "45 P1 receive ping"];
+    let expected = [
+        "15 P3 receive ping",
+        "25 - drop ping lost: blocked by a partition",
+        "26 P2 receive ping",
+        "45 P1 receive ping",
+    ];
     assert_eq!(ends, expected);
 }
 
@@ -314,7 +318,7 @@ fn a_blocked_link_is_cut_one_way_until_it_is_opened() {
            21 {"request":{"node":"P1","op":"ping","args":{"to":"P2"}}}"#));
     let ends: Vec<&str> =
         said.iter().map(String::as_str).filter(|s| s.contains("receive") || s.contains("drop")).collect();
-    assert_eq!(ends, ["12 - drop ping lost: it met a partition", "13 P1 receive ping", "31 P2 receive ping"]);
+    assert_eq!(ends, ["12 - drop ping lost: blocked by a partition", "13 P1 receive ping", "31 P2 receive ping"]);
 }
 
 #[test]
@@ -346,7 +350,7 @@ fn a_crash_loses_what_a_pause_kept_and_says_so() {
         "60 P2 crash crash",
         "60 - drop a lost: its receiver was down",
         "60 - drop b lost: its receiver was down",
-        "60 - refused refused: P2 crashed before it took this in",
+        "60 - refused refused: P2 crashed before it handled this request",
     ];
     assert_eq!(said[7..], expected, "{said:?}");
     let waiting = |at_us| {

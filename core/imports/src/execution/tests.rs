@@ -101,7 +101,7 @@ fn gaps_are_no_fault_and_faults_have_their_line() {
     assert!(gap.impossible.is_empty(), "{:?}", gap.impossible);
     assert_eq!(gap.gaps, [Remark::new(3, "events 2 to 3 of a are missing")]);
     for (text, line, words) in [
-        ("a {\"a\":1}\nx\na {\"a\":1}\ny\n", 3, "must grow"),
+        ("a {\"a\":1}\nx\na {\"a\":1}\ny\n", 3, "must increase"),
         ("a {\"a\":1}\nx\nb {\"b\":1,\"a\":2}\ny\n", 3, "never exceeds 1"),
         ("a {\"b\":1}\nx\nb {\"b\":1}\ny\n", 1, "no entry for its own host, a"),
         ("a {\"a\":1,\"c\":1}\nx\n", 1, "mentions c, which has no events"),

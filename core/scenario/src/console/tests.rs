@@ -173,7 +173,7 @@ fn what_is_wrong_is_named_with_its_column() {
     let store = |line: &str| said("causal-kv", line);
     assert_eq!(store("node1 put x 1"), "column 1: node1 is a node; expected one of client1, client2");
     assert_eq!(store("node1"), "column 6: node1 accepts no requests");
-    let ahead = "there is no node \"node9\"; there are node1, node2, node3";
+    let ahead = "there is no node \"node9\" (available: node1, node2, node3)";
     assert_eq!(store("client1 put vector={\"node9\":1}"), format!("column 20: {ahead}"));
     assert_eq!(
         store(r#"POST node1 /put {"key":"x","value":1,"vector":{"node9":1}}"#),

@@ -90,21 +90,21 @@ fn a_broken_text_is_told_in_a_sentence_with_its_line() {
 fn what_is_wrong_is_said_where_it_is() {
     for (text, model, line, words) in [
         ("", Model::Register, 0, "empty"),
-        ("\n\nhello", Model::Register, 3, "this is no history"),
+        ("\n\nhello", Model::Register, 3, "this is not a history"),
         ("{:process 0, :type :invoke, :f :read}\n{:process 0, :type :invoke, :f :read}", Model::Register, 2, "line 1"),
-        ("{:process 0, :type :ok, :f :read}", Model::Register, 1, "has not called"),
+        ("{:process 0, :type :ok, :f :read}", Model::Register, 1, "process 0 returns without a matching call"),
         ("\n{:process 0, :type :maybe, :f :read}", Model::Register, 2, "found :maybe"),
         ("{:process 0, :type :invoke, :f :cas, :value [1 2]}", Model::Register, 1, "no operation :cas"),
         ("{:process 0, :type :invoke,\n :f :cas, :value 1}", Model::CasRegister, 1, "expected [expected new], found 1"),
-        ("[{:process 0, :type :invoke, :f :read}\n", Model::Register, 2, "ends before the ]"),
+        ("[{:process 0, :type :invoke, :f :read}\n", Model::Register, 2, "missing its closing ]"),
         ("{:process 0,\n:type :invoke, :f :read", Model::Register, 2, "ends in the middle"),
         (
             "INFO  jepsen.util - 0 :invoke :read nil\nINFO  jepsen.util - 0 :ok :write 1",
             Model::Register,
             2,
-            "has called :read",
+            "called :read",
         ),
-        ("{\"type\":\"return\",\"operation\":1}", Model::Lock, 1, "was not called before"),
+        ("{\"type\":\"return\",\"operation\":1}", Model::Lock, 1, "this operation returns without a matching call"),
         (
             "{\"type\":\"invoke\",\"operation\":1,\"process\":\"a\",\"data\":{\"op\":\"dance\"}}",
             Model::Lock,

@@ -204,7 +204,7 @@ mod tests {
             ("raft-lock", "S1 leads again", "(c) S5 is down"),
             ("raft-lock", "lease over: lets go", "lease expired"),
             ("queue", "visibility timeout over", "visibility timeout expired"),
-            ("queue", "c1: works", "c1: processing"),
+            ("queue", "w1: works", "w1: processing"),
         ] {
             let time = |builtin: &lightcone_core::tables::Builtin, words| {
                 let mut s = Session::new(labs::parse(&builtin.json()).expect("it is valid"));

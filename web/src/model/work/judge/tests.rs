@@ -23,7 +23,7 @@ fn an_opened_history_is_judged_at_once_or_by_the_helper_and_comes_to_the_same() 
     assert_eq!(bench.judge(|| false), None);
     assert_eq!(verdicts(&bench), [Some(Verdict::No), Some(Verdict::Yes), Some(Verdict::Yes)]);
     assert_eq!(bench.broken(), Some(2));
-    assert!(bench.sentence().contains("“write 2” by 0 was over before it began"), "{}", bench.sentence());
+    assert!(bench.sentence().contains("“write 2” by 0 finished before it began"), "{}", bench.sentence());
     let found = bench.found.clone();
     bench.open("stale.edn".into(), STALE.into());
     let job = bench.judge(|| true).expect("there was no time for it here");
