@@ -183,7 +183,7 @@ fn unusable_input_has_status_two_one_clear_sentence_and_no_output() {
         (&["run", "-"][..], "{", "standard input"),
         (&["run", "-"], "{}", "$: the key \"format\" is missing"),
         (&["run", "-"], &CRASH.replace("P2", "P9"), "$.acts[1].act.crash.node: there is no process \"P9\""),
-        (&["run", "-"], &CRASH.replace("until_ms", "untill_ms"), "$.untill_ms: this key is unknown"),
+        (&["run", "-"], &CRASH.replace("until_ms", "untill_ms"), "$.untill_ms: unknown key"),
         (&["run", "-"], &CRASH.replace("\"seed\":5", "\"seed\":-5"), "$.seed: expected a whole number"),
         (&["run", "no/such/file"], "", "no/such/file"),
         (&["run"], "", "needs a scenario"),

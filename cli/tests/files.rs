@@ -89,7 +89,7 @@ fn one_line_says_what_was_skipped() {
     let path = file("prefixed.log", "INFO:root:A [1,0] asks\nINFO:root:B [1,1] answers\n");
     assert_eq!(
         complaint(&run("import", &path)),
-        format!("lightcone: {path}: skipped a prefix such as “INFO:root:” in 2 lines\n")
+        format!("lightcone: {path}: skipped a prefix such as “INFO:root:” on 2 lines\n")
     );
 }
 

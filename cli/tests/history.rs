@@ -29,7 +29,7 @@ fn the_first_line_is_the_verdict_and_the_status_says_it_too() {
     let text = said(&output);
     assert_eq!((text.lines().next(), output.status.code()), (Some("not linearizable"), Some(1)));
     assert!(text.contains("longest linearizable prefix: 1 of 2 operations"), "{text}");
-    assert!(text.contains("cannot be placed: read → 2, by 0 (called in line 3, returned in line 4)"), "{text}");
+    assert!(text.contains("cannot be placed: read → 2, by 0 (called on line 3, returned on line 4)"), "{text}");
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn what_is_wrong_is_said_in_a_sentence() {
         (&["history", &broken, "--model", "register"], "line 2: process 0 called :read"),
         (&["history", &broken, "--model", "register", "--states", "0"], "from 1 to"),
         (&["history", &broken, "--model", "register", "--consistency", "strong"], "expected one of linearizable"),
-        (&["history", &appends, "--model", "kv", "--consistency", "causal"], "line 1: causal consistency is about"),
+        (&["history", &appends, "--model", "kv", "--consistency", "causal"], "line 1: causal consistency applies only to"),
         (&["history", "no-such-file", "--model", "kv"], "no-such-file"),
     ] {
         let output = lightcone(args);

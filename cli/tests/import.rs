@@ -117,10 +117,10 @@ fn what_is_wrong_is_said_in_a_sentence() {
         (&["import"][..], "needs a log"),
         (&["import", "no-such.log"], "no-such.log"),
         (&["import", &log], "describe the format with --parser"),
-        (&["import", &log, "--parser", "(?<host>x)"], "lacks the group (?<clock>"),
+        (&["import", &log, "--parser", "(?<host>x)"], "has no group (?<clock>"),
         (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z"], "invalid regular expression"),
         (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z)"], "matches nothing"),
-        (&["import", &log, "--delimiter", "["], "--delimiter: this is invalid regular expression"),
+        (&["import", &log, "--delimiter", "["], "--delimiter: invalid regular expression"),
     ] {
         let output = lightcone(args);
         let words_said = complaint(&output);

@@ -90,7 +90,7 @@ fn what_is_wrong_has_its_line_and_status_two() {
         (SMALL.to_vec(), "", "memory-trace needs a file"),
         (with(1, "0"), "", "--cpus: expected a whole number from 1 to 64, found \"0\""),
         (with(1, "65"), "", "--cpus"),
-        (with(3, "1000"), "", "--size, --ways, --line: 1000 bytes do not make a power of two of sets"),
+        (with(3, "1000"), "", "--size, --ways, --line: the number of sets must be a power of two, but size / (ways × line) is 1000"),
         (with(7, "48"), "", "a power of two"),
         (with(5, "+2"), "", "--ways: expected a whole number"),
         (with(5, "18446744073709551615"), "", "--size, --ways, --line"),
@@ -104,8 +104,8 @@ fn what_is_wrong_has_its_line_and_status_two() {
             "--protocol: expected one of mesi, msi, moesi, mesif",
         ),
         ([&small("-")[..], &["--supplier", "bus"]].concat(), "", "--supplier: expected one of cache, memory"),
-        ([&small("-")[..], &["--write", "through", "--protocol", "moesi"]].concat(), "", "--write: with write-through"),
-        ([&small("-")[..], &["--protocol", "mesif", "--supplier", "memory"]].concat(), "", "--supplier: in MESIF"),
+        ([&small("-")[..], &["--write", "through", "--protocol", "moesi"]].concat(), "", "--write: write-through uses"),
+        ([&small("-")[..], &["--protocol", "mesif", "--supplier", "memory"]].concat(), "", "--supplier: the supplier must be \"cache\" in MESIF"),
         ([&small("-")[..], &["--table", "no/such/file"]].concat(), "0 r 0\n", "no/such/file"),
         ([&["a", "b"][..], &small("c")].concat(), "", "3 files were given, one per processor, but --cpus is 2"),
         ([&["-"][..], &small("-")].concat(), "", "only one file can be - (standard input)"),
@@ -203,7 +203,7 @@ fn a_table_has_a_row_for_each_access() {
         ["-", "--cpus", "1", "--size", "64", "--ways", "1", "--line", "64", "--protocol", "moesi", "--table", table];
     counters(&traced(&args, b"w 0\nr 40\n"));
     let told = std::fs::read_to_string(&path).expect("a table");
-    assert!(told.ends_with("2,P0 reads 0x40,E,WriteBack BusRd,memory,0x0 goes from M\n"), "{told}");
+    assert!(told.ends_with("2,P0 reads 0x40,E,WriteBack BusRd,memory,0x0 evicted from M\n"), "{told}");
 }
 
 /// Resident memory of a process in bytes, if `/proc` is available.

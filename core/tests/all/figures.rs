@@ -189,7 +189,7 @@ fn what_is_no_request_is_said_to_be_none() {
     let (run, _) = played_builtin("vector-clocks", "textbook");
     assert_eq!(
         Only::request(&run, 9_999).unwrap_err(),
-        format!("there is no event 9999; the run has {}", run.trace().len())
+        format!("there is no event 9999; the run has {} events", run.trace().len())
     );
     assert_eq!(Only::request(&run, 0).unwrap_err(), "event 0 is neither a request nor caused by one");
 }

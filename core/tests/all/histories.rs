@@ -43,7 +43,7 @@ fn the_longest_prefix_and_what_breaks_it_are_told() {
     );
     let said = report(&history, &judgement);
     assert!(said.starts_with("not linearizable\nlongest linearizable prefix: 3 of 5 operations"), "{said}");
-    assert!(said.contains("cannot be placed: read → 1, by 1 (called in line 7, returned in line 8)"), "{said}");
+    assert!(said.contains("cannot be placed: read → 1, by 1 (called on line 7, returned on line 8)"), "{said}");
     assert!(said.contains("would have seen: 2"), "{said}");
 }
 

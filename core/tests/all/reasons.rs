@@ -34,10 +34,10 @@ fn every_timer_that_runs_out_says_why_and_so_does_what_it_leads_to() {
 #[test]
 fn the_moments_of_a_run_have_what_its_scenario_is_about() {
     for (lab, scenario, what) in [
-        ("zk-lock", "sleeper", "file: rejected: write 1 of c1"),
+        ("zk-lock", "sleeper", "file: rejected: write 1 by c1"),
         ("zk-lock", "holder-crash", "expired"),
         ("raft-lock", "deadlock-two", "deadlock"),
-        ("queue", "consumer-crash", "visibility timeout over"),
+        ("queue", "consumer-crash", "visibility timeout expired"),
         ("queue", "poison", "dead letter"),
     ] {
         let run = played(lab, scenario);

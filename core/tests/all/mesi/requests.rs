@@ -31,7 +31,7 @@ fn what_makes_no_sense_is_refused_with_its_place() {
         ("\"protocol\":\"dragon\"", "", "$.setup.protocol: expected one of mesi, msi, moesi, mesif"),
         ("\"supplier\":\"bus\"", "", "$.setup.supplier: expected one of cache, memory"),
         ("\"write\":\"around\"", "", "$.setup.write: expected one of back, through, through-allocate"),
-        ("\"write\":\"through\",\"protocol\":\"moesi\"", "", "$.setup.write: with write-through"),
+        ("\"write\":\"through\",\"protocol\":\"moesi\"", "", "$.setup.write: write-through uses only"),
         (
             "\"protocol\":\"mesif\",\"supplier\":\"memory\"",
             "",

@@ -499,7 +499,7 @@ fn an_exercise_begins_with_what_is_in_the_caches() {
 
 #[test]
 fn a_list_of_contents_says_which_line_was_used_last() {
-    for (order, gone) in [(["x", "y"], "x goes from S"), (["y", "x"], "y goes from S")] {
+    for (order, gone) in [(["x", "y"], "x evicted from S"), (["y", "x"], "y evicted from S")] {
         let list = order.map(|key| format!("{{\"key\":\"{key}\",\"state\":\"S\"}}")).join(",");
         let run = run(parse(&format!(
             "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"setup\":{{\"lines\":2,\"contents\":{{\"C1\":[{list}]}}}},\"acts\":[\

@@ -53,7 +53,7 @@ fn an_unknown_form_asks_for_an_expression_and_tries_it() {
     assert!(matches!(&desk.ask.trial, Some(Ok(log)) if log.executions[0].events.len() == 2));
     let whole = desk.carry_out(LogCommand::Read).expect("something to find");
     assert!(whole.whole && desk.ask.working);
-    desk.carry_out(LogCommand::Found(Box::new(whole.clone()), Err("it was stopped".into())));
+    desk.carry_out(LogCommand::Found(Box::new(whole.clone()), Err("parsing was stopped".into())));
     assert_eq!(desk.ask.trouble.as_deref(), Some("Parsing was stopped."));
     desk.carry_out(LogCommand::Found(Box::new(whole), Ok(matches)));
     assert!(!desk.ask.open && desk.execution().is_some_and(|e| &*e.events[1].text == "down"));
