@@ -83,7 +83,10 @@ fn what_is_wrong_is_said_in_a_sentence() {
         (&["history", &broken, "--model", "register"], "line 2: process 0 called :read"),
         (&["history", &broken, "--model", "register", "--states", "0"], "from 1 to"),
         (&["history", &broken, "--model", "register", "--consistency", "strong"], "expected one of linearizable"),
-        (&["history", &appends, "--model", "kv", "--consistency", "causal"], "line 1: causal consistency applies only to"),
+        (
+            &["history", &appends, "--model", "kv", "--consistency", "causal"],
+            "line 1: causal consistency applies only to",
+        ),
         (&["history", "no-such-file", "--model", "kv"], "no-such-file"),
     ] {
         let output = lightcone(args);

@@ -95,7 +95,8 @@ fn messages_are_handed_up_once_in_order_and_all_in_the_end() {
             let record = run.trace().record(id);
             if record.kind == Kind::Link {
                 assert!(run.trace().vector(record).is_none(), "seed {seed}: frames of the layer have no stamp");
-                resent += usize::from(["resends frame", "duplicate frame"].iter().any(|s| run.label(id).starts_with(s)));
+                resent +=
+                    usize::from(["resends frame", "duplicate frame"].iter().any(|s| run.label(id).starts_with(s)));
             }
             if record.kind == Kind::Drop {
                 assert!(run.data(id).contains("\"layer\":\"link\""), "seed {seed}: what is lost is a frame");

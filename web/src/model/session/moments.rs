@@ -1,9 +1,9 @@
 //! Key moments of a run: a scenario's scripted steps, or else events such as a crash, a timeout or a new leader.
 
-mod former;
 mod present;
 
 use super::Session;
+use lightcone_core::labs::former_moments;
 use lightcone_core::tables::Step;
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{ProcessFrame, Sign};
@@ -58,7 +58,8 @@ impl Session {
         let words = plain(asked);
         let matches = |text: &str| !words.is_empty() && plain(text).contains(&words);
         // The former wording comes first, so that an existing link still opens the same moment.
-        let formerly = |m: &&Moment| matches(&former::wording(self.lab().spec().id, self.builtin_id(), &m.words));
+        let formerly =
+            |m: &&Moment| matches(&former_moments::wording(self.lab().spec().id, self.builtin_id(), &m.words));
         let by_words = || all.iter().find(formerly).or_else(|| all.iter().find(|m| matches(&m.words)));
         let Some(found) = number.map_or_else(by_words, |n| all.get(n.checked_sub(1)?)) else {
             let first = all.first().map(|m| format!(", starting with “{}”", m.words)).unwrap_or_default();

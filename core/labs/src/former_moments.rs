@@ -1,6 +1,6 @@
 //! The former wording of key moments. Existing links name a moment by part of its text, and must keep working.
 
-use lightcone_core::base::words::reword;
+use lightcone_base::words::reword;
 
 /// Lab (empty for all), current phrase and former phrase. A phrase with `{}` is a template for a whole event.
 const PHRASES: &[(&str, &str, &str)] = &[
@@ -72,7 +72,7 @@ const STEPS: &[(&str, &str, &str)] = &[
 ];
 
 /// The former text of a moment in a lab's run, which may be a built-in scenario.
-pub(super) fn wording(lab: &str, builtin: Option<&str>, text: &str) -> String {
+pub fn wording(lab: &str, builtin: Option<&str>, text: &str) -> String {
     if let Some((_, name, caption)) = STEPS.iter().find(|(id, name, _)| builtin == Some(id) && text.starts_with(name)) {
         return format!("{name} {caption}");
     }
