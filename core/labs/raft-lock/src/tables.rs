@@ -285,7 +285,7 @@ static RULES: [Rule; 24] = [
     Rule::liveness(
         "stuck",
         "Eventually there is a leader, all members have applied the same entries, and no client waits needlessly.",
-        "liveness after faults have ended",
+        lightcone_kit::words::LIVENESS_SOURCE,
     ),
     Rule::safety(
         "majorities-overlap",

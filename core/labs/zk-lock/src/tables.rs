@@ -173,7 +173,7 @@ static RULES: [Rule; 10] = [
     Rule::liveness(
         "stuck",
         "Eventually there is a leader, all servers have applied the same transactions, and no client waits needlessly.",
-        "liveness after faults have ended",
+        lightcone_kit::words::LIVENESS_SOURCE,
     ),
     Rule::safety(
         "balanced-unlock",
