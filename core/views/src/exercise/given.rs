@@ -68,7 +68,8 @@ impl Given {
 pub(super) fn unfit(scenario: &Scenario, own: &OwnExercise) -> Option<&'static str> {
     let fits = |(field, value): &&(&str, &str)| {
         let with = scenario.with_setup_field(field, value);
-        with.is_ok_and(|with| with.setup.fields == scenario.setup.fields)
+        let params = scenario.lab.spec().setup;
+        with.is_ok_and(|with| with.setup.fields.whole(params) == scenario.setup.fields.whole(params))
     };
     own.needs.iter().find(|need| !fits(need)).map(|(field, _)| *field)
 }
