@@ -5,6 +5,8 @@
 pub struct DiagramStyle {
     /// Write the operation beside each request.
     pub label_requests: bool,
+    /// Write the label beside each request, reply, delivery and local event, and the reason beside a crash.
+    pub label_marks: bool,
     /// Kinds of messages that are sent all the time, such as heartbeats. They are folded or drawn faintly.
     pub routine: &'static [&'static str],
     /// Kinds of replies that are routine if the message they answer is.
@@ -21,6 +23,7 @@ impl DiagramStyle {
     /// Every message is drawn, and time is to scale.
     pub const PLAIN: DiagramStyle = DiagramStyle {
         label_requests: false,
+        label_marks: false,
         routine: &[],
         routine_replies: &[],
         routine_timers: &[],

@@ -47,7 +47,7 @@ pub(crate) fn spec(source: &'static Source, description: &'static Description) -
         timers: timers(description),
         sorts: names(&description.kinds),
         faults: description.faults.as_deref().map(names),
-        diagram: DiagramStyle { label_requests: true, routine, routine_timers: routine, ..DiagramStyle::PLAIN },
+        diagram: DiagramStyle { label_marks: true, routine, routine_timers: routine, ..DiagramStyle::PLAIN },
         program: Some(program),
         rules,
         ..SPEC

@@ -1,19 +1,33 @@
-//! Request labels, for labs in which no message shows what was requested.
+//! Labels of marks, for labs in which no message shows what was requested or delivered.
 
 use super::super::scene::Rect;
 use super::{LABEL, Sheet};
+use lightcone_base::words::shorten;
 use lightcone_tables::Value;
-use lightcone_trace::{Act, Kind, RecordId};
+use lightcone_trace::{Act, Kind, NONE, RecordId};
+
+const CHARS_MAX: usize = 28;
 
 impl Sheet<'_> {
-    /// Labels each visible request with its operation and first argument.
+    /// Labels the visible marks that the lab asks for.
     pub(super) fn draw_request_words(&mut self) {
-        if !self.run.scenario().lab.spec().diagram.label_requests {
+        let style = self.run.scenario().lab.spec().diagram;
+        if !style.label_requests && !style.label_marks {
             return;
         }
         let all = self.drawn();
-        for &(id, record) in all.iter().filter(|(_, record)| record.kind == Kind::Request) {
-            let Some(text) = self.request_words(id).filter(|_| !self.is_ahead(id)) else { continue };
+        for &(id, record) in all.iter() {
+            let text = match record.kind {
+                _ if self.is_ahead(id) => None,
+                Kind::Request if style.label_requests => self.request_words(id),
+                _ if !style.label_marks => None,
+                Kind::Request | Kind::Reply | Kind::Deliver | Kind::Local => {
+                    Some(shorten(&self.run.label(id), CHARS_MAX))
+                }
+                Kind::Crash if record.cause != NONE => self.run.label(id).split(':').next().map(String::from),
+                _ => None,
+            };
+            let Some(text) = text else { continue };
             let (w, h) = self.ground(&text, LABEL);
             let (x, y) = self.place_of(id);
             let over = y - self.r * 2.0 - h;
@@ -28,6 +42,9 @@ impl Sheet<'_> {
                 (x - aside - w, level),
                 (x - w / 2.0, over - h),
             ];
+            let under = y + self.r * 2.0;
+            let more = [(x - 4.0, under), (x - w + 4.0, under), (x - w / 2.0, under + h), (x - 4.0, over - h)];
+            let places = places.into_iter().chain(more.into_iter().filter(|_| style.label_marks));
             let Some(rect) = self.room.place(places.map(|(x, y)| Rect { x, y, w, h })) else { continue };
             let alpha = self.alpha(self.cone(id), false);
             self.write(rect, text, LABEL, Self::word_ink(record.node), alpha);
