@@ -9,7 +9,7 @@ mod ui;
 fn main() {
     platform::catch_panics();
     platform::install_python();
-    if platform::helped() {
+    if platform::run_if_worker() {
         return;
     }
     let render = || {

@@ -7,7 +7,6 @@ mod editor;
 mod entries;
 mod files;
 mod focus;
-mod helper;
 mod leave;
 mod matcher;
 mod paint;
@@ -16,13 +15,13 @@ mod site;
 mod view;
 mod visits;
 mod window;
+mod worker;
 
 pub(crate) use api::install_api;
 pub(crate) use editor::Editor;
 pub(crate) use entries::{EntryId, entry_id, forget_query, identify_entry, push_entry, set_hash};
 pub(crate) use files::{hold, name_and_size, read_piece, read_texts, release};
 pub(crate) use focus::{is_button, keep_focus, leave_button};
-pub(crate) use helper::{Helper, helped};
 pub(crate) use leave::{copy_picture, fetch_files, save_bytes, save_picture};
 pub(crate) use matcher::Matcher;
 pub(crate) use paint::paint;
@@ -37,3 +36,4 @@ pub(crate) use window::{
     set_title, size_canvas, spare_canvas, store, stored, taken_here, use_focus, walk_menu, when_fonts_are_ready,
     window, window_height, window_width,
 };
+pub(crate) use worker::{WorkerHandle, run_if_worker};

@@ -241,7 +241,7 @@ fn a_picture_file_says_of_each_mark_and_arrow_what_it_is() {
         let picture = svg::write(&scene, &run, &index, Theme::Light, "A run", &run.scenario().to_json());
         for event in &scene.events {
             let at_us = run.trace().record(event.id).at_us;
-            let (x, y) = (svg::n(event.at.0), svg::n(event.at.1));
+            let (x, y) = (svg::format_number(event.at.0), svg::format_number(event.at.1));
             let head = format!(
                 "<g data-event=\"{}\" data-at-us=\"{at_us}\" transform=\"translate({x} {y})\"><title>",
                 event.id

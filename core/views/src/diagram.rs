@@ -11,10 +11,10 @@ mod index;
 mod labels;
 mod layout;
 pub(crate) mod marks;
+mod message_kinds;
 mod overview;
 pub mod scene;
 pub mod search;
-mod sorts;
 pub mod svg;
 pub mod theme;
 pub mod words;
@@ -26,8 +26,8 @@ pub use layout::{
     HistoryLook, HistoryMap, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap, is_dense, lay_out,
     lay_out_history, lay_out_log, shown_of_history, visible,
 };
+pub use message_kinds::{LINK_LAYER, kind_of_message, look_of_kind, message_kind_of_record};
 pub use overview::{Overview, lay_out_overview};
-pub use sorts::{LINK_LAYER, look_of_sort, sort_of_message, sort_of_record};
 
 use lightcone_tables::ClockLabels;
 use lightcone_trace::{MessageId, NodeId, RecordId};

@@ -221,7 +221,7 @@ pub(crate) enum Command {
 impl Command {
     /// Whether it only changes the view and may arrive many times per second.
     pub(crate) fn only_looks(&self) -> bool {
-        matches!(self, Command::Log(wish) if wish.only_looks())
+        matches!(self, Command::Log(command) if command.only_looks())
             || matches!(
                 self,
                 Command::Hover(_) | Command::Zoom(..) | Command::ZoomHere(_) | Command::Pan(_) | Command::Seek(_)

@@ -99,9 +99,9 @@ impl LogCommand {
     /// Whether it only changes the view and may arrive many times per second.
     pub(crate) fn only_looks(&self) -> bool {
         match self {
-            LogCommand::Below(wish) => wish.only_looks(),
-            wish => matches!(
-                wish,
+            LogCommand::Below(command) => command.only_looks(),
+            command => matches!(
+                command,
                 LogCommand::Hover(_)
                     | LogCommand::Zoom(..)
                     | LogCommand::Pan(..)
@@ -128,7 +128,7 @@ impl LogCommand {
 
 /// The open log and its view.
 #[derive(Default)]
-pub(crate) struct Desk {
+pub(crate) struct Viewer {
     /// Whether the log replaces the simulator on screen.
     pub open: bool,
     /// Each file's name and first line in `text`.
@@ -156,9 +156,9 @@ pub(crate) struct Other {
     pub part: Option<[Option<u32>; 2]>,
 }
 
-pub(crate) type DeskRef = Rc<Store<Desk>>;
+pub(crate) type ViewerRef = Rc<Store<Viewer>>;
 
-pub(crate) type DeskModel = Model<Desk>;
+pub(crate) type ViewerModel = Model<Viewer>;
 
 /// Bytes at the start of a text that show what kind of text it is.
 const KIND_BYTES: usize = 4_000;
@@ -195,13 +195,13 @@ pub(crate) fn may_be_log(text: &str) -> bool {
         && !is_scenario(text)
 }
 
-impl Desk {
+impl Viewer {
     /// Applies a command. Returns a job for the matcher if one is needed.
-    pub(crate) fn carry_out(&mut self, wish: LogCommand) -> Option<Asked> {
-        match wish {
+    pub(crate) fn carry_out(&mut self, command: LogCommand) -> Option<Asked> {
+        match command {
             LogCommand::Open(files) => return self.take(files),
             LogCommand::Again(again) => return self.open_again(*again),
-            LogCommand::Close => *self = Desk::default(),
+            LogCommand::Close => *self = Viewer::default(),
             LogCommand::Execution(n) => self.show(n),
             LogCommand::Ask { open } => {
                 self.ask.open = open;
@@ -222,8 +222,8 @@ impl Desk {
             LogCommand::Against(other) => self.compare(other),
             LogCommand::Part => self.show_part(),
             LogCommand::Save(_) | LogCommand::Replay => {}
-            LogCommand::Below(wish) => self.look(*wish, true),
-            wish => self.look(wish, false),
+            LogCommand::Below(command) => self.look(*command, true),
+            command => self.look(command, false),
         }
         None
     }
@@ -243,9 +243,9 @@ impl Desk {
     }
 
     /// Applies a view command. Both executions scroll together, but only one has a selection.
-    fn look(&mut self, wish: LogCommand, below: bool) {
+    fn look(&mut self, command: LogCommand, below: bool) {
         let both = matches!(
-            wish,
+            command,
             LogCommand::Zoom(..)
                 | LogCommand::Pan(..)
                 | LogCommand::Go(_)
@@ -255,14 +255,14 @@ impl Desk {
                 | LogCommand::Pattern(_)
         );
         let lets_go = matches!(
-            wish,
+            command,
             LogCommand::Choose(_) | LogCommand::Visit(_) | LogCommand::Step { .. } | LogCommand::Hit { .. }
         );
         let sheets = [Some((self.shown, &mut self.sheet)), self.other.as_mut().map(|o| (o.shown, &mut o.sheet))];
         for (n, (shown, sheet)) in sheets.into_iter().flatten().enumerate() {
             let Some(execution) = self.log.executions.get(shown) else { continue };
             if both || (n == 1) == below {
-                sheet.carry_out(execution, wish.clone());
+                sheet.carry_out(execution, command.clone());
             } else if lets_go {
                 sheet.carry_out(execution, LogCommand::Choose(None));
             }
@@ -315,7 +315,7 @@ impl Desk {
     /// Concatenates files and opens them.
     fn take(&mut self, files: Vec<(String, String)>) -> Option<Asked> {
         let size = self.sheet.size;
-        *self = Desk { open: true, ..Desk::default() };
+        *self = Viewer { open: true, ..Viewer::default() };
         self.sheet.size = size;
         let mut line = 1;
         for (name, text) in files {

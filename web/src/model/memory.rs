@@ -106,7 +106,7 @@ pub(crate) enum Stage {
 }
 
 /// The open trace and its view.
-pub(crate) struct Desk {
+pub(crate) struct Viewer {
     /// Name of the file or pattern.
     pub name: String,
     pub accesses: Rc<Accesses>,
@@ -150,13 +150,13 @@ pub(crate) struct Overview {
     pub costly: Vec<(u64, LineTally)>,
 }
 
-pub(crate) type DeskRef = Rc<Store<Desk>>;
+pub(crate) type ViewerRef = Rc<Store<Viewer>>;
 
-pub(crate) type DeskModel = Model<Desk>;
+pub(crate) type ViewerModel = Model<Viewer>;
 
-impl Default for Desk {
-    fn default() -> Desk {
-        Desk {
+impl Default for Viewer {
+    fn default() -> Viewer {
+        Viewer {
             name: String::new(),
             accesses: Rc::default(),
             shape: USUAL,
@@ -188,10 +188,10 @@ pub(crate) fn looks_like_trace(head: &[u8]) -> bool {
     decoded.is_ok() && TraceReader::new(PROCESSORS_MAX).recognises(&text.replace('\r', "\n"))
 }
 
-impl Desk {
+impl Viewer {
     /// Applies the commands that need no browser.
-    pub(crate) fn carry_out(&mut self, wish: &MemoryCommand) {
-        match wish {
+    pub(crate) fn carry_out(&mut self, command: &MemoryCommand) {
+        match command {
             MemoryCommand::Make(mix) => {
                 self.begin(pattern_name(mix));
                 self.accesses = Rc::new(mix.accesses());
@@ -227,7 +227,7 @@ impl Desk {
     fn begin(&mut self, name: String) {
         let (shape, ticket, decimal) = (self.shape, self.ticket + 1, self.decimal);
         let reader = TraceFile::new(TraceReader::new(PROCESSORS_MAX).decimal(decimal));
-        *self = Desk { name, shape, ticket, decimal, reader, sort: self.sort, ..Desk::default() };
+        *self = Viewer { name, shape, ticket, decimal, reader, sort: self.sort, ..Viewer::default() };
     }
 
     /// Starts reading a file. Returns the ticket for its chunks.
@@ -490,7 +490,7 @@ impl Desk {
     }
 }
 
-/// Parses the shape that [`Desk::to_keep`] wrote.
+/// Parses the shape that [`Viewer::to_keep`] wrote.
 fn shape_of(how: &str) -> Option<Shape> {
     let mut words = how.splitn(5, ' ');
     let mut number = || words.next()?.parse().ok();

@@ -10,13 +10,13 @@ mod load;
 pub(crate) mod look;
 mod moments;
 
+mod commands;
 mod read;
 mod show;
 mod state;
 #[cfg(test)]
 mod tests;
 mod window;
-mod wishes;
 
 pub(crate) use acts::{ActRow, read_millis};
 pub(crate) use branching::History;

@@ -127,7 +127,7 @@ impl Step {
 
 /// A message from a worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Word {
+pub(crate) enum Report {
     /// Done and total.
     Progress(u64, u64),
     /// Runs tried and coverage.
@@ -158,14 +158,14 @@ impl Job {
     }
 }
 
-impl Word {
+impl Report {
     /// Whether this is the worker's last message.
     pub(crate) fn is_answer(&self) -> bool {
-        !matches!(self, Word::Progress(..) | Word::Tried(..) | Word::Found(..) | Word::Shrinking(_))
+        !matches!(self, Report::Progress(..) | Report::Tried(..) | Report::Found(..) | Report::Shrinking(_))
     }
 
     /// Whether this is a progress report that may be skipped.
     pub(crate) fn is_passing(&self) -> bool {
-        matches!(self, Word::Progress(..) | Word::Tried(..) | Word::Shrinking(_))
+        matches!(self, Report::Progress(..) | Report::Tried(..) | Report::Shrinking(_))
     }
 }

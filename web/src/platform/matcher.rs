@@ -1,6 +1,6 @@
 //! Runs the browser's regular expressions on a log, in a worker so that a runaway match can be stopped.
 
-use super::helper::whole;
+use super::worker::whole;
 use crate::model::log::{Asked, Matches};
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Object, Reflect, Uint32Array};

@@ -1,6 +1,6 @@
 //! The browser window: frames, storage, the URL, the clipboard, downloads and panics.
 
-use super::helper;
+use super::worker;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Function, Reflect};
 use std::cell::{Cell, RefCell};
@@ -49,7 +49,7 @@ pub(crate) fn remember_scenario(json: String) {
 pub(crate) fn catch_panics() {
     yew::set_custom_panic_hook(Box::new(|info| {
         let what = info.to_string();
-        if helper::helper_failed(&what) {
+        if worker::worker_failed(&what) {
             return;
         }
         let scenario = SCENARIO.with(|s| s.try_borrow().map(|s| s.clone()).unwrap_or_default());

@@ -21,17 +21,17 @@ use crate::model::command::{Command, Form};
 use crate::model::console::LogRef;
 use crate::model::layout::{Edge, Layout};
 use crate::model::log;
-use crate::model::memory::{Desk, DeskRef};
+use crate::model::memory::{Viewer, ViewerRef};
 use crate::model::session::Session;
-use crate::model::work::Word;
+use crate::model::work::Report;
 use crate::model::work::challenge::ChallengeRef;
 use crate::model::work::explore::{Explorer, ExplorerRef};
-use crate::model::work::judge::{Bench, BenchRef};
+use crate::model::work::judge::{Checker, CheckerRef};
 use crate::model::{Store, look};
 use crate::platform::{self, Frames, paint};
 use crate::ui::app::menu::ContextMenu;
 use crate::ui::console::Console;
-use crate::ui::controls::{Header, Help, Leaving, Transport, close_when_left};
+use crate::ui::controls::{ExportDialog, Header, Help, Transport, close_when_left};
 use crate::ui::diagram::{CutBar, Diagram, Overview, SceneRef, Tip, Toolbar};
 use crate::ui::panels::{CompareBar, Spoken};
 use crate::ui::program::Rejected;
@@ -77,12 +77,11 @@ pub(crate) struct App {
     explorer: ExplorerRef,
     cards: ChallengeRef,
     /// The history of operations being checked.
-    bench: BenchRef,
+    checker: CheckerRef,
     /// The console's input and output.
     lines: LogRef,
-    /// The memory trace.
-    desk: DeskRef,
-    log: log::DeskRef,
+    memory_trace: ViewerRef,
+    log: log::ViewerRef,
     rejected: Option<Rc<Rejected>>,
     /// `None` until it is fetched.
     glossary: Option<Rc<Glossary>>,
@@ -103,7 +102,7 @@ pub(crate) enum Msg {
     },
     NoticeOver,
     /// A message from a worker.
-    Word(working::WorkerRole, Word),
+    Report(working::WorkerRole, Report),
     /// The URL is due to be written.
     Address,
     /// The user has gone back or forward, or changed the address.
@@ -145,10 +144,10 @@ impl Component for App {
             alone: false,
             explorer: Store::new(Explorer::default(), |_| {}),
             cards: working::kept_cards(),
-            bench: Store::new(Bench::default(), |_| {}),
+            checker: Store::new(Checker::default(), |_| {}),
             lines: opening::kept_lines(),
-            desk: Store::new(Desk::default(), |_| {}),
-            log: Store::new(log::Desk::default(), |_| {}),
+            memory_trace: Store::new(Viewer::default(), |_| {}),
+            log: Store::new(log::Viewer::default(), |_| {}),
             rejected: None,
             glossary: None,
         };
@@ -193,7 +192,7 @@ impl Component for App {
             Msg::Notice { text, is_error } => self.notices.show(text, is_error),
             Msg::NoticeOver => self.notices.dismiss(),
             Msg::Glossary(glossary) => self.glossary = Some(Rc::new(glossary)),
-            Msg::Word(from, word) => return self.hear_from(from, word),
+            Msg::Report(from, report) => return self.hear_from(from, report),
             Msg::Address => {
                 return self.keep_run();
             }
@@ -254,7 +253,7 @@ impl Component for App {
                 <Transport {model} on={on.clone()} />
                 { self.way_out(&on) }
                 if self.dialogs.help { <Help on={on.clone()} /> }
-                if let Some(first) = self.dialogs.export_dialog { <Leaving model={self.store.model()} {first} seen={self.canvases.size()} on={on.clone()} /> }
+                if let Some(first) = self.dialogs.export_dialog { <ExportDialog model={self.store.model()} {first} seen={self.canvases.size()} on={on.clone()} /> }
                 { self.exercise_view(&on) }{ self.working_view(&on) }{ self.notices.view(&on) }
             </div>
             </ContextProvider<Glossed>>
@@ -419,7 +418,7 @@ impl App {
         paint(&ctx, &scene, self.theme, scale * zoom);
         self.place_hint(&scene, zoom);
         let moved = self.canvases.set_scene(scene);
-        self.canvases.paint_companions(session, &self.bench, self.theme);
+        self.canvases.paint_companions(session, &self.checker, self.theme);
         if let Some(embedder) = &self.embedder {
             embedder.notify(session);
         }

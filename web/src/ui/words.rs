@@ -75,7 +75,7 @@ fn Words(props: &TextProps) -> Html {
         seen.push(entry);
         parts.push(html! { { &text[end..place.start] } });
         let (word, says) = (text[place.clone()].to_string(), glossary.entries[entry].text.clone());
-        parts.push(html! { <Word {word} term={glossary.entries[entry].term.clone()} {says} /> });
+        parts.push(html! { <Report {word} term={glossary.entries[entry].term.clone()} {says} /> });
         end = place.end;
     }
     parts.push(html! { { &text[end..] } });
@@ -105,7 +105,7 @@ fn place(at: &Element) -> String {
 }
 
 #[component]
-fn Word(props: &WordProps) -> Html {
+fn Report(props: &WordProps) -> Html {
     let open = use_state(|| None::<String>);
     let setter = open.setter();
     let show = Callback::from(move |target: Option<EventTarget>| {

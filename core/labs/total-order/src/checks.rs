@@ -1,7 +1,7 @@
 //! Checks for total order, based on the `send` and `deliver` records.
 
 use super::notes::{self, Note};
-use super::{Desk, Multicast, TotalOrder, account, sequencer};
+use super::{Handler, Multicast, TotalOrder, account, sequencer};
 use lightcone_kit::deliveries::{Once, SenderOrder};
 use lightcone_kit::sequence::{Place, SamePrefix};
 use lightcone_kit::words::names;
@@ -107,8 +107,8 @@ impl Check<TotalOrder> for Stuck {
         let ctx = watch.ctx;
         for (me, s) in seen.iter().enumerate() {
             let Some(message) = s.durable.queue.values().next() else { continue };
-            let desk = Desk { durable: s.durable, arrived: None, fresh: None };
-            let missing = desk.missing(ctx, me as NodeId, message);
+            let handler = Handler { durable: s.durable, arrived: None, fresh: None };
+            let missing = handler.missing(ctx, me as NodeId, message);
             let sent = self.open.get(&(message.origin, message.seq)).map(|(id, _)| *id);
             let (name, me) = (notes::name(ctx, message.origin, message.seq), &ctx.names[me]);
             let explain = if ctx.setup.sequencer

@@ -187,7 +187,7 @@ type Ready = Vec<(Place, Arc<Multicast>)>;
 
 /// The state that decides what can be delivered: the disk plus the current input, which is not written yet.
 #[derive(Debug)]
-struct Desk<'a> {
+struct Handler<'a> {
     durable: &'a Durable,
     /// Sender and timestamp of the message just received.
     arrived: Option<(NodeId, u32)>,
@@ -195,7 +195,7 @@ struct Desk<'a> {
     fresh: Option<(Place, Arc<Multicast>)>,
 }
 
-impl Desk<'_> {
+impl Handler<'_> {
     fn heard(&self, node: NodeId) -> u32 {
         let before = self.durable.heard[usize::from(node)];
         match self.arrived {
@@ -276,16 +276,16 @@ impl TotalOrder {
         } else {
             group::to_others(ctx, me, Message::Multicast(Arc::clone(&message)), note, write, out);
         }
-        let desk = Desk { durable, arrived: None, fresh: Some((place, message)) };
+        let handler = Handler { durable, arrived: None, fresh: Some((place, message)) };
         if ctx.setup.sequencer {
             if me == SEQUENCER {
                 // Without an effect in between, the multicast and its order message would be one event.
                 out.state(Note::Queued { before: after, after });
             }
-            return sequencer::advance(ctx, me, &desk, counter, after, out);
+            return sequencer::advance(ctx, me, &handler, counter, after, out);
         }
-        let (ready, _) = desk.look(ctx, me);
-        Self::deliver(ctx, &desk, ready, after, out);
+        let (ready, _) = handler.look(ctx, me);
+        Self::deliver(ctx, &handler, ready, after, out);
     }
 
     /// Queues and acknowledges a received multicast, then delivers any messages that are ready.
@@ -293,18 +293,18 @@ impl TotalOrder {
         assert!(durable.owed.is_none(), "a step that acknowledges comes before the next input");
         let (before, after) = (durable.clock, durable.clock.max(message.timestamp) + 1);
         let place = Self::place(&ctx.setup, durable, message);
-        let desk = Desk {
+        let handler = Handler {
             durable,
             arrived: Some((message.origin, message.timestamp)),
             fresh: Some((place, Arc::clone(message))),
         };
         let owes = !ctx.setup.no_acks;
         let write = Write::Hold(after, place, Arc::clone(message), owes);
-        let (ready, head) = desk.look(ctx, me);
+        let (ready, head) = handler.look(ctx, me);
         let head = head.map(Arc::new);
         out.with_input(Some(Note::Receive { before, after, head }), Some(write));
         let clock = if owes { Self::acknowledge(ctx, me, after, message, out) } else { after };
-        Self::deliver(ctx, &desk, ready, clock, out);
+        Self::deliver(ctx, &handler, ready, clock, out);
     }
 
     /// Multicasts an acknowledgement and returns the new clock.
@@ -318,23 +318,23 @@ impl TotalOrder {
     /// Records the sender and timestamp of a received message, then delivers any messages that are ready.
     fn hear(ctx: &Context<Self>, me: NodeId, durable: &Durable, arrived: (NodeId, u32), out: &mut Out<Self>) {
         let (before, after) = (durable.clock, durable.clock.max(arrived.1) + 1);
-        let desk = Desk { durable, arrived: Some(arrived), fresh: None };
-        let (ready, head) = if ctx.setup.sequencer { (Vec::new(), None) } else { desk.look(ctx, me) };
+        let handler = Handler { durable, arrived: Some(arrived), fresh: None };
+        let (ready, head) = if ctx.setup.sequencer { (Vec::new(), None) } else { handler.look(ctx, me) };
         let head = head.map(Arc::new);
         out.with_input(Some(Note::Receive { before, after, head }), Some(Write::Hear(after, arrived.0, arrived.1)));
-        Self::deliver(ctx, &desk, ready, after, out);
+        Self::deliver(ctx, &handler, ready, after, out);
     }
 
     /// Delivers the `ready` messages in order and applies them to the account.
-    fn deliver(ctx: &Context<Self>, desk: &Desk<'_>, ready: Ready, clock: u32, out: &mut Out<Self>) {
+    fn deliver(ctx: &Context<Self>, handler: &Handler<'_>, ready: Ready, clock: u32, out: &mut Out<Self>) {
         if ready.is_empty() {
             return;
         }
-        let heard = desk.heard_all(ctx);
-        let mut balance = desk.durable.balance;
+        let heard = handler.heard_all(ctx);
+        let mut balance = handler.durable.balance;
         for (i, (place, message)) in ready.into_iter().enumerate() {
             balance = account::after(balance, message.change);
-            let position = desk.durable.delivered + i as u32 + 1;
+            let position = handler.durable.delivered + i as u32 + 1;
             let heard = Arc::clone(&heard);
             let note = Note::Deliver { clock, position, balance, message, heard };
             out.deliver(note, Some(Write::Deliver(place, balance)));
@@ -460,18 +460,18 @@ impl Protocol for TotalOrder {
     }
 
     fn boot(ctx: &Context<Self>, me: NodeId, durable: &Durable, out: &mut Out<Self>) -> u32 {
-        let desk = Desk { durable, arrived: None, fresh: None };
+        let handler = Handler { durable, arrived: None, fresh: None };
         if ctx.setup.sequencer {
             let mut counter = if ctx.setup.counter_in_memory { 0 } else { durable.numbered };
-            sequencer::advance(ctx, me, &desk, &mut counter, durable.clock, out);
+            sequencer::advance(ctx, me, &handler, &mut counter, durable.clock, out);
             return counter;
         }
         let clock = match &durable.owed {
             Some(message) => Self::acknowledge(ctx, me, durable.clock, message, out),
             None => durable.clock,
         };
-        let (ready, _) = desk.look(ctx, me);
-        Self::deliver(ctx, &desk, ready, clock, out);
+        let (ready, _) = handler.look(ctx, me);
+        Self::deliver(ctx, &handler, ready, clock, out);
         0
     }
 

@@ -9,7 +9,7 @@
 //! not affect the order.
 
 use super::notes::{self, Note};
-use super::{Desk, Durable, Message, Multicast, Place, Ready, TotalOrder, Write};
+use super::{Durable, Handler, Message, Multicast, Place, Ready, TotalOrder, Write};
 use borsh::BorshSerialize;
 use lightcone_kit::group;
 use lightcone_protocol::{Context, Out};
@@ -55,22 +55,22 @@ pub(super) fn on_multicast(
     let place = place(message.origin, message.seq);
     let write = Write::Hold(after, place, Arc::clone(message), me == SEQUENCER);
     out.with_input(Some(Note::Queued { before, after }), Some(write));
-    let desk = Desk { durable, arrived: None, fresh: Some((place, Arc::clone(message))) };
-    advance(ctx, me, &desk, counter, after, out);
+    let handler = Handler { durable, arrived: None, fresh: Some((place, Arc::clone(message))) };
+    advance(ctx, me, &handler, counter, after, out);
 }
 
 /// Step 2, if this is the sequencer and a message is new or was left unnumbered by a crash. Then step 3.
 pub(super) fn advance(
     ctx: &Ctx,
     me: NodeId,
-    desk: &Desk<'_>,
+    handler: &Handler<'_>,
     counter: &mut u32,
     clock: u32,
     out: &mut Out<TotalOrder>,
 ) {
-    let unnumbered = desk.fresh.as_ref().map(|(_, message)| message).or(desk.durable.owed.as_ref());
+    let unnumbered = handler.fresh.as_ref().map(|(_, message)| message).or(handler.durable.owed.as_ref());
     let Some(message) = unnumbered.filter(|_| me == SEQUENCER) else {
-        return TotalOrder::deliver(ctx, desk, ready(ctx, desk, None), clock, out);
+        return TotalOrder::deliver(ctx, handler, ready(ctx, handler, None), clock, out);
     };
     *counter += 1;
     let (order, after) = (Order { number: *counter, origin: message.origin, seq: message.seq }, clock + 1);
@@ -80,7 +80,7 @@ pub(super) fn advance(
     } else {
         group::to_others(ctx, me, Message::Order { order, timestamp: after }, note, write, out);
     }
-    TotalOrder::deliver(ctx, desk, ready(ctx, desk, Some(order)), after, out);
+    TotalOrder::deliver(ctx, handler, ready(ctx, handler, Some(order)), after, out);
 }
 
 /// Records a message's number, then delivers any messages that are ready.
@@ -89,15 +89,15 @@ pub(super) fn on_order(ctx: &Ctx, durable: &Durable, order: Order, timestamp: u3
     let (delivered, has_message) = (durable.delivered, durable.queue.contains_key(&order.place()));
     let note = Note::Ordered { before, after, order, delivered, has_message };
     out.with_input(Some(note), Some(Write::Order(after, order)));
-    let desk = Desk { durable, arrived: None, fresh: None };
-    TotalOrder::deliver(ctx, &desk, ready(ctx, &desk, Some(order)), after, out);
+    let handler = Handler { durable, arrived: None, fresh: None };
+    TotalOrder::deliver(ctx, &handler, ready(ctx, &handler, Some(order)), after, out);
 }
 
 /// Step 3: the messages to deliver now. `new` is an order that is not on disk yet.
-fn ready(ctx: &Ctx, desk: &Desk<'_>, new: Option<Order>) -> Ready {
-    let Desk { durable, fresh, .. } = desk;
+fn ready(ctx: &Ctx, handler: &Handler<'_>, new: Option<Order>) -> Ready {
+    let Handler { durable, fresh, .. } = handler;
     if ctx.setup.deliver_on_receive {
-        return desk.look(ctx, SEQUENCER).0;
+        return handler.look(ctx, SEQUENCER).0;
     }
     let last = durable.orders.keys().next_back().copied().max(new.map(|order| order.number)).unwrap_or(0);
     let first = if ctx.setup.skip_gaps { durable.orders.keys().next().copied() } else { None };

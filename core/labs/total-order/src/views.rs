@@ -1,7 +1,7 @@
 //! Panels: hold-back queues, deliveries, account balances and message counts.
 
 use super::sequencer::{self, SEQUENCER};
-use super::{Desk, Durable, Head, TotalOrder, account, notes};
+use super::{Durable, Handler, Head, TotalOrder, account, notes};
 use lightcone_kit::words::names;
 use lightcone_protocol::{Context, Seen};
 use lightcone_trace::NodeId;
@@ -13,7 +13,7 @@ const LISTED_MAX: usize = 24;
 /// The head of a process's queue. `missing` is empty if the current step is about to deliver it.
 fn head(ctx: &Context<TotalOrder>, me: NodeId, durable: &Durable) -> Option<Head> {
     let message = durable.queue.values().next()?;
-    let missing = Desk { durable, arrived: None, fresh: None }.missing(ctx, me, message);
+    let missing = Handler { durable, arrived: None, fresh: None }.missing(ctx, me, message);
     Some(Head { message: message.clone(), missing })
 }
 

@@ -22,7 +22,7 @@ const TOKENS_MAX: usize = 48;
 
 /// An operation on the file.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
-pub(super) enum Deed {
+pub(super) enum FileOp {
     Read,
     /// Sets the counter.
     Count(u64),
@@ -32,17 +32,17 @@ pub(super) enum Deed {
     Replace(Rc<str>),
 }
 
-impl Deed {
+impl FileOp {
     pub(super) fn is_read(&self) -> bool {
-        *self == Deed::Read
+        *self == FileOp::Read
     }
 
     pub(super) const fn name(&self) -> &'static str {
         match self {
-            Deed::Read => "read",
-            Deed::Count(_) => "count",
-            Deed::Append(_) => "append",
-            Deed::Replace(_) => "replace",
+            FileOp::Read => "read",
+            FileOp::Count(_) => "count",
+            FileOp::Append(_) => "append",
+            FileOp::Replace(_) => "replace",
         }
     }
 }
@@ -54,7 +54,7 @@ pub struct Access {
     pub(super) token: Zxid,
     /// Sequence number among the accesses with this token.
     pub(super) n: u32,
-    pub(super) deed: Deed,
+    pub(super) file_op: FileOp,
 }
 
 /// The result of an access.
@@ -108,18 +108,18 @@ impl File {
     fn is_stale(&self, setup: &Setup, access: &Access) -> bool {
         let checked = match setup.broken {
             _ if setup.broken.no_fencing => false,
-            _ if setup.broken.fence_writes_only => !access.deed.is_read(),
+            _ if setup.broken.fence_writes_only => !access.file_op.is_read(),
             _ => true,
         };
         checked && access.token < self.highest
     }
 
-    fn make(&mut self, deed: &Deed) {
-        match deed {
-            Deed::Read => {}
-            Deed::Count(value) => self.counter = *value,
-            Deed::Append(text) => self.lines.extend(&[Rc::clone(text)]),
-            Deed::Replace(text) => {
+    fn make(&mut self, file_op: &FileOp) {
+        match file_op {
+            FileOp::Read => {}
+            FileOp::Count(value) => self.counter = *value,
+            FileOp::Append(text) => self.lines.extend(&[Rc::clone(text)]),
+            FileOp::Replace(text) => {
                 self.lines = Log::default();
                 self.lines.push(Rc::clone(text));
             }
@@ -131,10 +131,10 @@ impl File {
         if self.is_stale(setup, access) {
             return Verdict::Rejected { highest: self.highest };
         }
-        if !(setup.broken.fence_writes_only && access.deed.is_read()) {
+        if !(setup.broken.fence_writes_only && access.file_op.is_read()) {
             self.highest = self.highest.max(access.token);
         }
-        self.make(&access.deed);
+        self.make(&access.file_op);
         Verdict::Accepted { counter: self.counter, lines: self.text() }
     }
 }

@@ -3,7 +3,7 @@
 pub(super) mod notes;
 pub(super) mod why;
 
-use super::file::{Access, Deed, Verdict};
+use super::file::{Access, FileOp, Verdict};
 use super::tree::{self, Change, Op, Origin, Watch, Watched};
 use super::{Answer, Ctx, Entry, How, Message, Push, Standing, ToClient, ToServer, Vote, Word, Zab, Zxid};
 use lightcone_base::json::{JsonObject, list, quote};
@@ -60,9 +60,9 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
             data.int("connection", *conn);
             to_client(says, data)
         }
-        Message::Access(Access { token, n, deed }) => {
-            data.raw("token", &zxid_json(*token)).int("n", *n).text("deed", deed.name());
-            format!("{} #{token}", deed_text(deed, data))
+        Message::Access(Access { token, n, file_op }) => {
+            data.raw("token", &zxid_json(*token)).int("n", *n).text("deed", file_op.name());
+            format!("{} #{token}", file_op_text(file_op, data))
         }
         Message::Accessed { token, n, verdict } => {
             data.raw("token", &zxid_json(*token)).int("n", *n);
@@ -84,8 +84,8 @@ pub(super) fn message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> St
 /// The label of a message that carries a user's text, with that text in quotes.
 pub(super) fn quoted_label(message: &Message) -> Option<String> {
     match message {
-        Message::Access(Access { token, deed, .. }) => {
-            Some(format!("{} #{token}", deed_label(deed, &mut JsonObject::new(), Quoting::On)))
+        Message::Access(Access { token, file_op, .. }) => {
+            Some(format!("{} #{token}", file_op_label(file_op, &mut JsonObject::new(), Quoting::On)))
         }
         Message::ToClient { says: ToClient::Push { what: Push::Answer { result, .. }, .. }, .. } => {
             Some(answer_text(result, &mut JsonObject::new(), Quoting::On))
@@ -104,22 +104,22 @@ pub(super) fn vote_text(ctx: &Ctx, vote: Vote) -> String {
 }
 
 /// Label and `data` of a file operation.
-pub(super) fn deed_text(deed: &Deed, data: &mut JsonObject) -> String {
-    deed_label(deed, data, Quoting::Off)
+pub(super) fn file_op_text(file_op: &FileOp, data: &mut JsonObject) -> String {
+    file_op_label(file_op, data, Quoting::Off)
 }
 
-fn deed_label(deed: &Deed, data: &mut JsonObject, quoting: Quoting) -> String {
-    match deed {
-        Deed::Read => "read".into(),
-        Deed::Count(value) => {
+fn file_op_label(file_op: &FileOp, data: &mut JsonObject, quoting: Quoting) -> String {
+    match file_op {
+        FileOp::Read => "read".into(),
+        FileOp::Count(value) => {
             data.raw("write", &value.to_string());
             format!("write {value}")
         }
-        Deed::Append(text) => {
+        FileOp::Append(text) => {
             data.text("text", text);
             format!("append {}", quoting.text(shorten(text)))
         }
-        Deed::Replace(text) => {
+        FileOp::Replace(text) => {
             data.text("text", text);
             format!("replace {}", quoting.text(shorten(text)))
         }

@@ -24,7 +24,7 @@ use super::index::Index;
 use super::labels::Room;
 use super::scene::{Anchor, Item, Part, Point, Rect, Scene, Shape, turned};
 use super::theme::{Ink, TONES};
-use super::{Axis, LINK_LAYER, LOGICAL_STEP, Orientation, View, font, lane_order, sort_of_record};
+use super::{Axis, LINK_LAYER, LOGICAL_STEP, Orientation, View, font, lane_order, message_kind_of_record};
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::frame::Frame;
@@ -348,7 +348,7 @@ impl<'a> Sheet<'a> {
         // Usually only the link layer is hidden. Sends and receives are never part of it, so skip their lookup.
         let is_message = matches!(record.kind, Kind::Send | Kind::Receive);
         hidden.iter().any(|sort| !is_message || *sort != LINK_LAYER)
-            && sort_of_record(self.run, record).is_some_and(|sort| hidden.contains(&sort))
+            && message_kind_of_record(self.run, record).is_some_and(|sort| hidden.contains(&sort))
     }
 
     /// Whether a record comes after the cursor.

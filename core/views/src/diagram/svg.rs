@@ -72,7 +72,8 @@ fn write_scene(
             part = item.part;
             if let Some(part) = part {
                 let (attributes, lines) = part_says(part);
-                let moved = place_of(part).map(|(x, y)| format!(" transform=\"translate({} {})\"", n(x), n(y)));
+                let moved = place_of(part)
+                    .map(|(x, y)| format!(" transform=\"translate({} {})\"", format_number(x), format_number(y)));
                 let moved = moved.unwrap_or_default();
                 let _ = writeln!(out, "<g {attributes}{moved}><title>{}</title>", escape(&lines.join("\n")));
             }
@@ -100,11 +101,13 @@ fn write_scene(
 
 /// The start of the file: size, title, definitions and background.
 fn opening(scene: &Scene, theme: Theme, title: &str, metadata: &str) -> String {
-    let (w, h) = (n(scene.width), n(scene.height));
+    let (w, h) = (format_number(scene.width), format_number(scene.height));
     let mut out = String::new();
     // Use the printed size if one was requested.
     let (wide, high) = match scene.millimetres {
-        Some(mm) => (format!("{}mm", n(mm)), format!("{}mm", n(mm * scene.height / scene.width))),
+        Some(mm) => {
+            (format!("{}mm", format_number(mm)), format!("{}mm", format_number(mm * scene.height / scene.width)))
+        }
         None => (w.clone(), h.clone()),
     };
     let _ = writeln!(
@@ -194,7 +197,7 @@ pub fn scenario_in(svg: &str) -> Option<String> {
 }
 
 /// Formats a number with at most two decimals and no trailing zeros.
-pub fn n(value: f32) -> String {
+pub fn format_number(value: f32) -> String {
     let hundredths = (value * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };
     let (whole, part) = (hundredths.unsigned_abs() / 100, hundredths.unsigned_abs() % 100);
@@ -206,25 +209,34 @@ pub fn n(value: f32) -> String {
 }
 
 fn points(points: &[Point]) -> String {
-    points.iter().map(|(x, y)| format!("{},{}", n(*x), n(*y))).collect::<Vec<_>>().join(" ")
+    points.iter().map(|(x, y)| format!("{},{}", format_number(*x), format_number(*y))).collect::<Vec<_>>().join(" ")
 }
 
 fn rect(r: &Rect) -> String {
-    format!("x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"", n(r.x), n(r.y), n(r.w), n(r.h))
+    format!(
+        "x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"",
+        format_number(r.x),
+        format_number(r.y),
+        format_number(r.w),
+        format_number(r.h)
+    )
 }
 
 fn write_item(out: &mut String, item: &Item, theme: Theme) {
     let ink = theme.hex(item.ink);
     let paper = theme.hex(Ink::Paper);
-    let alpha = if item.alpha < 0.995 { format!(" opacity=\"{}\"", n(item.alpha)) } else { String::new() };
+    let alpha = if item.alpha < 0.995 { format!(" opacity=\"{}\"", format_number(item.alpha)) } else { String::new() };
     let _ = match &item.shape {
         Shape::Line { from, to, width, dash } => {
-            let dash = dash.map_or(String::new(), |(on, off)| format!(" stroke-dasharray=\"{} {}\"", n(on), n(off)));
-            let (x1, y1, x2, y2) = (n(from.0), n(from.1), n(to.0), n(to.1));
+            let dash = dash.map_or(String::new(), |(on, off)| {
+                format!(" stroke-dasharray=\"{} {}\"", format_number(on), format_number(off))
+            });
+            let (x1, y1, x2, y2) =
+                (format_number(from.0), format_number(from.1), format_number(to.0), format_number(to.1));
             writeln!(
                 out,
                 "<line x1=\"{x1}\" y1=\"{y1}\" x2=\"{x2}\" y2=\"{y2}\" stroke=\"{ink}\" stroke-width=\"{}\"{dash}{alpha}/>",
-                n(*width)
+                format_number(*width)
             )
         }
         Shape::Fill(r) => writeln!(out, "<rect {} fill=\"{ink}\"{alpha}/>", rect(r)),
@@ -234,25 +246,31 @@ fn write_item(out: &mut String, item: &Item, theme: Theme) {
             out,
             "<polygon points=\"{}\" fill=\"{paper}\" stroke=\"{ink}\" stroke-width=\"{}\" stroke-linejoin=\"round\"{alpha}/>",
             points(p),
-            n(*width)
+            format_number(*width)
         ),
         Shape::Disc { at, r } => {
-            writeln!(out, "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{ink}\"{alpha}/>", n(at.0), n(at.1), n(*r))
+            writeln!(
+                out,
+                "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{ink}\"{alpha}/>",
+                format_number(at.0),
+                format_number(at.1),
+                format_number(*r)
+            )
         }
         Shape::Ring { at, r, width, filled } => writeln!(
             out,
             "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{}\" stroke=\"{ink}\" stroke-width=\"{}\"{alpha}/>",
-            n(at.0),
-            n(at.1),
-            n(*r),
+            format_number(at.0),
+            format_number(at.1),
+            format_number(*r),
             if *filled { paper } else { "none" },
-            n(*width)
+            format_number(*width)
         ),
         Shape::Path { points: p, width } => writeln!(
             out,
             "<polyline points=\"{}\" fill=\"none\" stroke=\"{ink}\" stroke-width=\"{}\" stroke-linejoin=\"round\"{alpha}/>",
             points(p),
-            n(*width)
+            format_number(*width)
         ),
         Shape::Text { .. } => write_text(out, item, ink, paper, &alpha),
     };
@@ -269,9 +287,10 @@ fn write_text(out: &mut String, item: &Item, ink: &str, paper: &str, alpha: &str
     } else {
         String::new()
     };
-    let (x, y, size) = (n(at.0), n(at.1), n(*size));
-    let turned = along
-        .map_or(String::new(), |(dx, dy)| format!(" transform=\"rotate({} {x} {y})\"", n(dy.atan2(dx).to_degrees())));
+    let (x, y, size) = (format_number(at.0), format_number(at.1), format_number(*size));
+    let turned = along.map_or(String::new(), |(dx, dy)| {
+        format!(" transform=\"rotate({} {x} {y})\"", format_number(dy.atan2(dx).to_degrees()))
+    });
     let text = escape(text);
     writeln!(
         out,

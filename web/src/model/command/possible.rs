@@ -5,8 +5,8 @@ use lightcone_core::trace::NodeId;
 use lightcone_core::trace::frame::Status;
 
 /// Why a process with this status cannot take an action; `None` if it can.
-pub(crate) fn why_not(status: Status, wish: &str) -> Option<&'static str> {
-    match (wish, status) {
+pub(crate) fn why_not(status: Status, command: &str) -> Option<&'static str> {
+    match (command, status) {
         ("crash", Status::Crashed) => Some("This process is already down."),
         ("restart", Status::Up | Status::Paused) => Some("This process is not down."),
         ("pause", Status::Paused) => Some("This process is already paused."),

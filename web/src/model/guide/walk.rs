@@ -75,14 +75,14 @@ impl Walker {
         let player = Player::new(name, Guide::parse(&json).expect("a guide"));
         let step = self.one_of(player.guide.steps.len());
         self.player = Some(player);
-        self.wish(GuideCommand::To(step));
+        self.handle(GuideCommand::To(step));
     }
 
     /// Handles a command as the page does.
-    fn wish(&mut self, wish: GuideCommand) {
+    fn handle(&mut self, command: GuideCommand) {
         let Some(player) = &mut self.player else { return };
         let s = &mut self.session;
-        let step = match wish {
+        let step = match command {
             GuideCommand::To(step) => step.min(player.guide.steps.len() - 1),
             GuideCommand::ShowMe if !player.is_elsewhere(s) => {
                 self.goal = player.show(s, true).expect("it can be shown");
@@ -158,10 +158,12 @@ fn whatever_is_switched_to_nothing_of_what_was_left_lives_on() {
             4 => walker.guide(),
             5 => {
                 let step = walker.one_of(8);
-                walker.wish(GuideCommand::To(step));
+                walker.handle(GuideCommand::To(step));
             }
-            6 => walker.wish(GuideCommand::ShowMe),
-            7 => walker.wish(if walker.drawn.is_multiple_of(2) { GuideCommand::Restore } else { GuideCommand::Leave }),
+            6 => walker.handle(GuideCommand::ShowMe),
+            7 => {
+                walker.handle(if walker.drawn.is_multiple_of(2) { GuideCommand::Restore } else { GuideCommand::Leave })
+            }
             _ => walker.use_it(),
         }
         walker.frames(3);

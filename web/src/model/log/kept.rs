@@ -1,6 +1,6 @@
 //! An open log, as stored for a reload. The format is private to the page.
 
-use super::{Asked, Desk};
+use super::{Asked, Viewer};
 use crate::model::branches::kept_object;
 use crate::model::branches::opened::TEXT_MAX;
 use lightcone_core::base::json::{InputError, JsonObject, list};
@@ -25,7 +25,7 @@ pub(crate) struct Again {
     shown: usize,
 }
 
-impl Desk {
+impl Viewer {
     /// The log and its expressions as JSON; `None` if no log is open. Omits the text unless there is `room`.
     pub(crate) fn to_keep(&self, room: bool) -> Option<String> {
         if !self.open {
@@ -85,35 +85,35 @@ mod tests {
     use super::*;
     use crate::model::log::LogCommand;
 
-    fn reopened(desk: &Desk) -> Desk {
-        let kept = Kept::parse(&desk.to_keep(true).expect("it is open")).expect("it was just written");
+    fn reopened(viewer: &Viewer) -> Viewer {
+        let kept = Kept::parse(&viewer.to_keep(true).expect("it is open")).expect("it was just written");
         let Kept::Log(log) = kept else { panic!("it is short") };
-        let mut again = Desk::default();
+        let mut again = Viewer::default();
         again.carry_out(LogCommand::Again(log));
         again
     }
 
     #[test]
     fn a_log_is_there_again_with_its_files_its_expression_and_the_execution_that_was_shown() {
-        let mut desk = Desk::default();
-        assert_eq!(desk.to_keep(true), None);
+        let mut viewer = Viewer::default();
+        assert_eq!(viewer.to_keep(true), None);
         let two = "== one\na {\"a\":1}\nö\n== two\na {\"a\":1}\nother\na {\"a\":2}\nmore\n";
         let files = [("a.log", two), ("b.log", "b {\"b\":1}\n“c”")].map(|(name, text)| (name.into(), text.into()));
-        desk.carry_out(LogCommand::Open(files.to_vec()));
-        let again = reopened(&desk);
-        let events = |desk: &Desk| desk.log.executions.iter().map(|e| format!("{e:?}")).collect::<Vec<_>>();
-        assert_eq!((&again.files, &again.text, events(&again)), (&desk.files, &desk.text, events(&desk)));
-        assert!(again.open && again.ask.open == desk.ask.open && again.ask.parser == desk.ask.parser);
-        desk.carry_out(LogCommand::Execution(desk.log.executions.len() - 1));
-        assert_eq!(reopened(&desk).shown, desk.shown);
+        viewer.carry_out(LogCommand::Open(files.to_vec()));
+        let again = reopened(&viewer);
+        let events = |viewer: &Viewer| viewer.log.executions.iter().map(|e| format!("{e:?}")).collect::<Vec<_>>();
+        assert_eq!((&again.files, &again.text, events(&again)), (&viewer.files, &viewer.text, events(&viewer)));
+        assert!(again.open && again.ask.open == viewer.ask.open && again.ask.parser == viewer.ask.parser);
+        viewer.carry_out(LogCommand::Execution(viewer.log.executions.len() - 1));
+        assert_eq!(reopened(&viewer).shown, viewer.shown);
     }
 
     #[test]
     fn one_that_is_too_long_is_kept_by_its_name() {
-        let mut desk = Desk::default();
+        let mut viewer = Viewer::default();
         let long = "a {\"a\":1}\nx\n".repeat(TEXT_MAX / 12 + 1);
-        desk.carry_out(LogCommand::Open(vec![("long.log".into(), long)]));
-        let kept = desk.to_keep(true).expect("it is open");
+        viewer.carry_out(LogCommand::Open(vec![("long.log".into(), long)]));
+        let kept = viewer.to_keep(true).expect("it is open");
         assert!(kept.len() < 300);
         assert_eq!(Kept::parse(&kept), Ok(Kept::TooLong("long.log".into())));
         for end in 0..kept.len() {

@@ -142,8 +142,8 @@ impl Sheet {
         (self.scroll.0 / self.step_px.max(1.0), self.plot_width(execution) / self.step_px.max(1.0))
     }
 
-    pub(super) fn carry_out(&mut self, execution: &Execution, wish: LogCommand) {
-        match wish {
+    pub(super) fn carry_out(&mut self, execution: &Execution, command: LogCommand) {
+        match command {
             LogCommand::Choose(event) => {
                 self.chosen = match (event, self.chosen) {
                     (None, _) => [None, None],
@@ -184,7 +184,7 @@ impl Sheet {
                 }
                 self.tell(execution, self.story, opened);
             }
-            LogCommand::Cut | LogCommand::Cross(..) | LogCommand::CrossHere => self.carry_out_cut(execution, &wish),
+            LogCommand::Cut | LogCommand::Cross(..) | LogCommand::CrossHere => self.carry_out_cut(execution, &command),
             LogCommand::Search(query) => {
                 self.found = execution.find(&query);
                 (self.query, self.pattern, self.stops) = (query, Vec::new(), self.found.clone());
@@ -217,11 +217,11 @@ impl Sheet {
         self.scroll.0 = if first <= 1 { 0.0 } else { before * self.step_px };
     }
 
-    fn carry_out_cut(&mut self, execution: &Execution, wish: &LogCommand) {
+    fn carry_out_cut(&mut self, execution: &Execution, command: &LogCommand) {
         let (left, right) = self.plot(execution);
         let Some(map) = &self.map else { return };
         let place = |x: f32| (x - left + self.scroll.0) / self.step_px + 0.5;
-        match (wish, &mut self.cut) {
+        match (command, &mut self.cut) {
             (LogCommand::Cut, Some(_)) => self.cut = None,
             (LogCommand::Cut, None) => {
                 let chosen = self.chosen[0].map(|event| map.place_of(map.step(event)) + 0.5);

@@ -241,13 +241,13 @@ mod tests {
         session.zoom(0.5, 0.2);
         session.detail.toggle_hidden(LINK_LAYER);
         session.playback.change_speed(true);
-        for wish in [
+        for command in [
             look::ViewCommand::Turn(Orientation::Down),
             look::ViewCommand::Lane(2, 0),
             look::ViewCommand::Fold(1),
             look::ViewCommand::Search("kind:send \"a & b\"".into()),
         ] {
-            look::carry_out(&mut session, wish);
+            look::carry_out(&mut session, command);
         }
         // Only past events can be selected.
         session.seek_event(2);

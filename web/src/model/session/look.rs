@@ -81,8 +81,8 @@ impl Look {
     }
 }
 
-pub(crate) fn carry_out(s: &mut Session, wish: ViewCommand) {
-    match wish {
+pub(crate) fn carry_out(s: &mut Session, command: ViewCommand) {
+    match command {
         ViewCommand::Turn(orientation) => s.look.orientation = orientation,
         ViewCommand::Fold(node) => fold(s, node),
         ViewCommand::Lane(node, place) => move_lane(s, node, place),

@@ -8,7 +8,7 @@
 #[cfg(test)]
 mod tests;
 
-use super::{Bad, Job, Word};
+use super::{Bad, Job, Report};
 use crate::model::Store;
 pub(crate) use crate::model::command::challenge::ChallengeCommand;
 use crate::model::session::Session;
@@ -28,7 +28,7 @@ const SOLVED_MAX: usize = 1_000;
 
 /// An effect for the page to perform.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Deed {
+pub(crate) enum Effect {
     Nothing,
     Open(Box<Scenario>),
     /// Starts a worker that shrinks a run.
@@ -130,8 +130,8 @@ impl Taken {
 impl Challenge {
     pub(crate) fn from_text(text: &str) -> Challenge {
         let (taken, solved): (Vec<&str>, Vec<&str>) =
-            text.split_whitespace().take(SOLVED_MAX).partition(|word| word.starts_with(TAKEN));
-        let taken = taken.first().and_then(|word| Taken::named(&word[TAKEN.len()..]));
+            text.split_whitespace().take(SOLVED_MAX).partition(|report| report.starts_with(TAKEN));
+        let taken = taken.first().and_then(|report| Taken::named(&report[TAKEN.len()..]));
         Challenge { taken, solved: solved.into_iter().map(str::to_string).collect() }
     }
 
@@ -152,56 +152,56 @@ impl Challenge {
         self.solved.contains(&card(lab, switch, true))
     }
 
-    pub(crate) fn wish(&mut self, wish: ChallengeCommand, session: &Session) -> Deed {
-        match wish {
+    pub(crate) fn handle(&mut self, command: ChallengeCommand, session: &Session) -> Effect {
+        match command {
             ChallengeCommand::Try(name) => self.begin(name, session.lab(), false),
             ChallengeCommand::Need(name) => self.begin(name, session.lab(), true),
             ChallengeCommand::Without => self.without(session),
             ChallengeCommand::Hint => self.hint(),
             ChallengeCommand::Compare => match &self.taken {
-                Some(Taken { machine: Machine::Small(bad, _), .. }) => Deed::Bad(Box::new(bad.clone())),
-                _ => Deed::Nothing,
+                Some(Taken { machine: Machine::Small(bad, _), .. }) => Effect::Bad(Box::new(bad.clone())),
+                _ => Effect::Nothing,
             },
             ChallengeCommand::Leave => {
                 self.taken = None;
-                Deed::Nothing
+                Effect::Nothing
             }
         }
     }
 
-    fn begin(&mut self, name: &str, lab: &'static dyn Lab, holds: bool) -> Deed {
-        let Some(mut taken) = Taken::new(lab, name, holds) else { return Deed::Nothing };
+    fn begin(&mut self, name: &str, lab: &'static dyn Lab, holds: bool) -> Effect {
+        let Some(mut taken) = Taken::new(lab, name, holds) else { return Effect::Nothing };
         if let Some(before) = self.taken.take().filter(|t| t.lab == taken.lab && t.switch.name == name) {
             (taken.hints, taken.machine) = (before.hints, before.machine);
         }
         let start = taken.start.clone();
         self.taken = Some(taken);
-        Deed::Open(Box::new(start))
+        Effect::Open(Box::new(start))
     }
 
     /// Replays the user's actions without the rule.
-    fn without(&mut self, session: &Session) -> Deed {
+    fn without(&mut self, session: &Session) -> Effect {
         let Some(taken) =
             self.taken.as_mut().filter(|t| t.holds && session.tree().origin.equals_ignoring_title(&t.start))
         else {
-            return Deed::Say("A different run is open. Restart the challenge.");
+            return Effect::Say("A different run is open. Restart the challenge.");
         };
         let mut scenario = session.run().scenario().clone();
         if scenario.acts.is_empty() {
-            return Deed::Say("Add an action first. Nothing can go wrong in this run yet.");
+            return Effect::Say("Add an action first. Nothing can go wrong in this run yet.");
         }
         if session.run().is_violated() {
-            return Deed::Say("This run already violates a rule.");
+            return Effect::Say("This run already violates a rule.");
         }
         scenario.setup.broken.push(taken.switch.name);
         scenario.title = format!("Same run with the switch on: {}", taken.switch.name);
         let Some(bad) = Bad::of(scenario) else {
-            return Deed::Say("This run passes even with the switch on. Try an action that exposes the mistake.");
+            return Effect::Say("This run passes even with the switch on. Try an action that exposes the mistake.");
         };
         taken.broke = Some((bad.rule.clone(), bad.acts as usize));
         let card = card(taken.lab, taken.switch.name, true);
         self.keep(card);
-        Deed::Bad(Box::new(bad))
+        Effect::Bad(Box::new(bad))
     }
 
     fn keep(&mut self, card: String) {
@@ -210,30 +210,30 @@ impl Challenge {
         }
     }
 
-    fn hint(&mut self) -> Deed {
-        let Some(taken) = &mut self.taken else { return Deed::Nothing };
+    fn hint(&mut self) -> Effect {
+        let Some(taken) = &mut self.taken else { return Effect::Nothing };
         taken.hints = (taken.hints + 1).min(HINTS_MAX);
         if taken.hints < HINTS_MAX || taken.machine != Machine::Unasked {
-            return Deed::Nothing;
+            return Effect::Nothing;
         }
         let Some(scenario) = labs::find(taken.lab).and_then(|lab| shown(lab, taken.switch)) else {
-            return Deed::Nothing;
+            return Effect::Nothing;
         };
         taken.machine = Machine::Asked;
-        Deed::Begin(Box::new(Job::Shrink { scenario }))
+        Effect::Begin(Box::new(Job::Shrink { scenario }))
     }
 
     /// Handles a message from the worker.
-    pub(crate) fn hear(&mut self, word: Word) {
+    pub(crate) fn hear(&mut self, report: Report) {
         let Some(taken) = self.taken.as_mut().filter(|t| t.machine == Machine::Asked) else { return };
-        match word {
-            Word::Small(bad, _) => {
+        match report {
+            Report::Small(bad, _) => {
                 taken.machine = match labs::parse(&bad.scenario) {
                     Ok(scenario) => Machine::Small(bad, acts(scenario)),
                     Err(e) => Machine::Failed(e.to_string()),
                 }
             }
-            Word::Error(what) => taken.machine = Machine::Failed(what),
+            Report::Error(what) => taken.machine = Machine::Failed(what),
             _ => {}
         }
     }

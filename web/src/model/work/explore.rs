@@ -1,11 +1,11 @@
 //! Settings, progress and result of the search for a run that breaks a rule.
 //!
-//! There is no clock or worker here: messages come in with a timestamp, and effects go out as a [`Deed`].
+//! There is no clock or worker here: messages come in with a timestamp, and effects go out as a [`Effect`].
 
 #[cfg(test)]
 mod tests;
 
-use super::{Bad, Job, RUNS_MAX, Step, Word};
+use super::{Bad, Job, RUNS_MAX, Report, Step};
 use crate::model::Store;
 pub(crate) use crate::model::command::explore::{ExploreCommand, Found, Source};
 use crate::model::session::Session;
@@ -18,7 +18,7 @@ const ALREADY_RUNNING: &str = "A search is already running.";
 
 /// An effect for the page to perform.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Deed {
+pub(crate) enum Effect {
     Nothing,
     Begin(Box<Job>),
     Pause {
@@ -190,8 +190,8 @@ impl Explorer {
         matches!(self.state, State::Going(_))
     }
 
-    pub(crate) fn wish(&mut self, wish: ExploreCommand, session: &Session) -> Deed {
-        match wish {
+    pub(crate) fn handle(&mut self, command: ExploreCommand, session: &Session) -> Effect {
+        match command {
             ExploreCommand::Watch(rule) => {
                 let mut rules = self.unwatched(session).to_vec();
                 turn(&mut rules, rule);
@@ -214,29 +214,29 @@ impl Explorer {
             ExploreCommand::Start => return self.start(session),
             ExploreCommand::Shrink => return self.shrink(session),
             ExploreCommand::Pause | ExploreCommand::Resume => {
-                let State::Going(going) = &mut self.state else { return Deed::Nothing };
-                going.paused = wish == ExploreCommand::Pause;
+                let State::Going(going) = &mut self.state else { return Effect::Nothing };
+                going.paused = command == ExploreCommand::Pause;
                 going.heard_ms = None;
-                return Deed::Pause { paused: going.paused };
+                return Effect::Pause { paused: going.paused };
             }
             ExploreCommand::Stop => {
                 let going = self.is_going();
                 self.end(true, None, None);
-                return if going { Deed::End } else { Deed::Nothing };
+                return if going { Effect::End } else { Effect::Nothing };
             }
             ExploreCommand::Open(found) => return self.opened(found),
         }
-        Deed::Nothing
+        Effect::Nothing
     }
 
-    fn start(&mut self, session: &Session) -> Deed {
+    fn start(&mut self, session: &Session) -> Effect {
         if self.is_going() {
-            return Deed::Refuse(ALREADY_RUNNING.into());
+            return Effect::Refuse(ALREADY_RUNNING.into());
         }
         let open = session.run().scenario();
         let limits = match self.limits(session) {
             Ok(limits) => limits,
-            Err(why) => return Deed::Refuse(why),
+            Err(why) => return Effect::Refuse(why),
         };
         let mut scenario = open.clone();
         if self.source == Source::Random {
@@ -244,7 +244,7 @@ impl Explorer {
             scenario = Scenario { setup, seed, ..Scenario::empty(open.lab) };
         } else if open.acts.is_empty() {
             let why = "The current run has no actions to replay. Select “random requests and faults” instead.";
-            return Deed::Refuse(why.into());
+            return Effect::Refuse(why.into());
         }
         scenario.setup.broken = self.broken(session);
         let orders = self.source == Source::Orders;
@@ -252,7 +252,7 @@ impl Explorer {
         let sought = if limits.condition.is_some() { "meets the condition" } else { "violates a selected rule" };
         self.state = State::Going(Box::new(Going { runs, orders, sought, ..Going::default() }));
         self.lab = Some(session.lab().spec());
-        Deed::Begin(Box::new(Job::Explore { scenario, runs, limits }))
+        Effect::Begin(Box::new(Job::Explore { scenario, runs, limits }))
     }
 
     /// The search's limits, or why it cannot start.
@@ -277,47 +277,47 @@ impl Explorer {
         Ok(Limits { faults, most, watched, condition: None })
     }
 
-    fn shrink(&mut self, session: &Session) -> Deed {
+    fn shrink(&mut self, session: &Session) -> Effect {
         if self.is_going() {
-            return Deed::Refuse(ALREADY_RUNNING.into());
+            return Effect::Refuse(ALREADY_RUNNING.into());
         }
         self.state = State::Going(Box::default());
         self.lab = Some(session.lab().spec());
-        Deed::Begin(Box::new(Job::Shrink { scenario: session.run().scenario().clone() }))
+        Effect::Begin(Box::new(Job::Shrink { scenario: session.run().scenario().clone() }))
     }
 
-    fn opened(&self, found: Found) -> Deed {
-        let State::Over(outcome) = &self.state else { return Deed::Nothing };
+    fn opened(&self, found: Found) -> Effect {
+        let State::Over(outcome) = &self.state else { return Effect::Nothing };
         let bad = match found {
             Found::Shrunk => outcome.small.as_ref().map(|(bad, _)| bad),
             Found::Original => outcome.whole.as_ref(),
         };
-        bad.map_or(Deed::Nothing, |bad| Deed::Open(Box::new(bad.clone())))
+        bad.map_or(Effect::Nothing, |bad| Effect::Open(Box::new(bad.clone())))
     }
 
     /// Handles a message from the worker. Returns the notice to show, if any.
-    pub(crate) fn hear(&mut self, word: Word, now_ms: f64) -> Option<String> {
+    pub(crate) fn hear(&mut self, report: Report, now_ms: f64) -> Option<String> {
         let State::Going(going) = &mut self.state else { return None };
-        match word {
-            Word::Tried(tried, coverage) => going.count(tried, coverage, now_ms),
-            Word::Found(tried, coverage, bad) => {
+        match report {
+            Report::Tried(tried, coverage) => going.count(tried, coverage, now_ms),
+            Report::Found(tried, coverage, bad) => {
                 going.count(tried, coverage, now_ms);
                 going.heard_ms = None;
                 going.bad = Some(bad);
             }
-            Word::Shrinking(step) => going.step = Some(step),
-            Word::Small(bad, steps) => {
+            Report::Shrinking(step) => going.step = Some(step),
+            Report::Small(bad, steps) => {
                 let said = format!("The search found a run. {}", bad.says());
                 self.end(false, Some((bad, steps)), None);
                 return Some(said);
             }
-            Word::Nothing(runs, coverage) => {
+            Report::Nothing(runs, coverage) => {
                 going.count(runs, coverage, now_ms);
                 let said = format!("No run {} ({runs} tried).", going.sought);
                 self.end(false, None, None);
                 return Some(said);
             }
-            Word::Covered(states, again, says) => {
+            Report::Covered(states, again, says) => {
                 going.count(states, again, now_ms);
                 self.end(false, None, None);
                 if let State::Over(outcome) = &mut self.state {
@@ -325,11 +325,11 @@ impl Explorer {
                 }
                 return Some(format!("No selected rule is violated. {says}"));
             }
-            Word::Error(what) => {
+            Report::Error(what) => {
                 self.end(false, None, Some(what.clone()));
                 return Some(format!("The search failed. {what}"));
             }
-            Word::Progress(..) | Word::Text(_) => {}
+            Report::Progress(..) | Report::Text(_) => {}
         }
         None
     }

@@ -21,7 +21,7 @@ use std::rc::Rc;
 const TOGETHER: usize = 60;
 
 /// The open history and its results.
-pub(crate) struct Bench {
+pub(crate) struct Checker {
     /// `None` for the open run's history.
     pub file: Option<String>,
     pub history: Rc<History>,
@@ -46,13 +46,13 @@ pub(crate) struct Bench {
     trial: Option<Trial>,
 }
 
-pub(crate) type BenchRef = Rc<Store<Bench>>;
+pub(crate) type CheckerRef = Rc<Store<Checker>>;
 
-pub(crate) type BenchModel = Shared<Bench>;
+pub(crate) type BenchModel = Shared<Checker>;
 
-impl Default for Bench {
-    fn default() -> Bench {
-        Bench {
+impl Default for Checker {
+    fn default() -> Checker {
+        Checker {
             file: None,
             history: Rc::default(),
             model: Model::Register,
@@ -71,7 +71,7 @@ impl Default for Bench {
     }
 }
 
-impl Bench {
+impl Checker {
     pub(crate) fn take_run(&mut self, operations: Operations) {
         let same = self.file.is_none() && self.text == operations.text && self.trouble.is_none();
         if same && !self.found.is_empty() {
@@ -104,7 +104,7 @@ impl Bench {
     }
 
     fn begin(&mut self, file: Option<String>, text: String, read: Result<(Model, History), LineError>) {
-        *self = Bench { file, text, shown: self.shown, brought: self.brought + 1, ..Bench::default() };
+        *self = Checker { file, text, shown: self.shown, brought: self.brought + 1, ..Checker::default() };
         match read {
             Ok((model, history)) => {
                 (self.model, self.history) = (model, Rc::new(history));

@@ -1,7 +1,7 @@
 //! Executes a job in small steps.
 
 use super::judge::Trial;
-use super::{Bad, Chosen, Job, Step, Word};
+use super::{Bad, Chosen, Job, Report, Step};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::orders::{DEPTH, Next, Orders};
 use lightcone_core::engine::explore::{BATCH, Found, Limits, Search, Tried, run_and_settle};
@@ -51,15 +51,15 @@ impl Task {
     }
 
     /// Does a little work. Returns `None` after the final answer.
-    pub(crate) fn step(&mut self) -> Option<Word> {
-        let (next, word) = match std::mem::replace(&mut self.0, State::Done) {
+    pub(crate) fn step(&mut self) -> Option<Report> {
+        let (next, report) = match std::mem::replace(&mut self.0, State::Done) {
             State::Searching { search, batch, tried, runs } => attempt(search, batch, tried, runs),
             State::Ordering(orders) => order(orders),
             State::Found(found, tried, coverage, limits) => tell(*found, tried, coverage, limits),
             State::Begun(scenario, limits) => match Shrinker::keeping(&scenario, limits, BUDGET) {
                 Some(shrinker) => shrunk(Box::new(shrinker)),
                 None => {
-                    (State::Done, Word::Error("This run violates no rule, so there is nothing to minimise.".into()))
+                    (State::Done, Report::Error("This run violates no rule, so there is nothing to minimise.".into()))
                 }
             },
             State::Shrinking(mut shrinker) => {
@@ -73,16 +73,16 @@ impl Task {
             State::Judging(mut trial) => {
                 if trial.step() {
                     let (done, of) = trial.progress();
-                    (State::Judging(trial), Word::Progress(done, of))
+                    (State::Judging(trial), Report::Progress(done, of))
                 } else {
-                    (State::Done, Word::Text(trial.json()))
+                    (State::Done, Report::Text(trial.json()))
                 }
             }
-            State::Wrong(what) => (State::Done, Word::Error(what)),
+            State::Wrong(what) => (State::Done, Report::Error(what)),
             State::Done => return None,
         };
         self.0 = next;
-        Some(word)
+        Some(report)
     }
 }
 
@@ -110,27 +110,27 @@ fn searching(scenario: Scenario, runs: u64, limits: Limits) -> State {
 }
 
 /// Visits the next states of an exhaustive search.
-fn order(mut orders: Box<Orders>) -> (State, Word) {
+fn order(mut orders: Box<Orders>) -> (State, Report) {
     for _ in 0..STATES_A_STEP {
         let next = orders.step();
         let seen = orders.seen();
         if let Next::Found(found) = next {
             return (
                 State::Found(found, seen.states, seen.again, orders.limits().clone()),
-                Word::Tried(seen.states, seen.again),
+                Report::Tried(seen.states, seen.again),
             );
         }
         if orders.is_over() || seen.states >= STATES_MAX {
             let whole = orders.is_over() && seen.cut == 0;
-            return (State::Done, Word::Covered(seen.states, seen.again, seen.covers(whole, DEPTH)));
+            return (State::Done, Report::Covered(seen.states, seen.again, seen.covers(whole, DEPTH)));
         }
     }
     let seen = orders.seen();
-    (State::Ordering(orders), Word::Tried(seen.states, seen.again))
+    (State::Ordering(orders), Report::Tried(seen.states, seen.again))
 }
 
 /// Tries one run. The first failing run ends its batch.
-fn attempt(mut search: Box<Search>, mut batch: Vec<Tried>, tried: u64, runs: u64) -> (State, Word) {
+fn attempt(mut search: Box<Search>, mut batch: Vec<Tried>, tried: u64, runs: u64) -> (State, Report) {
     let made = search.attempt(search.next() + batch.len() as u64);
     let bad = made.found.is_some();
     batch.push(made);
@@ -140,34 +140,34 @@ fn attempt(mut search: Box<Search>, mut batch: Vec<Tried>, tried: u64, runs: u64
         if let Some(found) = search.take(std::mem::take(&mut batch)) {
             let coverage = search.coverage().len() as u64;
             let limits = search.limits().clone();
-            return (State::Found(Box::new(found), tried, coverage, limits), Word::Tried(tried, coverage));
+            return (State::Found(Box::new(found), tried, coverage, limits), Report::Tried(tried, coverage));
         }
         if over {
-            return (State::Done, Word::Nothing(tried, search.coverage().len() as u64));
+            return (State::Done, Report::Nothing(tried, search.coverage().len() as u64));
         }
     }
-    let word = Word::Tried(tried, search.coverage().len() as u64);
-    (State::Searching { search, batch, tried, runs }, word)
+    let report = Report::Tried(tried, search.coverage().len() as u64);
+    (State::Searching { search, batch, tried, runs }, report)
 }
 
 /// Reports a failing run before it is shrunk.
-fn tell(found: Found, tried: u64, coverage: u64, limits: Limits) -> (State, Word) {
+fn tell(found: Found, tried: u64, coverage: u64, limits: Limits) -> (State, Report) {
     let run = run_and_settle(found.scenario.clone());
     let id = found.violation.id;
     let size = Size { acts: found.scenario.acts.len(), processes: run.names().len(), events: id.saturating_add(1) };
     let at_us = run.trace().record(id).at_us;
     let violation = (found.violation.rule, found.violation.explain.as_str(), id);
     let bad = described(&found.scenario, violation, found.liveness, size, at_us);
-    (State::Begun(found.scenario, limits), Word::Found(tried, coverage, bad))
+    (State::Begun(found.scenario, limits), Report::Found(tried, coverage, bad))
 }
 
-fn shrunk(shrinker: Box<Shrinker>) -> (State, Word) {
+fn shrunk(shrinker: Box<Shrinker>) -> (State, Report) {
     let pass = shrinker.stages().last().map_or(Pass::Start, |stage| stage.pass);
-    let word = Word::Shrinking(Step::of(pass, shrinker.runs(), shrinker.size()));
-    (State::Shrinking(shrinker), word)
+    let report = Report::Shrinking(Step::of(pass, shrinker.runs(), shrinker.size()));
+    (State::Shrinking(shrinker), report)
 }
 
-fn small(small: &Small) -> Word {
+fn small(small: &Small) -> Report {
     let mut run = lightcone_core::engine::run(small.scenario.clone());
     if small.settle {
         run.settle();
@@ -177,7 +177,7 @@ fn small(small: &Small) -> Word {
     let violation = (small.violation.rule, small.violation.explain.as_str(), id);
     let bad = described(&small.scenario, violation, small.settle, small.after, at_us);
     let steps = small.stages.iter().map(|s| Step::of(s.pass, s.tried, s.size)).collect();
-    Word::Small(bad, steps)
+    Report::Small(bad, steps)
 }
 
 pub(super) fn described(
@@ -203,16 +203,17 @@ pub(super) fn described(
 }
 
 /// Rebuilds the run, then writes the selected records.
-fn write(mut run: Box<Run>, known: u32, form: Form, chosen: Chosen) -> (State, Word) {
+fn write(mut run: Box<Run>, known: u32, form: Form, chosen: Chosen) -> (State, Report) {
     let before = run.trace().len();
     if before < known {
         run.seek(before.saturating_add(RECORDS_A_STEP).min(known));
         let now = run.trace().len();
         // The run may end early.
         let known = if now == before { now } else { known };
-        return (State::Writing { run, known, form, chosen }, Word::Progress(u64::from(now), u64::from(known)));
+        return (State::Writing { run, known, form, chosen }, Report::Progress(u64::from(now), u64::from(known)));
     }
     let text = form.of_records(&run, &chosen.ids(&run));
-    let word = text.map_or_else(|| Word::Error(format!("records cannot be exported as {}", form.title())), Word::Text);
-    (State::Done, word)
+    let report =
+        text.map_or_else(|| Report::Error(format!("records cannot be exported as {}", form.title())), Report::Text);
+    (State::Done, report)
 }

@@ -6,11 +6,11 @@ use lightcone_core::engine::explore::{Condition, Fault};
 use lightcone_core::labs::{self, LABS};
 
 /// Runs a job and returns its messages after a round trip through JSON.
-fn words(job: &str) -> Vec<Word> {
+fn words(job: &str) -> Vec<Report> {
     let mut task = Task::read(job);
-    let words: Vec<Word> = std::iter::from_fn(|| task.step()).map(|word| Word::read(&word.json())).collect();
+    let words: Vec<Report> = std::iter::from_fn(|| task.step()).map(|report| Report::read(&report.json())).collect();
     let (last, before) = words.split_last().expect("there is an answer");
-    assert!(last.is_answer() && !before.iter().any(Word::is_answer));
+    assert!(last.is_answer() && !before.iter().any(Report::is_answer));
     words
 }
 
@@ -39,14 +39,14 @@ fn a_search_ends_with_a_small_run_that_breaks_the_same_rule_at_the_same_record()
     for (lab, switch) in [("total-order", "no-acks"), ("causal-multicast", "raw-links"), ("mesi", "no-flush")] {
         let job = Job::Explore { scenario: broken(lab, switch), runs: 500, limits: Limits::default() };
         let words = words(&job.json());
-        let found = words.iter().find_map(|w| if let Word::Found(n, _, bad) = w { Some((*n, bad)) } else { None });
+        let found = words.iter().find_map(|w| if let Report::Found(n, _, bad) = w { Some((*n, bad)) } else { None });
         let Some((tried, found)) = found else { panic!("{switch} is caught") };
-        let Some(Word::Small(small, steps)) = words.last() else { panic!("{switch} is made small") };
+        let Some(Report::Small(small, steps)) = words.last() else { panic!("{switch} is made small") };
         breaks_again(found);
         breaks_again(small);
         assert_eq!(found.rule, small.rule);
         assert!(small.events <= found.events && small.processes <= found.processes, "{switch}");
-        let tries = words.iter().filter(|w| matches!(w, Word::Tried(..))).count() as u64;
+        let tries = words.iter().filter(|w| matches!(w, Report::Tried(..))).count() as u64;
         assert_eq!(tries, tried);
         let last = steps.last().expect("there are steps");
         assert_eq!((last.acts, last.processes, last.events), (small.acts, small.processes, small.events));
@@ -57,11 +57,11 @@ fn a_search_ends_with_a_small_run_that_breaks_the_same_rule_at_the_same_record()
 fn a_sound_lab_gives_nothing_and_says_how_far_it_is_and_what_it_has_seen() {
     let job = Job::Explore { scenario: Scenario::empty(LABS[0]), runs: 40, limits: Limits::default() };
     let words = words(&job.json());
-    let tried = |w: &Word| if let Word::Tried(runs, seen) = w { Some((*runs, *seen)) } else { None };
+    let tried = |w: &Report| if let Report::Tried(runs, seen) = w { Some((*runs, *seen)) } else { None };
     let all: Vec<(u64, u64)> = words.iter().filter_map(tried).collect();
     assert_eq!(all.iter().map(|(runs, _)| *runs).collect::<Vec<_>>(), (1..=39).collect::<Vec<_>>());
     let seen = all[38].1;
-    assert!(matches!(words.last(), Some(Word::Nothing(40, at_last)) if *at_last >= seen));
+    assert!(matches!(words.last(), Some(Report::Nothing(40, at_last)) if *at_last >= seen));
     assert!(all.windows(2).all(|w| w[0].1 <= w[1].1) && all[38].1 > 0);
 }
 
@@ -83,10 +83,10 @@ fn the_scenario_of_a_switch_can_be_made_small_and_one_that_breaks_nothing_is_ref
     let builtin = spec.scenario(spec.switches[0].scenario).expect("a scenario").json();
     let scenario = labs::parse(&builtin).expect("a scenario");
     let words_of = words(&Job::Shrink { scenario }.json());
-    let Some(Word::Small(small, _)) = words_of.last() else { panic!("it breaks a rule") };
+    let Some(Report::Small(small, _)) = words_of.last() else { panic!("it breaks a rule") };
     breaks_again(small);
     let sound = Job::Shrink { scenario: Scenario::empty(LABS[0]) };
-    assert!(matches!(words(&sound.json()).as_slice(), [Word::Error(_)]));
+    assert!(matches!(words(&sound.json()).as_slice(), [Report::Error(_)]));
 }
 
 #[test]
@@ -100,19 +100,19 @@ fn records_are_written_as_the_page_would_write_them() {
             let text = form.of_records(&run, &chosen.ids(&run)).expect("a text");
             let (scenario, chosen) = (scenario.clone(), chosen.clone());
             let words = words(&Job::Records { scenario, known, form, chosen }.json());
-            assert_eq!(words, [Word::Progress(known.into(), known.into()), Word::Text(text)]);
+            assert_eq!(words, [Report::Progress(known.into(), known.into()), Report::Text(text)]);
         }
     }
     let chosen = Chosen { end: known, ..Chosen::default() };
     let words = words(&Job::Records { scenario, known, form: Form::Pdf, chosen }.json());
-    assert!(matches!(words.last(), Some(Word::Error(_))));
+    assert!(matches!(words.last(), Some(Report::Error(_))));
 }
 
 #[test]
 fn nonsense_is_an_error() {
     for job in ["", r#"{"Dance":{}}"#, r#"{"Shrink":{"scenario":""}}"#] {
-        assert!(matches!(words(job).as_slice(), [Word::Error(_)]), "{job}");
+        assert!(matches!(words(job).as_slice(), [Report::Error(_)]), "{job}");
     }
-    assert!(matches!(Word::read("{}"), Word::Error(_)));
-    assert!(matches!(Word::read(r#"{"Small":[3,[]]}"#), Word::Error(_)));
+    assert!(matches!(Report::read("{}"), Report::Error(_)));
+    assert!(matches!(Report::read(r#"{"Small":[3,[]]}"#), Report::Error(_)));
 }

@@ -1,6 +1,6 @@
 //! Jobs and answers as JSON. Page and worker are the same build, so the format need not be stable.
 
-use super::{Chosen, Job, Word};
+use super::{Chosen, Job, Report};
 use lightcone_core::engine::explore::{Condition, Fault, Limits};
 use lightcone_core::histories::Model;
 use lightcone_core::labs;
@@ -88,13 +88,13 @@ impl Job {
     }
 }
 
-impl Word {
+impl Report {
     pub(crate) fn json(&self) -> String {
         to_json(self)
     }
 
-    /// Malformed text becomes a [`Word::Error`].
-    pub(crate) fn read(text: &str) -> Word {
-        serde_json::from_str(text).unwrap_or_else(|e| Word::Error(e.to_string()))
+    /// Malformed text becomes a [`Report::Error`].
+    pub(crate) fn read(text: &str) -> Report {
+        serde_json::from_str(text).unwrap_or_else(|e| Report::Error(e.to_string()))
     }
 }

@@ -12,19 +12,19 @@ use lightcone_core::views::diagram::{Axis, View, lay_out};
 use web_sys::KeyboardEvent;
 
 impl App {
-    pub(super) fn carry_out_in_tree(&mut self, wish: BranchCommand) {
+    pub(super) fn carry_out_in_tree(&mut self, command: BranchCommand) {
         // The notice refers to the previous branch.
         self.notices.dismiss();
         if matches!(
-            wish,
+            command,
             BranchCommand::Undo | BranchCommand::Redo | BranchCommand::Enter(_) | BranchCommand::Next { .. }
         ) {
             // The guide's goal refers to the previous run.
             self.guidance.goal = None;
         }
-        let done = match wish {
+        let done = match command {
             BranchCommand::Undo | BranchCommand::Redo => {
-                let back = wish == BranchCommand::Undo;
+                let back = command == BranchCommand::Undo;
                 if let Some(what) = self.store.change(|s| s.travel(back)) {
                     self.uncover_diagram();
                     self.notices.info(format!("{}: {what}.", if back { "Undone" } else { "Redone" }));
@@ -46,7 +46,7 @@ impl App {
                 self.notices.info("There is only one branch. Act at an earlier time to create another.".into());
                 Ok(())
             }
-            wish => self.store.change(|s| in_tree(s, wish)),
+            command => self.store.change(|s| in_tree(s, command)),
         };
         if let Err(e) = done {
             self.notices.error(e.to_string());
@@ -131,8 +131,8 @@ fn mark(
     }
 }
 
-fn in_tree(s: &mut Session, wish: BranchCommand) -> Result<(), lightcone_core::base::json::InputError> {
-    match wish {
+fn in_tree(s: &mut Session, command: BranchCommand) -> Result<(), lightcone_core::base::json::InputError> {
+    match command {
         BranchCommand::Enter(id) => s.enter(id),
         BranchCommand::Next { below } => {
             if let Some(id) = s.tree().neighbour(below) {

@@ -156,8 +156,8 @@ impl App {
                 self.dialogs.menu = menu;
             }
             Command::Cut => {
-                let wish = cut_at_pointer(&self.store.read(), &self.canvases.scene);
-                self.store.change(|s| look::carry_out(s, wish));
+                let command = cut_at_pointer(&self.store.read(), &self.canvases.scene);
+                self.store.change(|s| look::carry_out(s, command));
                 platform::focus("#diagram");
             }
             Command::Find => platform::focus("#search"),

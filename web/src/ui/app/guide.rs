@@ -104,8 +104,8 @@ impl App {
         self.with_player(|player, _| Rc::clone(&player.views)).unwrap_or_default()
     }
 
-    pub(super) fn guide(&mut self, ctx: &Context<Self>, wish: GuideCommand) {
-        let done = match wish {
+    pub(super) fn guide(&mut self, ctx: &Context<Self>, command: GuideCommand) {
+        let done = match command {
             GuideCommand::Open => {
                 crate::platform::guide_taken();
                 let lab = self.store.read().lab().spec().id;

@@ -41,8 +41,8 @@ impl App {
         if let Some(close) = self.dialogs.close_form() {
             return (key == "Escape").then_some(close);
         }
-        if let Some(wish) = self.present_key(e) {
-            return Some(Command::Guide(wish));
+        if let Some(command) = self.present_key(e) {
+            return Some(Command::Guide(command));
         }
         if self.is_key_shut(e) {
             return None;
@@ -61,8 +61,8 @@ impl App {
                 None => Command::Choose(None),
             });
         }
-        if let Some(wish) = self.tree_key(e) {
-            return Some(Command::Tree(wish));
+        if let Some(command) = self.tree_key(e) {
+            return Some(Command::Tree(command));
         }
         if e.ctrl_key()
             || e.meta_key()

@@ -15,8 +15,8 @@ pub(super) const SLICE_MS: f64 = 8.0;
 pub(super) const PICTURE_EVERY_MS: f64 = 120.0;
 
 impl App {
-    pub(super) fn load(&mut self, wish: LoadCommand) {
-        match wish {
+    pub(super) fn load(&mut self, command: LoadCommand) {
+        match command {
             // Only a render is needed.
             LoadCommand::Form => {}
             LoadCommand::Start { acts, to_end } => {

@@ -31,13 +31,13 @@ pub(crate) struct Props {
 
 struct Entry {
     text: String,
-    wish: Command,
+    command: Command,
     why_not: Option<&'static str>,
 }
 
 impl Entry {
     fn act(text: impl Into<String>, act: Act, why_not: Option<&'static str>) -> Entry {
-        Entry { text: text.into(), wish: Command::Act(act), why_not }
+        Entry { text: text.into(), command: Command::Act(act), why_not }
     }
 }
 
@@ -64,14 +64,14 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     let px = if entries.is_empty() { LINK_PX } else { ENTRY_PX * (entries.len() + 1) };
     let style = format!("left:max(6px, min({x}px, 100vw - 246px));top:max(6px, min({y}px, 100vh - {px}px))");
     let item = |entry: Entry| {
-        let (why, wish) = (entry.why_not, entry.wish);
+        let (why, command) = (entry.why_not, entry.command);
         let (on, pressed) = (props.on.clone(), pressed.clone());
         let onclick = Callback::from(move |e: MouseEvent| {
             // Also ignore the second half of a double click that opened the menu.
             let once = e.detail() == 1 && *pressed.borrow();
             let by_key = e.detail() == 0;
             if by_key || once {
-                on.emit(wish.clone());
+                on.emit(command.clone());
             }
         });
         html! {
@@ -140,22 +140,22 @@ fn node_entries(s: &Session, node: u16, menu: Menu) -> (String, Vec<Entry>) {
         entries.push(Entry::act(format!("fire {timer} (in {left} ms)"), Act::Timeout { node, timer }, stands));
     }
     if entries.len() == before && !s.lab().spec().timers.is_empty() {
-        let wish = Command::Menu(None);
-        entries.push(Entry { text: "fire a timer".into(), wish, why_not: Some("No timer is running.") });
+        let command = Command::Menu(None);
+        entries.push(Entry { text: "fire a timer".into(), command, why_not: Some("No timer is running.") });
     }
     let text = if s.look().collapsed.contains(&node) { "expand this lane" } else { "collapse this lane" };
-    entries.push(Entry { text: text.into(), wish: Command::Look(look::ViewCommand::Fold(node)), why_not: None });
+    entries.push(Entry { text: text.into(), command: Command::Look(look::ViewCommand::Fold(node)), why_not: None });
     let down = s.look().orientation == Orientation::Down;
     let lanes = s.look().lanes(s.run().names().len());
     for (forward, text) in [(false, ["move lane up", "move lane left"]), (true, ["move lane down", "move lane right"])]
     {
-        let (wish, why_not) = step_lane(&lanes, node, forward);
-        entries.push(Entry { text: text[usize::from(down)].into(), wish: Command::Look(wish), why_not });
+        let (command, why_not) = step_lane(&lanes, node, forward);
+        entries.push(Entry { text: text[usize::from(down)].into(), command: Command::Look(command), why_not });
     }
     let count = s.frame().processes.len() as u16;
     let link = Menu { target: Target::Link(node, (node + 1) % count.max(1)), at: menu.at };
     let alone = (count < 2).then_some("There is no other process.");
-    entries.push(Entry { text: "link settings…".into(), wish: Command::Menu(Some(link)), why_not: alone });
+    entries.push(Entry { text: "link settings…".into(), command: Command::Menu(Some(link)), why_not: alone });
     (name.clone(), entries)
 }
 
@@ -184,15 +184,15 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<Entry>) {
 fn arrived_entries(s: &Session, id: u32) -> (String, Vec<Entry>) {
     let message = s.run().trace().message(id);
     let under_way_us = message.due_us.saturating_sub(message.sent_us);
-    let entry = |text: String, surgery| Entry { text, wish: Command::Back(id, surgery), why_not: None };
+    let entry = |text: String, surgery| Entry { text, command: Command::Back(id, surgery), why_not: None };
     let mut entries = vec![entry("go back and drop it".into(), Surgery::Drop)];
     for ms in DELAYS_MS {
         let later = Surgery::DeliverIn(under_way_us + ms * 1000);
         entries.push(entry(format!("go back and delay it by {ms} ms"), later));
     }
     entries.push(entry("go back and duplicate it".into(), Surgery::Duplicate));
-    let wish = Command::SeekEvent(message.send);
-    entries.push(Entry { text: "go to its send event".into(), wish, why_not: None });
+    let command = Command::SeekEvent(message.send);
+    entries.push(Entry { text: "go to its send event".into(), command, why_not: None });
     (format!("message {}", s.run().quoted_message_label(id)), entries)
 }
 
@@ -201,6 +201,7 @@ fn offer_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<Entry>) {
     let DrawnArrow { from, to, .. } = arrow;
     let name = |node: u16| &s.run().names()[usize::from(node)];
     let refuse = why_not(s.status(usize::from(from)), "request");
-    let entry = |offer: ask::Offer| Entry { text: offer.words, wish: Command::Send(offer.act, arrow), why_not: refuse };
+    let entry =
+        |offer: ask::Offer| Entry { text: offer.words, command: Command::Send(offer.act, arrow), why_not: refuse };
     (format!("{} → {}", name(from), name(to)), ask::leading(s, from, to).into_iter().map(entry).collect())
 }

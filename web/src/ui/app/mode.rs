@@ -113,7 +113,8 @@ impl App {
         class.push(chosen.then_some("chosen"));
         // A history from a file is unrelated to the run, so it replaces the diagram.
         class.push(
-            (!self.alone && self.tabs.middle == Tab::History && self.bench.read().file.is_some()).then_some("judging"),
+            (!self.alone && self.tabs.middle == Tab::History && self.checker.read().file.is_some())
+                .then_some("judging"),
         );
         class.push(self.shows_editor().then_some("programming"));
         class.push(self.layout.is_sized().then_some("sized"));

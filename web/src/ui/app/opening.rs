@@ -41,7 +41,7 @@ impl App {
 
     pub(super) fn carry_out_opening(&mut self, ctx: &Context<Self>, command: Command) {
         match command {
-            Command::Guide(wish) => self.guide(ctx, wish),
+            Command::Guide(command) => self.guide(ctx, command),
             Command::Line(line) => self.run_line(&line),
             Command::Console { open } => self.dialogs.console = open,
             Command::Tab(tab) => {
@@ -65,7 +65,7 @@ impl App {
                     self.notices.error(e.to_string());
                 }
             }
-            Command::Load(wish) => self.load(wish),
+            Command::Load(command) => self.load(command),
             Command::Setup(field, json) => {
                 let next = self.store.read().with_setup(field, &json);
                 match next {
@@ -74,7 +74,7 @@ impl App {
                 }
             }
             Command::Situation(place) => self.bring_about(ctx, place),
-            Command::Tree(wish) => self.carry_out_in_tree(wish),
+            Command::Tree(command) => self.carry_out_in_tree(command),
             Command::Builtin(spec, id) => {
                 if let Some(builtin) = spec.scenario(id) {
                     self.open_text(&builtin.json());
@@ -86,20 +86,20 @@ impl App {
             }
             Command::Files(files) => self.open_files(ctx, files),
             Command::Program(command) => self.program(ctx, command),
-            Command::Log(wish) => self.log(ctx, wish),
+            Command::Log(command) => self.log(ctx, command),
             Command::Open(text) => self.open_scenario(&text),
             Command::WithWarnings(command, warnings) => {
                 self.notices.dismiss();
                 self.carry_out(ctx, *command);
                 self.notices.add_warnings(warnings);
             }
-            Command::Memory(wish) => self.memory(ctx, wish),
-            Command::History(wish) => self.judge(ctx, wish),
+            Command::Memory(command) => self.memory(ctx, command),
+            Command::History(command) => self.judge(ctx, command),
             Command::Export(form) => self.export(ctx, form),
-            Command::Challenge(wish) => self.challenge(ctx, wish),
-            Command::Explore(wish) => self.explore(ctx, wish),
-            Command::Leave(wish) => self.leave(ctx, wish),
-            Command::Exercise(wish) => self.ask_exercise(ctx, wish),
+            Command::Challenge(command) => self.challenge(ctx, command),
+            Command::Explore(command) => self.explore(ctx, command),
+            Command::Leave(command) => self.leave(ctx, command),
+            Command::Exercise(command) => self.ask_exercise(ctx, command),
             Command::Alone => self.stand_alone(),
             _ => unreachable!("the other commands apply to the current session"),
         }

@@ -47,7 +47,7 @@ impl App {
     pub(super) fn uncover_diagram(&mut self) {
         self.close_log();
         let covers =
-            self.tabs.middle == Tab::Memory || (self.tabs.middle == Tab::History && self.bench.read().file.is_some());
+            self.tabs.middle == Tab::Memory || (self.tabs.middle == Tab::History && self.checker.read().file.is_some());
         if covers || !self.offers(self.tabs.middle) {
             self.show_tab(Tab::Lab);
         } else if !self.offers(self.tabs.small) {
@@ -127,11 +127,11 @@ impl App {
                     </div>
                     <div class="tabbed" data-for="history">
                         if self.tabs.middle == Tab::History {
-                            <HistoryPanel model={model.clone()} bench={self.bench()} canvas={self.canvases.history.clone()} dark={self.theme == Theme::Dark} on={on.clone()} />
+                            <HistoryPanel model={model.clone()} checker={self.checker()} canvas={self.canvases.history.clone()} dark={self.theme == Theme::Dark} on={on.clone()} />
                         }
                     </div>
                     <div class="tabbed" data-for="memory">
-                        if self.tabs.middle == Tab::Memory { <MemoryPanel desk={self.desk()} on={on.clone()} /> }
+                        if self.tabs.middle == Tab::Memory { <MemoryPanel viewer={self.memory_trace()} on={on.clone()} /> }
                     </div>
                 </section>
             </div>
@@ -178,7 +178,7 @@ impl App {
         match tab {
             Tab::Code => self.shows_editor(),
             Tab::Memory => can.memory_trace.is_some(),
-            Tab::History => can.history || self.bench.read().file.is_some(),
+            Tab::History => can.history || self.checker.read().file.is_some(),
             _ => true,
         }
     }

@@ -11,8 +11,8 @@ use super::{App, Msg, SAVE_FILE};
 use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::model::session::ahead::{Ahead, RECORDS_MAX};
-use crate::model::work::{Job, Word};
-use crate::platform::{self, Helper, Matcher};
+use crate::model::work::{Job, Report};
+use crate::platform::{self, Matcher, WorkerHandle};
 use lightcone_core::base::words::grouped;
 use yew::prelude::*;
 
@@ -28,9 +28,9 @@ pub(crate) enum WorkerRole {
 
 impl WorkerRole {
     /// Starts a worker whose messages arrive with this role. `None` if the browser has no workers.
-    fn spawn(self, ctx: &Context<App>, job: &Job) -> Option<Helper> {
+    fn spawn(self, ctx: &Context<App>, job: &Job) -> Option<WorkerHandle> {
         let link = ctx.link().clone();
-        Helper::start(&job.json(), move |word| link.send_message(Msg::Word(self, word)))
+        WorkerHandle::start(&job.json(), move |report| link.send_message(Msg::Report(self, report)))
     }
 }
 
@@ -38,10 +38,10 @@ impl WorkerRole {
 #[derive(Default)]
 pub(super) struct Workers {
     pub export: Option<Working>,
-    searcher: Option<Helper>,
+    searcher: Option<WorkerHandle>,
     /// Shrinks the computer's solution of a challenge.
-    challenge_shrinker: Option<Helper>,
-    judge: Option<Helper>,
+    challenge_shrinker: Option<WorkerHandle>,
+    judge: Option<WorkerHandle>,
     /// Runs a regular expression over the log.
     pub matcher: Option<Matcher>,
 }
@@ -61,7 +61,7 @@ impl Workers {
 
 /// An export in progress.
 pub(super) struct Working {
-    _helper: Helper,
+    _worker: WorkerHandle,
     says: &'static str,
     done: u64,
     of: u64,
@@ -74,37 +74,37 @@ impl App {
     /// Starts an export, cancelling any previous one.
     pub(super) fn start_work(&mut self, ctx: &Context<Self>, job: &Job, file: String, kind: &'static str) {
         match WorkerRole::Export.spawn(ctx, job) {
-            Some(helper) => {
-                self.workers.export = Some(Working { _helper: helper, says: job.says(), done: 0, of: 0, file, kind })
+            Some(worker) => {
+                self.workers.export = Some(Working { _worker: worker, says: job.says(), done: 0, of: 0, file, kind })
             }
             None => self.notices.error(NO_WORKERS.into()),
         }
     }
 
     /// Routes a worker's message. The run is unaffected, so only the panels render.
-    pub(super) fn hear_from(&mut self, from: WorkerRole, word: Word) -> bool {
-        if word.is_answer() {
+    pub(super) fn hear_from(&mut self, from: WorkerRole, report: Report) -> bool {
+        if report.is_answer() {
             self.workers.release(from);
         }
         match from {
-            WorkerRole::Export => self.hear(word),
-            WorkerRole::Search => self.hear_search(word),
-            WorkerRole::Challenge => self.hear_shrinker(word),
-            WorkerRole::Judge => self.hear_judge(word),
+            WorkerRole::Export => self.hear(report),
+            WorkerRole::Search => self.hear_search(report),
+            WorkerRole::Challenge => self.hear_shrinker(report),
+            WorkerRole::Judge => self.hear_judge(report),
         }
         true
     }
 
     /// Handles a message from the export worker.
-    fn hear(&mut self, word: Word) {
+    fn hear(&mut self, report: Report) {
         let Some(working) = &mut self.workers.export else { return };
-        match word {
-            Word::Progress(done, of) => (working.done, working.of) = (done, of),
-            Word::Text(text) => {
+        match report {
+            Report::Progress(done, of) => (working.done, working.of) = (done, of),
+            Report::Text(text) => {
                 platform::save_text(&text, &working.file, working.kind);
                 self.workers.export = None;
             }
-            Word::Error(what) => {
+            Report::Error(what) => {
                 self.workers.export = None;
                 self.notices.error(format!("The task failed. {what}"));
             }

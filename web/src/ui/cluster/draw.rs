@@ -8,9 +8,9 @@ use crate::ui::words::explained;
 use lightcone_core::base::json::{Doc, millis_text};
 use lightcone_core::tables::Delay;
 use lightcone_core::trace::frame::{LinkFrame, ProcessFrame, Status};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use lightcone_core::views::diagram::theme::TONES;
-use lightcone_core::views::diagram::{LINK_LAYER, look_of_sort};
+use lightcone_core::views::diagram::{LINK_LAYER, look_of_kind};
 use yew::prelude::*;
 
 /// With more processes, only links with their own settings are drawn.
@@ -38,12 +38,12 @@ pub(super) struct Picture<'a> {
 }
 
 fn line(class: &'static str, a: Point, b: Point) -> Html {
-    html! { <line {class} x1={n(a.0)} y1={n(a.1)} x2={n(b.0)} y2={n(b.1)} /> }
+    html! { <line {class} x1={format_number(a.0)} y1={format_number(a.1)} x2={format_number(b.0)} y2={format_number(b.1)} /> }
 }
 
 fn text(class: &'static str, at: Point, px: f32, words: &str) -> Html {
     // A dynamic tag, because `html!` does not accept `text` as an element name.
-    html! { <@{"text"} {class} x={n(at.0)} y={n(at.1)} font-size={n(px)} text-anchor="middle">{ words }</@> }
+    html! { <@{"text"} {class} x={format_number(at.0)} y={format_number(at.1)} font-size={format_number(px)} text-anchor="middle">{ words }</@> }
 }
 
 impl Picture<'_> {
@@ -57,7 +57,8 @@ impl Picture<'_> {
         let Some(groups) = &self.s.frame().network.groups else { return html! {} };
         let (all, borders) = grounds(self.spots, groups, self.size);
         let ground = |(g, points): (&u16, &Vec<Point>)| {
-            let points: Vec<String> = points.iter().map(|p| format!("{},{}", n(p.0), n(p.1))).collect();
+            let points: Vec<String> =
+                points.iter().map(|p| format!("{},{}", format_number(p.0), format_number(p.1))).collect();
             html! { <polygon class={format!("zone zone{}", g % 4)} points={points.join(" ")} /> }
         };
         html! {
@@ -99,7 +100,7 @@ impl Picture<'_> {
         let blocked = |&(from, to): &(u16, u16)| {
             let (a, b) = lane(&self.spots[usize::from(from)], &self.spots[usize::from(to)]);
             let (x, y) = between(a, b, 0.5);
-            let cross = format!("M{} {}l10 10m0-10l-10 10", n(x - 5.0), n(y - 5.0));
+            let cross = format!("M{} {}l10 10m0-10l-10 10", format_number(x - 5.0), format_number(y - 5.0));
             html! { <>{ line("blocked", a, b) }{ head("blocked-head", a, b, b) }<path class="blocked-cross" d={cross} /></> }
         };
         let own: Vec<Html> = network.links.iter().map(own).collect();
@@ -124,13 +125,19 @@ impl Picture<'_> {
             .and_then(|w| room.place(w, self.measure.small, beside(spot, w, self.measure.small, self.centre())));
         let at = place.map(|(x, y)| (x - spot.at.0, y - spot.at.1));
         let disc = |class: &'static str| {
-            html! { <rect {class} x={n(-hw)} y={n(-hh)} width={n(2.0 * hw)} height={n(2.0 * hh)} rx={n(hh)} /> }
+            html! { <rect {class} x={format_number(-hw)} y={format_number(-hh)} width={format_number(2.0 * hw)} height={format_number(2.0 * hh)} rx={format_number(hh)} /> }
         };
-        let cross = format!("M{0} {1}L{2} {3}M{0} {3}L{2} {1}", n(-hw + 3.0), n(-hh), n(hw - 3.0), n(hh));
+        let cross = format!(
+            "M{0} {1}L{2} {3}M{0} {3}L{2} {1}",
+            format_number(-hw + 3.0),
+            format_number(-hh),
+            format_number(hw - 3.0),
+            format_number(hh)
+        );
         html! {
             <g key={p.name.clone()} class={format!("node tone{tone} {role} {}", p.status.name())}
                 tabindex="0" role="button" aria-haspopup="menu" aria-label={process_words(p)} data-node={p.name.clone()}
-                transform={format!("translate({} {})", n(spot.at.0), n(spot.at.1))} onkeydown={keys}>
+                transform={format!("translate({} {})", format_number(spot.at.0), format_number(spot.at.1))} onkeydown={keys}>
                 <title>{ process_words(p) }</title>
                 { tail }
                 { disc("disc") }
@@ -139,7 +146,7 @@ impl Picture<'_> {
                 { text("name", (0.0, self.measure.name * 0.35), self.measure.name, &p.name) }
                 if let (Some(at), Some(words)) = (at, &state) { { text("state", at, self.measure.small, words) } }
                 if p.waiting > 0 {
-                    <circle class="badge" cx={n(hw - 2.0)} cy={n(1.0 - hh)} r="8" />
+                    <circle class="badge" cx={format_number(hw - 2.0)} cy={format_number(1.0 - hh)} r="8" />
                     { text("badge-text", (hw - 2.0, 4.6 - hh), 10.5, &p.waiting.to_string()) }
                 }
                 { badges }
@@ -152,7 +159,7 @@ impl Picture<'_> {
         let name = |i: u16| self.s.run().names()[usize::from(i)].as_str();
         let key = format!("{:?} {} {}", t.key.0, t.key.1, t.key.2);
         let (x, y) = between(a, b, t.share(self.s.view_us()));
-        let transform = format!("translate({} {})", n(x), n(y));
+        let transform = format!("translate({} {})", format_number(x), format_number(y));
         if t.link {
             return html! { <g {key} class="token layer" {transform}><path d={DOT} /></g> };
         }
@@ -174,7 +181,7 @@ impl Picture<'_> {
                 data-message={t.key.0.map(|message| message.to_string())} data-copy={t.key.1.to_string()} onkeydown={keys}>
                 <circle class="hit" r="11" />
                 <path class={(t.key.1 > 1).then_some("second")} d={SHAPES[t.look % SHAPES.len()]} />
-                <@{"text"} class="says-what" x={dx} y={dy} font-size={n(self.measure.small)} text-anchor={anchor}>
+                <@{"text"} class="says-what" x={dx} y={dy} font-size={format_number(self.measure.small)} text-anchor={anchor}>
                     { shortened(&t.label) }
                 </@>
             </g>
@@ -184,7 +191,7 @@ impl Picture<'_> {
     /// Explains the shapes, if there are several message kinds.
     pub(super) fn legend(&self) -> Html {
         let look =
-            |kind: &str| if kind == LINK_LAYER { usize::MAX } else { look_of_sort(self.s.run(), self.s.index(), kind) };
+            |kind: &str| if kind == LINK_LAYER { usize::MAX } else { look_of_kind(self.s.run(), self.s.index(), kind) };
         let kinds = self.s.index().kinds().iter().filter(|kind| !self.s.hidden().contains(kind));
         let mut shown: Vec<(usize, &'static str)> = kinds.map(|kind| (look(kind), *kind)).collect();
         shown.sort_unstable();
@@ -215,8 +222,10 @@ fn head(class: &'static str, a: Point, b: Point, tip: Point) -> Html {
     let whole = length(a, b).max(0.001);
     let (ux, uy) = ((b.0 - a.0) / whole, (b.1 - a.1) / whole);
     let corner = |side: f32| (tip.0 - ux * 9.0 - uy * side, tip.1 - uy * 9.0 + ux * side);
-    let points: Vec<String> =
-        [tip, corner(4.0), corner(-4.0)].iter().map(|p| format!("{},{}", n(p.0), n(p.1))).collect();
+    let points: Vec<String> = [tip, corner(4.0), corner(-4.0)]
+        .iter()
+        .map(|p| format!("{},{}", format_number(p.0), format_number(p.1)))
+        .collect();
     html! { <polygon {class} points={points.join(" ")} /> }
 }
 
@@ -260,7 +269,7 @@ pub(super) fn delay_words(json: &str) -> String {
 
 /// Describes a link's own settings.
 fn link_words(link: &LinkFrame) -> String {
-    let percent = |ppm: u32| format!("{} %", n(ppm as f32 / 10_000.0));
+    let percent = |ppm: u32| format!("{} %", format_number(ppm as f32 / 10_000.0));
     let mut words: Vec<String> = link.delay.iter().map(|d| delay_words(d)).collect();
     words.extend(link.loss_ppm.map(|ppm| format!("{} loss", percent(ppm))));
     words.extend(link.duplicate_ppm.map(|ppm| format!("{} duplicated", percent(ppm))));

@@ -7,7 +7,7 @@ use crate::ui::controls::{choice, input_value, is_checked, value_of};
 use lightcone_core::base::json::{Doc, JsonObject, millis_text, probability_text, quote};
 use lightcone_core::tables::Delay;
 use lightcone_core::trace::frame::{LinkFrame, NetworkFrame};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use yew::prelude::*;
 
 /// The delays used when the fields are empty.
@@ -36,7 +36,7 @@ struct Typed {
 }
 
 fn percent(ppm: Option<u32>) -> String {
-    ppm.map(|ppm| n(ppm as f32 / 10_000.0)).unwrap_or_default()
+    ppm.map(|ppm| format_number(ppm as f32 / 10_000.0)).unwrap_or_default()
 }
 
 /// Converts a percentage to a JSON fraction. Invalid input is passed on for the scenario parser to reject.

@@ -4,7 +4,7 @@ use super::place::{Point, RIM, Room, Spot, beside_box};
 use crate::model::session::Session;
 use lightcone_core::trace::frame::{Badge, ProcessFrame, Sign, Status};
 use lightcone_core::views::diagram::font::text_width;
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use lightcone_core::views::diagram::theme::TONES;
 use yew::prelude::*;
 
@@ -30,14 +30,14 @@ pub(super) fn arcs(s: &Session) -> Vec<Arc> {
 pub(super) fn left((_, armed_us, due_us): Arc, now_us: f64) -> String {
     let whole = due_us.saturating_sub(armed_us).max(1) as f64;
     let share = ((due_us as f64 - now_us) / whole).clamp(0.0, 1.0);
-    format!("{} 200", n((share * 100.0) as f32))
+    format!("{} 200", format_number((share * 100.0) as f32))
 }
 
 /// A timer's outline. Each frame sets its length.
 pub(super) fn arc(spot: &Spot) -> Html {
     let ((x, y), (hw, hh)) = (spot.at, (spot.half.0 + RIM, spot.half.1 + RIM));
     html! {
-        <rect x={n(x - hw)} y={n(y - hh)} width={n(2.0 * hw)} height={n(2.0 * hh)} rx={n(hh)} pathLength="100" />
+        <rect x={format_number(x - hw)} y={format_number(y - hh)} width={format_number(2.0 * hw)} height={format_number(2.0 * hh)} rx={format_number(hh)} pathLength="100" />
     }
 }
 
@@ -63,17 +63,17 @@ pub(super) fn badges(p: &ProcessFrame, spot: &Spot, room: &mut Room, middle: Poi
     let (w, h) = (width + 2.0 * GROUND, height + 2.0 * GROUND);
     let Some((x, y)) = room.place_box((w, h), beside_box(spot, w, middle)) else { return Default::default() };
     let off = (x - spot.at.0, y - spot.at.1);
-    let tail = html! { <line class="tail" x1="0" y1="0" x2={n(off.0)} y2={n(off.1)} /> };
+    let tail = html! { <line class="tail" x1="0" y1="0" x2={format_number(off.0)} y2={format_number(off.1)} /> };
     let ground = html! {
-        <rect class="ground" x={n(off.0 - w / 2.0)} y={n(off.1 - h / 2.0)} width={n(w)} height={n(h)} rx="5" />
+        <rect class="ground" x={format_number(off.0 - w / 2.0)} y={format_number(off.1 - h / 2.0)} width={format_number(w)} height={format_number(h)} rx="5" />
     };
     let sign = |(i, badge): (usize, &Badge)| {
         let at = (x - width / 2.0 + (i as f32 + 0.5) * step - spot.at.0, y - (height - SIGN) / 2.0 - spot.at.1);
         html! {
-            <g transform={format!("translate({} {})", n(at.0), n(at.1))}>
+            <g transform={format!("translate({} {})", format_number(at.0), format_number(at.1))}>
                 <title>{ format!("{}: {}", badge.says, badge.sign.name()) }</title>
                 { shape(badge.sign) }
-                <@{"text"} y={n(SIGN / 2.0 + NAME * 0.8)} font-size={n(NAME)} text-anchor="middle">{ &badge.name }</@>
+                <@{"text"} y={format_number(SIGN / 2.0 + NAME * 0.8)} font-size={format_number(NAME)} text-anchor="middle">{ &badge.name }</@>
             </g>
         }
     };

@@ -9,8 +9,8 @@ use super::view::Cluster;
 use crate::model::session::Session;
 use lightcone_core::trace::frame::FlightFrame;
 use lightcone_core::views::diagram::scene::Point;
-use lightcone_core::views::diagram::svg::n;
-use lightcone_core::views::diagram::{look_of_sort, sort_of_message};
+use lightcone_core::views::diagram::svg::format_number;
+use lightcone_core::views::diagram::{kind_of_message, look_of_kind};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use web_sys::Element;
@@ -73,19 +73,19 @@ fn key(flight: &FlightFrame) -> Key {
 
 /// The flights whose kind is not hidden.
 pub(super) fn visible(s: &Session) -> impl Iterator<Item = &FlightFrame> {
-    let shows = |f: &&FlightFrame| !s.hidden().contains(&sort_of_message(s.run(), f.message, f.link));
+    let shows = |f: &&FlightFrame| !s.hidden().contains(&kind_of_message(s.run(), f.message, f.link));
     s.frame().in_flight.iter().filter(move |f| s.hidden().is_empty() || shows(f))
 }
 
 /// Tokens for the first [`SHOWN_MAX`] visible flights.
 pub(super) fn tokens(s: &Session) -> Vec<Token> {
     let token = |f: &FlightFrame| {
-        let kind = sort_of_message(s.run(), f.message, f.link);
+        let kind = kind_of_message(s.run(), f.message, f.link);
         Token {
             key: key(f),
             from: f.from,
             to: f.to,
-            look: look_of_sort(s.run(), s.index(), kind),
+            look: look_of_kind(s.run(), s.index(), kind),
             link: f.link,
             label: f.label.clone(),
             sent_us: f.sent_us,
@@ -154,7 +154,7 @@ impl Tokens {
         for (token, (a, b)) in &*self.0.shown.borrow() {
             let Some(e) = element else { break };
             let (x, y) = between(*a, *b, token.share(now_us));
-            let _ = e.set_attribute("transform", &format!("translate({} {})", n(x), n(y)));
+            let _ = e.set_attribute("transform", &format!("translate({} {})", format_number(x), format_number(y)));
             element = e.next_element_sibling();
         }
         let mut element = self.0.timers.cast::<Element>().and_then(|l| l.first_element_child());

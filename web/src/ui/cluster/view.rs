@@ -14,7 +14,7 @@ use crate::platform;
 use crate::ui::controls::SaveView;
 use gloo_timers::callback::Timeout;
 use lightcone_core::trace::Act;
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use web_sys::{Element, KeyboardEvent, MouseEvent, PointerEvent};
 use yew::prelude::*;
 
@@ -146,7 +146,7 @@ impl Component for Cluster {
         html! {
             <div class="panel cluster">
                 { self.head(ctx, &s) }
-                <svg ref={self.svg.clone()} id="cluster" class={classes!(self.cutting.then_some("cutting"))} height={n(self.size.1)}
+                <svg ref={self.svg.clone()} id="cluster" class={classes!(self.cutting.then_some("cutting"))} height={format_number(self.size.1)}
                     role="group" aria-label="Processes and messages in transit" tabindex="-1"
                     onpointerdown={link.callback(Msg::Down)} onpointermove={link.callback(Msg::Move)}
                     onpointerup={link.callback(Msg::Up)} onpointercancel={link.callback(Msg::Up)}
@@ -454,9 +454,10 @@ impl Cluster {
 /// The partition line being drawn, with its extension.
 fn scissors(a: Point, b: Point) -> Html {
     let (dx, dy) = ((b.0 - a.0) * BEYOND, (b.1 - a.1) * BEYOND);
-    let (x1, y1, x2, y2) = (n(a.0 - dx), n(a.1 - dy), n(b.0 + dx), n(b.1 + dy));
+    let (x1, y1, x2, y2) =
+        (format_number(a.0 - dx), format_number(a.1 - dy), format_number(b.0 + dx), format_number(b.1 + dy));
     html! {
         <><line class="scissors-far" {x1} {y1} {x2} {y2} />
-        <line class="scissors" x1={n(a.0)} y1={n(a.1)} x2={n(b.0)} y2={n(b.1)} /></>
+        <line class="scissors" x1={format_number(a.0)} y1={format_number(a.1)} x2={format_number(b.0)} y2={format_number(b.1)} /></>
     }
 }

@@ -34,13 +34,13 @@ pub(crate) fn Exercises(props: &Props) -> Html {
     use_modal(place.clone());
     let model = props.model.clone();
     let exercise = use_memo(props.choice, move |choice| make(*choice, &model.get()).map(Rc::new));
-    let wish = |wish: ExerciseCommand| props.on.reform(move |_: MouseEvent| Command::Exercise(wish));
+    let command = |command: ExerciseCommand| props.on.reform(move |_: MouseEvent| Command::Exercise(command));
     let choice = props.choice;
     // The browser can also close it, for example with a phone's Back button.
     let onclose = props.on.reform(|_: Event| Command::Exercise(ExerciseCommand::Close));
     html! {
         <dialog class="dialog leaving exercise" aria-label="Exercise" ref={place} {onclose}>
-            <button class="plain close" onclick={wish(ExerciseCommand::Close)} aria-label="Close">{ "×" }</button>
+            <button class="plain close" onclick={command(ExerciseCommand::Close)} aria-label="Close">{ "×" }</button>
             <h2>{ (*exercise).as_ref().map_or("Exercise", |made| made.title()) }</h2>
             <details open={!props.linked}><summary>{ "Options" }</summary>{ chooser(props) }</details>
             { match &*exercise {
@@ -50,10 +50,10 @@ pub(crate) fn Exercises(props: &Props) -> Html {
                     <Sketch exercise={Rc::clone(made)} theme={props.theme} />
                     <Questions key={choice.text()} exercise={Rc::clone(made)} />
                     <div class="group wrap does">
-                        <button onclick={wish(ExerciseCommand::Print(choice))}>{ "Print sheet" }</button>
-                        <button onclick={wish(ExerciseCommand::Save { choice, with_answers: false })}>{ "Save sheet" }</button>
-                        if !props.linked { <button onclick={wish(ExerciseCommand::Save { choice, with_answers: true })}>{ "Save answers" }</button> }
-                        <button onclick={wish(ExerciseCommand::CopyLink(choice))}>{ "Copy link" }</button>
+                        <button onclick={command(ExerciseCommand::Print(choice))}>{ "Print sheet" }</button>
+                        <button onclick={command(ExerciseCommand::Save { choice, with_answers: false })}>{ "Save sheet" }</button>
+                        if !props.linked { <button onclick={command(ExerciseCommand::Save { choice, with_answers: true })}>{ "Save answers" }</button> }
+                        <button onclick={command(ExerciseCommand::CopyLink(choice))}>{ "Copy link" }</button>
                     </div>
                 </> },
             } }

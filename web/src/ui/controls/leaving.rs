@@ -63,7 +63,7 @@ fn says(form: Form) -> &'static str {
 }
 
 #[component]
-pub(crate) fn Leaving(props: &Props) -> Html {
+pub(crate) fn ExportDialog(props: &Props) -> Html {
     let place = use_node_ref();
     use_modal(place.clone());
     let choice = use_state(|| props.first);
@@ -176,8 +176,8 @@ fn looks(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
 }
 
 fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
-    let button = |class: &'static str, text: &'static str, wish: ExportCommand, why_not: Option<&'static str>| {
-        let onclick = on.reform(move |_: MouseEvent| Command::Leave(wish));
+    let button = |class: &'static str, text: &'static str, command: ExportCommand, why_not: Option<&'static str>| {
+        let onclick = on.reform(move |_: MouseEvent| Command::Leave(command));
         html! { <button {class} {onclick} disabled={why_not.is_some()} title={why_not}>{ text }</button> }
     };
     let backwards = now.what == What::Stretch && now.stretch_us.0 >= now.stretch_us.1;

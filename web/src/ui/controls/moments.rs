@@ -4,7 +4,7 @@ use super::{Drop, Props, close};
 use crate::model::command::Command;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::views::diagram::Moment;
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use yew::prelude::*;
 
 #[component]
@@ -45,7 +45,7 @@ pub(crate) fn MomentsMenu(props: &Props) -> Html {
 pub(super) fn ticks(all: &[Moment], end_us: u64) -> Html {
     let tick = |moment: &Moment| {
         let left = moment.at_us as f64 / end_us.max(1) as f64 * 100.0;
-        html! { <i style={format!("left:{}%", n(left as f32))}></i> }
+        html! { <i style={format!("left:{}%", format_number(left as f32))}></i> }
     };
     html! { <div class="chapters" aria-hidden="true">{ for all.iter().filter(|m| m.at_us <= end_us).map(tick) }</div> }
 }

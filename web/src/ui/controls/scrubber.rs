@@ -6,7 +6,7 @@ use crate::model::session::Session;
 use crate::platform;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::{Kind, RecordId};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use lightcone_core::views::diagram::{Moment, Phase};
 use std::rc::Rc;
 use web_sys::HtmlElement;
@@ -94,7 +94,7 @@ impl Painted {
 }
 
 fn percent(us: u64, end_us: u64) -> String {
-    format!("{}%", n((us as f64 / end_us.max(1) as f64 * 100.0) as f32))
+    format!("{}%", format_number((us as f64 / end_us.max(1) as f64 * 100.0) as f32))
 }
 
 fn phase_text(s: &Session, at_us: u64) -> Option<String> {
@@ -150,9 +150,9 @@ fn tip(s: &Session, painted: &Painted, chapters: &[Moment], share: f64, end: f64
     let near = painted.marks.iter().flatten().copied().min_by_key(far).filter(|mark| far(mark) as f64 <= end * NEAR);
     let near = near.filter(|(_, mark_us)| told != Some(*mark_us));
     let side = if share > 0.5 {
-        format!("right:{}%", n(((1.0 - share) * 100.0) as f32))
+        format!("right:{}%", format_number(((1.0 - share) * 100.0) as f32))
     } else {
-        format!("left:{}%", n((share * 100.0) as f32))
+        format!("left:{}%", format_number((share * 100.0) as f32))
     };
     html! {
         <div class="tip" style={side} aria-hidden="true">

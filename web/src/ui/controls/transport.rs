@@ -4,7 +4,7 @@ use super::scrubber::Scrubber;
 use super::{BranchMenu, MomentsMenu, Props};
 use crate::model::command::Command;
 use crate::model::session::SPEEDS;
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use yew::prelude::*;
 
 #[component]
@@ -12,7 +12,11 @@ pub(crate) fn Transport(props: &Props) -> Html {
     let s = props.model.get();
     let on = &props.on;
     let play = if s.is_playing() { "Pause" } else { "Play" };
-    let speed = if SPEEDS[s.speed()].is_finite() { format!("{}×", n(SPEEDS[s.speed()] as f32)) } else { "max".into() };
+    let speed = if SPEEDS[s.speed()].is_finite() {
+        format!("{}×", format_number(SPEEDS[s.speed()] as f32))
+    } else {
+        "max".into()
+    };
     let at_start = s.frame().position <= s.first_position();
     let total = s.run().trace().len();
     html! {

@@ -9,9 +9,9 @@ use yew::prelude::*;
 pub(crate) fn UndoButtons(props: &Props) -> Html {
     let s = props.model.get();
     let button =
-        |wish: BranchCommand, name: &'static str, key: &str, what: Option<&str>, none: &str, path: &'static str| {
+        |command: BranchCommand, name: &'static str, key: &str, what: Option<&str>, none: &str, path: &'static str| {
             let title = what.map_or_else(|| none.to_string(), |what| format!("{name}: {what} ({key})"));
-            let onclick = props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+            let onclick = props.on.reform(move |_: MouseEvent| Command::Tree(command.clone()));
             html! {
                 <button class="icon" aria-label={name} {title} disabled={what.is_none()} {onclick}>
                     <svg viewBox="0 0 20 20" aria-hidden="true"><path d={path} /></svg>

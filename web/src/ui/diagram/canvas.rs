@@ -248,7 +248,7 @@ impl Diagram {
     /// Moves the cut as a pointer goes from `before` to `at`.
     fn cut(&mut self, ctx: &Context<Self>, pointer: i32, before: Point, at: Point) {
         let Some(down) = self.downs.iter_mut().find(|d| d.id == pointer) else { return };
-        let wishes = {
+        let commands = {
             let (s, scene) = (ctx.props().model.get(), ctx.props().scene.0.borrow());
             match down.cuts {
                 Some(Some(node)) => vec![one_lane(&s, &scene, node, at)],
@@ -260,8 +260,8 @@ impl Diagram {
                 }
             }
         };
-        for wish in wishes {
-            ctx.props().on.emit(Command::Look(wish));
+        for command in commands {
+            ctx.props().on.emit(Command::Look(command));
         }
     }
 
@@ -372,16 +372,16 @@ impl Diagram {
             let client = (e.client_x(), e.client_y());
             let lets_go =
                 e.type_() == "pointerup" && !(e.pointer_type() == "touch" && down.pace.is_flick(e.time_stamp()));
-            let wish = send::dropped(&ctx.props().model.get(), &ctx.props().scene.0.borrow(), &line, client);
-            if let Some(wish) = wish.filter(|_| lets_go) {
-                ctx.props().on.emit(wish);
+            let command = send::dropped(&ctx.props().model.get(), &ctx.props().scene.0.borrow(), &line, client);
+            if let Some(command) = command.filter(|_| lets_go) {
+                ctx.props().on.emit(command);
             }
             return true;
         }
         if let Some((node, at)) = self.lane.take() {
             if e.type_() == "pointerup" {
-                let wish = lane::dropped(&ctx.props().model.get(), &ctx.props().scene.0.borrow(), node, at);
-                ctx.props().on.emit(Command::Look(wish));
+                let command = lane::dropped(&ctx.props().model.get(), &ctx.props().scene.0.borrow(), node, at);
+                ctx.props().on.emit(Command::Look(command));
             }
             return true;
         }
@@ -540,18 +540,18 @@ impl Diagram {
     /// Up and Down move through lanes and messages. Enter or the menu key opens the menu.
     fn key(&mut self, ctx: &Context<Self>, e: &KeyboardEvent) -> bool {
         let moved = lane::key(&ctx.props().model.get(), self.target, e);
-        if let Some(wish) = moved {
+        if let Some(command) = moved {
             e.prevent_default();
-            ctx.props().on.emit(Command::Look(wish));
+            ctx.props().on.emit(Command::Look(command));
             return true;
         }
         if e.ctrl_key() || e.meta_key() || e.alt_key() {
             return false;
         }
         let cut = cut_key(&ctx.props().model.get(), e);
-        if let Some(wish) = cut {
+        if let Some(command) = cut {
             e.prevent_default();
-            ctx.props().on.emit(Command::Look(wish));
+            ctx.props().on.emit(Command::Look(command));
             return false;
         }
         let lanes = {

@@ -7,7 +7,7 @@ use crate::model::session::Session;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::Orientation;
 use lightcone_core::views::diagram::scene::{Point, Scene};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
@@ -45,8 +45,8 @@ pub(super) fn overlay(s: &Session, scene: &Scene, node: NodeId, at: Point) -> Ht
     let name = &s.run().names()[usize::from(node)];
     html! {
         <>
-            <line class="lane-goal" x1={n(from.0)} y1={n(from.1)} x2={n(to.0)} y2={n(to.1)} />
-            <@{"text"} x={n(words.0)} y={n(words.1)}>{ name }</@>
+            <line class="lane-goal" x1={format_number(from.0)} y1={format_number(from.1)} x2={format_number(to.0)} y2={format_number(to.1)} />
+            <@{"text"} x={format_number(words.0)} y={format_number(words.1)}>{ name }</@>
         </>
     }
 }
@@ -61,8 +61,8 @@ pub(super) fn key(s: &Session, target: Option<Target>, e: &KeyboardEvent) -> Opt
         "ArrowDown" => true,
         _ => return None,
     };
-    let (wish, why_not) = step_lane(&s.look().lanes(s.run().names().len()), node, forward);
-    why_not.is_none().then_some(wish)
+    let (command, why_not) = step_lane(&s.look().lanes(s.run().names().len()), node, forward);
+    why_not.is_none().then_some(command)
 }
 
 #[cfg(test)]
@@ -78,18 +78,18 @@ mod tests {
         let scene = |s: &Session| lay_out(s.run(), s.index(), &s.view(800.0, 400.0), s.frame());
         let before = scene(&s);
         // P1 between P2 and P3.
-        let wish = dropped(&s, &before, 0, (20.0, before.lanes[1] + 3.0));
-        look::carry_out(&mut s, wish);
+        let command = dropped(&s, &before, 0, (20.0, before.lanes[1] + 3.0));
+        look::carry_out(&mut s, command);
         assert_eq!(s.look().lanes(3), [1, 0, 2]);
         let after = scene(&s);
         assert_eq!(after.lanes, [before.lanes[1], before.lanes[0], before.lanes[2]]);
         // Dropping a lane in place changes nothing.
-        let wish = dropped(&s, &after, 0, (20.0, after.lanes[0]));
-        look::carry_out(&mut s, wish);
+        let command = dropped(&s, &after, 0, (20.0, after.lanes[0]));
+        look::carry_out(&mut s, command);
         assert_eq!(s.look().lanes(3), [1, 0, 2]);
-        let (wish, why_not) = step_lane(&s.look().lanes(3), 0, false);
+        let (command, why_not) = step_lane(&s.look().lanes(3), 0, false);
         assert_eq!(why_not, None);
-        look::carry_out(&mut s, wish);
+        look::carry_out(&mut s, command);
         assert!(s.look().order.is_empty(), "the order in which they are numbered is none");
         let lanes = s.look().lanes(3);
         assert!(step_lane(&lanes, 0, false).1.is_some() && step_lane(&lanes, 2, true).1.is_some());

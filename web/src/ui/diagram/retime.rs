@@ -6,7 +6,7 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Act, Surgery, Which};
 use lightcone_core::views::diagram::scene::{ArrowPlace, Point, Scene};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use lightcone_core::views::diagram::{Axis, Orientation};
 use yew::prelude::*;
 
@@ -107,14 +107,14 @@ pub(super) fn marked(s: &Session, scene: &Scene, heads: &[Head], target: Target)
     let (mark, name) = match target {
         Target::Node(node) => (
             if scene.orientation == Orientation::Right {
-                html! { <rect class="key-mark" x="2" y={n(y - 13.0)} width={n(x - 6.0)} height="26" rx="6" /> }
+                html! { <rect class="key-mark" x="2" y={format_number(y - 13.0)} width={format_number(x - 6.0)} height="26" rx="6" /> }
             } else {
-                html! { <rect class="key-mark" x={n(x - 34.0)} y="2" width="68" height={n((y - 6.0).max(8.0))} rx="6" /> }
+                html! { <rect class="key-mark" x={format_number(x - 34.0)} y="2" width="68" height={format_number((y - 6.0).max(8.0))} rx="6" /> }
             },
             s.run().names()[usize::from(node)].clone(),
         ),
         Target::Message(id, _) => (
-            html! { <circle class="key-mark" cx={n(x)} cy={n(y)} r="11" /> },
+            html! { <circle class="key-mark" cx={format_number(x)} cy={format_number(y)} r="11" /> },
             format!("message {}", s.run().quoted_message_label(id)),
         ),
         Target::Link(..) | Target::Offers(..) => return Default::default(),
@@ -192,10 +192,10 @@ pub(super) fn overlay(s: &Session, scene: &Scene, head: &Head, moved_to: Option<
     html! {
         <>
             <line class={if says.is_some() { "moved" } else { "still-to-go" }}
-                x1={n(from.0)} y1={n(from.1)} x2={n(goal.0)} y2={n(goal.1)} />
-            if goal.0 <= right + 6.0 { <circle class="handle" cx={n(goal.0)} cy={n(goal.1)} r="6" /> }
+                x1={format_number(from.0)} y1={format_number(from.1)} x2={format_number(goal.0)} y2={format_number(goal.1)} />
+            if goal.0 <= right + 6.0 { <circle class="handle" cx={format_number(goal.0)} cy={format_number(goal.1)} r="6" /> }
             if let Some(says) = says {
-                <@{"text"} x={n(at)} y={n(goal.1 + side)} text-anchor={anchor}>{ says }</@>
+                <@{"text"} x={format_number(at)} y={format_number(goal.1 + side)} text-anchor={anchor}>{ says }</@>
             }
         </>
     }

@@ -20,13 +20,13 @@ pub(super) fn SearchField(props: &Props) -> Html {
     let onkeydown = {
         let on = on.clone();
         Callback::from(move |e: KeyboardEvent| {
-            let wish = match e.key().as_str() {
+            let command = match e.key().as_str() {
                 "Enter" => ViewCommand::Hit { forward: !e.shift_key() },
                 "Escape" => ViewCommand::Search(String::new()),
                 _ => return,
             };
             e.prevent_default();
-            on.emit(Command::Look(wish));
+            on.emit(Command::Look(command));
         })
     };
     html! {

@@ -8,7 +8,7 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::Axis;
 use lightcone_core::views::diagram::scene::{Point, Scene};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use yew::prelude::*;
 
 /// Hit distance of a lane, in pixels.
@@ -129,9 +129,9 @@ pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
         if end.0 > (right - 380.0).max(right / 2.0) { ("end", end.0 - 12.0) } else { ("start", end.0 + 12.0) };
     html! {
         <>
-            <line class="moved" x1={n(line.start.0)} y1={n(line.start.1)} x2={n(end.0)} y2={n(end.1)} />
-            <circle class="handle" cx={n(end.0)} cy={n(end.1)} r="6" />
-            <@{"text"} x={n(x)} y={n(end.1 - 10.0)} text-anchor={anchor}>{ says }</@>
+            <line class="moved" x1={format_number(line.start.0)} y1={format_number(line.start.1)} x2={format_number(end.0)} y2={format_number(end.1)} />
+            <circle class="handle" cx={format_number(end.0)} cy={format_number(end.1)} r="6" />
+            <@{"text"} x={format_number(x)} y={format_number(end.1 - 10.0)} text-anchor={anchor}>{ says }</@>
         </>
     }
 }

@@ -17,11 +17,11 @@ fn buttons(s: &Session, i: usize, on: &Callback<Command>) -> Html {
         Status::Crashed => (Act::Restart(node), Act::Pause(node)),
     };
     let button = |act: Act| {
-        let wish = act.kind();
+        let command = act.kind();
         let onclick = on.reform(move |_: MouseEvent| Command::Act(act.clone()));
-        let why = why_not(status, wish);
+        let why = why_not(status, command);
         html! {
-            <button {onclick} disabled={why.is_some()} title={why.unwrap_or("")} aria-label={format!("{wish} {name}")}>{ wish }</button>
+            <button {onclick} disabled={why.is_some()} title={why.unwrap_or("")} aria-label={format!("{command} {name}")}>{ command }</button>
         }
     };
     html! { <div class="group">{ button(first) }{ button(second) }</div> }

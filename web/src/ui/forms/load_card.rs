@@ -14,19 +14,19 @@ use yew::prelude::*;
 pub(crate) fn LoadCard(props: &Props) -> Html {
     let s = props.model.get();
     let Some(load) = s.load().filter(|load| load.is_in(s.run())) else { return html! {} };
-    let wish = |wish: LoadCommand| props.on.reform(move |_: MouseEvent| Command::Load(wish.clone()));
+    let command = |command: LoadCommand| props.on.reform(move |_: MouseEvent| Command::Load(command.clone()));
     let running = load.stage == Stage::Running;
     let (done, of) = (load.done(), load.of());
     html! {
         <section class={classes!("card", "load-card", (!running).then_some("still"))} aria-label="Load test">
             <h2>{ "Load test" }</h2>
-            <button class="plain shut-card" aria-label="Close the load test" onclick={wish(LoadCommand::Close)}>{ "×" }</button>
+            <button class="plain shut-card" aria-label="Close the load test" onclick={command(LoadCommand::Close)}>{ "×" }</button>
             <div class="far">
                 <progress max={of.to_string()} value={done.to_string()} aria-label="Load test"></progress>
                 if running {
-                    <button onclick={wish(LoadCommand::Stop)}>{ "Stop" }</button>
+                    <button onclick={command(LoadCommand::Stop)}>{ "Stop" }</button>
                 } else if load.stage == Stage::Stopped && load.left() > 0 {
-                    <button onclick={wish(LoadCommand::GoOn)}>{ "Continue" }</button>
+                    <button onclick={command(LoadCommand::GoOn)}>{ "Continue" }</button>
                 }
             </div>
             <p class="count">{ far(load) }</p>

@@ -23,7 +23,7 @@ pub(crate) struct Props {
 pub(crate) fn GuidePanel(props: &Props) -> Html {
     let s = props.model.get();
     let player = props.player.0.borrow();
-    let wish = props.on.reform(Command::Guide);
+    let command = props.on.reform(Command::Guide);
     let (at, count) = (player.at, player.guide.steps.len());
     let step = &player.guide.steps[at];
     let heading = use_node_ref();
@@ -40,20 +40,20 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
         });
     }
     if player.is_elsewhere(&s) {
-        return elsewhere(&player, s.lab().spec().title, &wish);
+        return elsewhere(&player, s.lab().spec().title, &command);
     }
-    let to = |step: usize| wish.reform(move |_: MouseEvent| GuideCommand::To(step));
+    let to = |step: usize| command.reform(move |_: MouseEvent| GuideCommand::To(step));
     let text = Html::from_html_unchecked(AttrValue::from(format!("<div>{}</div>", step.html)));
     html! {
-        <section class="card guide" aria-label="Guide" tabindex={props.present.then_some("0")} onclick={links(&wish)}>
+        <section class="card guide" aria-label="Guide" tabindex={props.present.then_some("0")} onclick={links(&command)}>
             <div class="guide-head">
                 <span>{ format!("{} · step {} of {count}", player.guide.title, at + 1) }</span>
                 if !props.present && player.name != TOUR {
-                    <button class="link" onclick={wish.reform(|_| GuideCommand::Tour)} title="Take a twelve-step tour of all the labs">{ "Tour" }</button>
+                    <button class="link" onclick={command.reform(|_| GuideCommand::Tour)} title="Take a twelve-step tour of all the labs">{ "Tour" }</button>
                 }
                 if !props.present {
-                    <button class="link" onclick={wish.reform(|_| GuideCommand::Present { enabled: true })} title="Present on a projector, with large text and one-key navigation">{ "Present" }</button>
-                    <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
+                    <button class="link" onclick={command.reform(|_| GuideCommand::Present { enabled: true })} title="Present on a projector, with large text and one-key navigation">{ "Present" }</button>
+                    <button class="plain" onclick={command.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
                 }
             </div>
             <div class="bar" role="progressbar" aria-label="Progress" aria-valuemin="0" aria-valuemax={count.to_string()} aria-valuenow={(at + 1).to_string()}>
@@ -62,13 +62,13 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
             <h2 class="step" tabindex="-1" ref={heading}>{ &step.title }</h2>
             { text }
             if player.answer.is_some() {
-                <Question key={at} model={props.model.clone()} player={props.player.clone()} on={wish.clone()} />
+                <Question key={at} model={props.model.clone()} player={props.player.clone()} on={command.clone()} />
             }
-            if let Some(check) = &step.check { { task(&s, &player, check, &wish) } }
+            if let Some(check) = &step.check { { task(&s, &player, check, &command) } }
             if player.is_left_alone(&s) {
                 <div class="alone" role="status">
                     <span>{ "You are exploring on your own." }</span>
-                    <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
+                    <button onclick={command.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
                 </div>
             }
             <div class="guide-foot">
@@ -76,7 +76,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
                 if at + 1 < count {
                     <button class={(!player.waits()).then_some("primary")} onclick={to(at + 1)}>{ "Next" }</button>
                 } else {
-                    <button class="primary" onclick={wish.reform(|_| GuideCommand::Leave)}>{ "Finish" }</button>
+                    <button class="primary" onclick={command.reform(|_| GuideCommand::Leave)}>{ "Finish" }</button>
                 }
             </div>
         </section>
@@ -84,39 +84,39 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
 }
 
 /// Replaces the step with navigation while another lab or scenario is open.
-fn elsewhere(player: &Player, lab: &str, wish: &Callback<GuideCommand>) -> Html {
+fn elsewhere(player: &Player, lab: &str, command: &Callback<GuideCommand>) -> Html {
     let own = player.lab_of(player.at).is_some_and(|of| of.spec().title == lab);
     html! {
         <section class="card guide elsewhere" aria-label="Guide">
             <div class="guide-head">
                 <span>{ &player.guide.title }</span>
-                <button class="plain" onclick={wish.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
+                <button class="plain" onclick={command.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
             </div>
             <div class="alone" role="status">
                 <span>{ "You are exploring on your own." }</span>
-                <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
-                if !own { <button onclick={wish.reform(|_| GuideCommand::Open)}>{ format!("Guide to {lab}") }</button> }
+                <button onclick={command.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
+                if !own { <button onclick={command.reform(|_| GuideCommand::Open)}>{ format!("Guide to {lab}") }</button> }
             </div>
         </section>
     }
 }
 
 /// Handles clicks on references to events and panels.
-fn links(wish: &Callback<GuideCommand>) -> Callback<MouseEvent> {
-    let wish = wish.clone();
+fn links(command: &Callback<GuideCommand>) -> Callback<MouseEvent> {
+    let command = command.clone();
     Callback::from(move |e: MouseEvent| {
         let element = e.target().and_then(|t| t.dyn_into::<Element>().ok());
         let Some(link) = element.and_then(|e| e.closest("[data-event],[data-panel]").ok().flatten()) else { return };
         if let Some(words) = link.get_attribute("data-event") {
-            wish.emit(GuideCommand::Event(words));
+            command.emit(GuideCommand::Event(words));
         } else if let Some(panel) = link.get_attribute("data-panel").filter(|_| link.tag_name() == "BUTTON") {
-            wish.emit(GuideCommand::Panel(panel));
+            command.emit(GuideCommand::Panel(panel));
         }
     })
 }
 
 /// The step's task and whether it is done.
-fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<GuideCommand>) -> Html {
+fn task(s: &Session, player: &Player, check: &Check, command: &Callback<GuideCommand>) -> Html {
     let done = player.progress[player.at].done;
     let html = |text: &str| Html::from_html_unchecked(AttrValue::from(format!("<p>{text}</p>")));
     html! {
@@ -131,8 +131,8 @@ fn task(s: &Session, player: &Player, check: &Check, wish: &Callback<GuideComman
                 }
                 { html(&check.hint) }
                 <div class="group wrap">
-                    <button onclick={wish.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
-                    <button onclick={wish.reform(|_| GuideCommand::Restore)}>{ "Restart this step" }</button>
+                    <button onclick={command.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
+                    <button onclick={command.reform(|_| GuideCommand::Restore)}>{ "Restart this step" }</button>
                 </div>
             }
         </div>

@@ -1,7 +1,7 @@
 //! The history chart. Only the visible part is painted, so its length does not matter.
 
 use crate::model::command::history::HistoryCommand;
-use crate::model::work::judge::{Bench, BenchModel};
+use crate::model::work::judge::{BenchModel, Checker};
 use crate::platform::{self, paint};
 use lightcone_core::base::words::counted;
 use lightcone_core::histories::in_words;
@@ -16,36 +16,36 @@ const USUAL_PX: f32 = 1_000.0;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub bench: BenchModel,
+    pub checker: BenchModel,
     pub canvas: NodeRef,
     pub dark: bool,
     pub on: Callback<HistoryCommand>,
 }
 
 /// The chart's view settings; `size` is the canvas's.
-fn look(bench: &Bench, frame: &Element, size: (f32, f32)) -> HistoryLook {
+fn look(checker: &Checker, frame: &Element, size: (f32, f32)) -> HistoryLook {
     let scroll = (frame.scroll_left() as f32, frame.scroll_top() as f32);
-    HistoryLook { scroll, size, chosen: bench.chosen }
+    HistoryLook { scroll, size, chosen: checker.chosen }
 }
 
-pub(crate) fn paint_history(canvas: &HtmlCanvasElement, bench: &Bench, theme: Theme) {
+pub(crate) fn paint_history(canvas: &HtmlCanvasElement, checker: &Checker, theme: Theme) {
     let Some(frame) = canvas.closest(".history-chart").ok().flatten() else { return };
     let Some((ctx, w, h, scale)) = platform::fit_canvas(canvas) else { return };
     if w > 2.0 && h > 2.0 {
-        paint(&ctx, &bench.map.lay_out(&look(bench, &frame, (w as f32, h as f32))), theme, scale);
+        paint(&ctx, &checker.map.lay_out(&look(checker, &frame, (w as f32, h as f32))), theme, scale);
     }
 }
 
 /// Scrolls an operation to just past the middle, unless it is visible.
-fn bring(canvas: &HtmlCanvasElement, bench: &Bench, operation: Option<usize>) {
+fn bring(canvas: &HtmlCanvasElement, checker: &Checker, operation: Option<usize>) {
     let Some(frame) = canvas.closest(".history-chart").ok().flatten() else { return };
     let size = (canvas.client_width() as f32, canvas.client_height() as f32);
-    let now = operation.and_then(|operation| bench.map.place(&look(bench, &frame, size), operation));
+    let now = operation.and_then(|operation| checker.map.place(&look(checker, &frame, size), operation));
     if now.is_some_and(|r| r.x > size.0 * 0.2 && r.x + r.w < size.0 && r.y > size.1 * 0.1 && r.y + r.h < size.1) {
         return;
     }
     let whole = HistoryLook { scroll: (0.0, 0.0), size, chosen: None };
-    let place = operation.and_then(|operation| bench.map.place(&whole, operation));
+    let place = operation.and_then(|operation| checker.map.place(&whole, operation));
     let (x, y) = place.map_or((0.0, 0.0), |r| (r.x + r.w / 2.0 - size.0 * 0.6, r.y + r.h / 2.0 - size.1 * 0.6));
     frame.set_scroll_left(x.max(0.0) as i32);
     frame.set_scroll_top(y.max(0.0) as i32);
@@ -54,7 +54,7 @@ fn bring(canvas: &HtmlCanvasElement, bench: &Bench, operation: Option<usize>) {
 fn keys(on: &Callback<HistoryCommand>) -> Callback<KeyboardEvent> {
     let on = on.clone();
     Callback::from(move |e: KeyboardEvent| {
-        let wish = match e.key().as_str() {
+        let command = match e.key().as_str() {
             "ArrowRight" => HistoryCommand::Next { forward: true },
             "ArrowLeft" => HistoryCommand::Next { forward: false },
             "Escape" => HistoryCommand::Choose(None),
@@ -62,15 +62,15 @@ fn keys(on: &Callback<HistoryCommand>) -> Callback<KeyboardEvent> {
         };
         e.prevent_default();
         e.stop_propagation();
-        on.emit(wish);
+        on.emit(command);
     })
 }
 
 #[component]
 pub(super) fn Chart(props: &Props) -> Html {
-    let bench = props.bench.get();
+    let checker = props.checker.get();
     let theme = if props.dark { Theme::Dark } else { Theme::Light };
-    let (canvas, model) = (props.canvas.clone(), props.bench.clone());
+    let (canvas, model) = (props.canvas.clone(), props.checker.clone());
     let painted = {
         let (canvas, model) = (canvas.clone(), model.clone());
         move || {
@@ -82,16 +82,16 @@ pub(super) fn Chart(props: &Props) -> Html {
     {
         // Scroll to the violation once per chart.
         let (canvas, model) = (canvas.clone(), model.clone());
-        use_effect_with(bench.brought, move |_| {
+        use_effect_with(checker.brought, move |_| {
             if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
-                let bench = model.get();
-                bring(&canvas, &bench, bench.broken());
+                let checker = model.get();
+                bring(&canvas, &checker, checker.broken());
             }
         });
     }
     {
         let (canvas, model) = (canvas.clone(), model.clone());
-        use_effect_with(bench.chosen, move |chosen| {
+        use_effect_with(checker.chosen, move |chosen| {
             if let Some(canvas) = canvas.cast::<HtmlCanvasElement>().filter(|_| chosen.is_some()) {
                 bring(&canvas, &model.get(), *chosen);
             }
@@ -110,20 +110,20 @@ pub(super) fn Chart(props: &Props) -> Html {
             let at = (f64::from(e.client_x()) - rect.left(), f64::from(e.client_y()) - rect.top());
             let size = (rect.width() as f32, rect.height() as f32);
             let found = {
-                let bench = model.get();
-                bench.map.operation_at(&look(&bench, &frame, size), (at.0 as f32, at.1 as f32))
+                let checker = model.get();
+                checker.map.operation_at(&look(&checker, &frame, size), (at.0 as f32, at.1 as f32))
             };
             on.emit(HistoryCommand::Choose(found));
         })
     };
     let on_key = keys(&props.on);
-    let (width, height) = bench.map.extent(USUAL_PX);
+    let (width, height) = checker.map.extent(USUAL_PX);
     let says = format!(
         "{}. {} Use the arrow keys to step through the operations.",
-        counted(bench.history.operations.len() as u64, "operation", "operations"),
-        bench.sentence()
+        counted(checker.history.operations.len() as u64, "operation", "operations"),
+        checker.sentence()
     );
-    let chosen = bench.chosen.and_then(|n| bench.history.operations.get(n)).map(in_words);
+    let chosen = checker.chosen.and_then(|n| checker.history.operations.get(n)).map(in_words);
     html! {
         <>
             <div class="history-chart" tabindex="0" role="group" aria-label={says} style={format!("--high:{height}px")}

@@ -4,7 +4,7 @@ use super::chart::Chart;
 use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::command::history::HistoryCommand;
-use crate::model::work::judge::{Bench, BenchModel, Finding};
+use crate::model::work::judge::{BenchModel, Checker, Finding};
 use crate::ui::controls::{Drop, choice, close, files_of, value_of};
 use lightcone_core::base::words::counted;
 use lightcone_core::histories::{Consistency, KNOSSOS_DIFFERENCES, Model as Object, Verdict};
@@ -14,7 +14,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
-    pub bench: BenchModel,
+    pub checker: BenchModel,
     pub canvas: NodeRef,
     pub dark: bool,
     pub on: Callback<Command>,
@@ -22,14 +22,14 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn HistoryPanel(props: &Props) -> Html {
-    let bench = props.bench.get();
+    let checker = props.checker.get();
     let on: Callback<HistoryCommand> = props.on.reform(Command::History);
     let (mark, own) = {
         let s = props.model.get();
         ((s.scenario_mark(), s.run().trace().len()), s.lab().capabilities().history)
     };
     // The run's own history updates with the run.
-    let follow = (bench.file.is_none() && own).then_some(mark);
+    let follow = (checker.file.is_none() && own).then_some(mark);
     {
         let on = on.clone();
         use_effect_with(follow, move |follow| {
@@ -40,17 +40,17 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
     }
     html! {
         <div class="history">
-            { head(&bench, own, &props.on) }
-            if let Some(trouble) = &bench.trouble { <p class="why bad" role="alert">{ trouble }</p> }
-            { work(&bench, &on) }
-            if bench.history.operations.is_empty() {
-                if bench.trouble.is_none() { <p class="empty">{ none(own && bench.file.is_none()) }</p> }
+            { head(&checker, own, &props.on) }
+            if let Some(trouble) = &checker.trouble { <p class="why bad" role="alert">{ trouble }</p> }
+            { work(&checker, &on) }
+            if checker.history.operations.is_empty() {
+                if checker.trouble.is_none() { <p class="empty">{ none(own && checker.file.is_none()) }</p> }
             } else {
-                { verdicts(&bench, &on) }
-                <Chart bench={props.bench.clone()} canvas={props.canvas.clone()} dark={props.dark} {on} />
-                if bench.file.is_some() {
-                    { for bench.history.notes.iter().map(|note| html! { <p class="says">{ format!("Note: {note}.") }</p> }) }
-                    if !matches!(bench.model, Object::Queue | Object::TotalQueue) { <p class="says">{ KNOSSOS_DIFFERENCES }</p> }
+                { verdicts(&checker, &on) }
+                <Chart checker={props.checker.clone()} canvas={props.canvas.clone()} dark={props.dark} {on} />
+                if checker.file.is_some() {
+                    { for checker.history.notes.iter().map(|note| html! { <p class="says">{ format!("Note: {note}.") }</p> }) }
+                    if !matches!(checker.model, Object::Queue | Object::TotalQueue) { <p class="says">{ KNOSSOS_DIFFERENCES }</p> }
                 }
             }
         </div>
@@ -67,37 +67,37 @@ fn none(own: bool) -> &'static str {
 }
 
 /// Controls for the history's source and model.
-fn head(bench: &Bench, own: bool, on: &Callback<Command>) -> Html {
+fn head(checker: &Checker, own: bool, on: &Callback<Command>) -> Html {
     let on_file = {
         let on = on.clone();
         Callback::from(move |e: Event| {
             on.emit(Command::Files(files_of(&e)));
         })
     };
-    let wish = on.reform(Command::History);
-    let on_model = wish.reform(|e: Event| {
+    let command = on.reform(Command::History);
+    let on_model = command.reform(|e: Event| {
         let name = value_of(&e);
         HistoryCommand::Model(Object::ALL.into_iter().find(|model| model.name() == name).unwrap_or(Object::Register))
     });
-    let empty = bench.history.operations.is_empty();
+    let empty = checker.history.operations.is_empty();
     let save = |as_png: bool, name: &'static str| {
-        html! { <button onclick={wish.reform(move |_: MouseEvent| HistoryCommand::Save { as_png })} title="Save this chart as an image">{ name }</button> }
+        html! { <button onclick={command.reform(move |_: MouseEvent| HistoryCommand::Save { as_png })} title="Save this chart as an image">{ name }</button> }
     };
     html! {
         <div class="head">
-            <p class="what"><b>{ bench.file.clone().unwrap_or_else(|| "Client requests and replies in this run".into()) }</b>
-                if !empty { { format!(" · {}", counted(bench.history.operations.len() as u64, "operation", "operations")) } }
+            <p class="what"><b>{ checker.file.clone().unwrap_or_else(|| "Client requests and replies in this run".into()) }</b>
+                if !empty { { format!(" · {}", counted(checker.history.operations.len() as u64, "operation", "operations")) } }
             </p>
-            if bench.file.is_some() {
+            if checker.file.is_some() {
                 <label class="row"><span>{ "check as" }</span>
                     <select aria-label="check as" onchange={on_model}>
-                        { for Object::ALL.map(|model| choice(model.name(), model == bench.model, named(model))) }
+                        { for Object::ALL.map(|model| choice(model.name(), model == checker.model, named(model))) }
                     </select>
                 </label>
-                if own { <button onclick={wish.reform(|_| HistoryCommand::Run)}>{ "Back to this run" }</button> }
+                if own { <button onclick={command.reform(|_| HistoryCommand::Run)}>{ "Back to this run" }</button> }
             }
             <label class="button">{ "Open a history…" }<input type="file" class="sr" onchange={on_file} /></label>
-            { paste(&wish) }
+            { paste(&command) }
             if !empty { { save(false, "SVG") } { save(true, "PNG") } }
         </div>
     }
@@ -149,8 +149,8 @@ const EXAMPLE: &str = "{:process 1, :type :invoke, :f :write, :value 1}
 ";
 
 /// The worker's progress bar and stop button.
-fn work(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
-    let Some((done, of)) = bench.going else { return html! {} };
+fn work(checker: &Checker, on: &Callback<HistoryCommand>) -> Html {
+    let Some((done, of)) = checker.going else { return html! {} };
     html! {
         <div class="progress" role="status">
             <span>{ "Searching for a valid order" }</span>
@@ -161,9 +161,9 @@ fn work(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
 }
 
 /// The verdict per consistency level, and an explanation of the selected one.
-fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
+fn verdicts(checker: &Checker, on: &Callback<HistoryCommand>) -> Html {
     let one = |consistency: Consistency| {
-        let (class, says) = match bench.found(consistency) {
+        let (class, says) = match checker.found(consistency) {
             None => ("open", "…"),
             Some(Finding::Misfit(_)) => ("open", "–"),
             Some(Finding::Parts(parts)) => match parts.first().map(|worst| worst.verdict) {
@@ -172,7 +172,7 @@ fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
                 _ => ("open", "unknown"),
             },
         };
-        let pressed = (consistency == bench.shown).to_string();
+        let pressed = (consistency == checker.shown).to_string();
         html! {
             <button {class} aria-pressed={pressed} title={consistency.means()} onclick={on.reform(move |_| HistoryCommand::Show(consistency))}>
                 { consistency.verdict() }{ " " }<b>{ says }</b>
@@ -181,17 +181,17 @@ fn verdicts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
     };
     html! {
         <>
-            <div class="verdicts" role="group" aria-label="Consistency models">{ for bench.model.consistencies().iter().copied().map(one) }</div>
-            <p class="because"><span class="says">{ bench.shown.means() }</span>{ " " }<b>{ bench.sentence() }</b></p>
-            { parts(bench, on) }
+            <div class="verdicts" role="group" aria-label="Consistency models">{ for checker.model.consistencies().iter().copied().map(one) }</div>
+            <p class="because"><span class="says">{ checker.shown.means() }</span>{ " " }<b>{ checker.sentence() }</b></p>
+            { parts(checker, on) }
         </>
     }
 }
 
 /// Selects a key or lock if one chart cannot show all.
-fn parts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
-    let Some(Finding::Parts(all)) = bench.found(bench.shown) else { return html! {} };
-    if all.len() < 2 || bench.judgements().len() == all.len() {
+fn parts(checker: &Checker, on: &Callback<HistoryCommand>) -> Html {
+    let Some(Finding::Parts(all)) = checker.found(checker.shown) else { return html! {} };
+    if all.len() < 2 || checker.judgements().len() == all.len() {
         return html! {};
     }
     let on_part = on.reform(|e: Event| HistoryCommand::Part(value_of(&e).parse().unwrap_or(0)));
@@ -202,7 +202,7 @@ fn parts(bench: &Bench, on: &Callback<HistoryCommand>) -> Html {
             Verdict::Unknown => "unknown",
         };
         let name = judgement.part.as_deref().unwrap_or("no key");
-        choice(n.to_string(), n == bench.part.unwrap_or(0), format!("{name}: {verdict}"))
+        choice(n.to_string(), n == checker.part.unwrap_or(0), format!("{name}: {verdict}"))
     };
     html! {
         <label class="row key"><span>{ "keys are checked separately; showing" }</span>

@@ -1,7 +1,7 @@
 //! The regular expression form, with a live preview of the first lines.
 
 use crate::model::log::ask::{Ask, USUAL};
-use crate::model::log::{Desk, LogCommand};
+use crate::model::log::{LogCommand, Viewer};
 use crate::ui::controls::input_value;
 use lightcone_core::base::words::counted;
 use lightcone_core::imports::{Execution, Log};
@@ -12,14 +12,14 @@ const SHOWN: usize = 5;
 /// Lines of the file shown.
 const LINES: usize = 12;
 
-pub(super) fn ask(desk: &Desk, on: &Callback<LogCommand>) -> Html {
-    let ask = &desk.ask;
+pub(super) fn ask(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
+    let ask = &viewer.ask;
     let usual = |(name, expression, example): (&'static str, &'static str, &'static str)| {
         let pressed = (ask.parser == expression).to_string();
         let onclick = on.reform(move |_: MouseEvent| LogCommand::Parser(expression.into()));
         html! { <button aria-pressed={pressed} {onclick}><b>{ name }</b><code>{ example }</code></button> }
     };
-    let can_leave = desk.execution().is_some_and(|execution| !execution.events.is_empty());
+    let can_leave = viewer.execution().is_some_and(|execution| !execution.events.is_empty());
     html! {
         <main class="log-ask">
             <section class="card" aria-label="Log format">
@@ -49,7 +49,7 @@ pub(super) fn ask(desk: &Desk, on: &Callback<LogCommand>) -> Html {
             <section class="card" aria-label="Preview">
                 <h2>{ "Preview of the first lines" }</h2>
                 <div aria-live="polite">{ tried(ask) }</div>
-                <pre class="log-lines" tabindex="0">{ for desk.first_lines(LINES).map(|(n, text)| html! { <span><i>{ n }</i>{ text }{ "\n" }</span> }) }</pre>
+                <pre class="log-lines" tabindex="0">{ for viewer.first_lines(LINES).map(|(n, text)| html! { <span><i>{ n }</i>{ text }{ "\n" }</span> }) }</pre>
             </section>
         </main>
     }

@@ -93,8 +93,8 @@ pub(super) fn LogCanvas(props: &Props) -> Html {
         let (downs, scene, on) = (downs.clone(), props.scene.clone(), props.on.clone());
         Callback::from(move |e: PointerEvent| {
             if !downs.borrow().is_empty() {
-                let wish = moved(&mut downs.borrow_mut(), &e);
-                wish.into_iter().for_each(|wish| on.emit(wish));
+                let command = moved(&mut downs.borrow_mut(), &e);
+                command.into_iter().for_each(|command| on.emit(command));
                 return;
             }
             let event = scene.0.borrow().event_at(place(&e));

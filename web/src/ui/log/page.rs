@@ -5,7 +5,7 @@ use super::canvas::LogCanvas;
 use super::pattern::pattern;
 use super::side::side;
 use crate::model::command::Command;
-use crate::model::log::{Desk, DeskModel, LogCommand, Sheet, cut_words};
+use crate::model::log::{LogCommand, Sheet, Viewer, ViewerModel, cut_words};
 use crate::ui::controls::{Drop, choice, close, files_of, input_number, input_value, segmented, value_of};
 use crate::ui::diagram::SceneRef;
 use lightcone_core::base::words::{counted, grouped};
@@ -26,7 +26,7 @@ const PICTURES: [(Form, &str, &str); 5] = [
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub desk: DeskModel,
+    pub viewer: ViewerModel,
     /// For the current and the compared execution.
     pub canvases: [NodeRef; 2],
     pub scenes: [SceneRef; 2],
@@ -35,51 +35,51 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn LogPage(props: &Props) -> Html {
-    let desk = props.desk.get();
+    let viewer = props.viewer.get();
     let on: Callback<LogCommand> = props.on.reform(Command::Log);
-    let shown = desk.execution().filter(|_| !desk.ask.open);
+    let shown = viewer.execution().filter(|_| !viewer.ask.open);
     html! {
         <>
-            { head(&desk, &props.on, &on) }
+            { head(&viewer, &props.on, &on) }
             if let Some(execution) = shown {
-                { tools(&desk, &on) }
-                { cut(&desk, &on) }
+                { tools(&viewer, &on) }
+                { cut(&viewer, &on) }
                 <main class="log-body">
                     <section class="card log-diagram" aria-label="Space-time diagram of the log">
-                        { sheet(props, &desk, false, &on) }
-                        { parting(&desk, &on) }
-                        { sheet(props, &desk, true, &on.reform(|wish| LogCommand::Below(Box::new(wish)))) }
-                        { slider(&desk, execution, &on) }
+                        { sheet(props, &viewer, false, &on) }
+                        { parting(&viewer, &on) }
+                        { sheet(props, &viewer, true, &on.reform(|command| LogCommand::Below(Box::new(command)))) }
+                        { slider(&viewer, execution, &on) }
                     </section>
-                    { side(&desk, &on) }
+                    { side(&viewer, &on) }
                 </main>
             } else {
-                { ask(&desk, &on) }
+                { ask(&viewer, &on) }
             }
         </>
     }
 }
 
 /// An execution's diagram and tooltip.
-fn sheet(props: &Props, desk: &Desk, below: bool, on: &Callback<LogCommand>) -> Html {
-    let Some((execution, sheet)) = desk.sheet(below) else { return html! {} };
+fn sheet(props: &Props, viewer: &Viewer, below: bool, on: &Callback<LogCommand>) -> Html {
+    let Some((execution, sheet)) = viewer.sheet(below) else { return html! {} };
     let (canvas, scene) = (props.canvases[usize::from(below)].clone(), props.scenes[usize::from(below)].clone());
     let id = if below { "other" } else { "diagram" };
     html! {
         <div class="log-sheet">
             <LogCanvas {id} {canvas} scene={scene.clone()} label={label(execution)} on={on.clone()} />
-            { tip(desk, (execution, sheet), &scene) }
+            { tip(viewer, (execution, sheet), &scene) }
         </div>
     }
 }
 
 /// Describes the first difference between two executions.
-fn parting(desk: &Desk, on: &Callback<LogCommand>) -> Html {
-    let (Some(other), Some(above)) = (&desk.other, desk.execution()) else { return html! {} };
+fn parting(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
+    let (Some(other), Some(above)) = (&viewer.other, viewer.execution()) else { return html! {} };
     let Some(part) = other.part else {
         return html! { <p class="log-part">{ "The two executions are identical." }</p> };
     };
-    let below = &desk.log.executions[other.shown];
+    let below = &viewer.log.executions[other.shown];
     let event = |execution: &Execution, n: Option<u32>| n.map(|n| execution.events[n as usize].clone());
     let (one, two) = (event(above, part[0]), event(below, part[1]));
     let host =
@@ -107,24 +107,24 @@ fn size(execution: &Execution) -> String {
     format!("{events} on {}", counted(execution.hosts.len() as u64, "host", "hosts"))
 }
 
-fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> Html {
-    let name = match desk.files.as_slice() {
+fn head(viewer: &Viewer, command: &Callback<Command>, on: &Callback<LogCommand>) -> Html {
+    let name = match viewer.files.as_slice() {
         [] => String::new(),
         [(name, _)] => name.clone(),
         files => format!("{} files", files.len()),
     };
-    let count = desk.execution().map(size);
+    let count = viewer.execution().map(size);
     html! {
         <header class="top">
             <button class="back primary" onclick={on.reform(|_: MouseEvent| LogCommand::Close)}>{ "← Back to simulator" }</button>
             <h1 title={name.clone()}>{ &name }</h1>
             <span class="says">{ count.unwrap_or_default() }</span>
-            { executions(desk, on) }
+            { executions(viewer, on) }
             <div class="actions">
                 <label class="file button">{ "Open…" }
                     <input type="file" multiple=true onchange={command.reform(|e: Event| Command::Files(files_of(&e)))} />
                 </label>
-                if desk.execution().is_some() { { pictures(desk, on) } }
+                if viewer.execution().is_some() { { pictures(viewer, on) } }
                 <a class="button" href="guides/logs.html" target="_blank" rel="noopener">{ "Log your own program" }</a>
                 <button class="icon" onclick={command.reform(|_: MouseEvent| Command::Theme)} title="Toggle light or dark theme (t)" aria-label="Toggle theme">{ "◐" }</button>
             </div>
@@ -132,35 +132,35 @@ fn head(desk: &Desk, command: &Callback<Command>, on: &Callback<LogCommand>) -> 
     }
 }
 
-fn executions(desk: &Desk, on: &Callback<LogCommand>) -> Html {
-    if desk.log.executions.len() < 2 {
+fn executions(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
+    if viewer.log.executions.len() < 2 {
         return html! {};
     }
     let on_choice = on.reform(|e: Event| LogCommand::Execution(value_of(&e).parse().unwrap_or_default()));
     let option = |(n, execution): (usize, &Execution)| {
         let name = if execution.label.is_empty() { "execution" } else { &execution.label };
         let text = format!("{}. {name}: {}", n + 1, counted(execution.events.len() as u64, "event", "events"));
-        choice(n.to_string(), n == desk.shown, text)
+        choice(n.to_string(), n == viewer.shown, text)
     };
     let on_other = on.reform(|e: Event| LogCommand::Against(value_of(&e).parse().ok()));
     let other = |(n, _): (usize, &Execution)| {
-        let selected = desk.other.as_ref().is_some_and(|other| other.shown == n);
-        (n != desk.shown).then(
+        let selected = viewer.other.as_ref().is_some_and(|other| other.shown == n);
+        (n != viewer.shown).then(
             || html! { <option value={n.to_string()} {selected}>{ format!("compare with no. {}", n + 1) }</option> },
         )
     };
     html! {
         <>
-            <select aria-label="Execution" onchange={on_choice}>{ for desk.log.executions.iter().enumerate().map(option) }</select>
+            <select aria-label="Execution" onchange={on_choice}>{ for viewer.log.executions.iter().enumerate().map(option) }</select>
             <select aria-label="Compare with" onchange={on_other}>
-                { choice("", desk.other.is_none(), "compare with…") }
-                { for desk.log.executions.iter().enumerate().filter_map(other) }
+                { choice("", viewer.other.is_none(), "compare with…") }
+                { for viewer.log.executions.iter().enumerate().filter_map(other) }
             </select>
         </>
     }
 }
 
-fn pictures(desk: &Desk, on: &Callback<LogCommand>) -> Html {
+fn pictures(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
     let item = |(form, name, note): (Form, &'static str, &'static str)| {
         let onclick = on.reform(move |e: MouseEvent| {
             close(&e);
@@ -170,15 +170,15 @@ fn pictures(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     };
     html! {
         <Drop text="Save image">
-            { segmented("Range", &[(false, "visible part"), (true, "whole log")], desk.whole, on.reform(|enabled| LogCommand::Whole { enabled })) }
+            { segmented("Range", &[(false, "visible part"), (true, "whole log")], viewer.whole, on.reform(|enabled| LogCommand::Whole { enabled })) }
             { for PICTURES.map(item) }
         </Drop>
     }
 }
 
 /// Search and zoom.
-fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
-    let sheet = &desk.sheet;
+fn tools(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
+    let sheet = &viewer.sheet;
     let what = if sheet.pattern.is_empty() { "event" } else { "occurrence" };
     let hits = match (sheet.looks_for_something(), sheet.hit_place(), sheet.stops.len()) {
         (false, ..) => String::new(),
@@ -187,19 +187,19 @@ fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
         (_, None, 1) => format!("1 {what}"),
         (_, None, count) => format!("{} {what}s", grouped(count as u64)),
     };
-    let button = |wish: LogCommand, name: &'static str, sign: &'static str| {
-        html! { <button aria-label={name} title={name} onclick={on.reform(move |_: MouseEvent| wish.clone())}>{ sign }</button> }
+    let button = |command: LogCommand, name: &'static str, sign: &'static str| {
+        html! { <button aria-label={name} title={name} onclick={on.reform(move |_: MouseEvent| command.clone())}>{ sign }</button> }
     };
     let onkeydown = {
         let on = on.clone();
         Callback::from(move |e: KeyboardEvent| {
-            let wish = match e.key().as_str() {
+            let command = match e.key().as_str() {
                 "Enter" => LogCommand::Hit { forward: !e.shift_key() },
                 "Escape" => LogCommand::Search(String::new()),
                 _ => return,
             };
             e.prevent_default();
-            on.emit(wish);
+            on.emit(command);
         })
     };
     html! {
@@ -229,8 +229,8 @@ fn tools(desk: &Desk, on: &Callback<LogCommand>) -> Html {
 }
 
 /// The cut's verdict.
-fn cut(desk: &Desk, on: &Callback<LogCommand>) -> Html {
-    let Some((execution, sheet)) = desk.sheet(false) else { return html! {} };
+fn cut(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
+    let Some((execution, sheet)) = viewer.sheet(false) else { return html! {} };
     let Some(report) = sheet.cut_report(execution) else { return html! {} };
     let (torn, says) = cut_words(execution, &report);
     let here = sheet.chosen[0].map(|n| &execution.events[n as usize]);
@@ -247,7 +247,7 @@ fn cut(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     }
 }
 
-fn tip(desk: &Desk, (execution, sheet): (&Execution, &Sheet), scene: &SceneRef) -> Html {
+fn tip(viewer: &Viewer, (execution, sheet): (&Execution, &Sheet), scene: &SceneRef) -> Html {
     let scene = scene.0.borrow();
     let place = sheet.hover.and_then(|n| scene.events.iter().find(|event| event.id == n));
     let Some((place, event)) = place.and_then(|place| Some((place, execution.events.get(place.id as usize)?))) else {
@@ -259,19 +259,19 @@ fn tip(desk: &Desk, (execution, sheet): (&Execution, &Sheet), scene: &SceneRef) 
     html! {
         <div class={classes!("tip", side)} style={format!("left:{}px;top:{}px", left as i32, top as i32)} aria-hidden="true">
             <b>{ &*event.text }</b>
-            <span>{ format!("{}, {}", execution.hosts[event.host as usize], desk.place(event.line)) }</span>
+            <span>{ format!("{}, {}", execution.hosts[event.host as usize], viewer.place(event.line)) }</span>
         </div>
     }
 }
 
 /// Scrolls the log, unless all of it is visible.
-fn slider(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html {
-    let (first, seen) = desk.sheet.seen(execution);
-    let last = desk.sheet.length() - seen;
+fn slider(viewer: &Viewer, execution: &Execution, on: &Callback<LogCommand>) -> Html {
+    let (first, seen) = viewer.sheet.seen(execution);
+    let last = viewer.sheet.length() - seen;
     if last <= 0.5 {
         return html! {};
     }
-    let text = format!("from step {} of {}", desk.sheet.step_at(first), desk.sheet.steps());
+    let text = format!("from step {} of {}", viewer.sheet.step_at(first), viewer.sheet.steps());
     html! {
         <input class="log-place" type="range" min="0" max={(last.ceil() as u32 + 1).to_string()} step="any" value={first.to_string()}
             aria-label="Position in the log" aria-valuetext={text} oninput={on.reform(|e: InputEvent| LogCommand::Go(input_number(&e) as f32))} />

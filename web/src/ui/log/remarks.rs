@@ -1,6 +1,6 @@
 //! Notes on a log: the source of its order, missing events and contradictions.
 
-use crate::model::log::{Desk, LogCommand};
+use crate::model::log::{LogCommand, Viewer};
 use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::imports::{Clocks, Execution, Remark};
 use yew::prelude::*;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 /// Limit per kind. Many similar remarks usually share one cause.
 const SHOWN: usize = 12;
 
-pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogCommand>) -> Html {
+pub(super) fn remarks(viewer: &Viewer, execution: &Execution, on: &Callback<LogCommand>) -> Html {
     let rests = match execution.clocks {
         Clocks::Vector => None,
         Clocks::Messages => Some(
@@ -20,11 +20,11 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogComma
              event did not happen before one with a smaller clock. Log vector clocks or message ids to see more.",
         ),
     };
-    let left = desk.log.left_over.map(|(line, count)| {
+    let left = viewer.log.left_over.map(|(line, count)| {
         let lines = counted(count as u64, "line is", "lines are");
-        format!("{lines} not part of any event, starting at {}.", desk.place(line))
+        format!("{lines} not part of any event, starting at {}.", viewer.place(line))
     });
-    let skipped = desk.skipped().join(" ");
+    let skipped = viewer.skipped().join(" ");
     if rests.is_none()
         && skipped.is_empty()
         && left.is_none()
@@ -37,8 +37,8 @@ pub(super) fn remarks(desk: &Desk, execution: &Execution, on: &Callback<LogComma
         <section class="card log-remarks" aria-label="Notes on this log">
             if let Some(rests) = rests { <p class="says">{ rests }</p> }
             if !skipped.is_empty() { <p class="says">{ skipped }</p> }
-            { list("Inconsistent clocks", "bad", &execution.impossible, desk, execution, on) }
-            { list("Missing from this log", "", &execution.gaps, desk, execution, on) }
+            { list("Inconsistent clocks", "bad", &execution.impossible, viewer, execution, on) }
+            { list("Missing from this log", "", &execution.gaps, viewer, execution, on) }
             if let Some(left) = left {
                 <p class="says">{ left }{ " " }<button class="link" onclick={on.reform(|_: MouseEvent| LogCommand::Ask { open: true })}>{ "Log format…" }</button></p>
             }
@@ -50,7 +50,7 @@ fn list(
     title: &'static str,
     class: &'static str,
     remarks: &[Remark],
-    desk: &Desk,
+    viewer: &Viewer,
     execution: &Execution,
     on: &Callback<LogCommand>,
 ) -> Html {
@@ -59,7 +59,7 @@ fn list(
     }
     let item = |remark: &Remark| {
         let event = execution.events.iter().position(|event| event.line == remark.line);
-        let place = desk.place(remark.line);
+        let place = viewer.place(remark.line);
         let place = match event {
             Some(n) => {
                 html! { <button class="link" onclick={on.reform(move |_: MouseEvent| LogCommand::Visit(n as u32))}>{ place }</button> }

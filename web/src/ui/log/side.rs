@@ -1,22 +1,22 @@
 //! The log's inspector: an event with its clock and source lines, or the relation between two events.
 
 use super::remarks::remarks;
-use crate::model::log::{Desk, LogCommand, Sheet};
+use crate::model::log::{LogCommand, Sheet, Viewer};
 use lightcone_core::imports::{Clocks, Execution, Relation};
 use yew::prelude::*;
 
-pub(super) fn side(desk: &Desk, on: &Callback<LogCommand>) -> Html {
-    let Some((execution, sheet)) = desk.sheet(false) else { return html! {} };
+pub(super) fn side(viewer: &Viewer, on: &Callback<LogCommand>) -> Html {
+    let Some((execution, sheet)) = viewer.sheet(false) else { return html! {} };
     // Without a selection above, use the lower execution's.
-    let (of, sheet, to) = match desk.sheet(true) {
+    let (of, sheet, to) = match viewer.sheet(true) {
         Some((of, below)) if sheet.chosen[0].is_none() => {
-            (of, below, on.reform(|wish| LogCommand::Below(Box::new(wish))))
+            (of, below, on.reform(|command| LogCommand::Below(Box::new(command))))
         }
         _ => (execution, sheet, on.clone()),
     };
     let told = match sheet.chosen {
         [Some(a), Some(b)] => compared(of, a, b, &to),
-        [Some(n), None] => chosen(desk, (of, sheet), n, &to),
+        [Some(n), None] => chosen(viewer, (of, sheet), n, &to),
         _ => html! {
             <>
                 <h2>{ "Quick start" }</h2>
@@ -30,7 +30,7 @@ pub(super) fn side(desk: &Desk, on: &Callback<LogCommand>) -> Html {
     html! {
         <aside class="log-side" aria-label="Selected event and notes on this log">
             <section class="card inspector" aria-live="polite">{ told }</section>
-            { remarks(desk, execution, on) }
+            { remarks(viewer, execution, on) }
         </aside>
     }
 }
@@ -44,7 +44,7 @@ fn named(execution: &Execution, n: u32) -> String {
     format!("{}: {}", execution.hosts[event.host as usize], event.text)
 }
 
-fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Callback<LogCommand>) -> Html {
+fn chosen(viewer: &Viewer, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Callback<LogCommand>) -> Html {
     let event = &execution.events[n as usize];
     let host = &execution.hosts[event.host as usize];
     let before = execution.events[..n as usize].iter().rev().find(|other| other.host == event.host);
@@ -69,7 +69,7 @@ fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Ca
         <>
             <h2>{ "Selected event" }</h2>
             <h3 class="what">{ &*event.text }</h3>
-            <p class="facts">{ format!("{host}, {}", desk.place(event.line)) }if let Some(value) = lamport { { format!(", Lamport clock {value}") } }</p>
+            <p class="facts">{ format!("{host}, {}", viewer.place(event.line)) }if let Some(value) = lamport { { format!(", Lamport clock {value}") } }</p>
             if !event.fields.is_empty() {
                 <dl class="log-fields">{ for event.fields.iter().map(|(name, value)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> }) }</dl>
             }
@@ -84,7 +84,7 @@ fn chosen(desk: &Desk, (execution, sheet): (&Execution, &Sheet), n: u32, on: &Ca
                 </table></div>
             }
             <h3>{ "In the file" }</h3>
-            <pre class="log-lines" tabindex="0">{ for desk.lines_around(event.line).into_iter().map(line) }</pre>
+            <pre class="log-lines" tabindex="0">{ for viewer.lines_around(event.line).into_iter().map(line) }</pre>
         </>
     }
 }

@@ -1,6 +1,6 @@
 //! The costliest cache lines, and the processors that use each of their words.
 
-use crate::model::memory::{Desk, MemoryCommand};
+use crate::model::memory::{MemoryCommand, Viewer};
 use lightcone_core::coherence::{Cause, LineTally, WordUse};
 use std::collections::BTreeMap;
 use yew::prelude::*;
@@ -8,8 +8,8 @@ use yew::prelude::*;
 /// Words listed per line.
 const WORDS_MAX: usize = 64;
 
-pub(super) fn costly(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
-    let lines = &desk.overview.costly;
+pub(super) fn costly(viewer: &Viewer, on: &Callback<MemoryCommand>) -> Html {
+    let lines = &viewer.overview.costly;
     html! {
         <section aria-label="Costly lines">
             <h2>{ "Costliest lines" }</h2>
@@ -21,15 +21,15 @@ pub(super) fn costly(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
                         { for Cause::ALL.map(|cause| html! { <th scope="col" title={cause.says()}>{ cause.name() }</th> }) }
                         <th scope="col" title="how often another cache's write invalidated this line">{ "invalidated" }</th>
                     </tr></thead>
-                    <tbody>{ for lines.iter().map(|(base, tally)| line(desk, *base, tally, on)) }</tbody>
+                    <tbody>{ for lines.iter().map(|(base, tally)| line(viewer, *base, tally, on)) }</tbody>
                 </table>
             </div>
         </section>
     }
 }
 
-fn line(desk: &Desk, base: u64, tally: &LineTally, on: &Callback<MemoryCommand>) -> Html {
-    let open = desk.line.as_ref().filter(|(line, _)| *line == base);
+fn line(viewer: &Viewer, base: u64, tally: &LineTally, on: &Callback<MemoryCommand>) -> Html {
+    let open = viewer.line.as_ref().filter(|(line, _)| *line == base);
     let onclick = on.reform(move |_: MouseEvent| MemoryCommand::Words(base));
     html! {
         <>
@@ -42,7 +42,7 @@ fn line(desk: &Desk, base: u64, tally: &LineTally, on: &Callback<MemoryCommand>)
                 <td>{ tally.invalidations }</td>
             </tr>
             if let Some((_, words)) = open {
-                <tr class="words"><td colspan="6">{ uses(words) }<p>{ verdict(words, tally, desk.shape.line) }</p></td></tr>
+                <tr class="words"><td colspan="6">{ uses(words) }<p>{ verdict(words, tally, viewer.shape.line) }</p></td></tr>
             }
         </>
     }

@@ -1,6 +1,6 @@
 //! Controls for a memory trace's source, cache shape and exports.
 
-use crate::model::memory::{DeskModel, MemoryCommand};
+use crate::model::memory::{MemoryCommand, ViewerModel};
 use crate::ui::controls::{Drop, Typed, choice, close, files_of, is_checked, value_of};
 use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::coherence::{ACCESSES_MAX, Family, LINES_MAX, Mix, Pattern, SIZE_BYTES_MAX, Shape, Supplier};
@@ -23,15 +23,15 @@ pub(super) const USUAL: Mix = Mix {
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub desk: DeskModel,
+    pub viewer: ViewerModel,
     pub on: Callback<MemoryCommand>,
 }
 
 #[component]
 pub(super) fn Head(props: &Props) -> Html {
-    let desk = props.desk.get();
+    let viewer = props.viewer.get();
     let on = &props.on;
-    let empty = desk.accesses.is_empty();
+    let empty = viewer.accesses.is_empty();
     let on_file = Callback::from({
         let on = on.clone();
         move |e: Event| {
@@ -41,7 +41,7 @@ pub(super) fn Head(props: &Props) -> Html {
             }
         }
     });
-    let wish = |wish: MemoryCommand| on.reform(move |_: MouseEvent| wish.clone());
+    let command = |command: MemoryCommand| on.reform(move |_: MouseEvent| command.clone());
     html! {
         <div class="head">
             <div class="sources">
@@ -49,27 +49,27 @@ pub(super) fn Head(props: &Props) -> Html {
                     <input type="file" class="sr" multiple={true} onchange={on_file} />
                 </label>
                 <label class="switch" title="Read addresses without 0x as decimal in the next file you open">
-                    <input type="checkbox" checked={desk.decimal} onchange={on.reform(|e: Event| MemoryCommand::Decimal { enabled: is_checked(&e) })} />{ "decimal addresses" }
+                    <input type="checkbox" checked={viewer.decimal} onchange={on.reform(|e: Event| MemoryCommand::Decimal { enabled: is_checked(&e) })} />{ "decimal addresses" }
                 </label>
                 <MakeUp on={on.clone()} />
                 if !empty {
-                    <p class="what"><b>{ &desk.name }</b>{ format!(": {}, {}", counted(desk.accesses.len() as u64, "access", "accesses"), processors(desk.accesses.processors())) }</p>
+                    <p class="what"><b>{ &viewer.name }</b>{ format!(": {}, {}", counted(viewer.accesses.len() as u64, "access", "accesses"), processors(viewer.accesses.processors())) }</p>
                 }
             </div>
-            if empty && !desk.is_busy() {
+            if empty && !viewer.is_busy() {
                 <p class="says">
                     { "A trace has one line per access: the processor, r or w, and a hexadecimal address, such as " }<code>{ "0 w 7fff3a40" }</code>
                     { " or " }<code>{ "P0 r 0x7fff3a40 # a comment" }</code>{ ". Dinero's labels 0, 1 and 2 work too. You can also open one file per processor, without the processor column; their accesses are interleaved." }
                     { format!(" The limit is {} accesses, and nothing is uploaded. Or start with a pattern:", grouped(ACCESSES_MAX as u64)) }
                 </p>
             }
-            <div class="shape">{ shape(desk.shape, on) }</div>
-            if !empty && !desk.is_busy() {
+            <div class="shape">{ shape(viewer.shape, on) }</div>
+            if !empty && !viewer.is_busy() {
                 <div class="out">
-                    <button onclick={wish(MemoryCommand::Simulate)} title="Open the first accesses as a scenario, with bus messages and a diagram">{ "Simulate the first accesses" }</button>
-                    <button onclick={wish(MemoryCommand::CopyCounters)} title="Copy as JSON, in the command line's format">{ "Copy counters" }</button>
-                    <button onclick={wish(MemoryCommand::Save)} title="Save with one line per access: cpu r|w address">{ "Save trace" }</button>
-                    <button onclick={wish(MemoryCommand::SaveTable)} title="Save each access as CSV, with its bus transaction, resulting states and supplier">{ "Save table" }</button>
+                    <button onclick={command(MemoryCommand::Simulate)} title="Open the first accesses as a scenario, with bus messages and a diagram">{ "Simulate the first accesses" }</button>
+                    <button onclick={command(MemoryCommand::CopyCounters)} title="Copy as JSON, in the command line's format">{ "Copy counters" }</button>
+                    <button onclick={command(MemoryCommand::Save)} title="Save with one line per access: cpu r|w address">{ "Save trace" }</button>
+                    <button onclick={command(MemoryCommand::SaveTable)} title="Save each access as CSV, with its bus transaction, resulting states and supplier">{ "Save table" }</button>
                 </div>
             }
         </div>

@@ -5,28 +5,28 @@ use super::head::{Head, USUAL};
 use super::strip::strip;
 use super::views::{counters, moment};
 use crate::model::command::Command;
-use crate::model::memory::{Desk, DeskModel, MemoryCommand, Stage};
+use crate::model::memory::{MemoryCommand, Stage, Viewer, ViewerModel};
 use lightcone_core::base::words::grouped;
 use lightcone_core::coherence::{Mix, Pattern};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub desk: DeskModel,
+    pub viewer: ViewerModel,
     pub on: Callback<Command>,
 }
 
 #[component]
 pub(crate) fn MemoryPanel(props: &Props) -> Html {
-    let desk = props.desk.get();
+    let viewer = props.viewer.get();
     let on: Callback<MemoryCommand> = props.on.reform(Command::Memory);
     html! {
         <div class="memory-trace">
-            <Head desk={props.desk.clone()} on={on.clone()} />
-            { work(&desk, &on) }
-            if let Some(trouble) = &desk.trouble { <p class="why bad" role="alert">{ trouble }</p> }
-            { found(&desk, &on) }
-            if desk.accesses.is_empty() && !desk.is_busy() { { patterns(&on) } }
+            <Head viewer={props.viewer.clone()} on={on.clone()} />
+            { work(&viewer, &on) }
+            if let Some(trouble) = &viewer.trouble { <p class="why bad" role="alert">{ trouble }</p> }
+            { found(&viewer, &on) }
+            if viewer.accesses.is_empty() && !viewer.is_busy() { { patterns(&on) } }
         </div>
     }
 }
@@ -40,16 +40,16 @@ fn patterns(on: &Callback<MemoryCommand>) -> Html {
     html! { <div class="patterns">{ for Pattern::ALL.map(tile) }</div> }
 }
 
-fn found(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
-    let Some(study) = desk.study.as_ref().filter(|_| desk.stage == Stage::Still) else { return html! {} };
+fn found(viewer: &Viewer, on: &Callback<MemoryCommand>) -> Html {
+    let Some(study) = viewer.study.as_ref().filter(|_| viewer.stage == Stage::Still) else { return html! {} };
     html! {
         <>
-            { strip(desk, study, on) }
+            { strip(viewer, study, on) }
             <div class="columns">
-                { moment(desk, study) }
+                { moment(viewer, study) }
                 <div>
-                    { counters(desk, study, on) }
-                    { costly(desk, on) }
+                    { counters(viewer, study, on) }
+                    { costly(viewer, on) }
                 </div>
             </div>
         </>
@@ -57,16 +57,16 @@ fn found(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
 }
 
 /// The progress bar and stop button.
-fn work(desk: &Desk, on: &Callback<MemoryCommand>) -> Html {
-    let (says, done, of) = match desk.stage {
+fn work(viewer: &Viewer, on: &Callback<MemoryCommand>) -> Html {
+    let (says, done, of) = match viewer.stage {
         Stage::Still => return html! {},
         Stage::Reading { done, of } => {
-            (format!("Reading {}: {} accesses", desk.name, grouped(desk.accesses.len() as u64)), done, of)
+            (format!("Reading {}: {} accesses", viewer.name, grouped(viewer.accesses.len() as u64)), done, of)
         }
         Stage::Running => {
-            let (run, all) = (desk.study.as_ref().map_or(0, |s| s.len()), desk.accesses.len());
+            let (run, all) = (viewer.study.as_ref().map_or(0, |s| s.len()), viewer.accesses.len());
             (
-                format!("Running {}: {} of {} accesses", desk.name, grouped(run as u64), grouped(all as u64)),
+                format!("Running {}: {} of {} accesses", viewer.name, grouped(run as u64), grouped(all as u64)),
                 run as f64,
                 all as f64,
             )

@@ -1,6 +1,6 @@
 //! An overview of a trace's misses by cause, with navigation.
 
-use crate::model::memory::{Desk, MemoryCommand};
+use crate::model::memory::{MemoryCommand, Viewer};
 use crate::ui::controls::{Typed, choice, input_number, is_checked, value_of};
 use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::coherence::{Cause, Sort, Study};
@@ -19,8 +19,8 @@ pub(super) const fn class(cause: Cause) -> &'static str {
     }
 }
 
-pub(super) fn strip(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
-    let stretches = &desk.overview.stretches;
+pub(super) fn strip(viewer: &Viewer, study: &Study, on: &Callback<MemoryCommand>) -> Html {
+    let stretches = &viewer.overview.stretches;
     let at_click = {
         let len = study.len();
         on.reform(move |e: MouseEvent| {
@@ -37,7 +37,7 @@ pub(super) fn strip(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) ->
                 { columns(stretches) }
                 <path class="at" d={format!("M{place} 0V{HEIGHT}")} />
             </svg>
-            { walk(desk, study, on) }
+            { walk(viewer, study, on) }
         </figure>
     }
 }
@@ -88,8 +88,8 @@ fn columns(stretches: &[[u32; 4]]) -> Html {
 }
 
 /// The navigation controls.
-fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
-    let sort = desk.sort;
+fn walk(viewer: &Viewer, study: &Study, on: &Callback<MemoryCommand>) -> Html {
+    let sort = viewer.sort;
     let (here, all) = (study.position(), study.len());
     let on_slide = on.reform(|e: InputEvent| MemoryCommand::Go(input_number(&e) as usize));
     let on_number = on.reform(move |text: String| MemoryCommand::Go(text.trim().parse().unwrap_or(here)));
@@ -99,7 +99,7 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
     });
     let name = Sort::ALL.iter().find(|(s, _)| *s == sort).map_or("", |(_, name)| name);
     let step = |forward: bool| {
-        let found = desk.found(forward).is_some();
+        let found = viewer.found(forward).is_some();
         let title = match (found, forward) {
             (true, true) => format!("Next: {name}"),
             (true, false) => format!("Previous: {name}"),
@@ -122,8 +122,8 @@ fn walk(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
                     { for Sort::ALL.map(|(s, name)| choice(name, s == sort, name)) }
                 </select>
                 { step(true) }
-                if let Some((line, _)) = &desk.line {
-                    <label class="switch"><input type="checkbox" checked={desk.only} onchange={on.reform(|e: Event| MemoryCommand::Only { enabled: is_checked(&e) })} />{ format!("only line {line:#x}") }</label>
+                if let Some((line, _)) = &viewer.line {
+                    <label class="switch"><input type="checkbox" checked={viewer.only} onchange={on.reform(|e: Event| MemoryCommand::Only { enabled: is_checked(&e) })} />{ format!("only line {line:#x}") }</label>
                 }
                 <span>{ "access" }</span>
                 <Typed name="Access number" kind="number" value={here.to_string()} min="0" max={all.to_string()} on={on_number} />

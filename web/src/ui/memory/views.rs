@@ -1,7 +1,7 @@
 //! What an access did, the caches at that moment, and the counters.
 
 use super::strip::class;
-use crate::model::memory::{Desk, MemoryCommand};
+use crate::model::memory::{MemoryCommand, Viewer};
 use crate::ui::controls::segmented;
 use crate::ui::panels::cache_cards;
 use lightcone_core::base::words::grouped;
@@ -10,12 +10,12 @@ use lightcone_core::trace::frame::{CachePicture, CachePlace, CacheSet, state_ton
 use yew::prelude::*;
 
 /// The current access and the affected set of each cache.
-pub(super) fn moment(desk: &Desk, study: &Study) -> Html {
+pub(super) fn moment(viewer: &Viewer, study: &Study) -> Html {
     html! {
         <section aria-label="Current access">
             <h2>{ "Current access" }</h2>
-            { desk.step.as_ref().map_or_else(|| html! { <p class="says">{ "Before the first access: all caches are empty." }</p> }, |s| said(s, study.position())) }
-            { cache_cards(&pictures(study, desk.step.as_ref())) }
+            { viewer.step.as_ref().map_or_else(|| html! { <p class="says">{ "Before the first access: all caches are empty." }</p> }, |s| said(s, study.position())) }
+            { cache_cards(&pictures(study, viewer.step.as_ref())) }
         </section>
     }
 }
@@ -103,11 +103,11 @@ const COUNTED: [&str; 13] = [
 ];
 
 /// The counters of each cache, and their sums.
-pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>) -> Html {
-    let all = if desk.whole { study.counters() } else { study.counters_here() };
+pub(super) fn counters(viewer: &Viewer, study: &Study, on: &Callback<MemoryCommand>) -> Html {
+    let all = if viewer.whole { study.counters() } else { study.counters_here() };
     let mut sum = Counters::default();
     all.iter().for_each(|c| sum.add(c));
-    let family = desk.shape.family;
+    let family = viewer.shape.family;
     let named = sum.named_in(family);
     let row = |(i, says): (usize, &&str)| {
         let value = |c: &Counters| grouped(c.named_in(family)[i].1);
@@ -122,7 +122,7 @@ pub(super) fn counters(desk: &Desk, study: &Study, on: &Callback<MemoryCommand>)
     let choice = segmented(
         "Range",
         &[(false, "so far"), (true, "whole trace")],
-        desk.whole,
+        viewer.whole,
         on.reform(|enabled| MemoryCommand::Whole { enabled }),
     );
     html! {

@@ -123,8 +123,8 @@ fn Row(props: &RowProps) -> Html {
             trouble.set(None);
         })
     };
-    let wish = |wish: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
-    let to_time = known.clone().map(|text| wish(BranchCommand::Move(index, text)));
+    let command = |command: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(command.clone()));
+    let to_time = known.clone().map(|text| command(BranchCommand::Move(index, text)));
     let words = &row.words;
     html! {
         <li class={classes!(row.ahead.then_some("ahead"), row.by_hand.then_some("by-hand"))}>
@@ -143,8 +143,8 @@ fn Row(props: &RowProps) -> Html {
             <em>{ if row.by_hand { "yours" } else { "scenario" } }</em>
             <div class="group">
                 <button onclick={edit} aria-expanded={json.is_some().to_string()} aria-label={format!("Edit {words}")}>{ "edit" }</button>
-                <button onclick={wish(BranchCommand::Duplicate(index))} aria-label={format!("Duplicate {words}")}>{ "duplicate" }</button>
-                <button onclick={wish(BranchCommand::Remove(index))} aria-label={format!("Delete {words}")}>{ "delete" }</button>
+                <button onclick={command(BranchCommand::Duplicate(index))} aria-label={format!("Duplicate {words}")}>{ "duplicate" }</button>
+                <button onclick={command(BranchCommand::Remove(index))} aria-label={format!("Delete {words}")}>{ "delete" }</button>
             </div>
             if let Some(text) = (*json).clone() {
                 <Json name={format!("{words} as JSON")} {text} field={json.clone()} button="apply" on={apply} />

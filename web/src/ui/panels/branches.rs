@@ -76,7 +76,7 @@ fn row(s: &Session, depth: usize, branch: &Branch, on: &Callback<Command>) -> Ht
     let id = branch.id;
     let current = id == s.tree().current().id;
     let compared = s.compare().as_ref().is_some_and(|c| c.other == id);
-    let wish = |wish: BranchCommand| on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+    let command = |command: BranchCommand| on.reform(move |_: MouseEvent| Command::Tree(command.clone()));
     let rename = on.reform(move |name: String| Command::Tree(BranchCommand::Rename(id, name)));
     let parent = branch.parent.and_then(|p| s.tree().find(p));
     let since = match parent {
@@ -92,16 +92,16 @@ fn row(s: &Session, depth: usize, branch: &Branch, on: &Callback<Command>) -> Ht
     let style = format!("margin-left:{}px", depth.min(DEPTH_MAX) * STEP_PX);
     html! {
         <li key={id} class={classes!(current.then_some("current"), (depth > 0).then_some("twig"))} {style} aria-current={current.then_some("true")}>
-            <button class="node" onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why}
+            <button class="node" onclick={command(BranchCommand::Enter(id))} disabled={current} title={enter_why}
                 aria-label={if current { format!("{name} is the current branch") } else { format!("Show {name}") }}><i></i></button>
             <Typed class="name" maxlength={NAME_CHARS_MAX.to_string()} value={name.clone()} on={rename} name={format!("Name of {name}")} title="Rename this branch" />
             <span class="since">{ format!("{acts} · {since}") }</span>
             <div class="group">
-                <button onclick={wish(BranchCommand::Enter(id))} disabled={current} title={enter_why} aria-label={format!("Open {name}")}>
+                <button onclick={command(BranchCommand::Enter(id))} disabled={current} title={enter_why} aria-label={format!("Open {name}")}>
                     { if current { "current" } else { "open" } }</button>
-                <button onclick={wish(BranchCommand::Compare(if compared { None } else { Some(id) }))} disabled={current} title={compare_why}
+                <button onclick={command(BranchCommand::Compare(if compared { None } else { Some(id) }))} disabled={current} title={compare_why}
                     aria-pressed={compared.to_string()} aria-label={format!("Compare {name} with the current branch")}>{ "compare" }</button>
-                <button onclick={wish(BranchCommand::Delete(id))} disabled={only} aria-label={format!("Delete {name}")}
+                <button onclick={command(BranchCommand::Delete(id))} disabled={only} aria-label={format!("Delete {name}")}
                     title={if only { "The only branch cannot be deleted." } else { "Delete this branch; Undo restores it" }}>{ "delete" }</button>
             </div>
         </li>

@@ -37,7 +37,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let Some(compare) = &s.compare() else { return html! {} };
     let shown = s.tree().current().name.clone();
     let other = s.tree().find(compare.other).map(|b| b.name.clone()).unwrap_or_default();
-    let wish = |wish: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(wish.clone()));
+    let command = |command: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(command.clone()));
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
         counted(compare.frame.position, "event", "events"),
@@ -53,11 +53,11 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
                 <p role="status">{ sentence(s.run(), &shown, compare, &other) }</p>
                 { other_clock(props, compare, s.view_us()) }
                 <div class="group wrap">
-                    <button onclick={wish(BranchCommand::ToDifference)} disabled={compare.first.is_none()}
+                    <button onclick={command(BranchCommand::ToDifference)} disabled={compare.first.is_none()}
                         title={if compare.first.is_none() { "The two runs are identical." } else { "Go to the point where the runs diverge" }}>
                         { "Go to first difference" }</button>
-                    <button onclick={wish(BranchCommand::Enter(swap))} title="Make the other run the current one, so that you can change it">{ "Swap sides" }</button>
-                    <button onclick={wish(BranchCommand::Compare(None))} title="Close the comparison (Esc)">{ "Close" }</button>
+                    <button onclick={command(BranchCommand::Enter(swap))} title="Make the other run the current one, so that you can change it">{ "Swap sides" }</button>
+                    <button onclick={command(BranchCommand::Compare(None))} title="Close the comparison (Esc)">{ "Close" }</button>
                 </div>
             </div>
             <div class="which shown-name"><b>{ &shown }</b></div>
@@ -71,7 +71,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
 
 /// Controls for the compared run's separate time.
 fn other_clock(props: &Props, compare: &Compare, shown_us: f64) -> Html {
-    let wish =
+    let command =
         |clock: OtherClock| props.on.reform(move |_: MouseEvent| Command::Tree(BranchCommand::OtherClock(clock)));
     let own = compare.own_us.is_some();
     let now_us = compare.now_us(shown_us) as u64;
@@ -81,13 +81,13 @@ fn other_clock(props: &Props, compare: &Compare, shown_us: f64) -> Html {
     });
     html! {
         <div class="group wrap other-clock">
-            <button onclick={wish(OtherClock::Own { enabled: !own })} aria-pressed={own.to_string()}
+            <button onclick={command(OtherClock::Own { enabled: !own })} aria-pressed={own.to_string()}
                 title="Give the other run its own time slider">{ "Separate time" }</button>
             if own {
-                <button onclick={wish(OtherClock::Step { forward: false })} aria-label="One event back in the other run">{ "‹" }</button>
+                <button onclick={command(OtherClock::Step { forward: false })} aria-label="One event back in the other run">{ "‹" }</button>
                 <input type="range" min="0" max={compare.until_us.to_string()} value={now_us.to_string()} oninput={slide}
                     aria-label="Time in the other run" aria-valuetext={format!("{} milliseconds", millis_text(now_us))} />
-                <button onclick={wish(OtherClock::Step { forward: true })} aria-label="One event forward in the other run">{ "›" }</button>
+                <button onclick={command(OtherClock::Step { forward: true })} aria-label="One event forward in the other run">{ "›" }</button>
                 <output>{ format!("{} ms", millis_text(now_us)) }</output>
             }
         </div>

@@ -32,7 +32,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Explore(props: &Props) -> Html {
     let (s, e) = (props.model.get(), props.explorer.get());
-    let wish = props.on.reform(Command::Explore);
+    let command = props.on.reform(Command::Explore);
     let going = e.is_going();
     let bad = s.run().is_violated();
     html! {
@@ -40,34 +40,34 @@ pub(crate) fn Explore(props: &Props) -> Html {
             <div class="both">
                 <div class="asked">
                     <p class="says">{ "Search many runs in the background for a violation. The failing run is then reduced to a minimal example." }</p>
-                    { source(&e, going, &wish) }
+                    { source(&e, going, &command) }
                     <div class="start">
-                        <button class="primary" disabled={going} onclick={press(&wish, ExploreCommand::Start)}>{ "Start" }</button>
+                        <button class="primary" disabled={going} onclick={press(&command, ExploreCommand::Start)}>{ "Start" }</button>
                         if bad {
                             <button disabled={going} title="Remove everything from this run that is not needed for the violation"
-                                onclick={press(&wish, ExploreCommand::Shrink)}>{ "Minimise this run" }</button>
+                                onclick={press(&command, ExploreCommand::Shrink)}>{ "Minimise this run" }</button>
                         }
                     </div>
-                    { rules(&s, &e, going, &wish) }
-                    { switches(&s, &e, going, &wish) }
-                    if e.source == Source::Random { { faults(&e, &e.faults(&s), going, &wish) } }
+                    { rules(&s, &e, going, &command) }
+                    { switches(&s, &e, going, &command) }
+                    if e.source == Source::Random { { faults(&e, &e.faults(&s), going, &command) } }
                 </div>
-                <Result explorer={props.explorer.clone()} elsewhere={e.elsewhere(&s)} on={wish} />
+                <Result explorer={props.explorer.clone()} elsewhere={e.elsewhere(&s)} on={command} />
             </div>
             <Cards model={props.model.clone()} challenge={props.challenge.clone()} on={props.on.clone()} />
         </div>
     }
 }
 
-fn press(on: &Callback<ExploreCommand>, wish: ExploreCommand) -> Callback<MouseEvent> {
-    on.reform(move |_| wish.clone())
+fn press(on: &Callback<ExploreCommand>, command: ExploreCommand) -> Callback<MouseEvent> {
+    on.reform(move |_| command.clone())
 }
 
 /// A check box with the tooltip `says`, disabled if `still`.
-fn check(name: &'static str, says: &'static str, on: bool, still: bool, wish: Callback<Event>) -> Html {
+fn check(name: &'static str, says: &'static str, on: bool, still: bool, command: Callback<Event>) -> Html {
     html! {
         <label class="switch" title={says}>
-            <input type="checkbox" checked={on} disabled={still} onchange={wish} /><span>{ name }</span>
+            <input type="checkbox" checked={on} disabled={still} onchange={command} /><span>{ name }</span>
         </label>
     }
 }
@@ -100,8 +100,8 @@ fn source(e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
 fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let own = !e.condition.trim().is_empty();
     let row = |rule: &'static lightcone_core::tables::Rule| {
-        let wish = on.reform(move |_: Event| ExploreCommand::Watch(rule.name));
-        check(rule.name, rule.says, e.watches(s, rule.name), still || own, wish)
+        let command = on.reform(move |_: Event| ExploreCommand::Watch(rule.name));
+        check(rule.name, rule.says, e.watches(s, rule.name), still || own, command)
     };
     // Update on every key, or a render during playback would reset the field.
     let typed = on.reform(|e: InputEvent| ExploreCommand::Condition(value_of(&e)));
@@ -134,8 +134,8 @@ fn rules(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) 
 fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand>) -> Html {
     let broken = e.broken(s);
     let row = |switch: &'static lightcone_core::tables::Switch| {
-        let wish = on.reform(move |_: Event| ExploreCommand::Break(switch.name));
-        check(switch.name, switch.says, broken.contains(&switch.name), still, wish)
+        let command = on.reform(move |_: Event| ExploreCommand::Break(switch.name));
+        check(switch.name, switch.says, broken.contains(&switch.name), still, command)
     };
     html! {
         <fieldset class="many">
@@ -147,8 +147,8 @@ fn switches(s: &Session, e: &Explorer, still: bool, on: &Callback<ExploreCommand
 
 fn faults(e: &Explorer, allowed: &[Fault], still: bool, on: &Callback<ExploreCommand>) -> Html {
     let row = |fault: Fault| {
-        let wish = on.reform(move |_: Event| ExploreCommand::Allow(fault));
-        check(fault.name(), fault.says(), allowed.contains(&fault), still, wish)
+        let command = on.reform(move |_: Event| ExploreCommand::Allow(fault));
+        check(fault.name(), fault.says(), allowed.contains(&fault), still, command)
     };
     let most = on.reform(|e: Event| ExploreCommand::Most(value_of(&e).parse().ok()));
     let count = |n: &u32| choice(n.to_string(), Some(*n) == e.most, n);

@@ -1,6 +1,6 @@
 //! Checks for the file: no stale accesses and no lost increments.
 
-use super::super::file::Deed;
+use super::super::file::FileOp;
 use super::super::note::FileAccess;
 use super::super::{Ctx, Note, ZkLock, Zxid};
 use super::Watching;
@@ -58,7 +58,7 @@ impl NoLostIncrement {
 impl Check<ZkLock> for NoLostIncrement {
     fn observe(&mut self, watch: &Watching<'_>, id: RecordId, record: &Record) -> Option<Broken> {
         let access = access(watch, record).filter(|access| access.accepted)?;
-        let counts = matches!(access.access.deed, Deed::Count(_));
+        let counts = matches!(access.access.file_op, FileOp::Count(_));
         self.expected += u64::from(counts);
         let before = if counts { self.last.replace(id) } else { self.last };
         if access.counter == self.expected {

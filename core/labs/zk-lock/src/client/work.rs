@@ -9,7 +9,7 @@
 
 use super::recipe::{self, End};
 use super::{CLOSED, Client, Job, LockMode, Path, reply};
-use crate::file::{Access, Deed, Verdict};
+use crate::file::{Access, FileOp, Verdict};
 use crate::note::Replied;
 use crate::setup::LOCK_PATH;
 use crate::{Ctx, Effects, Message, Note, Timer, Zxid};
@@ -131,7 +131,7 @@ fn begin(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let Some(doing) = &mut client.doing else { return };
     if matches!(doing.job, Job::Increment { .. } | Job::Read { .. }) {
         doing.step = Step::Read;
-        access(ctx, client, Deed::Read, out);
+        access(ctx, client, FileOp::Read, out);
     } else {
         work(ctx, client, out);
     }
@@ -149,18 +149,18 @@ pub(super) fn on_work_done(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
         return start_round(ctx, client, out);
     }
     let Some(doing) = client.doing.as_mut().filter(|doing| doing.step == Step::Work) else { return };
-    let deed = match &doing.job {
-        Job::Increment { .. } => Deed::Count(doing.counter + 1),
-        Job::Append { text, .. } => Deed::Append(Rc::clone(text)),
-        Job::Write { text, .. } => Deed::Replace(Rc::clone(text)),
+    let file_op = match &doing.job {
+        Job::Increment { .. } => FileOp::Count(doing.counter + 1),
+        Job::Append { text, .. } => FileOp::Append(Rc::clone(text)),
+        Job::Write { text, .. } => FileOp::Replace(Rc::clone(text)),
         _ => return,
     };
     doing.step = Step::Write;
-    access(ctx, client, deed, out);
+    access(ctx, client, file_op, out);
 }
 
 /// Sends a file access with the lock's token.
-fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
+fn access(ctx: &Ctx, client: &mut Client, file_op: FileOp, out: &mut Effects) {
     let Some(doing) = &mut client.doing else { return };
     let attempt = doing.lock.and_then(|id| client.locks.get_mut(&id));
     // The user may have released the lock or closed the client in the meantime.
@@ -181,7 +181,7 @@ fn access(ctx: &Ctx, client: &mut Client, deed: Deed, out: &mut Effects) {
             other.accesses = n;
         }
     }
-    doing.access = Some(Access { token: node.token, n, deed });
+    doing.access = Some(Access { token: node.token, n, file_op });
     send(ctx, client, out);
 }
 

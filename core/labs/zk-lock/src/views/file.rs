@@ -3,7 +3,7 @@
 use super::{Saw, file_of};
 use crate::Ctx;
 use crate::file::{File, Past};
-use crate::words::deed_text;
+use crate::words::file_op_text;
 use lightcone_base::json::JsonObject;
 use lightcone_kit::words::message;
 use lightcone_trace::frame::{Cell, Mark, Panel};
@@ -43,7 +43,7 @@ pub(super) fn accesses(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
             Cell::marked(result, mark),
             Cell::plain(ctx.name(past.by)),
             Cell::marked(past.access.token.to_string(), if past.old { Mark::Behind } else { Mark::Plain }),
-            Cell::plain(deed_text(&past.access.deed, &mut JsonObject::new())),
+            Cell::plain(file_op_text(&past.access.file_op, &mut JsonObject::new())),
             Cell::plain((past.at_us / 1000).to_string()),
         ];
         ((i + 1).to_string(), cells)

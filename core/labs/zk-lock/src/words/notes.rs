@@ -1,7 +1,7 @@
 //! Labels and `data` of events.
 
 use super::{
-    answer_text, change_text, deed_label, standing_name, txn_json, vote_json, word_name, zxid_json, zxids_json,
+    answer_text, change_text, file_op_label, standing_name, txn_json, vote_json, word_name, zxid_json, zxids_json,
 };
 use crate::file::Verdict;
 use crate::note::{FileAccess, LockState, Replied, Saved, Stands, Turned};
@@ -122,15 +122,15 @@ fn lock(state: &LockState, data: &mut JsonObject) -> String {
 
 fn accessed(ctx: &Ctx, access: &FileAccess, data: &mut JsonObject, quoting: Quoting) -> String {
     let (kind, result) = (
-        if access.access.deed.is_read() { "read" } else { "write" },
+        if access.access.file_op.is_read() { "read" } else { "write" },
         if access.accepted { "accepted" } else { "rejected" },
     );
     data.text("access", kind).text("result", result).text("by", ctx.name(access.by));
     data.raw("token", &zxid_json(access.access.token)).int("n", access.access.n);
     data.raw("value", &access.counter.to_string()).int("lines", access.lines);
-    data.raw("highest", &zxid_json(access.highest)).text("deed", access.access.deed.name());
-    let deed = deed_label(&access.access.deed, data, quoting);
-    format!("{result}: {deed} by {}", ctx.name(access.by))
+    data.raw("highest", &zxid_json(access.highest)).text("deed", access.access.file_op.name());
+    let file_op = file_op_label(&access.access.file_op, data, quoting);
+    format!("{result}: {file_op} by {}", ctx.name(access.by))
 }
 
 fn replied(replied: &Replied, data: &mut JsonObject, quoting: Quoting) -> String {

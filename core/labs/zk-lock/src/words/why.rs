@@ -1,7 +1,7 @@
 //! Explanations of events, with references to the literature.
 
 use super::{change_text, vote_text};
-use crate::file::Deed;
+use crate::file::FileOp;
 use crate::note::{DOWNGRADE, FileAccess, Heard, LockState, LockWord, Saved, SessionEvent, Stands, Turned};
 use crate::tree::Change;
 use crate::{Ctx, Entry, Note, Standing, Word};
@@ -257,7 +257,7 @@ fn downgrade(ctx: &Ctx, me: &str, LockState { word, seq, token, .. }: &LockState
 fn accessed(ctx: &Ctx, access: &FileAccess) -> (String, &'static str) {
     let (by, token) = (ctx.name(access.by), access.access.token);
     let says = if !access.accepted {
-        let readers = if access.access.deed.is_read() {
+        let readers = if access.access.file_op.is_read() {
             " It could also be sharing the lock with a later reader, but the file cannot tell from tokens alone."
         } else {
             ""
@@ -268,7 +268,7 @@ fn accessed(ctx: &Ctx, access: &FileAccess) -> (String, &'static str) {
         )
     } else if token < access.highest {
         format!("The file has already seen token {}, but accepts the lower token {token} anyway.", access.highest)
-    } else if access.access.deed == Deed::Read {
+    } else if access.access.file_op == FileOp::Read {
         format!(
             "The file has seen no token higher than {token}. Reads count too, so it rejects lower tokens from now on."
         )

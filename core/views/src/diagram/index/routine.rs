@@ -3,7 +3,7 @@
 //! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost routine message is
 //! still shown if its receiver's next input is a non-routine timeout.
 
-use super::super::sorts::{LINK_LAYER, sort_of_record};
+use super::super::message_kinds::{LINK_LAYER, message_kind_of_record};
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, NO_NODE, NONE, Record, RecordId};
 use std::collections::BTreeSet;
@@ -42,7 +42,7 @@ impl Routine {
             Kind::Timeout => run.timer_of(record).is_some_and(|timer| spec.diagram.routine_timers.contains(&timer)),
             Kind::Receive | Kind::Drop if record.message != NONE => self.has_message(record.message),
             Kind::Send => self.judge_send(run, record),
-            _ => sort_of_record(run, record)
+            _ => message_kind_of_record(run, record)
                 .is_some_and(|sort| sort == LINK_LAYER || spec.diagram.routine.contains(&sort)),
         }
     }

@@ -3,9 +3,9 @@
 mod labels;
 
 use super::super::index::Arrow;
+use super::super::kind_of_message;
 use super::super::marks::{head, short_of};
 use super::super::scene::{ArrowPlace, Part, Point, Rect, Shape};
-use super::super::sort_of_message;
 use super::super::theme::Ink;
 use super::{Cone, Sheet};
 use lightcone_trace::causality::path;
@@ -122,7 +122,7 @@ impl Sheet<'_> {
 
     fn shows(&self, link: bool, message: MessageId) -> bool {
         let hidden = &self.view.hidden;
-        hidden.is_empty() || !hidden.contains(&sort_of_message(self.run, Some(message), link))
+        hidden.is_empty() || !hidden.contains(&kind_of_message(self.run, Some(message), link))
     }
 
     fn receiver(&self, arrow: &Arrow) -> Option<NodeId> {

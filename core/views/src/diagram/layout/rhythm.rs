@@ -2,7 +2,7 @@
 
 use super::super::index::{Index, is_drawn};
 use super::super::scene::{EventPlace, Part, Shape};
-use super::super::{LINK_LAYER, View, sort_of_record};
+use super::super::{LINK_LAYER, View, message_kind_of_record};
 use super::Sheet;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, Record, RecordId, Trace};
@@ -85,8 +85,10 @@ impl Sheet<'_> {
         let view = self.view;
         let pointed = |id| view.focus == Some(id) || view.chosen.contains(&Some(id));
         // The link layer is only visible on request, so never fold it.
-        let is_link =
-            || matches!(record.kind, Kind::Link | Kind::Drop) && sort_of_record(self.run, record) == Some(LINK_LAYER);
+        let is_link = || {
+            matches!(record.kind, Kind::Link | Kind::Drop)
+                && message_kind_of_record(self.run, record) == Some(LINK_LAYER)
+        };
         self.view.folded
             && self.index.is_routine(id)
             && !is_link()

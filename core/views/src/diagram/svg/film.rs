@@ -175,7 +175,7 @@ impl<'a> Film<'a> {
         format!(
             "<animate attributeName=\"{attribute}\" values=\"{values}\" keyTimes=\"{times}\"{mode} dur=\"{}s\" \
              repeatCount=\"indefinite\"/>",
-            n(all)
+            format_number(all)
         )
     }
 
@@ -184,7 +184,9 @@ impl<'a> Film<'a> {
         let moves = match entrance(self.scene, item) {
             Entrance::Always => return,
             Entrance::At(part) if part <= 0.0 => return,
-            Entrance::At(part) => self.animate("opacity", &[(0.0, "0".into()), (part, n(item.alpha))], true),
+            Entrance::At(part) => {
+                self.animate("opacity", &[(0.0, "0".into()), (part, format_number(item.alpha))], true)
+            }
             Entrance::Grows(first, last) => self.grow(item, first, last),
         };
         let element = out.split_off(begin);
@@ -202,15 +204,15 @@ impl<'a> Film<'a> {
     fn grow(&self, item: &Item, first: f32, last: f32) -> String {
         let at = |part: f32| cut(self.scene, item, part).shape;
         let steps = |value: fn(&Shape) -> f32| -> Vec<(f32, String)> {
-            [0.0, first, last].map(|part| (part, n(value(&at(part.max(first)))))).to_vec()
+            [0.0, first, last].map(|part| (part, format_number(value(&at(part.max(first)))))).to_vec()
         };
         match &item.shape {
             Shape::Line { from, to, .. } => {
                 // The later end is the one that moves.
                 let later = part_of(self.scene, *from) <= part_of(self.scene, *to);
                 let end = |shape: &Shape| if let Shape::Line { to, .. } = shape { *to } else { (0.0, 0.0) };
-                let x = [0.0, first, last].map(|part| (part, n(end(&at(part.max(first))).0)));
-                let y = [0.0, first, last].map(|part| (part, n(end(&at(part.max(first))).1)));
+                let x = [0.0, first, last].map(|part| (part, format_number(end(&at(part.max(first))).0)));
+                let y = [0.0, first, last].map(|part| (part, format_number(end(&at(part.max(first))).1)));
                 let (name_x, name_y) = if later { ("x2", "y2") } else { ("x1", "y1") };
                 self.animate(name_x, &x, false) + &self.animate(name_y, &y, false)
             }
@@ -229,14 +231,14 @@ impl<'a> Film<'a> {
             }
             let place = |part: f32| between(self.scene, arrow.from, arrow.to, part);
             let ends = [0.0, sent.max(0.0), ended.min(1.0)];
-            let x = ends.map(|part| (part, n(place(part).0)));
-            let y = ends.map(|part| (part, n(place(part).1)));
+            let x = ends.map(|part| (part, format_number(place(part).0)));
+            let y = ends.map(|part| (part, format_number(place(part).1)));
             let seen = [(0.0, "0".to_string()), (ends[1], "1".into()), (ends[2], "0".into())];
             let seen = if ends[1] > 0.0 { &seen[..] } else { &seen[1..] };
             let _ = writeln!(
                 out,
                 "<circle r=\"{}\" fill=\"{}\" opacity=\"0\">{}{}{}</circle>",
-                n(DOT),
+                format_number(DOT),
                 theme.hex(ink),
                 self.animate("cx", &x, false),
                 self.animate("cy", &y, false),
@@ -244,19 +246,19 @@ impl<'a> Film<'a> {
             );
         }
         let ((from, to), (end, _)) = (now(self.scene, 0.0), now(self.scene, 1.0));
-        let (dx, dy, all) = (n(end.0 - from.0), n(end.1 - from.1), self.seconds + REST_SECONDS);
+        let (dx, dy, all) = (format_number(end.0 - from.0), format_number(end.1 - from.1), self.seconds + REST_SECONDS);
         let _ = writeln!(
             out,
             "<line x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\" stroke=\"{}\" stroke-width=\"1.5\" opacity=\"0\">\
              <animateTransform attributeName=\"transform\" type=\"translate\" values=\"0 0;{dx} {dy};{dx} {dy}\" \
              keyTimes=\"0;{:.4};1\" dur=\"{}s\" repeatCount=\"indefinite\"/>{}</line>",
-            n(from.0),
-            n(from.1),
-            n(to.0),
-            n(to.1),
+            format_number(from.0),
+            format_number(from.1),
+            format_number(to.0),
+            format_number(to.1),
             theme.hex(Ink::Accent),
             self.seconds / all,
-            n(all),
+            format_number(all),
             self.animate("opacity", &[(0.0, "1".into()), (1.0, "0".into())], true)
         );
         out

@@ -5,7 +5,7 @@
 use super::{HALO, HATCH_WIDTH, degrees, hatch, scale, tex_text};
 use crate::diagram::font;
 use crate::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
-use crate::diagram::svg::n;
+use crate::diagram::svg::format_number;
 use crate::diagram::theme::{Ink, Theme};
 use crate::export::one_line;
 use std::collections::BTreeSet;
@@ -39,7 +39,7 @@ const MACROS: &str = r"
 /// Writes a document with one page the size of the picture.
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
-    let (w, h) = (n(scene.width * by), n(scene.height * by));
+    let (w, h) = (format_number(scene.width * by), format_number(scene.height * by));
     let mut out = format!("% {}\n", one_line(title));
     out += "% Drawn by Lightcone. pdflatex produces one page the size of the figure. To use it in a document, copy\n\
             % everything between the dashed lines into the preamble, and the tikzpicture into the body.\n\
@@ -51,7 +51,7 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
             \\topskip=0pt \\parindent=0pt \\textwidth=\\paperwidth \\textheight=\\paperheight \\maxdepth=0pt\n\
             % ---------------------------------------------------------------------------------------";
     out += MACROS;
-    let _ = writeln!(out, "\\newcommand\\lchalowidth{{{}}}", n(HALO * by));
+    let _ = writeln!(out, "\\newcommand\\lchalowidth{{{}}}", format_number(HALO * by));
     let _ = writeln!(out, "\\definecolor{{lcpaper}}{{HTML}}{{{}}}", html(theme, Ink::Paper));
     let inks: BTreeSet<String> = scene.items.iter().map(|item| html(theme, item.ink)).collect();
     for ink in inks.into_iter().chain([html(theme, Ink::Hatch)]) {
@@ -93,12 +93,12 @@ struct Pen {
 }
 
 impl Pen {
-    fn n(&self, value: f32) -> String {
-        n(value * self.by)
+    fn format_number(&self, value: f32) -> String {
+        format_number(value * self.by)
     }
 
     fn at(&self, p: Point) -> String {
-        format!("({},{})", self.n(p.0), self.n(p.1))
+        format!("({},{})", self.format_number(p.0), self.format_number(p.1))
     }
 
     fn rect(&self, r: &Rect) -> String {
@@ -111,14 +111,14 @@ impl Pen {
 
     fn item(&self, item: &Item) -> String {
         let ink = format!("lc{}", html(self.theme, item.ink));
-        let alpha = if item.alpha < 0.995 { format!(",opacity={}", n(item.alpha)) } else { String::new() };
-        let stroke = |width: f32| format!("{ink},line width={}bp{alpha}", self.n(width));
+        let alpha = if item.alpha < 0.995 { format!(",opacity={}", format_number(item.alpha)) } else { String::new() };
+        let stroke = |width: f32| format!("{ink},line width={}bp{alpha}", self.format_number(width));
         match &item.shape {
             // TeX cannot resize a box of zero height.
             Shape::Text { text, .. } if text.chars().all(|c| c.is_whitespace() || c.is_control()) => String::new(),
             Shape::Line { from, to, width, dash } => {
                 let dash = dash.map_or(String::new(), |(on, off)| {
-                    format!(",dash pattern=on {}bp off {}bp", self.n(on), self.n(off))
+                    format!(",dash pattern=on {}bp off {}bp", self.format_number(on), self.format_number(off))
                 });
                 format!("\\draw[{}{dash}] {}--{};\n", stroke(*width), self.at(*from), self.at(*to))
             }
@@ -130,7 +130,7 @@ impl Pen {
                 format!(
                     "\\begin{{scope}}\\clip {};\\draw[lc{hatch_ink},line width={}bp{alpha}]{};\\end{{scope}}\n",
                     self.rect(r),
-                    self.n(HATCH_WIDTH),
+                    self.format_number(HATCH_WIDTH),
                     lines.concat()
                 )
             }
@@ -139,11 +139,11 @@ impl Pen {
                 format!("\\filldraw[fill=lcpaper,draw={}] {}--cycle;\n", stroke(*width), self.path(points))
             }
             Shape::Disc { at, r } => {
-                format!("\\fill[{ink}{alpha}] {} circle[radius={}bp];\n", self.at(*at), self.n(*r))
+                format!("\\fill[{ink}{alpha}] {} circle[radius={}bp];\n", self.at(*at), self.format_number(*r))
             }
             Shape::Ring { at, r, width, filled } => {
                 let fill = if *filled { "fill=lcpaper," } else { "" };
-                let (at, r) = (self.at(*at), self.n(*r));
+                let (at, r) = (self.at(*at), self.format_number(*r));
                 format!("\\draw[{fill}draw={}] {at} circle[radius={r}bp];\n", stroke(*width))
             }
             Shape::Path { points, width } => format!("\\draw[{}] {};\n", stroke(*width), self.path(points)),
@@ -156,16 +156,19 @@ impl Pen {
                 };
                 let turn = degrees(*along);
                 if turn != 0.0 {
-                    let _ = write!(options, ",rotate={}", n(-turn));
+                    let _ = write!(options, ",rotate={}", format_number(-turn));
                 }
                 if !alpha.is_empty() {
                     let _ = write!(options, ",text {}", alpha.trim_start_matches(','));
                 }
-                let room = self.n(font::text_width(text, *size, *bold).max(1.0));
+                let room = self.format_number(font::text_width(text, *size, *bold).max(1.0));
                 let (command, weight) = (if *halo { "lchalo" } else { "lctext" }, if *bold { 'b' } else { 'm' });
-                let place = format!("{},{}", self.n(at.0), self.n(at.1));
+                let place = format!("{},{}", self.format_number(at.0), self.format_number(at.1));
                 let words = tex_text::escape(text);
-                format!("\\{command}[{options}]{{{place}}}{{{weight}}}{{{}}}{{{room}}}{{{words}}}\n", self.n(*size))
+                format!(
+                    "\\{command}[{options}]{{{place}}}{{{weight}}}{{{}}}{{{room}}}{{{words}}}\n",
+                    self.format_number(*size)
+                )
             }
         }
     }

@@ -5,7 +5,7 @@
 use super::{HALO, HATCH_WIDTH, degrees, hatch, scale, share_before};
 use crate::diagram::font;
 use crate::diagram::scene::{Item, Point, Rect, Scene, Shape};
-use crate::diagram::svg::n;
+use crate::diagram::svg::format_number;
 use crate::diagram::theme::{Ink, Theme};
 use crate::export::{ends_line, one_line};
 use std::fmt::Write;
@@ -44,7 +44,7 @@ const WORDS: &str = r#"
 /// Writes a document with one page the size of the picture.
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let by = scale(scene);
-    let (w, h) = (n(scene.width * by), n(scene.height * by));
+    let (w, h) = (format_number(scene.width * by), format_number(scene.height * by));
     let pen = Pen { by, theme, origin: (0.0, 0.0) };
     let paper = pen.ink(Ink::Paper, 1.0);
     let mut out = format!("// {}\n", one_line(title));
@@ -61,7 +61,7 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
         if item.clipped != clipped {
             clipped = item.clipped;
             if clipped {
-                let (x, y, w, h) = (pen.n(clip.x), pen.n(clip.y), pen.n(clip.w), pen.n(clip.h));
+                let (x, y, w, h) = (pen.number(clip.x), pen.number(clip.y), pen.number(clip.w), pen.number(clip.h));
                 let _ = writeln!(out, "  place(dx: {x}, dy: {y}, block(width: {w}, height: {h}, clip: true, {{");
             } else {
                 out += "  }))\n";
@@ -98,8 +98,8 @@ struct Pen {
 }
 
 impl Pen {
-    fn n(&self, value: f32) -> String {
-        n(value * self.by) + "pt"
+    fn format_number(&self, value: f32) -> String {
+        format_number(value * self.by) + "pt"
     }
 
     fn ink(&self, ink: Ink, alpha: f32) -> String {
@@ -112,11 +112,15 @@ impl Pen {
     }
 
     fn at(&self, p: Point) -> String {
-        format!("({}, {})", self.n(p.0 - self.origin.0), self.n(p.1 - self.origin.1))
+        format!("({}, {})", self.format_number(p.0 - self.origin.0), self.format_number(p.1 - self.origin.1))
     }
 
     fn place(&self, p: Point, what: &str) -> String {
-        format!("  place(dx: {}, dy: {}, {what})\n", self.n(p.0 - self.origin.0), self.n(p.1 - self.origin.1))
+        format!(
+            "  place(dx: {}, dy: {}, {what})\n",
+            self.format_number(p.0 - self.origin.0),
+            self.format_number(p.1 - self.origin.1)
+        )
     }
 
     fn points(&self, points: &[Point]) -> String {
@@ -126,25 +130,27 @@ impl Pen {
     fn item(&self, item: &Item) -> String {
         let ink = self.ink(item.ink, item.alpha);
         let paper = self.ink(Ink::Paper, item.alpha);
-        let stroke = |width: f32| format!("(paint: {ink}, thickness: {}, join: \"round\")", self.n(width));
+        let stroke = |width: f32| format!("(paint: {ink}, thickness: {}, join: \"round\")", self.format_number(width));
         match &item.shape {
             Shape::Line { from, to, width, dash } => {
-                let dash = dash.map_or(String::new(), |(on, off)| format!(", dash: ({}, {})", self.n(on), self.n(off)));
-                let (from, to, width) = (self.at(*from), self.at(*to), self.n(*width));
+                let dash = dash.map_or(String::new(), |(on, off)| {
+                    format!(", dash: ({}, {})", self.format_number(on), self.format_number(off))
+                });
+                let (from, to, width) = (self.at(*from), self.at(*to), self.format_number(*width));
                 format!("  place(line(start: {from}, end: {to}, stroke: (paint: {ink}, thickness: {width}{dash})))\n")
             }
             Shape::Fill(r) => {
-                let (w, h) = (self.n(r.w), self.n(r.h));
+                let (w, h) = (self.format_number(r.w), self.format_number(r.h));
                 self.place((r.x, r.y), &format!("rect(width: {w}, height: {h}, fill: {ink})"))
             }
             Shape::Hatched(r) => {
                 let own = Pen { origin: (r.x, r.y), ..*self };
-                let stroke = format!("{} + {}", self.n(HATCH_WIDTH), self.ink(Ink::Hatch, item.alpha));
+                let stroke = format!("{} + {}", self.format_number(HATCH_WIDTH), self.ink(Ink::Hatch, item.alpha));
                 let lines = hatch(r)
                     .into_iter()
                     .map(|(a, b)| format!("place(line(start: {}, end: {}, stroke: {stroke}))", own.at(a), own.at(b)));
                 let lines = lines.collect::<Vec<_>>().join("; ");
-                let (w, h) = (self.n(r.w), self.n(r.h));
+                let (w, h) = (self.format_number(r.w), self.format_number(r.h));
                 self.place((r.x, r.y), &format!("block(width: {w}, height: {h}, clip: true, {{ {lines} }})"))
             }
             Shape::Polygon(p) => format!("  place(polygon(fill: {ink}, {}))\n", self.points(p)),
@@ -152,11 +158,12 @@ impl Pen {
                 format!("  place(polygon(fill: {paper}, stroke: {}, {}))\n", stroke(*width), self.points(points))
             }
             Shape::Disc { at, r } => {
-                self.place((at.0 - r, at.1 - r), &format!("circle(radius: {}, fill: {ink})", self.n(*r)))
+                self.place((at.0 - r, at.1 - r), &format!("circle(radius: {}, fill: {ink})", self.format_number(*r)))
             }
             Shape::Ring { at, r, width, filled } => {
                 let fill = if *filled { paper } else { "none".into() };
-                let ring = format!("circle(radius: {}, fill: {fill}, stroke: {})", self.n(*r), stroke(*width));
+                let ring =
+                    format!("circle(radius: {}, fill: {fill}, stroke: {})", self.format_number(*r), stroke(*width));
                 self.place((at.0 - r, at.1 - r), &ring)
             }
             Shape::Path { points, width } => {
@@ -169,21 +176,25 @@ impl Pen {
                 let mut more = String::new();
                 let before = share_before(*anchor);
                 if before > 0.0 {
-                    let _ = write!(more, ", before: {}", n(before));
+                    let _ = write!(more, ", before: {}", format_number(before));
                 }
                 if *bold {
                     more += ", weight: 600";
                 }
                 if *halo {
-                    let _ = write!(more, ", halo: (paint: {paper}, thickness: {}, join: \"round\")", self.n(HALO));
+                    let _ = write!(
+                        more,
+                        ", halo: (paint: {paper}, thickness: {}, join: \"round\")",
+                        self.format_number(HALO)
+                    );
                 }
                 let turn = degrees(*along);
                 if turn != 0.0 {
-                    let _ = write!(more, ", turn: {}deg", n(turn));
+                    let _ = write!(more, ", turn: {}deg", format_number(turn));
                 }
-                let room = self.n(font::text_width(text, *size, *bold).max(1.0));
-                let (x, y) = (self.n(at.0 - self.origin.0), self.n(at.1 - self.origin.1));
-                format!("  words({x}, {y}, {}, {room}, {ink}, {}{more})\n", self.n(*size), quote(text))
+                let room = self.format_number(font::text_width(text, *size, *bold).max(1.0));
+                let (x, y) = (self.format_number(at.0 - self.origin.0), self.format_number(at.1 - self.origin.1));
+                format!("  words({x}, {y}, {}, {room}, {ink}, {}{more})\n", self.format_number(*size), quote(text))
             }
         }
     }

@@ -3,7 +3,7 @@
 use lightcone_core::engine::Run;
 use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::RecordId;
-use lightcone_core::views::diagram::{LINK_LAYER, sort_of_record};
+use lightcone_core::views::diagram::{LINK_LAYER, message_kind_of_record};
 
 #[derive(Clone)]
 pub(crate) struct Detail {
@@ -20,7 +20,7 @@ impl Detail {
     }
 
     pub(crate) fn hides(&self, run: &Run, id: RecordId) -> bool {
-        sort_of_record(run, run.trace().record(id)).is_some_and(|kind| self.hidden.contains(&kind))
+        message_kind_of_record(run, run.trace().record(id)).is_some_and(|kind| self.hidden.contains(&kind))
     }
 
     pub(crate) fn toggle_hidden(&mut self, kind: &'static str) {

@@ -36,8 +36,8 @@ impl App {
         self.dialogs.exercise.linked = self.dialogs.exercise.choice.is_some();
     }
 
-    pub(in crate::ui::app) fn ask_exercise(&mut self, ctx: &Context<Self>, wish: ExerciseCommand) {
-        match wish {
+    pub(in crate::ui::app) fn ask_exercise(&mut self, ctx: &Context<Self>, command: ExerciseCommand) {
+        match command {
             ExerciseCommand::Open => {
                 self.dialogs.exercise.choice = Some(first(&self.store.read()));
                 self.dialogs.exercise.linked = false;

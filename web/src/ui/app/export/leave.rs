@@ -23,8 +23,8 @@ const SIDE_PX_MAX: f64 = 16_384.0;
 const ALONE_SAYS_MS: u32 = 2_000;
 
 impl App {
-    pub(in crate::ui::app) fn leave(&mut self, ctx: &Context<Self>, wish: ExportCommand) {
-        self.dialogs.export_dialog = match wish {
+    pub(in crate::ui::app) fn leave(&mut self, ctx: &Context<Self>, command: ExportCommand) {
+        self.dialogs.export_dialog = match command {
             ExportCommand::Open => {
                 self.store.change(Session::pause);
                 let s = self.store.read();
@@ -35,14 +35,15 @@ impl App {
             }
             _ => None,
         };
-        match wish {
+        match command {
             ExportCommand::Open | ExportCommand::Close => return,
             ExportCommand::Save(choice) => self.save(ctx, &choice),
             ExportCommand::CopyPicture(choice) => self.copy_picture(ctx, &choice),
             ExportCommand::CopyText(choice) => self.copy_text(ctx, &choice),
             ExportCommand::CopyLine(line) => self.copy_line(ctx, line),
         }
-        let (ExportCommand::Save(choice) | ExportCommand::CopyPicture(choice) | ExportCommand::CopyText(choice)) = wish
+        let (ExportCommand::Save(choice) | ExportCommand::CopyPicture(choice) | ExportCommand::CopyText(choice)) =
+            command
         else {
             return;
         };

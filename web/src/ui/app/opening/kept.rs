@@ -37,12 +37,12 @@ impl App {
             return;
         }
         if let Some((name, how, text)) = self.kept_text(history) {
-            self.bench.change(|bench| bench.open_again(name, &how, text));
-            self.keep_opened(HISTORY, self.bench.read().to_keep());
+            self.checker.change(|checker| checker.open_again(name, &how, text));
+            self.keep_opened(HISTORY, self.checker.read().to_keep());
             self.judge_here(ctx);
         }
         if let Some((name, how, text)) = self.kept_text(trace) {
-            self.desk.change(|desk| desk.open_again(name, &how, &text));
+            self.memory_trace.change(|viewer| viewer.open_again(name, &how, &text));
             self.work_on_memory(ctx);
         }
         for id in panels.iter().flat_map(|ids| ids.split(' ')) {

@@ -1,7 +1,7 @@
 //! Opens, parses, paints and exports a log of the user's own program.
 
 use crate::model::command::Command;
-use crate::model::log::{Desk, Kept, LogCommand};
+use crate::model::log::{Kept, LogCommand, Viewer};
 use crate::model::session::Session;
 use crate::platform::{self, Matcher, paint};
 use crate::ui::app::{App, Msg};
@@ -22,8 +22,8 @@ const KEY_PX: f32 = 80.0;
 const STORED: &str = "lightcone.log";
 
 impl App {
-    pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, wish: LogCommand) {
-        match &wish {
+    pub(in crate::ui::app) fn log(&mut self, ctx: &Context<Self>, command: LogCommand) {
+        match &command {
             LogCommand::Save(form) => return self.save_log(ctx, *form),
             LogCommand::Replay => return self.replay_log(),
             LogCommand::Open(_) | LogCommand::Again(_) => {
@@ -38,8 +38,8 @@ impl App {
             | LogCommand::Delimiter(_) => self.workers.matcher = None,
             _ => {}
         }
-        let is_for_long = wish.is_for_long();
-        let asked = self.log.change(|desk| desk.carry_out(wish));
+        let is_for_long = command.is_for_long();
+        let asked = self.log.change(|viewer| viewer.carry_out(command));
         if is_for_long {
             self.keep_log();
         }
@@ -56,7 +56,7 @@ impl App {
     pub(in crate::ui::app) fn close_log(&mut self) {
         if self.log.read().open {
             self.workers.matcher = None;
-            self.log.change(|desk| desk.carry_out(LogCommand::Close));
+            self.log.change(|viewer| viewer.carry_out(LogCommand::Close));
             self.keep_log();
         }
     }
@@ -82,7 +82,7 @@ impl App {
         self.log.read().open.then(|| {
             html! {
                 <div class="page logs" ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
-                    <LogPage desk={self.log.model()} canvases={[self.canvases.diagram.clone(), self.canvases.other.clone()]} scenes={self.canvases.scenes()} on={on.clone()} />
+                    <LogPage viewer={self.log.model()} canvases={[self.canvases.diagram.clone(), self.canvases.other.clone()]} scenes={self.canvases.scenes()} on={on.clone()} />
                     { self.notices.view(&on) }
                 </div>
             }
@@ -107,7 +107,7 @@ impl App {
         };
         let size = (w as f32, h as f32);
         if known != size {
-            self.log.change(|desk| desk.resize(below, size));
+            self.log.change(|viewer| viewer.resize(below, size));
         }
         let scene =
             self.log.read().sheet(below).map(|(execution, sheet)| sheet.scene(execution, false)).unwrap_or_default();
@@ -129,12 +129,12 @@ impl App {
 
     pub(in crate::ui::app) fn log_key(&self, e: &KeyboardEvent) -> Option<Command> {
         let key = e.key();
-        let desk = self.log.read();
-        if key == "Escape" && desk.ask.open && desk.execution().is_some() {
+        let viewer = self.log.read();
+        if key == "Escape" && viewer.ask.open && viewer.execution().is_some() {
             return Some(Command::Log(LogCommand::Ask { open: false }));
         }
         let elsewhere = e.ctrl_key() || e.meta_key() || e.alt_key() || platform::is_typing(e.target());
-        if elsewhere || desk.ask.open {
+        if elsewhere || viewer.ask.open {
             return None;
         }
         Some(Command::Log(match key.as_str() {
@@ -144,7 +144,7 @@ impl App {
             "ArrowUp" => LogCommand::Pan(0.0, -KEY_PX),
             "ArrowDown" => LogCommand::Pan(0.0, KEY_PX),
             "Home" => LogCommand::Go(0.0),
-            "End" => LogCommand::Go(desk.sheet.length()),
+            "End" => LogCommand::Go(viewer.sheet.length()),
             "+" | "=" => LogCommand::Zoom(1.25, None),
             "-" => LogCommand::Zoom(0.8, None),
             "0" => LogCommand::Fit,
@@ -158,9 +158,9 @@ impl App {
     }
 
     fn save_log(&mut self, ctx: &Context<Self>, form: Form) {
-        let desk = self.log.read();
-        let Some(execution) = desk.execution() else { return };
-        let (scene, theme, title) = (desk.scene(desk.whole), self.theme, title(&desk));
+        let viewer = self.log.read();
+        let Some(execution) = viewer.execution() else { return };
+        let (scene, theme, title) = (viewer.scene(viewer.whole), self.theme, title(&viewer));
         let name = format!("{}.{}", title.split('.').next().unwrap_or("log"), form.ending());
         let text = match form {
             Form::Png => return self.save_png(ctx, &scene, theme, PNG_SCALE, name),
@@ -173,7 +173,7 @@ impl App {
     }
 }
 
-fn title(desk: &Desk) -> String {
-    let label = desk.execution().map(|execution| execution.label.clone()).filter(|label| !label.is_empty());
-    label.or_else(|| desk.files.first().map(|(name, _)| name.clone())).unwrap_or_default()
+fn title(viewer: &Viewer) -> String {
+    let label = viewer.execution().map(|execution| execution.label.clone()).filter(|label| !label.is_empty());
+    label.or_else(|| viewer.files.first().map(|(name, _)| name.clone())).unwrap_or_default()
 }

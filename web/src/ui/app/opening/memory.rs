@@ -3,7 +3,7 @@
 use super::kept::TRACE;
 use crate::model::command::{Command, Tab};
 use crate::model::memory::FileId;
-use crate::model::memory::{DeskModel, MemoryCommand, PIECE_BYTES, Piece, Wants};
+use crate::model::memory::{MemoryCommand, PIECE_BYTES, Piece, ViewerModel, Wants};
 use crate::platform;
 use crate::ui::app::{App, Msg};
 use gloo_timers::callback::Timeout;
@@ -15,31 +15,31 @@ use yew::prelude::*;
 const SLICE_MS: f64 = 8.0;
 
 impl App {
-    pub(in crate::ui::app) fn desk(&self) -> DeskModel {
-        self.desk.model()
+    pub(in crate::ui::app) fn memory_trace(&self) -> ViewerModel {
+        self.memory_trace.model()
     }
 
-    pub(in crate::ui::app) fn memory(&mut self, ctx: &Context<Self>, wish: MemoryCommand) {
-        match wish {
+    pub(in crate::ui::app) fn memory(&mut self, ctx: &Context<Self>, command: MemoryCommand) {
+        match command {
             MemoryCommand::Open(files) => {
                 let Some(&first) = files.first() else { return };
                 self.show_memory(ctx);
                 let ticket = if files.len() == 1 {
                     let (name, size) = platform::name_and_size(first);
-                    self.desk.change(|d| d.open(name, size))
+                    self.memory_trace.change(|d| d.open(name, size))
                 } else {
                     let told = |file: FileId| {
                         let (name, size) = platform::name_and_size(file);
                         (file, name, size)
                     };
                     let files = files.into_iter().map(told).collect();
-                    self.desk.change(|d| d.open_all(files))
+                    self.memory_trace.change(|d| d.open_all(files))
                 };
                 self.keep_opened(TRACE, None);
                 fetch(ctx, first, ticket, 0.0);
             }
             MemoryCommand::Piece(Piece { file, ticket, from, bytes }) => {
-                let wants = self.desk.change(|d| d.take(ticket, bytes.as_deref()));
+                let wants = self.memory_trace.change(|d| d.take(ticket, bytes.as_deref()));
                 if wants == Wants::More {
                     let read = bytes.map_or(0, |bytes| bytes.len());
                     fetch(ctx, file, ticket, from + read as f64);
@@ -54,24 +54,28 @@ impl App {
             MemoryCommand::Simulate => return self.simulate(),
             MemoryCommand::CopyCounters => return self.copy_counters(ctx),
             MemoryCommand::Save => {
-                return platform::save_text(&self.desk.read().accesses.text(), "memory-trace.txt", "text/plain");
+                return platform::save_text(
+                    &self.memory_trace.read().accesses.text(),
+                    "memory-trace.txt",
+                    "text/plain",
+                );
             }
             MemoryCommand::SaveTable => {
-                return platform::save_text(&self.desk.read().table_csv(), "memory-trace.csv", "text/csv");
+                return platform::save_text(&self.memory_trace.read().table_csv(), "memory-trace.csv", "text/csv");
             }
-            other => self.desk.change(|d| d.carry_out(&other)),
+            other => self.memory_trace.change(|d| d.carry_out(&other)),
         }
         self.work_on_memory(ctx);
     }
 
     /// Stores the trace for a reload, works for one slice and schedules the next.
     pub(in crate::ui::app) fn work_on_memory(&self, ctx: &Context<Self>) {
-        let kept = self.desk.read().to_keep();
+        let kept = self.memory_trace.read().to_keep();
         if kept.is_some() {
             self.keep_opened(TRACE, kept);
         }
         let until = platform::now_ms() + SLICE_MS;
-        if self.desk.change(|d| d.work(|| platform::now_ms() >= until)) {
+        if self.memory_trace.change(|d| d.work(|| platform::now_ms() >= until)) {
             let link = ctx.link().clone();
             Timeout::new(0, move || link.send_message(Msg::Do(Command::Memory(MemoryCommand::Work)))).forget();
         }
@@ -94,8 +98,8 @@ impl App {
     fn simulate(&mut self) {
         let Some(make) = self.store.read().lab().capabilities().memory_trace else { return };
         let scenario = {
-            let desk = self.desk.read();
-            make(&desk.accesses, desk.shape)
+            let viewer = self.memory_trace.read();
+            make(&viewer.accesses, viewer.shape)
         };
         match scenario {
             Ok(text) => {
@@ -108,7 +112,7 @@ impl App {
 
     fn copy_counters(&self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        platform::copy(&self.desk.read().counters_json(), move |worked| {
+        platform::copy(&self.memory_trace.read().counters_json(), move |worked| {
             let text = if worked {
                 "Copied the counters to the clipboard."
             } else {

@@ -2,7 +2,7 @@
 
 use crate::model::Store;
 use crate::model::session::Session;
-use crate::model::work::judge::Bench;
+use crate::model::work::judge::Checker;
 use crate::platform::{self, Sizes};
 use crate::ui::cluster::Tokens;
 use crate::ui::diagram::{SceneRef, paint_overview};
@@ -101,12 +101,12 @@ impl Canvases {
     }
 
     /// Paints the overview and the history chart, and moves the cluster's messages.
-    pub(crate) fn paint_companions(&self, session: &Session, bench: &Store<Bench>, theme: Theme) {
+    pub(crate) fn paint_companions(&self, session: &Session, checker: &Store<Checker>, theme: Theme) {
         if let Some(canvas) = self.overview.cast() {
             paint_overview(&canvas, session, theme);
         }
         if let Some(canvas) = self.history.cast() {
-            paint_history(&canvas, &bench.read(), theme);
+            paint_history(&canvas, &checker.read(), theme);
         }
         self.tokens.frame(session);
     }

@@ -62,8 +62,8 @@ impl Notices {
         html! {
             <div class={classes!("notice", self.is_error.then_some("bad"))} role={if self.is_error { "alert" } else { "status" }}>
                 <span>{ text }</span>
-                if let Some((words, wish)) = self.offer.clone() {
-                    <button onclick={on.reform(move |_| wish.clone())}>{ words }</button>
+                if let Some((words, command)) = self.offer.clone() {
+                    <button onclick={on.reform(move |_| command.clone())}>{ words }</button>
                 }
                 <button class="plain" onclick={on.reform(|_| Command::Dismiss)} aria-label="Dismiss">{ "×" }</button>
             </div>

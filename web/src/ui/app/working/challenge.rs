@@ -2,8 +2,8 @@
 
 use super::WorkerRole;
 use crate::model::command::{Command, Tab};
-use crate::model::work::challenge::{Challenge, ChallengeCommand, ChallengeRef, Deed, Machine};
-use crate::model::work::{Job, Word};
+use crate::model::work::challenge::{Challenge, ChallengeCommand, ChallengeRef, Effect, Machine};
+use crate::model::work::{Job, Report};
 use crate::model::{Store, session::Session};
 use crate::platform;
 use crate::ui::app::App;
@@ -17,37 +17,37 @@ pub(in crate::ui::app) fn kept_cards() -> ChallengeRef {
 }
 
 impl App {
-    pub(in crate::ui::app) fn challenge(&mut self, ctx: &Context<Self>, wish: ChallengeCommand) {
-        let deed = {
+    pub(in crate::ui::app) fn challenge(&mut self, ctx: &Context<Self>, command: ChallengeCommand) {
+        let effect = {
             let session = self.store.read();
-            self.cards.change(|c| c.wish(wish, &session))
+            self.cards.change(|c| c.handle(command, &session))
         };
         platform::store(STORED_SOLVED, &self.cards.read().text());
         let waits = self.cards.read().taken.as_ref().is_some_and(|t| t.machine == Machine::Asked);
         if !waits {
             self.workers.challenge_shrinker = None;
         }
-        match deed {
-            Deed::Nothing => {}
-            Deed::Open(scenario) => {
+        match effect {
+            Effect::Nothing => {}
+            Effect::Open(scenario) => {
                 self.open_text(&scenario.to_json());
                 self.carry_out_opening(ctx, Command::Tab(Tab::Explore));
             }
-            Deed::Begin(job) => self.begin_shrinker(ctx, &job),
-            Deed::Bad(bad) => self.open_bad(ctx, &bad),
-            Deed::Say(what) => self.notices.error(what.into()),
+            Effect::Begin(job) => self.begin_shrinker(ctx, &job),
+            Effect::Bad(bad) => self.open_bad(ctx, &bad),
+            Effect::Say(what) => self.notices.error(what.into()),
         }
     }
 
     fn begin_shrinker(&mut self, ctx: &Context<Self>, job: &Job) {
         self.workers.challenge_shrinker = WorkerRole::Challenge.spawn(ctx, job);
         if self.workers.challenge_shrinker.is_none() {
-            self.hear_shrinker(Word::Error(super::NO_WORKERS.into()));
+            self.hear_shrinker(Report::Error(super::NO_WORKERS.into()));
         }
     }
 
-    pub(in crate::ui::app) fn hear_shrinker(&mut self, word: Word) {
-        self.cards.change(|c| c.hear(word));
+    pub(in crate::ui::app) fn hear_shrinker(&mut self, report: Report) {
+        self.cards.change(|c| c.hear(report));
     }
 
     /// Pauses and tells the user if the challenge was just solved. Returns whether it was.

@@ -3,8 +3,8 @@
 use super::WorkerRole;
 use crate::model::command::{Command, Tab};
 use crate::model::session::Session;
-use crate::model::work::explore::{Deed, ExploreCommand};
-use crate::model::work::{Bad, Job, Word};
+use crate::model::work::explore::{Effect, ExploreCommand};
+use crate::model::work::{Bad, Job, Report};
 use crate::platform;
 use crate::ui::app::App;
 use lightcone_core::engine::explore::CONDITION;
@@ -12,22 +12,22 @@ use lightcone_core::labs;
 use yew::prelude::*;
 
 impl App {
-    pub(in crate::ui::app) fn explore(&mut self, ctx: &Context<Self>, wish: ExploreCommand) {
-        let deed = {
+    pub(in crate::ui::app) fn explore(&mut self, ctx: &Context<Self>, command: ExploreCommand) {
+        let effect = {
             let session = self.store.read();
-            self.explorer.change(|e| e.wish(wish, &session))
+            self.explorer.change(|e| e.handle(command, &session))
         };
-        match deed {
-            Deed::Nothing => {}
-            Deed::Begin(job) => self.begin_search(ctx, &job),
-            Deed::Pause { paused: still } => {
-                if let Some(helper) = &self.workers.searcher {
-                    helper.pause(still);
+        match effect {
+            Effect::Nothing => {}
+            Effect::Begin(job) => self.begin_search(ctx, &job),
+            Effect::Pause { paused: still } => {
+                if let Some(worker) = &self.workers.searcher {
+                    worker.pause(still);
                 }
             }
-            Deed::End => self.workers.searcher = None,
-            Deed::Open(bad) => self.open_bad(ctx, &bad),
-            Deed::Refuse(why) => self.notices.error(why),
+            Effect::End => self.workers.searcher = None,
+            Effect::Open(bad) => self.open_bad(ctx, &bad),
+            Effect::Refuse(why) => self.notices.error(why),
         }
     }
 
@@ -36,12 +36,12 @@ impl App {
         self.notices.dismiss();
         self.workers.searcher = WorkerRole::Search.spawn(ctx, job);
         if self.workers.searcher.is_none() {
-            self.hear_search(Word::Error(super::NO_WORKERS.into()));
+            self.hear_search(Report::Error(super::NO_WORKERS.into()));
         }
     }
 
-    pub(in crate::ui::app) fn hear_search(&mut self, word: Word) {
-        let said = self.explorer.change(|e| e.hear(word, platform::now_ms()));
+    pub(in crate::ui::app) fn hear_search(&mut self, report: Report) {
+        let said = self.explorer.change(|e| e.hear(report, platform::now_ms()));
         if let Some(said) = said {
             self.notices.info(said);
         }

@@ -40,7 +40,7 @@ fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
     let shrinks = going.bad.is_some() || (going.runs == 0 && !going.orders);
     let (says, done, of) = if shrinks { ("Minimising", 0, 0) } else { ("Searching", going.tried, going.runs) };
     let says = if going.paused { "Paused" } else { says };
-    let (pause, wish) =
+    let (pause, command) =
         if going.paused { ("Resume", ExploreCommand::Resume) } else { ("Pause", ExploreCommand::Pause) };
     html! {
         <>
@@ -49,7 +49,7 @@ fn progress(going: &Going, on: &Callback<ExploreCommand>) -> Html {
                 if !shrinks && !going.orders {
                     <progress max={of.max(1).to_string()} value={done.to_string()} aria-label="Runs tried"></progress>
                 }
-                <button onclick={press(on, wish)}>{ pause }</button>
+                <button onclick={press(on, command)}>{ pause }</button>
                 <button onclick={press(on, ExploreCommand::Stop)}>{ "Stop" }</button>
             </div>
             if going.orders {

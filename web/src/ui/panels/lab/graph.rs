@@ -5,7 +5,7 @@ use super::tables::graph_words;
 use crate::ui::cluster::{Point, on_ring};
 use lightcone_core::trace::frame::{GraphEdge, GraphNode};
 use lightcone_core::views::diagram::font::text_width;
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use yew::prelude::*;
 
 /// In SVG units.
@@ -45,7 +45,7 @@ pub(super) fn graph(title: &str, nodes: &[GraphNode], edges: &[GraphEdge]) -> Ht
     let (lines, labels): (Vec<Html>, Vec<Html>) = arrows.into_iter().unzip();
     html! {
         <>
-            <svg class="graph" viewBox={format!("0 0 {} {}", n(WIDTH), n(height))} role="img" aria-label={title.to_string()}>
+            <svg class="graph" viewBox={format!("0 0 {} {}", format_number(WIDTH), format_number(height))} role="img" aria-label={title.to_string()}>
                 <g>{ for lines }</g>
                 <g>{ for nodes.iter().zip(&spots).map(|(node, spot)| draw_node(node, *spot, height / 2.0)) }</g>
                 <g>{ for labels }</g>
@@ -80,7 +80,7 @@ fn spots(nodes: &[GraphNode]) -> (Vec<Spot>, f32) {
 }
 
 fn text(class: &'static str, at: Point, px: f32, words: &str) -> Html {
-    html! { <@{"text"} {class} x={n(at.0)} y={n(at.1)} font-size={n(px)} text-anchor="middle">{ words }</@> }
+    html! { <@{"text"} {class} x={format_number(at.0)} y={format_number(at.1)} font-size={format_number(px)} text-anchor="middle">{ words }</@> }
 }
 
 fn draw_node(node: &GraphNode, spot: Spot, middle: f32) -> Html {
@@ -90,7 +90,7 @@ fn draw_node(node: &GraphNode, spot: Spot, middle: f32) -> Html {
     let (Spot { at: (x, y), half: (hw, hh), .. }, tone) = (spot, node.tone.map(|tone| format!("tone{tone}")));
     html! {
         <g class={classes!("vertex", class(node.mark), tone)}>
-            <rect x={n(x - hw)} y={n(y - hh)} width={n(2.0 * hw)} height={n(2.0 * hh)} rx={n(hh)} />
+            <rect x={format_number(x - hw)} y={format_number(y - hh)} width={format_number(2.0 * hw)} height={format_number(2.0 * hh)} rx={format_number(hh)} />
             { text("name", (x, y + NAME * 0.35), NAME, &node.label) }
             { text("small", (x, says), SMALL, &node.says) }
         </g>
@@ -122,7 +122,15 @@ fn draw_edge(edge: &GraphEdge, from: Spot, to: Spot, nth: usize) -> (Html, Html)
     let (tx, ty) = (b.0 - pull.0, b.1 - pull.1);
     let along = (tx * tx + ty * ty).sqrt().max(0.001);
     let head = head(b, (tx / along, ty / along));
-    let d = format!("M{} {}Q{} {} {} {}", n(a.0), n(a.1), n(pull.0), n(pull.1), n(b.0), n(b.1));
+    let d = format!(
+        "M{} {}Q{} {} {} {}",
+        format_number(a.0),
+        format_number(a.1),
+        format_number(pull.0),
+        format_number(pull.1),
+        format_number(b.0),
+        format_number(b.1)
+    );
     let on = if from.grid { curve(a, pull, b, ALONG) } else { (middle.0 + rx * bend, middle.1 + ry * bend) };
     let at = (on.0 + rx * 11.0, on.1 + ry * 11.0 + SMALL * 0.35);
     let line = html! { <g class={class.clone()}><path {d} /><polygon points={head} /></g> };
@@ -140,8 +148,14 @@ fn draw_loop(edge: &GraphEdge, spot: Spot, class: Classes) -> (Html, Html) {
     let ((x, y), up) = (spot.at, if spot.low { -1.0 } else { 1.0 });
     let (near, far) = (y - up * spot.half.1, y - up * (spot.half.1 + 24.0));
     let end = (x + 8.0, near - up);
-    let (left, right) = (n(x - 20.0), n(x + 20.0));
-    let d = format!("M{} {}C{left} {far} {right} {far} {} {}", n(x - 8.0), n(near), n(end.0), n(end.1));
+    let (left, right) = (format_number(x - 20.0), format_number(x + 20.0));
+    let d = format!(
+        "M{} {}C{left} {far} {right} {far} {} {}",
+        format_number(x - 8.0),
+        format_number(near),
+        format_number(end.0),
+        format_number(end.1)
+    );
     let line = html! { <g class={class.clone()}><path {d} /><polygon points={head(end, (-0.45, up * 0.9))} /></g> };
     let words = if spot.low { far + 6.0 } else { far + 2.0 };
     (line, html! { <g {class}>{ text("small", (x, words), SMALL, &edge.label) }</g> })
@@ -149,5 +163,5 @@ fn draw_loop(edge: &GraphEdge, spot: Spot, class: Classes) -> (Html, Html) {
 
 fn head(tip: Point, (ux, uy): (f32, f32)) -> String {
     let corner = |side: f32| (tip.0 - ux * 9.0 - uy * side, tip.1 - uy * 9.0 + ux * side);
-    [tip, corner(4.2), corner(-4.2)].map(|p| format!("{},{}", n(p.0), n(p.1))).join(" ")
+    [tip, corner(4.2), corner(-4.2)].map(|p| format!("{},{}", format_number(p.0), format_number(p.1))).join(" ")
 }

@@ -4,7 +4,7 @@ use super::class;
 use super::tables::ring_words;
 use crate::ui::cluster::Point;
 use lightcone_core::trace::frame::{RingKey, RingMember, RingMove, RingPlace};
-use lightcone_core::views::diagram::svg::n;
+use lightcone_core::views::diagram::svg::format_number;
 use yew::prelude::*;
 
 /// All lengths are in SVG units.
@@ -47,13 +47,13 @@ fn at(angle: f32, radius: f32) -> Point {
 }
 
 fn xy(p: Point) -> String {
-    format!("{} {}", n(p.0), n(p.1))
+    format!("{} {}", format_number(p.0), format_number(p.1))
 }
 
 /// A clockwise arc; a full circle if `from == to`.
 fn arc(from: RingPlace, to: RingPlace, radius: f32) -> String {
     let span = to.wrapping_sub(from);
-    let r = n(radius);
+    let r = format_number(radius);
     let point = |place: RingPlace| xy(at(angle(place), radius));
     if span == 0 {
         let half = from.wrapping_add(1 << 31);
@@ -70,7 +70,7 @@ pub(super) fn ring(title: &str, members: &[RingMember], keys: &[RingKey], moves:
     }
     html! {
         <>
-            <svg class="ring" viewBox={format!("0 0 {} {}", n(WIDTH), n(HEIGHT))} role="img" aria-label={title.to_string()}>
+            <svg class="ring" viewBox={format!("0 0 {} {}", format_number(WIDTH), format_number(HEIGHT))} role="img" aria-label={title.to_string()}>
                 { band(members) }
                 <g class="moves">{ for moves.iter().map(|m| stretch(members, m)) }</g>
                 <g>{ for keys.iter().enumerate().map(|(i, key)| way(members, key, i)) }</g>
@@ -109,7 +109,7 @@ fn band(members: &[RingMember]) -> Html {
     let draw = |(member, d): (&RingMember, String)| {
         html! {
             <g class={classes!(format!("tone{}", member.tone), class(member.mark))}>
-                <path class="stretch" {d} stroke-width={n(BAND.1 - BAND.0)} />
+                <path class="stretch" {d} stroke-width={format_number(BAND.1 - BAND.0)} />
                 <path class="tick" d={ticks(member)} />
             </g>
         }
@@ -131,7 +131,7 @@ fn way(members: &[RingMember], key: &RingKey, i: usize) -> Html {
     let met = |(nth, (member, point)): (usize, &(u16, RingPlace))| {
         let (x, y) = at(angle(*point), radius);
         let class = classes!(if nth == 0 { "owner" } else { "copy" }, tone(*member));
-        html! { <circle {class} cx={n(x)} cy={n(y)} r="3.2" /> }
+        html! { <circle {class} cx={format_number(x)} cy={format_number(y)} r="3.2" /> }
     };
     let first = key.walk.first().and_then(|(member, _)| tone(*member));
     html! {
@@ -139,7 +139,7 @@ fn way(members: &[RingMember], key: &RingKey, i: usize) -> Html {
             <path d={format!("M{}L{}", xy(at(start, KEY)), xy(at(start, radius)))} />
             <path d={arc(key.at, *end, radius)} />
             { for key.walk.iter().enumerate().map(met) }
-            <circle class={classes!("key", first)} cx={n(at(start, KEY).0)} cy={n(at(start, KEY).1)} r="4" />
+            <circle class={classes!("key", first)} cx={format_number(at(start, KEY).0)} cy={format_number(at(start, KEY).1)} r="4" />
         </g>
     }
 }
@@ -180,10 +180,10 @@ fn name(members: &[RingMember], key: &RingKey, right: bool, y: f32, with_roles: 
     let side = if right { 1.0 } else { -1.0 };
     let x = CENTRE.0 + side * COLUMN;
     let (start, turn) = (at(angle(key.at), KEY), at(angle(key.at), TURN));
-    let line = format!("M{}L{}L{} {}", xy(start), xy(turn), n(x - side * 3.0), n(y));
+    let line = format!("M{}L{}L{} {}", xy(start), xy(turn), format_number(x - side * 3.0), format_number(y));
     let met: Vec<&str> =
         key.walk.iter().filter_map(|(m, _)| Some(members.get(usize::from(*m))?.name.as_str())).collect();
-    let row = |text: String| html! { <tspan x={n(x)} dy="1.05em">{ text }</tspan> };
+    let row = |text: String| html! { <tspan x={format_number(x)} dy="1.05em">{ text }</tspan> };
     let holders = match met.as_slice() {
         [owner] if with_roles => html! { <>{ ": " }{ row(format!("owner {owner}")) }</> },
         [owner, replicas @ ..] if with_roles => {
@@ -195,7 +195,7 @@ fn name(members: &[RingMember], key: &RingKey, right: bool, y: f32, with_roles: 
     html! {
         <g class={classes!("name", class(key.mark))}>
             <path d={line} />
-            <text x={n(x)} y={n(y + NAME * 0.35)} font-size={n(NAME)} text-anchor={if right { "start" } else { "end" }}>
+            <text x={format_number(x)} y={format_number(y + NAME * 0.35)} font-size={format_number(NAME)} text-anchor={if right { "start" } else { "end" }}>
                 <tspan class="label">{ &key.label }</tspan>{ holders }
                 <title>{ &key.says }</title>
             </text>
@@ -213,8 +213,8 @@ fn legend(member: &RingMember, i: usize, count: usize) -> Html {
     let stands = if member.says == "member" { String::new() } else { member.says.clone() };
     html! {
         <g class={classes!("legend", format!("tone{}", member.tone), class(member.mark))}>
-            <rect x={n(x)} y={n(y - 4.5)} width="9" height="9" rx="2" />
-            <text x={n(x + 15.0)} y={n(y + NAME * 0.35)} font-size={n(NAME)}>
+            <rect x={format_number(x)} y={format_number(y - 4.5)} width="9" height="9" rx="2" />
+            <text x={format_number(x + 15.0)} y={format_number(y + NAME * 0.35)} font-size={format_number(NAME)}>
                 <tspan class="label">{ &member.name }</tspan>{ format!(" {share} {stands}") }
             </text>
         </g>

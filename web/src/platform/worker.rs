@@ -1,7 +1,7 @@
 //! Runs this program in a web worker.
 
 use super::window::document;
-use crate::model::work::{Task, Word};
+use crate::model::work::{Report, Task};
 use gloo_timers::callback::Timeout;
 use js_sys::{Object, Reflect};
 use std::cell::{Cell, RefCell};
@@ -10,7 +10,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, Worker, WorkerOptions, WorkerType};
 
 /// Minimum interval between progress messages.
-const WORD_EVERY_MS: f64 = 100.0;
+const REPORT_EVERY_MS: f64 = 100.0;
 /// Working time between checks for a pause.
 const SLICE_MS: f64 = 40.0;
 /// Messages from the page to the worker.
@@ -18,24 +18,24 @@ const PAUSE: &str = "pause";
 const RESUME: &str = "resume";
 
 /// A running worker. Dropping it terminates the worker.
-pub(crate) struct Helper {
+pub(crate) struct WorkerHandle {
     worker: Worker,
     _heard: Closure<dyn FnMut(MessageEvent)>,
     _failed: Closure<dyn FnMut(JsValue)>,
 }
 
-impl Helper {
+impl WorkerHandle {
     /// Starts a job and calls `on` with each message.
-    pub(crate) fn start(job: &str, on: impl Fn(Word) + Clone + 'static) -> Option<Helper> {
+    pub(crate) fn start(job: &str, on: impl Fn(Report) + Clone + 'static) -> Option<WorkerHandle> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         let worker = Worker::new_with_options(&whole("worker.js")?, &options).ok()?;
         let told = on.clone();
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |e: MessageEvent| {
-            told(Word::read(&e.data().as_string().unwrap_or_default()));
+            told(Report::read(&e.data().as_string().unwrap_or_default()));
         });
         let failed = Closure::<dyn FnMut(JsValue)>::new(move |_: JsValue| {
-            on(Word::Error("the background worker could not be started".into()));
+            on(Report::Error("the background worker could not be started".into()));
         });
         worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
         worker.set_onerror(Some(failed.as_ref().unchecked_ref()));
@@ -45,7 +45,7 @@ impl Helper {
             Reflect::set(&message, &key.into(), &value.into()).ok()?;
         }
         worker.post_message(&message).ok()?;
-        Some(Helper { worker, _heard: heard, _failed: failed })
+        Some(WorkerHandle { worker, _heard: heard, _failed: failed })
     }
 
     /// Pauses after the current slice, or resumes.
@@ -54,7 +54,7 @@ impl Helper {
     }
 }
 
-impl Drop for Helper {
+impl Drop for WorkerHandle {
     fn drop(&mut self) {
         self.worker.terminate();
     }
@@ -118,11 +118,11 @@ impl Work {
     fn slice(&self) -> bool {
         let until = js_sys::Date::now() + SLICE_MS;
         loop {
-            let Some(word) = self.task.borrow_mut().step() else { return false };
+            let Some(report) = self.task.borrow_mut().step() else { return false };
             let now = js_sys::Date::now();
-            if !word.is_passing() || now - self.told_at.get() >= WORD_EVERY_MS {
+            if !report.is_passing() || now - self.told_at.get() >= REPORT_EVERY_MS {
                 self.told_at.set(now);
-                let _ = self.scope.post_message(&word.json().into());
+                let _ = self.scope.post_message(&report.json().into());
             }
             if now >= until {
                 return true;
@@ -132,7 +132,7 @@ impl Work {
 }
 
 /// In a worker, starts the job. Returns false on the page.
-pub(crate) fn helped() -> bool {
+pub(crate) fn run_if_worker() -> bool {
     let Some(scope) = scope() else { return false };
     let left = |key: &str| Reflect::get(&scope, &key.into()).ok().and_then(|value| value.as_string());
     let task = RefCell::new(Task::read(&left("lightconeJob").unwrap_or_default()));
@@ -146,8 +146,8 @@ pub(crate) fn helped() -> bool {
 }
 
 /// In a worker, reports a panic. Returns false on the page.
-pub(crate) fn helper_failed(what: &str) -> bool {
+pub(crate) fn worker_failed(what: &str) -> bool {
     let Some(scope) = scope() else { return false };
-    let _ = scope.post_message(&Word::Error(what.to_string()).json().into());
+    let _ = scope.post_message(&Report::Error(what.to_string()).json().into());
     true
 }

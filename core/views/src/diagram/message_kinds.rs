@@ -8,12 +8,12 @@ use lightcone_trace::{Kind, MessageId, Record};
 pub const LINK_LAYER: &str = "link layer";
 
 /// The kind of a message in transit. `link` is true for a link-layer frame.
-pub fn sort_of_message(run: &Run, message: Option<MessageId>, link: bool) -> &'static str {
+pub fn kind_of_message(run: &Run, message: Option<MessageId>, link: bool) -> &'static str {
     message.filter(|_| !link).map_or(LINK_LAYER, |message| run.message_kind(message))
 }
 
 /// The message kind whose filter hides a record, if any.
-pub fn sort_of_record(run: &Run, record: &Record) -> Option<&'static str> {
+pub fn message_kind_of_record(run: &Run, record: &Record) -> Option<&'static str> {
     match record.kind {
         Kind::Link => Some(LINK_LAYER),
         Kind::Drop => (run.trace().record(record.cause).kind == Kind::Link).then_some(LINK_LAYER),
@@ -23,7 +23,7 @@ pub fn sort_of_record(run: &Run, record: &Record) -> Option<&'static str> {
 }
 
 /// The index of a message kind's shape and colour. For kinds that the lab declares, it is the same in every run.
-pub fn look_of_sort(run: &Run, index: &Index, sort: &str) -> usize {
+pub fn look_of_kind(run: &Run, index: &Index, sort: &str) -> usize {
     let declared = run.scenario().lab.spec().sorts;
     let undeclared = || index.kinds().iter().filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER);
     let place = declared.iter().position(|declared| *declared == sort);

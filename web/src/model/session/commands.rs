@@ -38,7 +38,7 @@ impl Session {
             Command::Labels(labels) => self.detail.labels = labels,
             Command::Axis(axis) => self.set_axis(axis),
             Command::Hide(kind) => self.toggle_hidden(kind),
-            Command::Look(wish) => look::carry_out(self, wish),
+            Command::Look(command) => look::carry_out(self, command),
             Command::Settle => self.settle(),
             Command::Speed { faster } => self.playback.change_speed(faster),
             other => return Some(other),
