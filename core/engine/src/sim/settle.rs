@@ -97,10 +97,10 @@ impl World {
         timers.any(|t| !stage.history.machine.is_periodic(t.timer))
     }
 
-    /// Whether frames are unacknowledged, or a timer armed by the time of the last progress is still running.
+    /// Whether frames are unacknowledged, or a timer or message from before the last progress is still pending.
     fn is_busy(&self, news_us: u64) -> bool {
         let mut timers = self.processes.iter().flat_map(|p| p.armed());
-        self.links_busy() || timers.any(|t| t.armed_us <= news_us)
+        self.links_busy() || timers.any(|t| t.armed_us <= news_us) || self.in_flight().any(|f| f.sent_us <= news_us)
     }
 
     /// Runs the liveness checks. `moves_us` is the time since the faults ended, if the system is still active.

@@ -123,6 +123,22 @@ def finally_done(processes):
 }
 
 #[test]
+fn liveness_is_not_judged_while_a_delayed_message_is_in_transit() {
+    let source = "class Process:
+    def start(self):
+        self.got = 0
+        send('P2', 'ping')
+    def on_ping(self, sender):
+        self.got += 1
+def finally_all_arrive(processes):
+    return processes['P2'].got == 3
+def scenario_one():
+    delay(1, 'P1', 'P2', 9000, n=1)";
+    let run = run_and_settle(first_scenario(source));
+    assert_eq!((reports(&run), run.trace().last_us()), (vec![], 9_001_000));
+}
+
+#[test]
 fn choices_follow_the_seed() {
     let scenario = first_scenario(
         "import random, uuid
