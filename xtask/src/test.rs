@@ -3,7 +3,7 @@
 use crate::count::{self, Count};
 use crate::pack::Kind;
 use crate::process::{Failure, cargo, command, run as run_command, run_lines};
-use crate::tools::{self, browser, debian, node, typst};
+use crate::tools::{self, browser, debian, node, pip, typst};
 use crate::{dist, sizes};
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -231,7 +231,24 @@ impl Suite<'_> {
             clippy.args(args).args(["--", "-D", "warnings"]);
             first = first.and(self.check(&mut clippy, count));
         }
-        first
+        first.and(self.lint_python(count))
+    }
+
+    /// Runs the linter and the type checker on the Python files. Without pip, they count as skipped.
+    fn lint_python(&self, count: &mut Count) -> Result<(), String> {
+        let types = "check --python-version 3.14 --extra-search-path core/python/runtime core/python";
+        for (tool, version, args) in [("ruff", "0.17.8", "check --no-cache"), ("ty", "1.5.0", types)] {
+            match pip::package(self.root, &format!("{tool}=={version}")) {
+                Ok(folder) => {
+                    self.check(command(self.root, folder.join("bin").join(tool), &[]).args(args.split(' ')), count)?
+                }
+                Err(why) => {
+                    println!("The Python files were not checked: {why}.");
+                    count.skipped += 1;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// `cargo test` with these arguments; its tests are counted.

@@ -4,6 +4,7 @@ pub(crate) mod browser;
 pub(crate) mod debian;
 pub(crate) mod install;
 pub(crate) mod node;
+pub(crate) mod pip;
 pub(crate) mod typst;
 
 use crate::process::{cargo, cargo_beside, command, on_path, output, run};

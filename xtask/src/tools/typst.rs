@@ -1,8 +1,8 @@
 //! Typst, for testing the Typst export. Its Python package installs in seconds, whereas cargo would take many minutes.
 //! Tests print a note if it is missing.
 
-use super::install;
-use crate::process::{command, on_path, output};
+use super::{install, pip};
+use crate::process::on_path;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -13,17 +13,11 @@ fn folder() -> Option<PathBuf> {
     install::cache_folder().ok().map(|cache| cache.join(PACKAGE))
 }
 
-/// Installs the package into the tool cache, if Python is on PATH and `typst` is not.
+/// Installs the package into the tool cache, unless `typst` is on PATH.
 pub(crate) fn fetch(root: &Path) {
-    if on_path("typst").is_some() || on_path("python3").is_none() || folder().is_none_or(|folder| folder.is_dir()) {
-        return;
-    }
-    let got = install::install(PACKAGE, |to| {
-        let pip = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--target"];
-        let mut pip = command(root, "python3", &pip);
-        output(pip.arg(to).arg(PACKAGE)).map(drop).ok_or_else(|| "pip could not install it".into())
-    });
-    if let Err(why) = got {
+    if on_path("typst").is_none()
+        && let Err(why) = pip::package(root, PACKAGE)
+    {
         println!("Typst is missing: {why}.");
     }
 }
