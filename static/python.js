@@ -2,7 +2,30 @@
 (() => {
   const FILE = new URL('python/python.wasm', location.href);
   const IMPORTS = { host: { millis: () => performance.now() } };
-  let compiled, instance, loading;
+  const DATA_SECTION = 11;
+  let compiled, segments, instance, loading;
+
+  // Chromium only instantiates up to 8 MB synchronously, and a trap needs a new instance at once. So this returns the
+  // module without its last section, the initial memory, which `instantiate` writes instead.
+  function withoutData(bytes) {
+    let at = 8;
+    const leb128 = () => (bytes[at] & 127) + (bytes[at++] & 128 ? 128 * leb128() : 0);
+    const sized = (length = leb128()) => bytes.subarray(at, (at += length));
+    while (at < bytes.length && bytes[at++] !== DATA_SECTION) sized();
+    const code = bytes.subarray(0, at - 1);
+    leb128();
+    segments = Array.from({ length: leb128() }, () => {
+      const [, , address] = [leb128(), leb128(), leb128(), leb128()]; // memory 0, i32.const, address, end
+      return [sized(), address];
+    });
+    return code;
+  }
+
+  function instantiate() {
+    const fresh = new WebAssembly.Instance(compiled, IMPORTS);
+    for (const [data, address] of segments) new Uint8Array(fresh.exports.memory.buffer).set(data, address);
+    return fresh;
+  }
 
   function keepForOfflineUse() {
     // Sandboxed frames throw when they read this property.
@@ -17,7 +40,7 @@
       return download();
     }
     if (!response.ok) throw new Error(`status ${response.status}`);
-    ({ module: compiled, instance } = await WebAssembly.instantiate(await response.arrayBuffer(), IMPORTS));
+    compiled = await WebAssembly.compile(withoutData(new Uint8Array(await response.arrayBuffer())));
     keepForOfflineUse();
   }
 
@@ -28,7 +51,7 @@
     request.overrideMimeType('text/plain; charset=x-user-defined');
     request.send();
     const text = request.responseText;
-    compiled = new WebAssembly.Module(new Uint8Array(text.length).map((_, i) => text.charCodeAt(i)));
+    compiled = new WebAssembly.Module(withoutData(new Uint8Array(text.length).map((_, i) => text.charCodeAt(i))));
     keepForOfflineUse();
   }
 
@@ -42,7 +65,7 @@
     // Returns nothing after a trap. The instance is then unusable, so the next call gets a new one.
     call(request) {
       try {
-        instance ??= new WebAssembly.Instance(compiled, IMPORTS);
+        instance ??= instantiate();
         const { buffer, call, memory } = instance.exports;
         const view = (length) => {
           const address = buffer(length);

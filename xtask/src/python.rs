@@ -14,8 +14,6 @@ const FLAGS: [&str; 3] =
 /// gets the ones that compilers need.
 const VARIABLES: &str = "PATH HOME CARGO_HOME RUSTUP_HOME RUSTUP_TOOLCHAIN TMPDIR SDKROOT DEVELOPER_DIR USERPROFILE \
     SystemRoot SystemDrive TEMP TMP PATHEXT ProgramData ProgramFiles ProgramFiles(x86) LIB INCLUDE";
-/// Chromium refuses to instantiate a larger module synchronously, which `static/python.js` does after a trap.
-const BYTES_MAX: u64 = 8 << 20;
 
 /// Trunk calls this as a hook and names the folder in its environment.
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
@@ -42,12 +40,8 @@ pub(crate) fn build(root: &Path, site: &Path) -> Result<(), String> {
     let copy = || {
         std::fs::create_dir_all(&folder)?;
         // A browser may be waiting for the file, and must not get half of it.
-        let bytes = std::fs::copy(&built, folder.join("python.tmp"))?;
-        std::fs::rename(folder.join("python.tmp"), folder.join("python.wasm")).map(|()| bytes)
+        std::fs::copy(&built, folder.join("python.tmp"))?;
+        std::fs::rename(folder.join("python.tmp"), folder.join("python.wasm"))
     };
-    let bytes = copy().map_err(|e| format!("cannot copy the interpreter to {}: {e}", folder.display()))?;
-    if bytes > BYTES_MAX {
-        println!("The interpreter has {bytes} bytes. Above {BYTES_MAX}, Chromium cannot restart it after a crash.");
-    }
-    Ok(())
+    copy().map_err(|e| format!("cannot copy the interpreter to {}: {e}", folder.display()))
 }
