@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 /// The modules that programs may import (see `runtime/_importer.py`), and those that they import in turn.
 const STANDARD: &str = "__future__ _ast_unparse _collections_abc _weakrefset abc annotationlib ast bisect codecs \
-    collections collections._defaultdict contextlib copy copyreg dataclasses enum fractions functools graphlib heapq io \
+    collections collections._defaultdict contextlib copy copyreg dataclasses enum fractions functools graphlib heapq \
     json json.decoder json.encoder json.scanner keyword numbers operator pprint random re re._casefix re._compiler \
     re._constants re._parser reprlib string textwrap types typing weakref";
 

@@ -28,7 +28,8 @@ def at_line(error: BaseException, line: int | None) -> BaseException:
 def suggestion(name: str, known: Any) -> str:
     """Python's "Did you mean" for the closest name, if one is close."""
     scored = [(_native.distance(name.lower(), other.lower()), other) for other in known if other[:2] != "__"]
-    close = sorted(pair for pair in scored if pair[1] != name and pair[0] <= (len(name) + 1) // 3)
+    close = [pair for pair in scored if pair[1] != name and pair[0] <= (len(name) + 1) // 3]
+    close.sort(key=lambda pair: (pair[0], sorted(pair[1]) != sorted(name), pair[1]))
     return f". Did you mean: {close[0][1]!r}?" if close else ""
 
 

@@ -67,7 +67,7 @@ class Homework:
             return process.on_message, Message(name, fields), sender, Context()
         if prefix == "after_":
             return process.on_timer, name, Context()
-        message = Message(fields["type"], fields.get("data", {})) if name == "local" else Message(name, fields)
+        message = Message(fields["type"], fields.get("data") or {}) if name == "local" else Message(name, fields)
         return process.on_local_message, message, Context()
 
     def found(self, pattern: str, text: str | None = None) -> list[str]:
@@ -92,7 +92,7 @@ class Homework:
                 add(name, f"Sends the local message {name}.", fields)["roles"].append(role)
         data = _native.to_json(dict.fromkeys(self.found(field), "a"))
         types = [_native.to_json(name) for name in operations or ["MESSAGE"]]
-        add("local", "Sends any local message.", [("type", None, types), ("data", "{}", [data])])
+        add("local", "Sends any local message.", [("type", None, types), ("data", "null", [data])])
         timers = dict.fromkeys(self.found(r"set_timer(?:_once)?\(\s*"), "")
         return operations, self.found(r"Message\(\s*"), timers
 

@@ -80,10 +80,10 @@ class Program:
     def wrong(self, option: str, problem: str) -> BaseException:
         return at_line(ValueError(f"{option} {problem}"), self.line_of(option))
 
-    def option(self, name: str, kind: type, example: str) -> Any:
+    def option(self, name: str, kind: Any, example: str) -> Any:
         """A module-level list of strings, or a dict with strings as keys."""
         value = self.globals.get(name, kind())
-        if not isinstance(value, kind) or not all(isinstance(key, str) for key in value):  # type: ignore[attr-defined]
+        if not isinstance(value, kind) or not all(isinstance(key, str) for key in value):
             raise self.wrong(name, f"must be a {kind.__name__} such as {example}")
         return kind(value)
 
@@ -92,7 +92,7 @@ class Program:
         return {public_name(name): value for name, value in found if name.startswith(prefix)}
 
     def find_homework(self, processes: Any) -> Any:
-        classes = [value for value in self.globals.values() if isinstance(value, type)]
+        classes: list[type] = [value for value in self.globals.values() if isinstance(value, type)]
         classes = [kind for kind in classes if kind.__module__ == "program" and hasattr(kind, "_anysystem_")]
         if classes:
             from _homework import Homework
@@ -172,7 +172,8 @@ class Program:
         what = f"self.{attribute}" if attribute else "the process's memory"
         lines = [n for n, line in enumerate(self.source.split("\n"), 1) if f"{what} = " in line]
         kind = MemoryError if isinstance(error, MemoryError) else TypeError
-        return at_line(kind(f"{what} cannot be kept for the next event: {error}"), lines[0] if len(lines) == 1 else None)
+        line = lines[0] if len(lines) == 1 else None
+        return at_line(kind(f"{what} cannot be kept for the next event: {error}"), line)
 
     def rule_raised(self, error: BaseException, processes: dict[str, Any]) -> bool | str:
         """A failed `assert` violates a rule. A rule about a process that is down does not apply."""

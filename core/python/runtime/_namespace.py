@@ -24,7 +24,8 @@ def is_mutable(value: Any) -> bool:
     if isinstance(value, list | dict | set | bytearray) or hasattr(type(value), "__next__"):
         return True
     is_data = type(value).__module__ in ("program", "collections", "anysystem", "random", "types", "hashlib")
-    return is_data and not (isinstance(value, type) or any(hasattr(value, a) for a in ("_name_", "__get__", "__args__")))
+    is_definition = isinstance(value, type) or any(hasattr(value, name) for name in ("_name_", "__get__", "__args__"))
+    return is_data and not is_definition
 
 
 def is_plain(kind: type) -> bool:

@@ -1,6 +1,7 @@
 //! Compiles a program, with added calls that enforce the limits and report changes of `self.state`.
 
 use lightcone_wire::Failure;
+use ruff_python_ast::token::TokenKind;
 use ruff_python_ast::visitor::transformer::{self, Transformer};
 use ruff_python_ast::{self as ast, AtomicNodeIndex, Expr, ExprContext, Operator, Stmt};
 use ruff_text_size::{Ranged, TextRange};
@@ -30,10 +31,29 @@ pub(crate) fn program(source: &str, vm: &VirtualMachine) -> Result<(PyRef<PyCode
         let exception = vm.new_syntax_error(&error, Some(source));
         let message = exception.as_object().get_attr("msg", vm).and_then(|message| message.str(vm));
         let message = message.map_or_else(|_| error.to_string(), |message| message.to_string());
+        // RustPython reduces this most common mistake to "invalid syntax".
+        let message = if error.to_string().starts_with("Expected `:`") { "expected ':'".into() } else { message };
         let line = error.python_location().0.clamp(1, source.lines().count().max(1)) as u32;
+        if let Some((line, bracket)) = on_large_stack(|| unclosed_bracket(source)).filter(|(opened, _)| *opened <= line)
+        {
+            return Failure { line, error: format!("SyntaxError: '{bracket}' was never closed") };
+        }
         Failure { line, error: format!("{}: {}", exception.class().name(), crate::json::one_line(&message)) }
     })?;
     Ok((vm.ctx.new_code(code), facts))
+}
+
+/// The innermost bracket that is never closed, with its line. RustPython blames a later line instead.
+fn unclosed_bracket(source: &str) -> Option<(u32, &str)> {
+    let mut open = Vec::new();
+    for token in parser::parse_unchecked(source, parser::Mode::Module.into()).tokens() {
+        match token.kind() {
+            TokenKind::Lpar | TokenKind::Lsqb | TokenKind::Lbrace => open.push(token.range()),
+            TokenKind::Rpar | TokenKind::Rsqb | TokenKind::Rbrace => drop(open.pop()),
+            _ => {}
+        }
+    }
+    open.pop().map(|range| (source[..range.end().to_usize()].lines().count() as u32, &source[range]))
 }
 
 /// Compiles the argument of `eval` or `exec`.
