@@ -7,6 +7,8 @@ pub struct DiagramStyle {
     pub label_requests: bool,
     /// Write the label beside each request, reply, delivery and local event, and the reason beside a crash.
     pub label_marks: bool,
+    /// Draw a mark for each `state` record. Turn it off if the band shows all of them.
+    pub mark_states: bool,
     /// Kinds of messages that are sent all the time, such as heartbeats. They are folded or drawn faintly.
     pub routine: &'static [&'static str],
     /// Kinds of replies that are routine if the message they answer is.
@@ -24,6 +26,7 @@ impl DiagramStyle {
     pub const PLAIN: DiagramStyle = DiagramStyle {
         label_requests: false,
         label_marks: false,
+        mark_states: true,
         routine: &[],
         routine_replies: &[],
         routine_timers: &[],

@@ -93,13 +93,17 @@ impl Rules {
         report: &str,
     ) -> Vec<RecordId> {
         let band = |node: NodeId| seen[usize::from(node)].state?.band;
-        let is_named = |node| report.split(|c: char| !c.is_alphanumeric()).any(|word| word == ctx.name(node));
+        let is_named = |node| {
+            report.split(|c: char| !c.is_alphanumeric() && !"#_-".contains(c)).any(|word| word == ctx.name(node))
+        };
         let others = || self.marks.iter().filter(|(node, _)| Some(**node) != actor);
         let mut events: Vec<RecordId> = others().filter(|(node, _)| is_named(**node)).map(|(_, id)| *id).collect();
         if let Some(own) = actor.and_then(band).filter(|_| events.is_empty()) {
             events.extend(others().filter(|(node, _)| band(**node) == Some(own)).map(|(_, id)| *id));
         }
-        events.push(self.latest.0);
+        if actor.is_some() || events.is_empty() {
+            events.push(self.latest.0);
+        }
         events.sort_unstable();
         events.dedup();
         events

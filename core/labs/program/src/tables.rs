@@ -47,7 +47,13 @@ pub(crate) fn spec(source: &'static Source, description: &'static Description) -
         timers: timers(description),
         sorts: names(&description.kinds),
         faults: description.faults.as_deref().map(names),
-        diagram: DiagramStyle { label_marks: true, routine, routine_timers: routine, ..DiagramStyle::PLAIN },
+        diagram: DiagramStyle {
+            label_marks: true,
+            mark_states: false,
+            routine,
+            routine_timers: routine,
+            ..DiagramStyle::PLAIN
+        },
         program: Some(program),
         rules,
         ..SPEC

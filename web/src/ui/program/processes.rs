@@ -71,7 +71,7 @@ pub(super) fn Processes(props: &Props) -> Html {
         rows.extend(rows.last().map(|last| Row { name: rows.len().to_string(), ..last.clone() }))
     });
     let json = write(&rows);
-    let error = json.clone().err();
+    let (error, on) = (json.clone().err(), props.on.clone());
     html! {
         <details class="program-processes" open=true>
             <summary>{ "Processes: name, class and arguments" }</summary>
@@ -80,7 +80,7 @@ pub(super) fn Processes(props: &Props) -> Html {
             <div class="group wrap">
                 <button onclick={add}>{ "Add process" }</button>
                 <button class="primary" disabled={error.is_some()}
-                    onclick={props.on.filter_reform(move |_| json.clone().ok().map(ProgramCommand::Processes))}>{ "Run these processes" }</button>
+                    onclick={move |_| json.iter().for_each(|json| on.emit(ProgramCommand::Processes(json.clone())))}>{ "Run these processes" }</button>
             </div>
         </details>
     }

@@ -31,7 +31,8 @@ fn assert_errors(cases: impl IntoIterator<Item = (String, &'static str)>) {
 fn mistakes_in_handlers_are_explained() {
     let cases = [
         ("1 / 0", "line 3: ZeroDivisionError: division by zero"),
-        ("if me", "line 3: SyntaxError: "),
+        ("if me", "line 3: SyntaxError: expected ':'"),
+        ("print(me", "line 3: SyntaxError: '(' was never closed"),
         ("sned(me, 'ping')", "line 3: NameError: name 'sned' is not defined. Did you mean: 'send'?"),
         ("self.dsik", "line 3: AttributeError: 'Process' object has no attribute 'dsik'. Did you mean: 'disk'?"),
         ("send('P9', 'ping')", "line 3: ValueError: there is no process 'P9'; the processes are P1, P2, P3"),

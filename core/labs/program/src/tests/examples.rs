@@ -39,7 +39,13 @@ fn each_algorithm_is_short_and_complete() {
 }
 
 /// Scenarios that leave the paper's assumptions, and the rule that fails as a result.
-const OUTSIDE_ASSUMPTIONS: &[&str] = &[];
+const OUTSIDE_ASSUMPTIONS: &[&str] = &[
+    "chandy-lamport/overtaken-marker: money-is-conserved",
+    "central-lock/server-crash: no-starvation",
+    "ricart-agrawala/one-crash: no-starvation",
+    "three-phase-commit/broken-by-a-partition: atomic",
+    "byzantine-generals/only-three-generals: agreement",
+];
 
 #[test]
 fn scenarios_violate_only_the_rules_that_they_are_about() {
@@ -56,6 +62,42 @@ fn scenarios_violate_only_the_rules_that_they_are_about() {
         }
     }
     assert_eq!(outside, OUTSIDE_ASSUMPTIONS);
+}
+
+#[test]
+fn message_counts_follow_the_formulas() {
+    type Formula = fn(u32) -> u32;
+    // In the `PROCESSES` line, N stands for the formula's argument.
+    let formulas: &[(&str, &str, [u32; 2], Formula)] = &[
+        ("lamport-clocks", "N", [3, 5], |_| 2),
+        ("chandy-lamport", "N", [2, 4], |n| n * (n - 1)),
+        ("central-lock", "{'server': 1, 'client': N}", [2, 4], |_| 3),
+        ("token-ring", "N", [3, 5], |n| n),
+        ("ricart-agrawala", "N", [3, 5], |n| 2 * (n - 1)),
+        ("maekawa", "N * (N - 1) + 1", [2, 3], |k| 3 * (k - 1)),
+        ("bully", "N", [3, 5], |n| 2 * n),
+        ("chang-roberts", "N", [3, 5], |n| 3 * n - 1),
+        ("reliable-broadcast", "N", [3, 5], |n| n * (n - 1)),
+        ("sequencer", "['P1', 'sequencer', 'P2', 'P3', 'P4'][:N]", [3, 5], |n| n),
+        ("isis", "N", [2, 5], |n| 3 * (n - 1)),
+        ("two-phase-commit", "{'coordinator': 1, 'site': N - 1}", [3, 6], |n| 3 * (n - 1)),
+        ("three-phase-commit", "N", [3, 5], |n| 5 * (n - 1)),
+        ("paxos", "N", [3, 5], |n| 4 * (n - 1)),
+        ("byzantine-generals", "{'commander': 1, 'lieutenant': N - 1}", [4, 6], |n| (n - 1) * (n - 1)),
+        ("abd", "{'writer': 1, 'reader': N - 1}", [3, 6], |n| 2 * (n - 1) + 4 * (n - 1)),
+        ("chain-replication", "{'client': 1, 'server': N}", [3, 5], |n| 2 * n + 2),
+        ("gossip", "N", [4, 5], |n| 2 * n),
+        ("crdt", "N", [2, 5], |n| n - 1),
+        ("dijkstra-scholten", "{'root': 1, 'P': {3: 2, 14: 4}[N]}", [3, 14], |tasks| 2 * tasks),
+    ];
+    assert!(ALL[2..].iter().map(|example| example.id).eq(formulas.iter().map(|(id, ..)| *id)));
+    for (Example { source, .. }, (id, processes, sizes, formula)) in ALL[2..].iter().zip(formulas) {
+        let line = source.lines().find(|line| line.starts_with("PROCESSES")).expect("each has one");
+        for n in sizes {
+            let source = source.replace(line, &format!("PROCESSES = {}", processes.replace('N', &n.to_string())));
+            assert_eq!(run(&source).trace().message_count(), formula(*n), "{id} with {n}");
+        }
+    }
 }
 
 #[test]

@@ -119,7 +119,8 @@ class Process:
 def finally_done(processes):
     return processes['P1'].left == 0";
     let run = run_and_settle(first_scenario(source));
-    assert_eq!((reports(&run), run.trace().last_us()), (vec![], 12_000_000));
+    // The work ends at 9 s, and three quiet seconds follow.
+    assert_eq!((reports(&run), run.trace().last_us() / 1_000_000), (vec![], 12));
 }
 
 #[test]

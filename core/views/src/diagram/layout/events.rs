@@ -24,7 +24,17 @@ impl Sheet<'_> {
     /// The visible records that get a mark: those that are neither folded nor hidden.
     pub(super) fn marked(&self) -> impl Iterator<Item = (RecordId, Record)> {
         let all = (self.visible.0..self.visible.1).map(|id| (id, *self.trace.record(id)));
-        all.filter(|(id, record)| self.stands(*id, record) && self.is_on_open_lane(record))
+        all.filter(|(id, record)| {
+            self.stands(*id, record) && self.is_on_open_lane(record) && !self.is_band(*id, record)
+        })
+    }
+
+    /// Whether the band alone shows a record. A highlighted one still gets its mark.
+    fn is_band(&self, id: RecordId, record: &Record) -> bool {
+        record.kind == Kind::State
+            && !self.run.scenario().lab.spec().diagram.mark_states
+            && self.ring(id) == 0.0
+            && !self.view.chosen.contains(&Some(id))
     }
 
     /// Whether a record is of a kind that is shown, on a lane that is not collapsed.

@@ -6,7 +6,7 @@
 use super::super::font::text_width;
 use super::super::scene::{Anchor, ArrowPlace, Item, Part, Point, Rect, Scene, Shape};
 use super::super::theme::{Ink, Theme};
-use super::n;
+use super::format_number;
 use std::fmt::Write;
 
 /// How long the complete picture is shown before the animation restarts.

@@ -93,12 +93,12 @@ struct Pen {
 }
 
 impl Pen {
-    fn format_number(&self, value: f32) -> String {
+    fn number(&self, value: f32) -> String {
         format_number(value * self.by)
     }
 
     fn at(&self, p: Point) -> String {
-        format!("({},{})", self.format_number(p.0), self.format_number(p.1))
+        format!("({},{})", self.number(p.0), self.number(p.1))
     }
 
     fn rect(&self, r: &Rect) -> String {
@@ -112,13 +112,13 @@ impl Pen {
     fn item(&self, item: &Item) -> String {
         let ink = format!("lc{}", html(self.theme, item.ink));
         let alpha = if item.alpha < 0.995 { format!(",opacity={}", format_number(item.alpha)) } else { String::new() };
-        let stroke = |width: f32| format!("{ink},line width={}bp{alpha}", self.format_number(width));
+        let stroke = |width: f32| format!("{ink},line width={}bp{alpha}", self.number(width));
         match &item.shape {
             // TeX cannot resize a box of zero height.
             Shape::Text { text, .. } if text.chars().all(|c| c.is_whitespace() || c.is_control()) => String::new(),
             Shape::Line { from, to, width, dash } => {
                 let dash = dash.map_or(String::new(), |(on, off)| {
-                    format!(",dash pattern=on {}bp off {}bp", self.format_number(on), self.format_number(off))
+                    format!(",dash pattern=on {}bp off {}bp", self.number(on), self.number(off))
                 });
                 format!("\\draw[{}{dash}] {}--{};\n", stroke(*width), self.at(*from), self.at(*to))
             }
@@ -130,7 +130,7 @@ impl Pen {
                 format!(
                     "\\begin{{scope}}\\clip {};\\draw[lc{hatch_ink},line width={}bp{alpha}]{};\\end{{scope}}\n",
                     self.rect(r),
-                    self.format_number(HATCH_WIDTH),
+                    self.number(HATCH_WIDTH),
                     lines.concat()
                 )
             }
@@ -139,11 +139,11 @@ impl Pen {
                 format!("\\filldraw[fill=lcpaper,draw={}] {}--cycle;\n", stroke(*width), self.path(points))
             }
             Shape::Disc { at, r } => {
-                format!("\\fill[{ink}{alpha}] {} circle[radius={}bp];\n", self.at(*at), self.format_number(*r))
+                format!("\\fill[{ink}{alpha}] {} circle[radius={}bp];\n", self.at(*at), self.number(*r))
             }
             Shape::Ring { at, r, width, filled } => {
                 let fill = if *filled { "fill=lcpaper," } else { "" };
-                let (at, r) = (self.at(*at), self.format_number(*r));
+                let (at, r) = (self.at(*at), self.number(*r));
                 format!("\\draw[{fill}draw={}] {at} circle[radius={r}bp];\n", stroke(*width))
             }
             Shape::Path { points, width } => format!("\\draw[{}] {};\n", stroke(*width), self.path(points)),
@@ -161,13 +161,13 @@ impl Pen {
                 if !alpha.is_empty() {
                     let _ = write!(options, ",text {}", alpha.trim_start_matches(','));
                 }
-                let room = self.format_number(font::text_width(text, *size, *bold).max(1.0));
+                let room = self.number(font::text_width(text, *size, *bold).max(1.0));
                 let (command, weight) = (if *halo { "lchalo" } else { "lctext" }, if *bold { 'b' } else { 'm' });
-                let place = format!("{},{}", self.format_number(at.0), self.format_number(at.1));
+                let place = format!("{},{}", self.number(at.0), self.number(at.1));
                 let words = tex_text::escape(text);
                 format!(
                     "\\{command}[{options}]{{{place}}}{{{weight}}}{{{}}}{{{room}}}{{{words}}}\n",
-                    self.format_number(*size)
+                    self.number(*size)
                 )
             }
         }

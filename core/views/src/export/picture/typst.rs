@@ -98,7 +98,7 @@ struct Pen {
 }
 
 impl Pen {
-    fn format_number(&self, value: f32) -> String {
+    fn number(&self, value: f32) -> String {
         format_number(value * self.by) + "pt"
     }
 
@@ -112,15 +112,11 @@ impl Pen {
     }
 
     fn at(&self, p: Point) -> String {
-        format!("({}, {})", self.format_number(p.0 - self.origin.0), self.format_number(p.1 - self.origin.1))
+        format!("({}, {})", self.number(p.0 - self.origin.0), self.number(p.1 - self.origin.1))
     }
 
     fn place(&self, p: Point, what: &str) -> String {
-        format!(
-            "  place(dx: {}, dy: {}, {what})\n",
-            self.format_number(p.0 - self.origin.0),
-            self.format_number(p.1 - self.origin.1)
-        )
+        format!("  place(dx: {}, dy: {}, {what})\n", self.number(p.0 - self.origin.0), self.number(p.1 - self.origin.1))
     }
 
     fn points(&self, points: &[Point]) -> String {
@@ -130,27 +126,26 @@ impl Pen {
     fn item(&self, item: &Item) -> String {
         let ink = self.ink(item.ink, item.alpha);
         let paper = self.ink(Ink::Paper, item.alpha);
-        let stroke = |width: f32| format!("(paint: {ink}, thickness: {}, join: \"round\")", self.format_number(width));
+        let stroke = |width: f32| format!("(paint: {ink}, thickness: {}, join: \"round\")", self.number(width));
         match &item.shape {
             Shape::Line { from, to, width, dash } => {
-                let dash = dash.map_or(String::new(), |(on, off)| {
-                    format!(", dash: ({}, {})", self.format_number(on), self.format_number(off))
-                });
-                let (from, to, width) = (self.at(*from), self.at(*to), self.format_number(*width));
+                let dash = dash
+                    .map_or(String::new(), |(on, off)| format!(", dash: ({}, {})", self.number(on), self.number(off)));
+                let (from, to, width) = (self.at(*from), self.at(*to), self.number(*width));
                 format!("  place(line(start: {from}, end: {to}, stroke: (paint: {ink}, thickness: {width}{dash})))\n")
             }
             Shape::Fill(r) => {
-                let (w, h) = (self.format_number(r.w), self.format_number(r.h));
+                let (w, h) = (self.number(r.w), self.number(r.h));
                 self.place((r.x, r.y), &format!("rect(width: {w}, height: {h}, fill: {ink})"))
             }
             Shape::Hatched(r) => {
                 let own = Pen { origin: (r.x, r.y), ..*self };
-                let stroke = format!("{} + {}", self.format_number(HATCH_WIDTH), self.ink(Ink::Hatch, item.alpha));
+                let stroke = format!("{} + {}", self.number(HATCH_WIDTH), self.ink(Ink::Hatch, item.alpha));
                 let lines = hatch(r)
                     .into_iter()
                     .map(|(a, b)| format!("place(line(start: {}, end: {}, stroke: {stroke}))", own.at(a), own.at(b)));
                 let lines = lines.collect::<Vec<_>>().join("; ");
-                let (w, h) = (self.format_number(r.w), self.format_number(r.h));
+                let (w, h) = (self.number(r.w), self.number(r.h));
                 self.place((r.x, r.y), &format!("block(width: {w}, height: {h}, clip: true, {{ {lines} }})"))
             }
             Shape::Polygon(p) => format!("  place(polygon(fill: {ink}, {}))\n", self.points(p)),
@@ -158,12 +153,11 @@ impl Pen {
                 format!("  place(polygon(fill: {paper}, stroke: {}, {}))\n", stroke(*width), self.points(points))
             }
             Shape::Disc { at, r } => {
-                self.place((at.0 - r, at.1 - r), &format!("circle(radius: {}, fill: {ink})", self.format_number(*r)))
+                self.place((at.0 - r, at.1 - r), &format!("circle(radius: {}, fill: {ink})", self.number(*r)))
             }
             Shape::Ring { at, r, width, filled } => {
                 let fill = if *filled { paper } else { "none".into() };
-                let ring =
-                    format!("circle(radius: {}, fill: {fill}, stroke: {})", self.format_number(*r), stroke(*width));
+                let ring = format!("circle(radius: {}, fill: {fill}, stroke: {})", self.number(*r), stroke(*width));
                 self.place((at.0 - r, at.1 - r), &ring)
             }
             Shape::Path { points, width } => {
@@ -182,19 +176,15 @@ impl Pen {
                     more += ", weight: 600";
                 }
                 if *halo {
-                    let _ = write!(
-                        more,
-                        ", halo: (paint: {paper}, thickness: {}, join: \"round\")",
-                        self.format_number(HALO)
-                    );
+                    let _ = write!(more, ", halo: (paint: {paper}, thickness: {}, join: \"round\")", self.number(HALO));
                 }
                 let turn = degrees(*along);
                 if turn != 0.0 {
                     let _ = write!(more, ", turn: {}deg", format_number(turn));
                 }
-                let room = self.format_number(font::text_width(text, *size, *bold).max(1.0));
-                let (x, y) = (self.format_number(at.0 - self.origin.0), self.format_number(at.1 - self.origin.1));
-                format!("  words({x}, {y}, {}, {room}, {ink}, {}{more})\n", self.format_number(*size), quote(text))
+                let room = self.number(font::text_width(text, *size, *bold).max(1.0));
+                let (x, y) = (self.number(at.0 - self.origin.0), self.number(at.1 - self.origin.1));
+                format!("  words({x}, {y}, {}, {room}, {ink}, {}{more})\n", self.number(*size), quote(text))
             }
         }
     }
