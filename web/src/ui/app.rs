@@ -51,6 +51,9 @@ use yew::prelude::*;
 
 /// Minimum interval between panel renders while the diagram moves. Nobody reads faster.
 const PANELS_EVERY_MS: f64 = 90.0;
+/// The same during playback, for the panels and the overview. Together they cost more than the diagram.
+const PLAYING_EVERY_MS: f64 = 200.0;
+
 /// Time per frame for searching.
 const SEARCH_MS: f64 = 4.0;
 /// Offered when a run is too long for a link or for the page.
@@ -360,7 +363,7 @@ impl App {
             }
             return is_laid_out;
         }
-        if playing && (self.pacing.is_due(ms, PANELS_EVERY_MS) || !still) {
+        if playing && (self.pacing.is_due(ms, PLAYING_EVERY_MS) || !still) {
             self.pacing.mark_rendered(ms);
             if !still {
                 self.after_stop(ctx);

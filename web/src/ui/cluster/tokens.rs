@@ -1,6 +1,6 @@
 //! Animates the messages in the cluster.
 //!
-//! Panels render about ten times per second, but messages move in every frame. So each frame sets positions directly on
+//! Panels render about five times per second, but messages move in every frame. So each frame sets positions directly on
 //! the rendered elements.
 
 use super::place::{between, lane};

@@ -4,12 +4,14 @@ use crate::model::Store;
 use crate::model::session::Session;
 use crate::model::work::judge::Checker;
 use crate::platform::{self, Sizes};
+use crate::ui::app::PLAYING_EVERY_MS;
 use crate::ui::cluster::Tokens;
 use crate::ui::diagram::{SceneRef, paint_overview};
 use crate::ui::history::paint_history;
 use lightcone_core::trace::RecordId;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
+use std::cell::Cell;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
@@ -23,6 +25,8 @@ pub(crate) struct Canvases {
     pub other: NodeRef,
     pub other_scene: SceneRef,
     pub overview: NodeRef,
+    /// When the overview was last painted.
+    overview_ms: Cell<f64>,
     pub history: NodeRef,
     pub tokens: Tokens,
     sizes: Sizes,
@@ -44,6 +48,7 @@ impl Canvases {
             other: NodeRef::default(),
             other_scene: SceneRef::default(),
             overview: NodeRef::default(),
+            overview_ms: Cell::new(f64::MIN),
             history: NodeRef::default(),
             tokens: Tokens::default(),
             sizes: Sizes::new(move || on_resize.emit(())),
@@ -102,7 +107,10 @@ impl Canvases {
 
     /// Paints the overview and the history chart, and moves the cluster's messages.
     pub(crate) fn paint_companions(&self, session: &Session, checker: &Store<Checker>, theme: Theme) {
-        if let Some(canvas) = self.overview.cast() {
+        let now_ms = platform::now_ms();
+        let is_due = !session.is_playing() || now_ms - self.overview_ms.get() >= PLAYING_EVERY_MS;
+        if let Some(canvas) = self.overview.cast().filter(|_| is_due) {
+            self.overview_ms.set(now_ms);
             paint_overview(&canvas, session, theme);
         }
         if let Some(canvas) = self.history.cast() {
