@@ -155,7 +155,8 @@ class Program:
 
     def start_method(self, node: int) -> Any:
         kind: Any = self.members[node][2]
-        return kind.__init__ if self.homework else getattr(kind, "start", kind.__init__)
+        method = kind.__init__ if self.homework else getattr(kind, "start", kind.__init__)
+        return method if hasattr(method, "__code__") or kind is Script else kind
 
     def start(self, process: Any, node: int) -> None:
         if self.homework:

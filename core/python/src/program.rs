@@ -55,9 +55,10 @@ fn attempt<T>(result: PyResult<T>, line: u32, vm: &VirtualMachine) -> Result<T, 
     result.map_err(|e| explain(e.clone()).unwrap_or_else(|_| Failure { line, error: e.class().name().to_string() }))
 }
 
-/// The first line of a function or method.
+/// The first line of a function, method or class.
 fn first_line(function: &PyObject, vm: &VirtualMachine) -> Option<u32> {
-    function.get_attr("__code__", vm).ok()?.get_attr("co_firstlineno", vm).ok()?.try_into_value(vm).ok()
+    let line = function.get_attr("__code__", vm).and_then(|code| code.get_attr("co_firstlineno", vm));
+    line.or_else(|_| function.get_attr("__firstlineno__", vm)).ok()?.try_into_value(vm).ok()
 }
 
 fn method_name(prefix: &str, name: &str, vm: &VirtualMachine) -> PyStrRef {

@@ -138,7 +138,7 @@ impl Story for Python {
         let code = ctx.setup.lab.source.text.lines().nth((note.line as usize).checked_sub(1)?)?.trim();
         let verb = if kind == Kind::Crash { "failed on" } else { "runs" };
         let sentence = format!("{} {verb} line {}: {}", ctx.name(node), note.line, shorten(code, VALUE_CHARS_MAX));
-        Some((sentence, "the program"))
+        Some((sentence, ""))
     }
 
     fn fields(ctx: &Context<Self>, _me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

@@ -57,8 +57,10 @@ pub(crate) fn Gallery(Props { drafts, theme, on }: &Props) -> Html {
             <header><h2>{ "Gallery" }</h2><button onclick={close.reform(|_| ())}>{ "Close" }</button></header>
             if !drafts.is_empty() { <h3>{ "Your programs, newest first" }</h3><ul>{ for drafts.iter().map(draft) }</ul> }
             for topic in examples::ALL.chunk_by(|a, b| a.topic == b.topic) {
-                <h3>{ topic[0].topic }</h3>
-                <ul>{ for topic.iter().map(example) }</ul>
+                <section style={format!("--cards: {}", topic.len())}>
+                    <h3>{ topic[0].topic }</h3>
+                    <ul>{ for topic.iter().map(example) }</ul>
+                </section>
             }
             <h3>{ "Labs with guides" }</h3>
             <ul>{ for LABS.iter().map(lab) }</ul>

@@ -34,8 +34,12 @@ pub fn usual(scenario: &Scenario) -> Usual {
     let known_us = if is_whole { until_us } else { run.now_us() };
     let in_sight_us = scenario.lab.spec().diagram.span_us.min(known_us).max(1);
     let in_sight = u64::from(run.trace().message_count()) * in_sight_us / known_us.max(1);
-    let uneven =
-        scenario.lab.spec().diagram.compress_time || folded_us * FOLDED >= known_us.max(1) || in_sight > CROWDED;
+    // A program's scenario often lacks an end, and is then mostly idle.
+    let ends_early = scenario.lab.spec().program.is_some() && run.trace().last_us() < known_us / 2;
+    let uneven = ends_early
+        || scenario.lab.spec().diagram.compress_time
+        || folded_us * FOLDED >= known_us.max(1)
+        || in_sight > CROWDED;
     let axis = if uneven { Axis::Story } else { Axis::Time };
     Usual { axis, unit: index.story_unit(), length: is_whole.then(|| index.end(axis, until_us as f64)) }
 }

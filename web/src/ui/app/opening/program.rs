@@ -8,7 +8,7 @@ use crate::platform;
 use crate::ui::app::mode::Mode;
 use crate::ui::app::{App, Msg};
 use crate::ui::program::{Gallery, ProgramPanel, Rejected};
-use lightcone_core::labs::program::{PYTHON, examples};
+use lightcone_core::labs::program::{PYTHON, examples, guide};
 use lightcone_core::protocol::Lab;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -58,6 +58,10 @@ impl App {
         match (PYTHON.load)(&text, None).or_else(|_| (PYTHON.load)(examples::NEW, None)) {
             Ok(lab) => {
                 self.open_text(&lab.spec().scenarios[0].json());
+                if guide::step_of(&text).is_some() {
+                    // A step is judged at the end of its run.
+                    self.store.change(|s| s.carry_out(Command::Edge { end: true }));
+                }
                 self.apply(text);
                 self.show_tab(Tab::Code);
             }
