@@ -25,7 +25,7 @@ pub(crate) struct Rules {
     done: Vec<&'static str>,
     /// The latest record, with its time.
     latest: (RecordId, u64),
-    /// For each process, its latest change of state, delivery or reply.
+    /// For each process, its latest change of state, delivery or reply after the start.
     marks: BTreeMap<NodeId, RecordId>,
 }
 
@@ -34,7 +34,7 @@ impl StateCheck<Python> for Rules {
         let record = watch.history.trace.record(id);
         let note = watch.history.note(record);
         self.latest = (id, record.at_us);
-        if matches!(record.kind, Kind::State | Kind::Deliver | Kind::Reply) {
+        if matches!(record.kind, Kind::State | Kind::Deliver | Kind::Reply) && record.at_us > 0 {
             self.marks.insert(record.node, id);
         }
         if let Some((line, Content::Error(error))) = note.map(|note| (note.line, &note.content)) {

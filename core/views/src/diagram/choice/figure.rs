@@ -16,6 +16,8 @@ use strum::VariantArray;
 const TYPE: f32 = layout::SMALL;
 /// Lane spacings to try, in picture units. The first with room for the labels wins.
 const LANES: [f32; 3] = [42.0, 63.0, 84.0];
+/// The same for labs that also label their marks.
+const WIDE_LANES: [f32; 3] = [76.0, 100.0, 124.0];
 /// Maximum figure height: fits on an A4 page with legend and caption.
 const HIGHEST_MM: f32 = 230.0;
 /// Picture units per unit of the story axis.
@@ -97,8 +99,9 @@ pub fn figure(run: &Run, index: &Index, axis: Axis, preset: Preset, stretch: Opt
         None => telling(run, index, axis, f64::from(preset.width())),
     };
     let frame = run.frame();
+    let lanes = if run.scenario().lab.spec().diagram.label_marks { WIDE_LANES } else { LANES };
     // A slide has a fixed height, so lane spacing makes no difference.
-    let lanes = if preset == Preset::Slide { &LANES[..1] } else { &LANES[..] };
+    let lanes = if preset == Preset::Slide { &lanes[..1] } else { &lanes[..] };
     let mut best: Option<(u32, View)> = None;
     for stretch in stretches {
         let mut legible: Option<(u32, View)> = None;
