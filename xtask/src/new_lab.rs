@@ -18,7 +18,9 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     }
     run_command(&mut cargo(root, &["fmt", "-p", "lightcone-labs", "-p", &format!("lightcone-{name}")]))?;
     println!("Created core/labs/{name} with a token ring as a starting point. See docs/adding-a-lab.md.");
-    println!("Test it:  cargo test -p lightcone-{name}\nRun it:   cargo run -p lightcone -- run {name}/crash");
+    println!(
+        "Test it:  cargo test -p lightcone-{name}\nRun it:   cargo run -p lightcone --no-default-features -- run {name}/crash"
+    );
     Ok(ExitCode::SUCCESS)
 }
 

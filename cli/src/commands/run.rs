@@ -10,6 +10,7 @@ use crate::terminal::{self, Failure, progress, say, unusable, warn, write_stderr
 use crate::values::{millis, number};
 use json::Tally;
 use lightcone_core::engine::{RECORDS_MAX, Run};
+use lightcone_core::trace::Kind;
 use lightcone_core::trace::frame::Mark;
 use lightcone_core::views::export::history;
 use std::io::IsTerminal;
@@ -103,9 +104,14 @@ fn play(run: &mut Run, options: &Options) -> Result<Tally, Failure> {
     let keep = options.records_to_keep()?;
     let mut trace = options.trace.as_deref().map(Sink::create).transpose()?;
     let (mut tally, mut seen) = (Tally::default(), 0);
+    let mut warns_of_refusal = run.scenario().lab.spec().program.is_some();
     let mut collect = |run: &Run| {
         for id in std::mem::replace(&mut seen, run.position())..run.position() {
             tally.add(run, id);
+            // In a program's scenario, a refused action is nearly always a mistake.
+            if run.trace().record(id).kind == Kind::Refused && std::mem::take(&mut warns_of_refusal) {
+                warn(format!("event {id}: an action was {}", run.label(id)));
+            }
             if let Some(trace) = &mut trace {
                 trace.write((run.line(id) + "\n").as_bytes())?;
             }

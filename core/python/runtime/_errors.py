@@ -52,7 +52,11 @@ def explain(error: Any, line: int) -> tuple[int, str]:
     if isinstance(error, NameError) and frame and getattr(error, "name", None):
         message += name_hint(error.name, frame)
     elif isinstance(error, AttributeError) and getattr(error, "name", None):
-        message += suggestion(error.name, dir(error.obj))
+        is_built_in = frame and error.name in frame.f_builtins and error.obj is frame.f_locals.get("self")
+        close = suggestion(error.name, dir(error.obj))
+        message += close or (f". Did you mean {error.name!r} without 'self.'?" if is_built_in else "")
+    elif isinstance(error, TypeError) and ".on_" in message and ("() takes" in message or "multiple values" in message):
+        message += "; a handler's parameters are self, sender and the fields of the message"
     elif isinstance(error, RecursionError) and message.startswith("maximum"):
         message = "maximum recursion depth exceeded"
     kind = type(error).__name__
@@ -65,7 +69,8 @@ def no_handler(process: object, method: str, name: str) -> Exception:
         return TypeError(f"the attribute self.{method} hides the method {method}(); rename one of them")
     what = "message" if method.startswith("on_") else "timer"
     message = f"{type(process).__name__} has no method {method}() for the {what} {name!r}"
-    return AttributeError(message + suggestion(method, dir(process)))
+    similar = suggestion(method, dir(process)).replace(". Did you mean: ", "; it has ").rstrip("?")
+    return AttributeError(message + similar)
 
 
 def check_result(result: Any) -> None:

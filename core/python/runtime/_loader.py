@@ -219,7 +219,7 @@ class Program:
             for name, method in methods(kind).items():
                 if name.startswith(("always_", "finally_", "scenario_")):
                     problem = f"{name}() belongs outside the class; remove its indentation"
-                    raise at_line(IndentationError(problem), method.__code__.co_firstlineno)
+                    raise at_line(TypeError(problem), method.__code__.co_firstlineno)
                 if name.startswith("on_"):
                     kinds.append(self.spelling(name[3:]))
                 elif name.startswith("after_"):
@@ -234,12 +234,19 @@ class Program:
         hyphens = name.replace("_", "-")
         return hyphens if f'"{hyphens}"' in self.source or f"'{hyphens}'" in self.source else name
 
+    def can_fail(self, line: int) -> bool:
+        """Whether the function that starts at a line has a way to report a violation."""
+        body = "\n".join(self.source.split("\n")[line - 1 :]).split("\ndef ")[0]
+        return body.startswith("@") or any(word in body for word in ("return", "assert", "raise", "lambda"))
+
     def rules(self, prefix: str) -> list[dict[str, Any]]:
         rules = []
         for name, function in self.functions(prefix).items():
             line = function.__code__.co_firstlineno
             if function.__code__.co_argcount not in (1, 2) and not hasattr(function, "__wrapped__"):
                 raise at_line(TypeError(f"a rule takes the processes: def {function.__name__}(processes)"), line)
+            if not self.can_fail(line):
+                raise at_line(TypeError(f"{function.__name__}() has no return statement, so it can never fail"), line)
             if name == "no-errors" or (prefix == "finally_" and name in self.functions("always_")):
                 raise at_line(NameError(f"there already is a rule named {name}"), line)
             rules.append({"name": name, "says": summary(function), "line": line})

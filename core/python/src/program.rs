@@ -290,6 +290,11 @@ impl Program {
         }
         let args: Vec<PyObjectRef> = [processes.clone()].into_iter().chain(disks).map(Into::into).collect();
         let result = rule.function.call(args, vm).or_else(|error| self.call("rule_raised", (error, processes), vm))?;
+        // These are true whatever they contain, as in `return False, "why"` or a generator without `all`.
+        if [vm.ctx.types.tuple_type, vm.ctx.types.generator_type].iter().any(|class| result.class().is(*class)) {
+            let class = result.class().name();
+            return Err(vm.new_type_error(format!("a rule returns True, False or a sentence, not a {class}")));
+        }
         Ok(match result.downcast_ref::<PyStr>() {
             Some(sentence) if sentence.is_empty() => Verdict::Holds,
             Some(sentence) => Verdict::Violated(Some(json::one_line(&sentence.to_string_lossy()))),

@@ -72,7 +72,7 @@ impl Rules {
                 Verdict::Violated(None) => {
                     let when =
                         actor.map_or("at the end".into(), |node| format!("after this event at {}", ctx.name(node)));
-                    (rule.name, format!("This is not true {when}: {}", rule.says))
+                    (rule.name, format!("“{}” is false {when}.", rule.says.trim_end_matches('.')))
                 }
                 Verdict::Failed(Failure { line, error }) => {
                     (NO_ERRORS, format!("The rule {} failed on line {line}: {error}", rule.name))

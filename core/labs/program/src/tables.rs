@@ -80,7 +80,7 @@ fn rules(description: &'static Description) -> &'static [Rule] {
         rules.iter().map(move |rule| Rule {
             name: &rule.name,
             sort,
-            says: or_else(&rule.says, &format!("The rule {} returns true.", rule.name)),
+            says: or_else(&rule.says, &rule.name.replace('-', " ")),
             source: intern(&format!("line {}", rule.line)),
         })
     });

@@ -4,6 +4,8 @@
 pub(crate) enum ProgramCommand {
     /// Opens a program's first scenario, or shows the program's error in the editor.
     Open(String),
+    /// Opens the program that was edited last, or else the first example.
+    OpenLatest,
     /// The editor's text has changed.
     Edit(String),
     /// Sets `setup.processes` to this JSON.

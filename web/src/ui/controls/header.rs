@@ -82,7 +82,7 @@ fn Choosers(props: &ModelProps) -> Html {
         let id = value_of(&e);
         let lab = labs::all().find(|lab| lab.spec().id == id).unwrap_or(LABS[0]);
         match lab.language() {
-            Some(language) => Command::Program(ProgramCommand::Open(language.examples[0].source.into())),
+            Some(_) => Command::Program(ProgramCommand::OpenLatest),
             None => Command::Builtin(lab.spec(), lab.spec().scenarios[0].id),
         }
     });

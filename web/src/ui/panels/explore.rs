@@ -8,6 +8,7 @@ use crate::model::command::Command;
 use crate::model::session::Session;
 use crate::model::work::FAULTS_MAX;
 use crate::model::work::challenge::Challenge;
+use crate::model::work::explore::State;
 use crate::model::work::explore::{ExploreCommand, Explorer, Source};
 use crate::ui::controls::{choice, value_of};
 use challenge::Cards;
@@ -37,7 +38,7 @@ pub(crate) fn Explore(props: &Props) -> Html {
     let bad = s.run().is_violated();
     html! {
         <div class="explore">
-            <div class="both">
+            <div class={classes!("both", (e.state != State::Idle).then_some("started"))}>
                 <div class="asked">
                     <p class="says">{ "Search many runs in the background for a violation. The failing run is then reduced to a minimal example." }</p>
                     { source(&e, going, &command) }

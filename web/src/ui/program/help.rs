@@ -21,7 +21,7 @@ pub(super) fn ProgramHelp(props: &Props) -> Html {
     };
     html! {
         <section class="program-help" aria-label="Help for programs">
-            <p>{ "Click an example to insert it. Ctrl+Z undoes, Ctrl+F searches, and Escape followed by Tab leaves the editor." }</p>
+            <p>{ "Click an example to insert it, or to go to it if you already have it. Ctrl+Z undoes, Ctrl+F searches, and Escape followed by Tab leaves the editor." }</p>
             for (title, entries) in sections.iter() {
                 <h3>{ *title }</h3>
                 { for entries.iter().map(entry) }

@@ -6,11 +6,16 @@ use super::help::ProgramHelp;
 use super::processes::Processes;
 use crate::model::Model;
 use crate::model::command::program::ProgramCommand;
+use crate::model::session::Session;
 use crate::platform::{self, Editor};
 use lightcone_core::labs::program::{NO_ERRORS, error_in, examples, guide, text};
 use lightcone_core::tables::ProgramError;
+use lightcone_core::trace::Kind;
 use std::rc::Rc;
 use yew::prelude::*;
+
+/// How far back the status line looks for a refused action.
+const REFUSAL_RECORDS_MAX: usize = 5_000;
 
 /// A text in the editor that does not load.
 #[derive(PartialEq)]
@@ -38,8 +43,7 @@ pub(crate) fn ProgramPanel(Props { model, rejected, on }: &Props) -> Html {
     let raised = violations.iter().find(|v| v.rule == NO_ERRORS).and_then(|v| error_in(&v.explain));
     let error = rejected.as_ref().map(|rejected| rejected.error.clone()).or(raised);
     let line = session.shown().filter(|_| rejected.is_none()).and_then(|id| session.run().source_line(id));
-    let first = session.tree().branches().first().and_then(|branch| branch.scenario.lab.spec().program);
-    let original = examples::original_of(&text).or_else(|| examples::original_of(first?.source));
+    let original = examples::original_of(&text);
     let step = guide::step_of(&text);
     let go_to = |line: u32| {
         let editor = editor.clone();
@@ -72,7 +76,7 @@ pub(crate) fn ProgramPanel(Props { model, rejected, on }: &Props) -> Html {
                     } else if let Some(violation) = violations.first() {
                         <b class="violated">{ format!("The rule {} is violated.", violation.rule) }</b>
                     } else {
-                        { "This program runs only inside the simulation." }
+                        { status(&session) }
                     }
                 </p>
                 if let Some(original) = original.filter(|original| text != *original) {
@@ -88,6 +92,17 @@ pub(crate) fn ProgramPanel(Props { model, rejected, on }: &Props) -> Html {
     }
 }
 
+/// The status line while no rule is violated.
+fn status(session: &Session) -> String {
+    let run = session.run();
+    let mut recent = (0..run.position()).rev().take(REFUSAL_RECORDS_MAX);
+    match recent.find(|id| run.trace().record(*id).kind == Kind::Refused) {
+        Some(id) => format!("An action was {}.", run.label(id)),
+        None if session.lab().spec().rules.len() == 1 => "No errors. Add an always_… function to check a rule.".into(),
+        None => "✓ No rule is violated so far.".into(),
+    }
+}
+
 fn toggle(label: &'static str, state: &UseStateHandle<bool>) -> Html {
     let (pressed, state) = (state.to_string(), state.clone());
     html! { <button aria-pressed={pressed} onclick={move |_| state.set(!*state)}>{ label }</button> }
@@ -98,7 +113,7 @@ fn top_bar(text: &AttrValue, help: &UseStateHandle<bool>, on: &Callback<ProgramC
     let save = move |_| platform::save_text(&text, &examples::file_name(&text), "text/x-python");
     html! {
         <div class="program-bar">
-            <h2>{ "Python" }</h2>
+            <h2 title="This program runs only inside the simulation">{ "Python" }</h2>
             <button onclick={on.reform(|_| ProgramCommand::Open(examples::NEW.into()))}>{ "New program" }</button>
             <button onclick={on.reform(|_| ProgramCommand::Open(guide::start()))}
                 title="Write a mutual exclusion algorithm in eight guided steps">{ "Build it yourself" }</button>

@@ -37,11 +37,12 @@ fn mistakes_in_handlers_are_explained() {
         ("self.dsik", "line 3: AttributeError: 'Process' object has no attribute 'dsik'. Did you mean: 'disk'?"),
         ("send('P9', 'ping')", "line 3: ValueError: there is no process 'P9'; the processes are P1, P2, P3"),
         ("send(me, 'ping', 1)", "line 3: TypeError: send() takes a receiver, a kind and named fields"),
-        ("send(me, 'pong')", "line 3: AttributeError: Process has no method on_pong() for the message 'pong'. Did"),
+        ("send(me, 'pong')", "line 3: AttributeError: Process has no method on_pong() for the message 'pong'; it has"),
         ("send(me, 'ping')", "line 4: TypeError: Process.on_ping() missing 1 required positional argument: 'n'"),
         ("send(me, 'ping', n=1, m=2)", "line 4: TypeError: Process.on_ping() got an unexpected keyword argument 'm'"),
         ("timer('t', 1)", "line 3: AttributeError: Process has no method after_t() for the timer 't'"),
         ("self.g = (n for n in [1])", "line 3: TypeError: self.g cannot be kept for the next event: a generator"),
+        ("self.me", "line 3: AttributeError: 'Process' object has no attribute 'me'. Did you mean 'me' without"),
         ("broken('x')", "line 3: ValueError: BREAK has no switch 'x'"),
         ("crash(1, me)", "line 3: RuntimeError: crash() can only be called in a function whose name starts"),
         ("yield", "line 2: TypeError: a handler cannot use yield or async"),
@@ -82,8 +83,13 @@ fn mistakes_outside_handlers_are_explained() {
         ("x = me", "line 2: NameError: name 'me' is not defined; only a process knows it"),
         ("def always_x(): pass", "line 2: TypeError: a rule takes the processes"),
         ("def always_x(processes):\n    return processes['P1'].y", "line 3: AttributeError"),
-        ("def always_x(processes):\n    send('P1', 'x')", "line 3: RuntimeError: send() can only be called while"),
+        (
+            "def always_x(processes):\n    return send('P1', 'x')",
+            "line 3: RuntimeError: send() can only be called while",
+        ),
         ("def scenario_x():\n    heal(1)\n    crash(2, 'Q')", "line 4: ValueError: there is no process \"Q\""),
+        ("def always_x(processes):\n    1 < 0", "line 2: TypeError: always_x() has no return statement"),
+        ("def always_x(processes):\n    return False, 'why'", "line 2: TypeError: a rule returns True, False or"),
         ("del Process", "line 1: NameError: the program needs a class named Process"),
     ];
     assert_errors(cases.map(|(rest, start)| (format!("class Process: pass\n{rest}"), start)));

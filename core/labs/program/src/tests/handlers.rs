@@ -96,7 +96,7 @@ def finally_empty(processes):
     return not processes['P1'].items
 def scenario_one():
     crash(1, 'P1')";
-    let expected = ["up: One is down.", "empty: This is not true at the end: No items are left."];
+    let expected = ["up: One is down.", "empty: “No items are left” is false at the end."];
     assert_eq!(reports(&run_and_settle(first_scenario(source))), expected);
 }
 

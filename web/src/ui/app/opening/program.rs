@@ -27,6 +27,10 @@ impl App {
             ProgramCommand::Gallery { open } => self.dialogs.gallery = open.then(|| Rc::new(stored_drafts().0)),
             _ if !platform::is_python_loaded() => self.after_download(ctx, command),
             ProgramCommand::Open(text) => self.open_program(text),
+            ProgramCommand::OpenLatest => {
+                let latest = stored_drafts().0.into_iter().next();
+                self.open_program(latest.unwrap_or_else(|| examples::ALL[0].source.into()));
+            }
             ProgramCommand::Edit(text) => self.edit(text),
             ProgramCommand::SelectLine(_) if self.rejected().is_some() => {}
             ProgramCommand::SelectLine(line) => self.store.change(|s| s.select_line(line)),
