@@ -157,7 +157,7 @@ test('simulating the first accesses on the bus gives the same counters', async (
   await open(page, text);
   await ran(page);
   const counted = await shown(page);
-  await page.getByRole('button', { name: 'Simulate the first accesses' }).click();
+  await page.getByRole('button', { name: 'Simulate the start of the trace' }).click();
   await expect(page.getByRole('tab', { name: 'Caches' })).toHaveAttribute('aria-selected', 'true');
   await page.evaluate(() => window.lightcone.run(11_000));
   const panel = await page.evaluate(() => (window.lightcone.frame() as any).panels.find((p: any) => p.title === 'Counters'));

@@ -25,7 +25,7 @@ fn protocols() -> [&'static str; PROTOCOLS.len()] {
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-A line is `cpu r|w hexaddress`. Dinero files, Valgrind's lackey output, CSV and gzip are also read. # starts a comment.
+Each line has the form `cpu r|w hexaddress`. Dinero files, Valgrind's lackey output, CSV and gzip are also read. # starts a comment.
 
 Example:
   lightcone memory-trace trace.txt --cpus 4 --size 8192 --ways 8 --line 64")]

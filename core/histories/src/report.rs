@@ -34,12 +34,11 @@ pub fn sentence(history: &History, judgement: &Judgement) -> String {
                 .into()
         }
         (Verdict::Yes, Consistency::Sequential) => {
-            "Every reply is correct in the numbered order, which preserves the order of each client's operations."
-                .into()
+            "The numbered order explains every reply and preserves the order of each client's operations.".into()
         }
         (Verdict::Yes, Consistency::Causal) => "No client saw an effect without its causes.".into(),
         (Verdict::Yes, Consistency::TotalQueue) => {
-            "No value is lost or unexpected. Use the queue model to check linearizability as well.".into()
+            "There are no lost or unexpected values. Use the queue model to check linearizability as well.".into()
         }
         (Verdict::No, consistency) => {
             let Some(broken) = judgement.breaks.first().map(|n| &history.operations[*n]) else {

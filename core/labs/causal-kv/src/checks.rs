@@ -447,7 +447,7 @@ impl Check<CausalKv> for Stuck {
                         return Some(Broken { explain, events: self.0.of([id]) });
                     }
                     let waiter = node.waiting.first();
-                    waiter.map(|w| format!("{name} has still not replied to {}'s request {}.", ctx.name(w.client), w.n))
+                    waiter.map(|w| format!("{name} still has not replied to {}'s request {}.", ctx.name(w.client), w.n))
                 }
                 Some(Role::Client(client)) => {
                     let asked = client.asked.as_ref();

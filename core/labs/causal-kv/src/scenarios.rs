@@ -102,7 +102,7 @@ pub(super) static SCENARIOS: [Builtin; 15] = [
         "broken-tiebreak",
         100_000,
         include_str!("scenarios/broken-tiebreak.json"),
-        "client1 reads “a” at node1 and overwrites it with “c”. Ranked by origin alone, “c” loses at node2 and node3: \
+        "client1 reads “a” at node1 and overwrites it with “c”. Only origins count, so “c” loses at node2 and node3: \
          the clocks match, but the stores differ.",
     )
     .broken(&["origin-tiebreak"]),

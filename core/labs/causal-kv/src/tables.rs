@@ -40,7 +40,7 @@ pub(super) static SETUP: [Param; 7] = [
         "answer_ms",
         1_000,
         "200",
-        "How long a client waits for a reply before giving up, on top of the time a node may wait.",
+        "How long a client waits for a reply before giving up, in addition to the node's maximum wait.",
     ),
 ];
 
@@ -111,12 +111,12 @@ static RULES: [Rule; 7] = [
     ),
     Rule::safety(
         "read-your-writes",
-        "After writing a key, a client reads that write or one that supersedes it, at any node.",
+        "After writing a key, a client sees that write or a superseding one, whichever node it reads from.",
         SESSIONS,
     ),
     Rule::safety(
         "monotonic-reads",
-        "Once a client has seen a write, its later reads return that write or one that supersedes it, at any node.",
+        "Once a client has seen a write, its later reads from any node return that write or one that supersedes it.",
         SESSIONS,
     ),
     Rule::safety(

@@ -96,10 +96,9 @@ fn stores(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Table {
         title: "Stores".into(),
-        says:
-            "The value at each node, and the write it came from. After ∥: concurrent writes that lost. Grey italics: \
+        says: "The value at each node, and the write it came from. Losing concurrent writes follow ∥. Grey italics: \
              another node has a newer value."
-                .into(),
+            .into(),
         columns: ctx.names[..ctx.setup.nodes.count()].to_vec(),
         rows: keys.into_iter().take(KEYS_SHOWN_MAX).map(row).collect(),
     }
@@ -164,7 +163,7 @@ fn clocks(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     Panel::Table {
         title: "Clocks".into(),
-        says: "How many writes from each origin a node has applied, or a client's session depends on.".into(),
+        says: "For each origin: how many writes a node has applied, or how many a client's session depends on.".into(),
         columns: ctx.names[..nodes].to_vec(),
         rows: (0..ctx.processes()).map(row).collect(),
     }

@@ -258,7 +258,7 @@ pub(super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Option<(S
                 "{name} has already seen this request number, or a later one from the same client. It does not apply \
                  duplicate or abandoned writes."
             );
-            Some((text, "exactly once, using client and request number"))
+            Some((text, "exactly once, using the client id and request number"))
         }
         Note::Asked { missing, clock, .. } => {
             let clock = clock::text(clock);
@@ -319,7 +319,7 @@ fn why_applied(
     let id = id_text(ctx, version.id());
     let mut text = if version.origin == version.id().0 && name == ctx.name(version.origin) {
         format!(
-            "{name} accepts this as its write number {}. It depends on everything {name} has applied so far: {}.",
+            "{name} accepts the write as number {}. The write depends on everything {name} has applied so far: {}.",
             version.seq,
             clock::text(&version.deps)
         )
@@ -338,7 +338,7 @@ fn why_applied(
     };
     if !concurrent.is_empty() {
         let by = if ctx.setup.origin_tiebreak {
-            "origin alone, and a node always stores its own (broken on purpose)"
+            "origin alone, except that a node always stores its own writes (broken on purpose)"
         } else {
             "vector sum, then by origin"
         };

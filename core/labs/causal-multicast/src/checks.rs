@@ -102,7 +102,7 @@ impl CausalOrder {
         let before = log.get(log.partition_point(|one| one.seq <= have[origin]))?;
         Some(Broken {
             explain: format!(
-                "{} delivers “{}” from {} before {} (“{}”), which {} had {} first.",
+                "{} delivers “{}” from {} before {} (“{}”), which {} had {} earlier.",
                 ctx.name(me),
                 short(letter),
                 ctx.name(letter.origin),
@@ -154,7 +154,7 @@ impl Check<CausalMulticast> for CausalOrder {
         let ctx = watch.ctx;
         Some(Broken {
             explain: format!(
-                "{} delivers {} (“{}”) before {} (“{}”), which {} had {} first.",
+                "{} delivers {} (“{}”) before {} (“{}”), which {} had {} earlier.",
                 ctx.name(record.node),
                 name_of(ctx, letter),
                 short(letter),

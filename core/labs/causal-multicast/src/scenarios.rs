@@ -53,7 +53,7 @@ pub(super) static SCENARIOS: [Builtin; 15] = [
         "middle",
         60_000,
         include_str!("scenarios/middle.json"),
-        "This exercise starts mid-run, with given vectors. Which of the two messages can P3 deliver on arrival?",
+        "This exercise starts mid-run, with preset vectors. Which of the two messages can P3 deliver on arrival?",
     ),
     Builtin::new(
         "to-one",

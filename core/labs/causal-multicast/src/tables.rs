@@ -112,7 +112,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         own: &[OwnExercise {
             kind: ExerciseKind::HoldBack,
             rules: "Each process multicasts to all the others. A receiver holds a multicast back until it has \
-                    delivered every multicast that the sender had previously sent or delivered. It then delivers it \
+                    delivered every multicast that the sender had previously sent or delivered. Delivery follows \
                     immediately.",
             needs: &[],
             setup: &[],

@@ -158,7 +158,7 @@ fn why_delivered(ctx: &Ctx, node: NodeId, note: &Note, message: &Letter, how: Ho
     }
     if message.origin == node && message.private.is_none() {
         let late = if how == How::Owed { " A crash just after the send delayed this delivery." } else { "" };
-        return format!("{me} has all the dependencies of its own multicast, so it need not wait to deliver it.{late}");
+        return format!("{me} has all the dependencies of its own multicast, so it delivers it without waiting.{late}");
     }
     if message.private.is_none() && message.seq() <= note.before[origin] {
         return format!(

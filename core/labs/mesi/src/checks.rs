@@ -134,7 +134,7 @@ impl Check<Mesi> for Stuck {
         }
         let mut explain = match waiting.len() {
             0 => "No processor is waiting".to_string(),
-            1 => format!("The processor of {} is still waiting", waiting[0]),
+            1 => format!("{}'s processor is still waiting", waiting[0]),
             _ => format!("The processors of {} are still waiting", waiting.join(", ")),
         };
         explain += &match &bus.open {

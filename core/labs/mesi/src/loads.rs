@@ -73,7 +73,7 @@ static NAMED: [Load; 6] = [
     ),
     Load {
         name: "false sharing",
-        says: "Two caches write different words in the same line. It bounces between them although they share no data.",
+        says: "Two caches write different words in the same line. They share no data, yet the line ping-pongs.",
         sets: Some(("size", "1024")),
         groups: &[
             word(Share::Only(0), 2 * EVERY_US, &[("key", "\"0x1000\"")]),

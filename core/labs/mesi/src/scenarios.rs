@@ -15,7 +15,7 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         "what-e-saves",
         128_000,
         include_str!("scenarios/what-e-saves.json"),
-        "Each cache reads a private key and then writes it. The only reader of a line gets it in E, so none of the \
+        "Each cache reads a private key and then writes it. A line's only reader loads it in E, so none of the \
          three writes needs the bus.",
     )
     .with_views(&["Counters", "Caches"]),
@@ -111,28 +111,28 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         "owner",
         240_000,
         include_str!("scenarios/owner.json"),
-        "MOESI: C1 writes x and C3 reads it. C1 becomes the owner (O) and supplies later readers, while memory stays \
+        "MOESI: C1 writes x and C3 reads it. C1 becomes the owner (O) and serves later readers, while memory stays \
          stale. When C3 writes, C1's copy is invalidated and C3 takes over.",
     ),
     Builtin::new(
         "owner-crash",
         120_000,
         include_str!("scenarios/owner-crash.json"),
-        "MOESI: C1 crashes while it owns x, C2 shares it and memory is stale. The bus looks for a surviving copy and \
+        "MOESI: C1 owns x, C2 shares it and memory is stale. Then C1 crashes. The bus looks for a surviving copy and \
          writes C2's to memory, so nothing is lost.",
     ),
     Builtin::new(
         "forward",
         180_000,
         include_str!("scenarios/forward.json"),
-        "MESIF: three caches read the same clean line, and memory supplies only the first. The latest reader supplies \
+        "MESIF: three caches read the same clean line, but only C1 gets it from memory. Each reader passes it to \
          the next: C1 to C2, then C2 to C3. Among sharers, only the cache in F responds.",
     ),
     Builtin::new(
         "start-contents",
         240_000,
         include_str!("scenarios/start-contents.json"),
-        "The caches start with data in them. C1's write to 0x130 evicts the dirty line 0x110, which is written back \
+        "The caches are preloaded with data. C1's write to 0x130 evicts the dirty line 0x110, which is written back \
          first. C2 then reads C1's value from memory.",
     ),
     Builtin::new(
@@ -140,14 +140,14 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         240_000,
         include_str!("scenarios/write-through.json"),
         "With write-through, memory is never stale and a line is either valid (V) or invalid. But all four of C3's \
-         writes need the bus, even when no other cache has the line. Compare the next scenario.",
+         writes need the bus, even when no other cache has the line. Compare with the next scenario.",
     ),
     Builtin::new(
         "write-back",
         230_000,
         include_str!("scenarios/write-back.json"),
         "The same accesses with write-back: the first of C3's consecutive writes needs a BusUpgr, and the next two \
-         avoid the bus. In return, memory is stale, so C3 must supply C1's read.",
+         avoid the bus. However, memory is now stale, so C3 must supply the line when C1 reads it.",
     ),
     Builtin::new(
         "broken-no-invalidate",
@@ -191,7 +191,7 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         "mosi",
         150_000,
         include_str!("scenarios/mosi.json"),
-        "MOSI has no E state, so C1's first write needs a BusUpgr. C1 then becomes the owner (O) and supplies both \
+        "MOSI has no E state, so C1's first write needs a BusUpgr. C1 then becomes the owner (O) and serves both \
          readers without updating memory.",
     ),
     Builtin::new(
@@ -206,7 +206,7 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         "write-update",
         310_000,
         include_str!("scenarios/write-update.json"),
-        "Firefly: each of C1's writes updates C2's copy with a BusUpd, so C2 misses only once. Compare the next \
+        "Firefly: each of C1's writes updates C2's copy with a BusUpd, so C2 misses only once. Compare with the next \
          scenario.",
     )
     .with_views(&["Counters", "Caches"]),

@@ -50,7 +50,7 @@ pub(super) static SETUP: [Param; 16] = [
     millis("bus_ms", 0, "1", "How long the bus takes to select a request and broadcast its address."),
     millis("memory_ms", 0, "10", "How long memory takes to read or write a line."),
     millis("transfer_ms", 0, "2", "How long a cache-to-cache transfer takes."),
-    millis("retry_ms", 1_000, "200", "How long to wait for a reply before retrying, plus up to 50% of jitter."),
+    millis("retry_ms", 1_000, "200", "How long to wait for a reply before retrying. Up to 50% jitter is added."),
     Param::new(
         "arbitration",
         Takes::Choice(&["fifo", "round-robin", "fixed"]),
@@ -61,7 +61,7 @@ pub(super) static SETUP: [Param; 16] = [
         "show",
         Takes::Text { max_bytes: KEY_BYTES_MAX },
         "\"\"",
-        "The key that the lanes show. If empty, each lane shows the key that its cache accessed last.",
+        "The key shown in the lanes. If empty, each lane shows the key that its cache accessed last.",
     ),
     Param::new("memory", Takes::Json, "{}", "Initial contents of memory, by key: {\"user_1\": \"Ada\"}."),
     Param::new(
@@ -82,7 +82,7 @@ pub(super) static ACCESS: [Param; 5] = [
     Param::needed(
         "pick",
         Takes::Int { min: 0, max: (1 << 53) - 1 },
-        "A number that determines the kind of access and its key. A load picks one at random for each access.",
+        "A number that determines the kind of access and its key. The load generator picks one at random for each access.",
     ),
     Param::int("write_percent", 0..=100, "30", "Percentage of accesses that are writes."),
     Param::int(
@@ -107,7 +107,7 @@ static OPERATIONS: [Operation; 5] = [
         name: "access",
         at: &["cache"],
         args: &ACCESS,
-        says: "Makes a random access, for loads that mix reads and writes to shared and private keys.",
+        says: "Makes a random access, for workloads that mix reads and writes to shared and private keys.",
     },
     Operation { name: "status", at: &["cache"], args: &[], says: "Lists the cache's lines." },
     Operation { name: "metrics", at: &["cache"], args: &[], says: "Shows the cache's counters." },

@@ -55,7 +55,7 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
         Why::Crash => return died(ctx, name, change),
         Why::Start => {
             let (state, letter) = (to.name(), to.letter());
-            let text = format!("The settings give {name} an initial copy of {key} in the {state} state ({letter}).");
+            let text = format!("{name} is configured to start with a copy of {key} in the {state} state ({letter}).");
             return (text, "the scenario");
         }
         Why::By(event) => *event,
@@ -84,7 +84,7 @@ fn changed(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
 /// Explains the loss of a line in a crash.
 fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
     let (key, from) = (quote_name(&change.line.name), change.from);
-    let newest = "memory is only as recent as the last write-back";
+    let newest = "memory holds only the value last written back";
     if change.doubt {
         let text = format!(
             "{name} crashed while writing back its modified copy of {key}. If the bus has already started the \
@@ -107,7 +107,7 @@ fn died(ctx: &Ctx, name: &str, change: &Change) -> (String, &'static str) {
         State::S if ctx.setup.family().has_owner() => {
             let text = format!(
                 "{name} crashed and lost its copy of {key}. It was only a sharer: the line's owner is responsible for \
-                 the value, or memory if there is no owner."
+                 the value. If there is no owner, memory has it."
             );
             (text, OWNER)
         }
@@ -131,7 +131,7 @@ fn has_read(ctx: &Ctx, name: &str, change: &Change) -> String {
         State::F => {
             format!(
                 "Another cache also has {key}. As the most recent reader, {name} loads it in F and will supply it to \
-                 the next one."
+                 the next reader."
             )
         }
         _ if !ctx.setup.family().states().contains(&State::E) => {
@@ -150,7 +150,7 @@ fn has_written(ctx: &Ctx, name: &str, change: &Change) -> String {
             format!("{name} had {key} in E, so it writes without using the bus. This is the benefit of E.")
         }
         (_, State::S) => format!("{name} fetches {key} first. Another cache has it too, so a BusUpd must follow."),
-        (_, State::E) => format!("No other cache has {key} any more, so {name}'s next write will not need the bus."),
+        (_, State::E) => format!("No other cache has {key} now, so {name}'s next write will not need the bus."),
         (State::S, _) if change.asked == Some(Transaction::BusRdX) && !broken.no_invalidate => {
             format!("All other copies of {key} are now invalid. Without BusUpgr, {name} had to fetch the line again.")
         }
@@ -175,7 +175,7 @@ fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
     let (key, broken) = (quote_name(&change.line.name), ctx.setup.broken);
     match (event, change.from, change.to) {
         (Event::Evict, State::M | State::O, _) => {
-            format!("{name} has written {key} back to memory and evicts it. It was the {LRU}.")
+            format!("{name} has written {key} back to memory and now evicts it. It was the {LRU}.")
         }
         (Event::BusUpd, ..) => format!("Another cache writes to {key}. {name} updates its copy, which stays valid."),
         (Event::Evict, ..) => {
@@ -188,7 +188,7 @@ fn has_lost(ctx: &Ctx, name: &str, event: Event, change: &Change) -> String {
             format!("Another cache reads {key}. {name} remains responsible for the line as its owner.")
         }
         (Event::BusRd, State::F, _) => {
-            format!("{name} supplies {key} to another cache, which takes over state F as the most recent reader.")
+            format!("{name} supplies {key} to another cache, which becomes the forwarder (F) as the latest reader.")
         }
         (Event::BusRd, ..) => format!("Another cache reads {key}, so {name} no longer has the only copy."),
         (_, _, _) => format!("Another cache writes to {key}, so {name} invalidates its copy."),
@@ -297,7 +297,7 @@ fn committed(ctx: &Ctx, commit: &Commit) -> String {
     };
     let flushed = commit.flushed.map_or(String::new(), |_| ", and memory is updated too".into());
     format!(
-        "All caches have seen {by}'s {}: {data}{flushed}. This fixes the transaction's position in the bus order.",
+        "All caches have seen {by}'s {}: {data}{flushed}. The transaction's place in the bus order is now fixed.",
         commit.transaction.name()
     )
 }

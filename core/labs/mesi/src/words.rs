@@ -235,7 +235,7 @@ pub(super) fn written(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String {
     let one = |(key, by): &(Rc<str>, NodeId)| format!("{} wrote {}", ctx.name(*by), short_name(key));
     let mut all: Vec<String> = written.iter().take(WRITTEN_MAX).map(one).collect();
     if written.len() > WRITTEN_MAX {
-        all.push(format!("and so on ({} more)", written.len() - WRITTEN_MAX));
+        all.push(format!("and {} more", written.len() - WRITTEN_MAX));
     }
     all.join(", ")
 }

@@ -39,7 +39,10 @@ pub(crate) fn spec(source: &'static Source, description: &'static Description) -
         title: examples::split_title(says).map_or(SPEC.title, |(title, _)| title),
         says,
         setup: table(
-            description.settings.iter().map(|(name, default)| param(name, Some(default), "A setting of the program.")),
+            description
+                .settings
+                .iter()
+                .map(|(name, default)| param(name, Some(default), "A setting defined by the program.")),
         ),
         operations: table(description.operations.iter().map(operation)),
         switches: table(description.switches.iter().map(|(name, says)| switch(name, says, description, rules))),
@@ -101,7 +104,7 @@ fn timers(description: &'static Description) -> &'static [TimerSpec] {
     let other = own.clone().all(|(name, _)| name != OTHER_TIMER).then_some((OTHER_TIMER, ""));
     table(
         own.chain(other)
-            .map(|(name, why)| TimerSpec::new(name, or_else(why, "A timer of the program expires."), "timer")),
+            .map(|(name, why)| TimerSpec::new(name, or_else(why, "One of the program's timers expires."), "timer")),
     )
 }
 

@@ -75,7 +75,7 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         "one-point",
         900_000,
         include_str!("scenarios/one-point.json"),
-        "With one point per broker, the shares are very uneven, and a new broker takes all its keys from one \
+        "With one ring point per broker, the shares are very uneven, and a new broker takes all its keys from one \
          neighbour. Compare this with 256 points.",
     ),
     Builtin::new(
@@ -90,7 +90,7 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         680_000,
         include_str!("scenarios/partition.json"),
         "A partition isolates b2 and w1, and both sides deliver the same messages. They are processed twice, but none \
-         is lost. After healing, the queue has one owner again.",
+         is lost. Once the partition heals, the queue has one owner again.",
     )
     .with_views(&["Queues and lag"]),
     Builtin::new(
@@ -112,13 +112,13 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         2_000_000,
         include_str!("scenarios/load.json"),
         "Three producers send messages faster than two consumers can process them. The lag grows until the producers \
-         stop. A broker's crash and restart make no difference.",
+         stop. One broker crashes and restarts, but this makes no difference.",
     ),
     Builtin::new(
         "leader-acks",
         720_000,
         include_str!("scenarios/leader-acks.json"),
-        "With acks set to leader, “milk” is confirmed as soon as it is on b2's disk. It is unavailable while b2 is \
+        "With acks set to “leader”, “milk” is confirmed as soon as it is on b2's disk. It is unavailable while b2 is \
          down, and reappears when b2 restarts.",
     ),
     Builtin::new(
@@ -219,7 +219,7 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         "min-replicas",
         980_000,
         include_str!("scenarios/min-replicas.json"),
-        "With three replicas and a minimum of two, “tea” is confirmed although b1 is down. When b3 crashes too, the \
+        "With three replicas and a minimum of two, “tea” is confirmed even though b1 is down. When b3 crashes too, the \
          producer of “milk” must wait until b3 restarts.",
     )
     .with_views(&["Queues and lag"]),
@@ -235,7 +235,7 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         "broken-extend",
         290_000,
         include_str!("scenarios/extend.json"),
-        "b2 confirms the extension, but the old timeout still expires. w2 receives “tea” while w1 is processing it.",
+        "b2 agrees to extend the timeout, but the old timer still fires. w2 receives “tea” while w1 is processing it.",
     )
     .broken(&["extend-ignored"])
     .titled("Broken: extension ignored"),
@@ -246,5 +246,5 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         "b2 suspects both other replicas and confirms “milk” although it has the only copy.",
     )
     .broken(&["no-min-replicas"])
-    .titled("Broken: no minimum of replicas"),
+    .titled("Broken: no minimum replica count"),
 ];

@@ -68,13 +68,13 @@ pub(super) static SETUP: [Param; 18] = [
         1_000,
         PERIOD_US_MAX,
         "150",
-        "How long to wait for a reply before retrying. Clients add up to 50% of random jitter.",
+        "How long to wait for a reply before retrying. Clients add random jitter of up to 50%.",
     ),
     Param::int(
         "min_replicas",
         0..=BROKERS_MAX,
         "0",
-        "With acks all, the fewest copies needed to confirm a message while other brokers are suspected (Kafka's \
+        "With acks set to “all”, the number of copies still required when other brokers are suspected (Kafka's \
          min.insync.replicas); 0 means all replicas.",
     ),
 ];
@@ -106,7 +106,7 @@ pub(super) static PRODUCE: [Param; 5] = [
         "message",
         Takes::Json,
         "\"hello\"",
-        "The message body: any JSON value. Consumers fail to process an object with \"poison\": true.",
+        "The message body: any JSON value. Consumers cannot process an object with \"poison\": true.",
     ),
     VIA,
     DELAY,
@@ -118,7 +118,7 @@ static NACK: [Param; 4] = [MESSAGE_ID, RECEIPT, DELAY, VIA];
 static EXTEND: [Param; 4] = [
     MESSAGE_ID,
     RECEIPT,
-    millis("visibility_ms", 1_000, PATIENCE_US_MAX, "600", "The new visibility timeout, counted from now."),
+    millis("visibility_ms", 1_000, PATIENCE_US_MAX, "600", "The new visibility timeout, measured from now."),
     VIA,
 ];
 
@@ -252,7 +252,7 @@ static RULES: [Rule; 6] = [
     ),
     Rule::safety(
         "stays-invisible",
-        "An owner keeps a message invisible for as long as it has promised. Only the latest receipt can change that \
+        "A queue's owner keeps a message invisible for the promised time. The latest receipt is needed to change that \
          time.",
         "Amazon SQS, visibility timeout",
     ),
@@ -304,7 +304,7 @@ static SWITCHES: [Switch; 10] = [
     Switch::safety(
         "stale-nack-accepted",
         "stays-invisible",
-        "A nack returns the message even if its receipt is from an earlier delivery.",
+        "A nack requeues the message even if its receipt is from an earlier delivery.",
         "broken-stale-nack",
     ),
     Switch::safety(

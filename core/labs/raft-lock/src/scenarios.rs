@@ -51,7 +51,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "figure-8-e",
         290_000,
         include_str!("scenarios/figure-8-e.json"),
-        "This time S1 also replicates an entry from its current term, 3, to a majority. That commits the old entry too, and S5 can no longer win.",
+        "This time S1 also replicates an entry from its current term (3) to a majority. That commits the old entry too, and S5 can no longer win.",
     ),
     Builtin::new(
         "disruptive",
@@ -245,14 +245,14 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "remove-leader",
         250_000,
         include_str!("scenarios/remove-leader.json"),
-        "S1 removes itself. It leads until the change is committed, but no longer counts itself, so it must wait for S3 to catch up. Then it hands over.",
+        "S1 removes itself. It remains leader until the change is committed, but no longer counts towards the majority, so it must wait for S3 to catch up. Then it transfers leadership.",
     )
     .with_views(MEMBERSHIP),
     Builtin::new(
         "replace-all",
         720_000,
         include_str!("scenarios/replace-all.json"),
-        "The cluster moves to S3 and S4, and so does the lock table. client_A can reach only the removed servers, so its lease expires and client_B gets the lock.",
+        "S3 and S4 replace all the old servers and take over the lock table. client_A can reach only the removed servers, so its lease expires and client_B gets the lock.",
     )
     .with_views(MEMBERSHIP),
     Builtin::new(
@@ -266,7 +266,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "removed-ignored",
         245_000,
         include_str!("scenarios/removed-ignored.json"),
-        "The removed S4 starts an election. With check quorum, servers that have a leader ignore its term, so S1 remains the leader.",
+        "The removed S4 starts an election. With check quorum enabled, servers that have a leader ignore its term, so S1 remains the leader.",
     )
     .with_views(MEMBERSHIP),
     Builtin::new(
@@ -280,7 +280,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "broken-joint",
         250_000,
         include_str!("scenarios/joint-partition.json"),
-        "S3 switches directly from three voters to five. S1 and S2 are an old majority, the others a new one, and both sides grant the same lock.",
+        "S3 switches directly from three voters to five. S1 and S2 form a majority of the old voters, and the rest a majority of the new ones. Both sides grant the same lock.",
     )
     .with_views(MEMBERSHIP)
     .broken(&["no-joint-consensus"])
@@ -297,7 +297,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "broken-early-change",
         240_000,
         include_str!("scenarios/early-change.json"),
-        "The bug in the thesis, found in 2015: S1 and S2 each remove a different server. S2 commits its change with S4, but S1 is elected by S3 and overwrites it.",
+        "A bug found in Ongaro's thesis in 2015: S1 and S2 each remove a different server. S2 commits its change with S4, but S1 is elected with S3's vote and overwrites it.",
     )
     .with_views(MEMBERSHIP)
     .broken(&["change-before-commit"])
@@ -315,7 +315,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "broken-self-count",
         125_000,
         include_str!("scenarios/remove-leader.json"),
-        "S1 counts itself when it commits its own removal, although only one of the two remaining voters has the entry.",
+        "S1 counts itself towards the majority when it commits its own removal, although only one of the two remaining voters has the entry.",
     )
     .with_views(MEMBERSHIP)
     .broken(&["removed-leader-counts"])
@@ -324,7 +324,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         "broken-retire",
         1_800_000,
         include_str!("scenarios/broken-retire.json"),
-        "S1 appends its own removal just as S2 times out and deposes it. S1 no longer starts elections, and S2 cannot get its vote with a shorter log, so no leader is ever elected.",
+        "S1 appends its own removal just as S2 times out and deposes it. S1 no longer starts elections, and S2's log is too short to win S1's vote, so no leader is ever elected.",
     )
     .with_views(MEMBERSHIP)
     .broken(&["retire-before-commit"]),

@@ -118,7 +118,7 @@ pub(super) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     } else if 2 * slow > soonest {
         (
             Mark::Bad,
-            "Votes may arrive after the candidate has timed out. Elections fail repeatedly, and leaders do not last.",
+            "Votes may arrive after the candidate has timed out. Elections fail repeatedly, and leaders change often.",
         )
     } else if fit == 0 {
         (Mark::Bad, "A follower can time out between two heartbeats, so healthy leaders are deposed.")
@@ -135,7 +135,7 @@ pub(super) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
             "This works, but with little margin: §5.6 recommends an election timeout ten times the broadcast time. Servers are slow to learn of a new leader, and some elections need a second try.",
         )
     } else {
-        (Mark::Plain, "Stable: a leader stays until it fails, and is replaced about one election timeout later.")
+        (Mark::Plain, "Stable: a leader serves until it fails, and is replaced about one election timeout later.")
     };
     Outlook { title: "Timing", numbers, says: says.into(), mark }
 }

@@ -39,13 +39,13 @@ pub(super) static SETUP: [Param; 20] = [
         "check_quorum",
         Takes::Bool,
         "true",
-        "A leader steps down if no majority replies. A server that recently heard from a leader refuses to vote (thesis 6.2, 4.2.3).",
+        "A leader steps down unless a majority replies. A server that recently heard from a leader refuses to vote (thesis 6.2, 4.2.3).",
     ),
     Param::new(
         "noop",
         Takes::Bool,
         "true",
-        "A leader starts its term with an entry that does nothing (§8). After a membership change, it always does.",
+        "A leader starts its term with a no-op entry (§8). After a membership change, it does so regardless of this setting.",
     ),
     Param::int("max_append_entries", 0..=1_000, "0", "Maximum entries per append; 0 means no limit."),
     Param::int("snapshot_every", 0..=100_000, "0", "Applied entries between snapshots (§7); 0 means no snapshots."),
@@ -92,7 +92,7 @@ pub(super) static SETUP: [Param; 20] = [
         "voters",
         0..=SERVERS_MAX as u64,
         "0",
-        "At most this many servers, counted from S1, form the initial cluster; 0 means all. The others can be added later.",
+        "At most this many servers, starting with S1, form the initial cluster; 0 means all. The others can be added later.",
     ),
     Param::new(
         "membership",
@@ -112,7 +112,7 @@ const VIA: Param = Param::new(
     "via",
     Takes::NodeOr { roles: &["server"], words: &["any"] },
     "\"any\"",
-    "The server to contact first; any means the presumed leader.",
+    "The server to contact first; `any` means the presumed leader.",
 );
 
 pub(super) static ACQUIRE: [Param; 3] = [RESOURCE, LOCK_TYPE, VIA];
@@ -129,7 +129,7 @@ static TRANSFER: [Param; 1] = [Param::needed("to", Takes::Node(&["server"]), "Th
 const SERVER: Param = Param::needed(
     "server",
     Takes::NodeOr { roles: &["server"], words: &["self"] },
-    "The server to add or remove; self means the one that gets the request.",
+    "The server to add or remove; `self` means the one that receives the request.",
 );
 static ADD_SERVER: [Param; 2] = [
     SERVER,
@@ -139,7 +139,7 @@ static RECONFIGURE: [Param; 1] = [Param::new(
     "voters",
     Takes::Json,
     "[\"S1\", \"S2\", \"S3\"]",
-    "The new voters. Other voters are removed; other learners stay.",
+    "The new set of voters. Unlisted voters are removed; unlisted learners remain.",
 )];
 
 static OPERATIONS: [Operation; 9] = [
@@ -233,7 +233,7 @@ static RULES: [Rule; 24] = [
     Rule::safety("term-monotonic", "A server's term never decreases, even across restarts.", "§5.1"),
     Rule::safety(
         "commit-current-term",
-        "A leader commits by counting replicas only for entries from its own term.",
+        "Only entries from the leader's current term are committed by counting replicas.",
         "§5.4.2, Figure 8",
     ),
     Rule::safety(
@@ -246,7 +246,7 @@ static RULES: [Rule; 24] = [
         "An exclusive lock has only one holder, and tokens increase with every grant.",
         "mutual exclusion",
     ),
-    Rule::safety("exactly-once", "A command changes the state once, however often it is sent.", "§8, thesis 6.3"),
+    Rule::safety("exactly-once", "A command changes the state only once, even if it is resent.", "§8, thesis 6.3"),
     Rule::safety(
         "read-linearizable",
         "A read of the lock table reflects every entry committed before the read began.",
@@ -304,12 +304,12 @@ static RULES: [Rule; 24] = [
     ),
     Rule::safety(
         "voter-caught-up",
-        "A new server becomes a voter only after it has the log up to the entry that added it as a learner.",
+        "A new server becomes a voter only after it has caught up to the entry that added it as a learner.",
         "thesis 4.2.1",
     ),
     Rule::safety(
         "commit-quorum",
-        "From a configuration entry on, entries are committed only when a majority of its voters have them, and in joint consensus a majority of the old voters too.",
+        "Committing a configuration entry or any later entry requires a majority of that configuration's voters. Joint consensus also requires a majority of the old voters.",
         "§6, thesis 4.2.2",
     ),
 ];
@@ -391,7 +391,7 @@ static SWITCHES: [Switch; 20] = [
     Switch::safety(
         "no-joint-consensus",
         "majorities-overlap",
-        "The leader switches directly to the new voters, however many of them change (Figure 10).",
+        "The leader switches directly to the new voters, no matter how many change (Figure 10).",
         "broken-joint",
     ),
     Switch::safety(
@@ -421,7 +421,7 @@ static SWITCHES: [Switch; 20] = [
     Switch::liveness(
         "retire-before-commit",
         "stuck",
-        "A server stops starting elections as soon as its removal is in its log, even if that entry is not committed.",
+        "A server no longer starts elections once its removal is in its log, even if that entry is not committed.",
         "broken-retire",
     ),
     Switch::liveness(
@@ -509,7 +509,7 @@ static TIMERS: [TimerSpec; 9] = [
         "According to the client's own clock, its lease may have expired. It must stop using its locks.",
         "Gray & Cheriton 1989, leases",
     ),
-    TimerSpec::new("hold", "The client has finished the work it needed the locks for.", "the for_ms argument of work"),
+    TimerSpec::new("hold", "The client has finished the work that required the locks.", "the for_ms argument of work"),
     TimerSpec::new(
         "catchup",
         "A learner has not caught up within ten election timeouts, so the leader cancels the change.",

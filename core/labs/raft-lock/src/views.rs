@@ -176,7 +176,7 @@ fn suspicions(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     Panel::Table {
         title: "Failure detector".into(),
         says:
-            "When each server last heard from another, or began to suspect it, in ms. Followers hear only from the leader and rely on its reports about the others."
+            "When each server last heard from each peer or began to suspect it had failed, in ms. Followers hear only from the leader and rely on its reports about the others."
                 .into(),
         columns: ctx.names[..ctx.setup.servers.count()].to_vec(),
         rows: servers.iter().enumerate().map(row).collect(),

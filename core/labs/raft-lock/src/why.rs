@@ -32,7 +32,7 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Why {
         },
         Note::ChangeDelayed => Some((
             format!(
-                "{name} delays the change until it has committed an entry from its own term. Until then, an earlier leader's uncommitted configuration could still win."
+                "{name} delays the change until it has committed an entry from its own term. Until then, an earlier leader's uncommitted configuration could still take effect."
             ),
             "Ongaro's 2015 correction to thesis 4.1",
         )),
@@ -44,7 +44,7 @@ pub(super) fn why(ctx: &Ctx, node: NodeId, note: &Note) -> Why {
         )),
         Note::Retired => Some((
             format!(
-                "{name} learns that it is not a voter in the committed configuration, so it stops starting elections."
+                "{name} learns that it is not a voter in the committed configuration, so it no longer starts elections."
             ),
             "an addition to thesis 4.2.3",
         )),
@@ -99,7 +99,7 @@ fn believes(ctx: &Ctx, name: &str, became: Became) -> Why {
             );
             (
                 format!(
-                    "{name}'s {lease} ms lease has expired without being renewed. {name} counts from when it sent {sent}. The servers count from when that message arrived, so {name} gives up its locks before anyone else can get them."
+                    "{name}'s {lease} ms lease has expired without being renewed. {name} measures the lease from when it sent {sent}. The servers measure it from when that message arrived, so {name} gives up its locks before anyone else can get them."
                 ),
                 "Gray & Cheriton 1989, leases",
             )
@@ -134,7 +134,7 @@ fn voted(ctx: &Ctx, name: &str, voted: &Voted) -> (String, &'static str) {
             "thesis 4.1",
         ),
         Because::VotedFor(other) => {
-            (format!("{name} has already cast its one vote in this term, for {}.", ctx.name(other)), "§5.2")
+            (format!("{name} has already voted for {} in this term and cannot vote twice.", ctx.name(other)), "§5.2")
         }
         Because::Behind { mine, asked } => (
             format!(
@@ -249,7 +249,7 @@ fn told(client: &str, outcome: Outcome) -> String {
     match outcome {
         Outcome::Registered => String::new(),
         Outcome::Granted(token) => format!(
-            "{client} already holds the lock with token {token}. A new acquire raises its hold count; a retry just gets the same reply. "
+            "{client} already holds the lock with token {token}. A new acquire increments its hold count; a retry just gets the same reply. "
         ),
         Outcome::Kept(count) => format!(
             "{client} acquired the lock several times and needs {count} more {} to free it. ",

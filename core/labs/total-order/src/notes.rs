@@ -232,11 +232,11 @@ fn with_sequencer(ctx: &Context<TotalOrder>, node: NodeId, note: &Note) -> Optio
     Some(match note {
         Note::Queued { .. } if node == SEQUENCER => format!("{me} is the sequencer, so it numbers this message next."),
         Note::Multicast { .. } | Note::Queued { .. } => {
-            format!("{me} queues the message until its number from the sequencer comes up.")
+            format!("{me} queues the message until it is next in the sequencer's order.")
         }
         Note::Numbered { order, .. } => {
             let counter = match ctx.setup.counter_in_memory {
-                true => "Broken on purpose: its counter starts again after a crash.",
+                true => "Broken on purpose: its counter resets after a crash.",
                 false => "Its counter is on disk, so no number is used twice.",
             };
             format!("{me} numbers messages as they arrive: {} is number {}. {counter}", order.name(ctx), order.number)
@@ -246,11 +246,11 @@ fn with_sequencer(ctx: &Context<TotalOrder>, node: NodeId, note: &Note) -> Optio
                 _ if order.number <= *delivered => "is already past that number and ignores it",
                 false => "has not received that message yet, so later numbers must wait too",
                 true if order.number > delivered + 1 => "has the message, but an earlier number is still missing",
-                true => "has the message, and it is next",
+                true => "has the message and can deliver it next",
             };
             format!("{} is number {}. {me} {effect}.", order.name(ctx), order.number)
         }
-        Note::Receive { after, .. } => format!("{me}'s clock goes to {after}. Plain messages are not numbered."),
+        Note::Receive { after, .. } => format!("{me}'s clock advances to {after}. Plain messages are not numbered."),
         Note::Deliver { .. } if ctx.setup.deliver_on_receive => return None,
         Note::Deliver { .. } if ctx.setup.skip_gaps => {
             format!("Broken on purpose: {me} delivers any numbered message, without checking for gaps.")
@@ -268,7 +268,7 @@ fn received(ctx: &Context<TotalOrder>, me: &str, clock: (u32, u32), head: Option
         clock.0, clock.1
     );
     match head {
-        None => format!("{taken} No message is left waiting."),
+        None => format!("{taken} No messages are left in its queue."),
         Some(Head { message, missing }) => format!(
             "{taken} The first message left in its queue is {}, at ({}, {}). It is held back until an acknowledgement \
              or other message with a timestamp of at least {} arrives from {}{}.",

@@ -42,7 +42,7 @@ pub(super) static SCENARIOS: [Builtin; 23] = [
         "crash",
         180_000,
         include_str!("scenarios/crash.json"),
-        "While P3 is down, every process is waiting for it and delivery stops. After the restart, the links resend the \
+        "While P3 is down, the other processes wait for it and delivery stops. After the restart, the links resend the \
          messages it missed.",
     ),
     Builtin::new(
@@ -145,7 +145,7 @@ pub(super) static SCENARIOS: [Builtin; 23] = [
         "sequencer-gap",
         80_000,
         include_str!("scenarios/sequencer-gap.json"),
-        "P3 knows both numbers, but message 1 is slow. It holds back its own message until the gap is filled.",
+        "P3 has both sequence numbers, but message 1 is late. It holds back its own message until the gap is filled.",
     ),
     Builtin::new(
         "sequencer-crash",

@@ -28,7 +28,7 @@ static SETUP: [Param; 3] = [
         "algorithm",
         Takes::Choice(&["lamport", "sequencer"]),
         "\"lamport\"",
-        "Order messages by timestamps and acknowledgements, or let P1 number them as a sequencer.",
+        "Order messages by timestamps and acknowledgements, or use P1 as a sequencer to number them.",
     ),
 ];
 
@@ -107,7 +107,7 @@ static SWITCHES: [Switch; 6] = [
     Switch::liveness(
         "counter-in-memory",
         "stuck",
-        "Uses a sequencer that forgets its counter in a crash and issues the same numbers again.",
+        "Uses a sequencer that loses its counter in a crash and then reuses numbers.",
         "broken-counter",
     ),
 ];

@@ -84,7 +84,7 @@ pub(super) fn queues(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>]) -
     Panel::Lists {
         title: "Hold-back queues".into(),
         says: if ctx.setup.sequencer {
-            "Messages received but not yet delivered, with their numbers from the sequencer."
+            "Messages received but not yet delivered, with their sequence numbers."
         } else {
             "Messages received but not yet delivered, sorted by (timestamp, process). Below the first message: the \
              processes it is waiting to hear from. They might still send an earlier one."

@@ -60,7 +60,7 @@ pub(super) static SCENARIOS: [Builtin; 10] = [
         "broken-no-merge",
         40_000,
         include_str!("scenarios/broken-no-merge.json"),
-        "Receivers do not take the maximum, so the clock is too small from the very first receive.",
+        "Receivers do not take the maximum, so their clocks fall behind from the very first receive.",
     )
     .broken(&["no-merge"]),
     Builtin::new(

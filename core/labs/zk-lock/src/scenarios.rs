@@ -49,7 +49,7 @@ pub(super) static SCENARIOS: [Builtin; 35] = [
         "two-believe",
         2_000_000,
         include_str!("scenarios/two-believe.json"),
-        "c1 is isolated, its session expires and c2 gets the lock. Until c1 finds out, both believe they hold it. The metrics count this, but it violates no rule.",
+        "c1 is isolated, its session expires and c2 gets the lock. Until c1 finds out, both believe they hold it. The metrics record this, but no rule is violated.",
     ),
     Builtin::new(
         "predecessor",
@@ -188,7 +188,7 @@ pub(super) static SCENARIOS: [Builtin; 35] = [
         "broken-close",
         1_600_000,
         include_str!("scenarios/close.json"),
-        "c2 is closed, but its request queues again in a new session. It gets a lock that nobody will release, and c3 waits forever.",
+        "c2 is closed, but its request is requeued in a new session. It gets a lock that nobody will release, and c3 waits forever.",
     )
     .broken(&["close-keeps-waiting"])
     .titled("Broken: a closed client keeps waiting"),

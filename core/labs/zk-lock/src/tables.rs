@@ -28,7 +28,7 @@ pub(super) static SETUP: [Param; 13] = [
         SESSION_US.0,
         SESSION_US.1,
         "2000",
-        "A client that is silent for this long loses its session and its ephemeral nodes. The servers grant 2 to 20 ticks.",
+        "A client that is silent for this long loses its session and its ephemeral nodes. The servers limit the timeout to between 2 and 20 ticks.",
     ),
     Param::new(
         "watch",
@@ -63,13 +63,13 @@ pub(super) static SETUP: [Param; 13] = [
         "per_client",
         Takes::Json,
         "{}",
-        "A client's first server and own session timeout, such as {\"c1\": {\"server\": \"zk2\", \"session_ms\": 500}}.",
+        "Each client's initial server and session timeout, such as {\"c1\": {\"server\": \"zk2\", \"session_ms\": 500}}.",
     ),
     Param::new(
         "reentrant",
         Takes::Bool,
         "false",
-        "As in Curator, a holder may lock again. A writer can downgrade: lock in shared mode, then unlock.",
+        "As in Curator, a client can acquire a lock it already holds. To downgrade, a writer locks in shared mode, then unlocks.",
     ),
 ];
 
@@ -79,11 +79,15 @@ const UNDER: Param = Param::new(
     "path",
     Takes::Text { max_bytes: PATH_BYTES_MAX },
     "\"\"",
-    "The lock to use. If empty, a lock that the client holds, or else /lock.",
+    "The lock to use. Defaults to a lock that the client holds, or /lock if it holds none.",
 );
 const DATA: Param = Param::new("data", Takes::Text { max_bytes: TEXT_BYTES_MAX }, "\"\"", "The node's data.");
-const VERSION: Param =
-    Param::new("version", Takes::Text { max_bytes: 12 }, "\"any\"", "The version the node must have, or any.");
+const VERSION: Param = Param::new(
+    "version",
+    Takes::Text { max_bytes: 12 },
+    "\"any\"",
+    "The node's expected version; `any` skips the check.",
+);
 const TEXT: Param = Param::new("text", Takes::Text { max_bytes: TEXT_BYTES_MAX }, "\"a line\"", "The line to write.");
 const WATCH: Param = Param::new("watch", Takes::Bool, "false", "Notify the client of the next change.");
 
@@ -130,7 +134,7 @@ static OPERATIONS: [Operation; 15] = [
     client("stat", &LOOK, "Check whether a node exists."),
     client("delete", &DELETE, "Delete a node."),
     client("sync", &[], "Catch up with everything committed so far."),
-    client("close", &[], "End the session. Waiting requests fail; a later request opens a new session."),
+    client("close", &[], "End the session. Pending requests fail; a later request opens a new session."),
 ];
 
 static RULES: [Rule; 10] = [
@@ -177,7 +181,7 @@ static RULES: [Rule; 10] = [
     ),
     Rule::safety(
         "balanced-unlock",
-        "A client releases a reentrant lock only after unlocking it as often as it has locked it.",
+        "A client releases a reentrant lock only after unlocking it as many times as it has locked it.",
         "Apache Curator, InterProcessMutex",
     ),
 ];
@@ -246,7 +250,7 @@ static SWITCHES: [Switch; 13] = [
     Switch::safety(
         "close-keeps-waiting",
         "no-orphan-lock",
-        "Closing a client does not end its waiting requests: they queue again in a new session.",
+        "Closing a client does not cancel its pending requests: they are requeued in a new session.",
         "broken-close",
     ),
     Switch::safety(
@@ -325,12 +329,12 @@ static TIMERS: [TimerSpec; 12] = [
     ),
     TimerSpec::new(
         "tick",
-        "On every tick, the leader pings its followers and steps down if no majority replies. Followers report their last transaction and their active sessions.",
+        "On every tick, the leader pings its followers and steps down unless a majority replies. Followers report their last transaction and their active sessions.",
         "ZooKeeper, tickTime",
     ),
     TimerSpec::new(
         "expiry",
-        "The leader checks for sessions whose clients have been silent for too long. It expires each with a transaction, so all servers agree on when it ended.",
+        "The leader checks for sessions whose clients have been silent for too long. It expires each one through a transaction, so all servers agree on when it ended.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(

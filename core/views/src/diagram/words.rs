@@ -58,7 +58,7 @@ pub fn comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String> {
     Some(match (relation(trace, a, b)?, by_clocks) {
         (Relation::Equal, _) => "a and b are the same event.".into(),
         (Relation::Concurrent, Relation::Concurrent) => {
-            "Neither event knows about the other: each clock is larger in at least one component.".into()
+            "Neither event happened before the other: each clock is larger in at least one component.".into()
         }
         (Relation::Concurrent, Relation::Equal) => misleading("neither event increments"),
         (Relation::Concurrent, Relation::Before) => misleading("a does not increment"),

@@ -29,7 +29,7 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let scenario = run.scenario();
     let mut out = String::from("@startuml\n");
     out += &format!("' Lightcone, {}, seed {}\n", scenario.lab.spec().id, scenario.seed);
-    out += "' Slanted arrows, ->(n), need PlantUML 1.2022.6; older versions draw them level. A slant shows that a\n\
+    out += "' Slanted arrows, ->(n), need PlantUML 1.2022.6; older versions draw them flat. A slant shows that a\n\
             ' message takes time, but not how long. The next event is drawn below the arrowhead, so arrows of\n\
             ' reordered messages do not cross. If the receiver did something else first, a note marks the arrival.\n\
             ' Lost messages end in a cross and cannot be slanted. Clocks are omitted.\n";

@@ -43,7 +43,8 @@ impl App {
             BranchCommand::OldFuture
                 if self.store.read().compare().is_none() && self.store.read().other_future().is_none() =>
             {
-                self.notices.info("There is only one branch. Act at an earlier time to create another.".into());
+                self.notices
+                    .info("There is only one branch. To create another, go back in time and perform an action.".into());
                 Ok(())
             }
             command => self.store.change(|s| in_tree(s, command)),

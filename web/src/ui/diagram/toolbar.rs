@@ -65,7 +65,7 @@ fn watch(s: &Session, on: &Callback<Command>) -> Html {
             if !broken.is_empty() {
                 <strong class="broken">{ format!("Broken on purpose: {}", broken.join(", ")) }</strong>
                 <button class="link beside" onclick={on.reform(|_| Command::Tree(branches::BranchCommand::Beside(branches::Beside::Sound)))}
-                    title="Compare with the same run with all switches off">{ "compare with correct run" }</button>
+                    title="Compare with a version of this run that has all switches off">{ "compare with correct run" }</button>
             }
             <span>{ s.builtin().map_or("Custom scenario.", |b| b.watch) }</span>
         </p>

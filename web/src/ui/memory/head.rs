@@ -66,7 +66,7 @@ pub(super) fn Head(props: &Props) -> Html {
             <div class="shape">{ shape(viewer.shape, on) }</div>
             if !empty && !viewer.is_busy() {
                 <div class="out">
-                    <button onclick={command(MemoryCommand::Simulate)} title="Open the first accesses as a scenario, with bus messages and a diagram">{ "Simulate the first accesses" }</button>
+                    <button onclick={command(MemoryCommand::Simulate)} title="Open the first accesses as a scenario, with bus messages and a diagram">{ "Simulate the start of the trace" }</button>
                     <button onclick={command(MemoryCommand::CopyCounters)} title="Copy as JSON, in the command line's format">{ "Copy counters" }</button>
                     <button onclick={command(MemoryCommand::Save)} title="Save with one line per access: cpu r|w address">{ "Save trace" }</button>
                     <button onclick={command(MemoryCommand::SaveTable)} title="Save each access as CSV, with its bus transaction, resulting states and supplier">{ "Save table" }</button>

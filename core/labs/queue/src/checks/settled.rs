@@ -48,7 +48,7 @@ fn client_waits(ctx: &Ctx, me: NodeId, seen: &Saw<'_>) -> Option<String> {
             Some(format!("{name} is still waiting for {name}-{} to be confirmed.", doing.n))
         }
         Some(Role::Consumer(consumer)) => (consumer.doing.is_some() || consumer.calls.is_busy())
-            .then(|| format!("{name} has still not completed its request.")),
+            .then(|| format!("{name} still has not completed its request.")),
         _ => None,
     }
 }

@@ -156,7 +156,7 @@ pub(super) fn lag(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     };
     let rows: Vec<_> = queues(seen).iter().take(ROWS_MAX).map(row).collect();
     let says = if rows.is_empty() {
-        "No queues yet. A queue is created by its first message."
+        "No queues yet. A queue is created when its first message arrives."
     } else {
         "Lag is the consumers' backlog: the number of messages stored but not yet acknowledged."
     };

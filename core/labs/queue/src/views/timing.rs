@@ -33,7 +33,7 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
     } else if needs_us >= setup.visibility_us {
         (Mark::Held, "Some acknowledgements arrive too late, so messages may be delivered twice.")
     } else if round_us >= setup.suspect_us {
-        (Mark::Bad, "Heartbeats take longer than the failure detector allows, so healthy brokers are suspected.")
+        (Mark::Bad, "Heartbeat delays exceed the failure detector's timeout, so healthy brokers are suspected.")
     } else {
         (Mark::Plain, "Stable: a message is redelivered only after a failure.")
     };

@@ -49,10 +49,10 @@ pub(super) fn why(ctx: &Ctx, call: Call, refusal: Option<Refusal>) -> String {
     let (ms, broken) = (millis_text(call.hide_us), ctx.setup.broken);
     match call.verb {
         Verb::Nack if broken.stale_nack_accepted => "Broken on purpose: the owner does not check the receipt.".into(),
-        Verb::Nack => "The owner takes the message back. This delivery still counts towards the limit.".into(),
+        Verb::Nack => "The owner requeues the message. This attempt still counts towards the delivery limit.".into(),
         Verb::Extend if broken.extend_ignored => "Broken on purpose: the owner leaves the old timer running.".into(),
-        Verb::Extend => format!("The owner hides the message for {ms} ms from the arrival of the request."),
+        Verb::Extend => format!("The owner hides the message for {ms} ms, starting when the request arrives."),
         Verb::DeadLetters => "The owner lists the dead letters without changing them.".into(),
-        Verb::Redrive => "The owner makes the dead letters ready again, and replies once that is on disk.".into(),
+        Verb::Redrive => "The owner requeues the dead letters and replies once the change is on disk.".into(),
     }
 }

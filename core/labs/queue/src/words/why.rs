@@ -38,7 +38,7 @@ pub(in super::super) fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) ->
             let text = match (from_now, instead) {
                 (true, _) => format!(
                     "{name} now owns {queue}: it is the first available broker clockwise from the queue's position. \
-                     Known messages: {ready} ready, {in_flight} in flight. Visibility timeouts start again."
+                     Known messages: {ready} ready, {in_flight} in flight. Visibility timeouts are restarted."
                 ),
                 (false, Some(instead)) => {
                     format!("{} now owns {queue}, so {name} hands over its messages.", ctx.name(*instead))
@@ -208,9 +208,9 @@ fn moved(ctx: &Ctx, name: &str, moved: &Moved) -> (String, &'static str) {
         _ if moved.to == Place::Delayed => (format!("{id} stays invisible until its delay ends."), VISIBILITY),
         Because::Due => (format!("The delay of {id} has ended, so it can now be delivered."), VISIBILITY),
         Because::Returned => {
-            (format!("{id} was returned, so it is ready without waiting for its timeout."), VISIBILITY)
+            (format!("{id} was returned, so it becomes ready before its timeout expires."), VISIBILITY)
         }
-        Because::Redriven => (format!("{id} is back in its queue, and its delivery limit starts again."), DEAD),
+        Because::Redriven => (format!("{id} is back in its queue, and it gets a new set of delivery attempts."), DEAD),
         Because::Produced => (format!("{id} is on stable storage and can now be delivered."), VISIBILITY),
         Because::Delivered if moved.receives > 1 => (
             format!(
@@ -295,7 +295,7 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
                     format!("Broken on purpose: {id} is confirmed although it is only on the owner's disk.")
                 }
                 (false, true) if ctx.setup.broken.no_min_replicas => {
-                    format!("Broken on purpose: {id} is confirmed however few copies there are.")
+                    format!("Broken on purpose: {id} is confirmed even if there are too few copies.")
                 }
                 (false, true) => {
                     format!(
@@ -346,9 +346,9 @@ fn replied(ctx: &Ctx, name: &str, replied: &Replied) -> (String, &'static str) {
 fn membership_reply(name: &str, ok: bool, joins: bool, standing: Standing) -> String {
     match (ok, standing) {
         (true, _) if joins => format!("{name} is on the ring and has its share of the data."),
-        (true, _) => format!("{name} is off the ring, and other brokers have its share of the data."),
+        (true, _) => format!("{name} has left the ring, and other brokers have its share of the data."),
         (false, Standing::Member) if joins => format!("{name} is already on the ring."),
-        (false, Standing::Member) => format!("{name} cannot leave: too few brokers would remain for all replicas."),
+        (false, Standing::Member) => format!("{name} cannot leave: too few brokers would remain to hold all replicas."),
         (false, Standing::Out) => format!("{name} is not on the ring."),
         (false, _) => format!("Either {name} was already {}, or a later request cancelled this one.", standing.name()),
     }

@@ -75,7 +75,7 @@ impl Check<RaftLock> for TermMonotonic {
         if term >= known {
             return None;
         }
-        let explain = format!("{}'s term went back from {known} to {term}.", watch.ctx.name(record.node));
+        let explain = format!("{}'s term decreased from {known} to {term}.", watch.ctx.name(record.node));
         Some(Broken { explain, events: vec![when, id] })
     }
 }

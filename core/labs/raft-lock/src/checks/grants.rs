@@ -261,7 +261,7 @@ impl Check<RaftLock> for GrantsSurvive {
         };
         let (token, given) = self.given.iter().find(|(token, given)| given.told.is_some() && !kept(token, given))?;
         let explain = format!(
-            "{} was granted {} with token {token}. The grant is missing from the lock table, although no entry ended it.",
+            "{} was granted {} with token {token}. The grant is missing from the lock table, although no entry released or revoked it.",
             watch.ctx.name(given.client),
             quote_name(&given.resource)
         );

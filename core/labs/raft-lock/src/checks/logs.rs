@@ -400,7 +400,7 @@ impl Check<RaftLock> for CommitMonotonic {
         let before = *known;
         *known = (commit, index.unwrap_or(before.1));
         if commit < before.0 {
-            let explain = format!("{name}'s commit index went back from {} to {commit}.", before.0);
+            let explain = format!("{name}'s commit index decreased from {} to {commit}.", before.0);
             return Some(Broken { explain, events: vec![id] });
         }
         let index = index.filter(|index| *index != before.1 + 1)?;

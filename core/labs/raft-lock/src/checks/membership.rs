@@ -80,7 +80,7 @@ impl Membership {
                 format!("before the previous change, entry {index}, is committed")
             }
             Demand::OwnTerm if self.applied[usize::from(leader)] != term => {
-                format!("before it has committed an entry from its own term, {term}")
+                format!("before it has committed an entry from its own term ({term})")
             }
             Demand::CaughtUp => {
                 let behind = servers(new.voters & !old.all_voters()).find(|&server| {
@@ -112,7 +112,7 @@ impl Membership {
         let have = self.stored.get(&term)?.iter().rev().fold(0, |mask, last| mask << 1 | u16::from(*last >= index));
         (!config.is_quorum(have)).then(|| {
             let (name, have, config) = (ctx.name(node), listed(ctx, have), config.text(ctx));
-            format!("{name} commits entry {index}, which is only on {have}. That is no majority of its configuration ({config}).")
+            format!("{name} commits entry {index}, which is only on {have}. That is not a majority of its configuration ({config}).")
         })
     }
 }

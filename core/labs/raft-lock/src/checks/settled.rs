@@ -163,7 +163,7 @@ impl Stuck {
                 return Some(format!("{name} is queued for a lock without knowing it."));
             }
             if waits && !reaches_idle(&graph, me) {
-                return Some(format!("{name} is waiting only for clients that are blocked themselves."));
+                return Some(format!("{name} is waiting only for clients that are themselves blocked."));
             }
         }
         None

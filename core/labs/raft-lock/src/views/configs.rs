@@ -35,7 +35,7 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Option<Panel> {
     };
     Some(Panel::Table {
         title: "Configurations".into(),
-        says: "Each server uses the latest configuration in its log (marked c there), even if it is pending: not known to be committed. Joint consensus needs both majorities.".into(),
+        says: "Each server uses the latest configuration in its log (marked “c”), even if it is pending (not yet known to be committed). Joint consensus needs both majorities.".into(),
         columns: ["entry", "old voters", "voters", "learners"].map(String::from).to_vec(),
         rows: ctx.names.iter().zip(servers).map(row).collect(),
     })

@@ -31,7 +31,7 @@ pub(super) fn table(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     }
     Panel::Table {
         title: "Locks".into(),
-        says: "The lock table on the most up-to-date server. Holders are shown with their fencing token and any repeat acquisitions, waiting clients in queue order."
+        says: "The lock table on the most up-to-date server. Holders are shown with their fencing token and any repeat acquisitions. Waiting clients are listed in queue order."
             .into(),
         columns: vec!["held by".into(), "waiting".into()],
         rows,

@@ -84,7 +84,7 @@ impl Check<ZkLock> for AcknowledgedSurvives {
             return None;
         }
         let explain = format!(
-            "A client has seen transaction {}, but at the end of the run no server has applied beyond log position {newest}.",
+            "A client has seen transaction {}, but at the end of the run no server has applied anything beyond log position {newest}.",
             self.first.at(self.told.0 - 1)
         );
         Some(Broken { explain, events: vec![self.told.1] })

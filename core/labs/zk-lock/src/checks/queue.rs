@@ -160,7 +160,8 @@ impl Check<ZkLock> for BalancedUnlock {
             Note::Lock(state) if state.word == LockWord::Released && state.held => {
                 let grant = take((state.token, state.mode))?;
                 let (me, lock) = (watch.ctx.name(record.node), quote_name(&state.path));
-                let explain = format!("{me} releases {lock}, although it has locked it more often than unlocked it.");
+                let explain =
+                    format!("{me} releases {lock}, although it has locked it more times than it has unlocked it.");
                 return Some(Broken { explain, events: vec![grant, id] });
             }
             _ => {}

@@ -52,7 +52,7 @@ pub(super) fn accesses(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let stale = newest().filter(|(_, past)| is_stale(past)).take(PAST_MAX / 2);
     Panel::Table {
         title,
-        says: "Accesses with an outdated token first, then the newest.".into(),
+        says: "Accesses with an outdated token are listed first, followed by the most recent ones.".into(),
         columns: ["result", "client", "token", "access", "ms"].map(String::from).to_vec(),
         rows: stale.chain(newest().filter(|(_, past)| !is_stale(past))).take(PAST_MAX).map(row).collect(),
     }

@@ -47,7 +47,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let queues = tree.map(queues).unwrap_or_default();
     let Some(tree) = tree.filter(|_| !queues.is_empty()) else {
         let wanted = seen.iter().filter_map(client_of).any(|client| !client.locks.is_empty());
-        let says = if wanted { "The queue is empty." } else { "Nobody has or wants a lock." };
+        let says = if wanted { "The queue is empty." } else { "No client is holding or waiting for a lock." };
         return Panel::Graph { title, says: says.into(), nodes: Vec::new(), edges: Vec::new() };
     };
     let (mut nodes, mut edges) = (Vec::new(), Vec::new());

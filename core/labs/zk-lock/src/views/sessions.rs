@@ -14,7 +14,7 @@ const PARTS: u64 = 10;
 pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let title = "Sessions".to_string();
     let Some((me, leader)) = leader_of(ctx, seen) else {
-        let says = "There is no leader, so no session expires.".into();
+        let says = "There is no leader, so sessions cannot expire.".into();
         return Panel::Matrix { title, says, columns: Vec::new(), rows: Vec::new() };
     };
     let Role::Leading(lead) = &leader.role else { unreachable!("it leads") };
@@ -53,7 +53,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     Panel::Matrix {
         title,
         says: format!(
-            "Time left of each session's {} timeout, as seen by {}. Any message from the client resets it.",
+            "Time remaining on each session's {} timeout, as seen by {}. Any message from the client resets it.",
             if all_equal { format!("{} ms", millis_text(session_us)) } else { "own".into() },
             ctx.name(me)
         ),

@@ -83,14 +83,14 @@ pub(crate) fn outlook(setup: &Setup, rule: LinkRule) -> Outlook {
         Field::new("round trip", format!("rarely over {}", ms(round_us))),
     ];
     let (mark, says) = if round_us >= client.silence_us() {
-        (Mark::Bad, "A round trip takes longer than the client's timeout, so connections rarely last.")
+        (Mark::Bad, "A round trip takes longer than the client's timeout, so connections keep dropping.")
     } else if 2 * round_us >= client.connect_us(setup.servers) {
         (
             Mark::Bad,
             "Opening a session takes longer than the connection timeout, so clients keep switching servers and rarely connect.",
         )
     } else if round_us >= least_us {
-        (Mark::Bad, "A round trip takes longer than the servers' timeout, so leaders do not last.")
+        (Mark::Bad, "A round trip takes longer than the servers' timeout, so leaders are short-lived.")
     } else if rule.loss_ppm > 300_000 {
         (Mark::Held, "So many messages are lost that healthy connections and leaders time out.")
     } else if client.session_us / 3 * 2 <= most_us {
@@ -122,7 +122,7 @@ fn shortened_session(client: &ClientSetup) -> Option<String> {
         format!("Set tick_ms to {} to get the full timeout.", millis_text(needed_tick_us))
     } else {
         format!(
-            "The largest tick_ms, {}, allows {} ms.",
+            "Even the maximum tick_ms ({}) allows only {} ms.",
             millis_text(PERIOD_US_MAX),
             millis_text(SESSION_TICKS_MAX * PERIOD_US_MAX)
         )

@@ -79,7 +79,7 @@ fn reason(stored: &'static str) -> &'static str {
         "a follower knows more" => "a follower has a newer history",
         "a majority has all that it has" => "a majority has synchronised with it",
         "no majority answers" => "it has lost contact with the majority",
-        "its own clock says so" => "the timeout has passed on the client's own clock",
+        "its own clock says so" => "the timeout has elapsed on the client's own clock",
         "a server says so" => "a server reports that it has ended",
         "nothing was heard of the server for too long" | "nothing is heard of the server" => {
             "the server has been silent for too long"
@@ -212,7 +212,7 @@ fn turned_away(me: &str, turned: &Turned) -> String {
         ),
         Turned::NoConnection => {
             format!(
-                "{me} does not recognise this connection: it has restarted or lost its leader since, or the client has reconnected."
+                "{me} does not recognise this connection: it has since restarted or lost its leader, or the client has reconnected."
             )
         }
     }
@@ -238,9 +238,11 @@ fn lock(me: &str, state: &LockState) -> (String, &'static str) {
 
 fn nested(ctx: &Ctx, me: &str, acquired: bool) -> String {
     match acquired {
-        true if ctx.setup.broken.no_hold_count => format!("Broken on purpose: {me} locks again without counting."),
-        true => format!("{me} already holds this lock, so it raises its hold count without asking a server."),
-        false => format!("{me} has locked more often than it has unlocked, so it keeps its node."),
+        true if ctx.setup.broken.no_hold_count => {
+            format!("Broken on purpose: {me} locks again but keeps no hold count.")
+        }
+        true => format!("{me} already holds this lock, so it increments its hold count without asking a server."),
+        false => format!("{me} has acquired the lock more times than it has released it, so it keeps its node."),
     }
 }
 
@@ -258,7 +260,7 @@ fn accessed(ctx: &Ctx, access: &FileAccess) -> (String, &'static str) {
     let (by, token) = (ctx.name(access.by), access.access.token);
     let says = if !access.accepted {
         let readers = if access.access.file_op.is_read() {
-            " It could also be sharing the lock with a later reader, but the file cannot tell from tokens alone."
+            " The client may instead be sharing the lock with a later reader, but the file cannot tell from tokens alone."
         } else {
             ""
         };

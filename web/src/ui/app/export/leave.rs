@@ -184,7 +184,7 @@ pub(super) fn copied(what: &str, worked: bool) -> Msg {
     let text = if worked {
         format!("Copied the {what} to the clipboard.")
     } else {
-        format!("The browser blocked copying the {what}. Save a file instead.")
+        format!("The browser did not allow the {what} to be copied. Save a file instead.")
     };
     Msg::Notice { text, is_error: !worked }
 }
