@@ -298,6 +298,14 @@ impl Player {
             (progress.verdict, progress.given) = (Verdict::Shown, answer.given());
             return Ok(self.uncover(s, animate));
         }
+        // The user may have changed the run so that the task's events no longer happen.
+        self.perform_task(s, animate).or_else(|_| {
+            self.enter(s, self.at, false)?;
+            self.perform_task(s, animate)
+        })
+    }
+
+    fn perform_task(&mut self, s: &mut Session, animate: bool) -> Result<Option<Goal>, String> {
         let moves = self.guide.steps[self.at].check.as_ref().map(|c| c.show.clone()).unwrap_or_default();
         let mut goal = None;
         for one in moves {
