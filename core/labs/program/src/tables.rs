@@ -87,7 +87,7 @@ fn rules(description: &'static Description) -> &'static [Rule] {
             source: intern(&format!("line {}", rule.line)),
         })
     });
-    table(own.chain([Rule::safety(NO_ERRORS, "No handler and no rule raises an exception.", "Python")]))
+    table(own.chain([Rule::safety(NO_ERRORS, "No handler or rule raises an exception.", "Python")]))
 }
 
 fn switch(name: &'static str, says: &'static str, description: &'static Description, rules: &[Rule]) -> Switch {

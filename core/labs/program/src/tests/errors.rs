@@ -64,7 +64,6 @@ fn code_that_never_ends_is_stopped() {
         ("sum(range(10**15))", ENDLESS),
         ("import itertools; max(itertools.count())", ENDLESS),
         ("exec('while 1: pass')", ENDLESS),
-        ("s = 'x'\n        while True: s += s", "line 4: TimeoutError"),
         ("while True: print(1)", "line 3: RuntimeError: one event is limited to 10,000"),
         ("self.go()", "line 3: RecursionError: maximum recursion depth exceeded"),
         ("[0] * 10**12", "line 3: MemoryError"),
