@@ -239,7 +239,7 @@ fn lock(me: &str, state: &LockState) -> (String, &'static str) {
 fn nested(ctx: &Ctx, me: &str, acquired: bool) -> String {
     match acquired {
         true if ctx.setup.broken.no_hold_count => {
-            format!("Broken on purpose: {me} locks again but keeps no hold count.")
+            format!("Broken on purpose: {me} locks again without keeping a hold count.")
         }
         true => format!("{me} already holds this lock, so it increments its hold count without asking a server."),
         false => format!("{me} has acquired the lock more times than it has released it, so it keeps its node."),
