@@ -91,6 +91,16 @@ fn Choosers(props: &ModelProps) -> Html {
         let builtin = spec.scenario(&id).unwrap_or(&spec.scenarios[0]);
         Command::Builtin(spec, builtin.id)
     });
+    // After a choice and an immediate Back, Yew sees no change, but the menu still shows the choice.
+    let menus = [use_node_ref(), use_node_ref()];
+    use_effect_with(
+        (s.scenario_mark(), menus.clone(), [spec.id, s.builtin_id().unwrap_or_default()]),
+        |(_, menus, ids)| {
+            for (menu, id) in menus.iter().filter_map(NodeRef::cast::<web_sys::HtmlSelectElement>).zip(ids) {
+                menu.set_value(id);
+            }
+        },
+    );
     // Parsed once per lab.
     let titles = use_memo(s.lab(), move |_| {
         let title = |json: &str| labs::parse(json).map(|s| s.title).unwrap_or_default();
@@ -98,10 +108,10 @@ fn Choosers(props: &ModelProps) -> Html {
     });
     html! {
         <div class="choosers" {onpointerdown} {onkeydown} {onchange}>
-            <select aria-label="Lab" onchange={on_lab}>
+            <select aria-label="Lab" ref={&menus[0]} onchange={on_lab}>
                 { for labs::all().map(|lab| choice(lab.spec().id, lab.spec().id == spec.id, lab.spec().title)) }
             </select>
-            <select aria-label="Scenario" onchange={on_scenario}>
+            <select aria-label="Scenario" ref={&menus[1]} onchange={on_scenario}>
                 if s.builtin_id().is_none() { { choice("", true, s.title()) } }
                 { for spec.scenarios.iter().zip(titles.iter()).map(|(b, title)| choice(b.id, s.builtin_id() == Some(b.id), title)) }
             </select>
