@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildCli, run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
-import { ask, hash, header, load, openFile, picture, place, ready, records, start, tab, text, toEnd } from '../helpers.ts';
+import { hash, header, load, openFile, picture, place, ready, records, start, tab, text, toEnd } from '../helpers.ts';
 
 const PROGRAMS = join(import.meta.dirname, '..', '..', 'programs');
 const FIRST = readFileSync(join(PROGRAMS, 'first.py'), 'utf8');
@@ -135,7 +135,7 @@ class Echo(Process):
 `);
   await panel(page).getByRole('textbox', { name: 'Arguments' }).first().fill('"Ada"');
   await button(page, 'Run these processes').click();
-  await ask(page, 'WHO');
+  await page.locator('.card.act .go').click();
   await expect.poll(() => labels(page, 'reply')).toEqual(['ME(Ada)']);
 });
 
@@ -147,7 +147,7 @@ test('the gallery opens algorithms and own programs', { tag: '@phone' }, async (
   for (const name of ['Paxos', 'Mine']) {
     await (await header(page, 'Gallery')).click();
     await expect(gallery.locator('canvas[width]')).toHaveCount(30, { timeout: 60_000 });
-    await gallery.getByRole('button', { name }).click();
+    await gallery.getByRole('button', { name: new RegExp(`^${name}`) }).click();
     await expect(code(page)).toContainText(`${name}:`);
   }
 });

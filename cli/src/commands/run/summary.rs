@@ -64,7 +64,7 @@ fn next_commands(run: &Run, options: &Options) -> Vec<String> {
     if !options.diagram {
         lines.push(format!("Diagram: lightcone run {name}{changes} --diagram"));
     }
-    // `render` has neither option, so with them it would draw a different run.
+    // `render` lacks `--until-ms` and `--settle`, so suggest it only if neither was given.
     if run.is_violated() && changes.is_empty() {
         lines.push(format!("Figure:  lightcone render {name} --preset page -o violation.svg"));
     }

@@ -22,7 +22,7 @@ struct Lock {
 }
 
 impl Lock {
-    /// The index of a process's grant with this token. Failing that, an unknown token matches any.
+    /// The index of a process's grant with this token. Without an exact match, `None` matches any token.
     fn place(&self, process: &str, token: Option<u64>) -> Option<usize> {
         let own = |h: &&Holder| *h.process == *process;
         let exact = |h: &Holder| *h.process == *process && h.token == token;

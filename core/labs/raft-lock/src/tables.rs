@@ -184,7 +184,7 @@ static OPERATIONS: [Operation; 9] = [
     },
 ];
 
-/// An HTTP request that a client performs, starting with the server that the request addresses.
+/// An HTTP request that is handed to a client, which tries the addressed server first.
 const fn form(method: &'static str, path: &'static str, operation: &'static str) -> HttpForm {
     let performer = Performer::Client { role: "client", key: "client_id" };
     HttpForm { method, path, at: &["server"], operation, asked: Some("via"), performer, query: &[], body: &[] }

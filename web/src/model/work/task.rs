@@ -208,7 +208,7 @@ fn write(mut run: Box<Run>, known: u32, form: Form, chosen: Chosen) -> (State, R
     if before < known {
         run.seek(before.saturating_add(RECORDS_A_STEP).min(known));
         let now = run.trace().len();
-        // The run may end early.
+        // No new records: the run ended before `known`.
         let known = if now == before { now } else { known };
         return (State::Writing { run, known, form, chosen }, Report::Progress(u64::from(now), u64::from(known)));
     }

@@ -78,7 +78,7 @@ pub(crate) fn on_request_vote(at: At<'_>, server: &mut Server, from: NodeId, mes
         unreachable!("a request for a vote")
     };
     let setup = &at.ctx.setup;
-    // A server votes whatever its own configuration says, because that may be outdated (thesis 4.1).
+    // A server votes even if its configuration, which may be outdated, does not list it (thesis 4.1).
     if setup.broken.learners_never_vote && !server.config(at.ctx).is_voter(at.me) {
         return out.with_input(Some(Note::Voted(Voted { pre, candidate: from, because: Because::NotVoter })), None);
     }
