@@ -25,10 +25,13 @@ use std::rc::Rc;
 /// Programs that stay loaded. An older one is loaded again when it is needed.
 const LOADED_MAX: usize = 8;
 
+/// Programs with their numbers, newest first.
+type Loaded = VecDeque<(u32, Rc<Program>)>;
+
 thread_local! {
     // Never dropped: Python objects depend on RustPython's thread-locals, which may be destroyed first.
     static INTERPRETER: ManuallyDrop<Interpreter> = ManuallyDrop::new(native::interpreter());
-    static LOADED: ManuallyDrop<RefCell<VecDeque<(u32, Rc<Program>)>>> = ManuallyDrop::default();
+    static LOADED: ManuallyDrop<RefCell<Loaded>> = ManuallyDrop::default();
 }
 
 /// Answers an encoded [`Request`]. Each thread starts its own interpreter and never frees it, so reuse threads.

@@ -46,7 +46,7 @@ fn the_session_timeout_is_negotiated_to_at_most_twenty_ticks_and_the_user_is_tol
         (r#""per_client":{"c1":{"session_ms":700}}"#, 700, None),
         (r#""session_ms":700,"per_client":{"c1":{"session_ms":5000}}"#, 2_000, Some("Set tick_ms to 250 ")),
         (r#""tick_ms":50"#, 1_000, Some("Set tick_ms to 100 ")),
-        (r#""session_ms":60000"#, 2_000, Some("allows 10000 ms")),
+        (r#""session_ms":60000"#, 2_000, Some("allows only 10000 ms")),
     ] {
         let acts = [(1_500, ask(1, "sync", "")), (1_501, on("crash", "c1"))];
         let expiries = |after_ms: u64| metric(&act(setup, &acts, 1_500 + after_ms), "session_expiries");
