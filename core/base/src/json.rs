@@ -7,10 +7,12 @@
 
 mod pasted;
 mod records;
+mod words;
 mod write;
 
 pub use pasted::repair;
 pub use records::records;
+pub use words::in_words;
 pub use write::{JsonObject, list, millis_text, pretty, probability_text, quote};
 
 use borsh::BorshSerialize;

@@ -11,6 +11,17 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
     short
 }
 
+/// An identifier such as `no-acks` or `lock_type` as separate words.
+pub fn spaced(identifier: &str) -> String {
+    identifier.replace(['-', '_'], " ")
+}
+
+/// The text with its first letter in upper case.
+pub fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
 /// Formats a number with thousands separators.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();

@@ -120,6 +120,9 @@ impl History {
             Kind::Receive => named(record.message),
             Kind::Drop => drop_label(record, &named),
             Kind::Act if let Some(act) = self.act(record) => self.act_words(act, &named),
+            Kind::Request if let Some(Act::Request(request)) = self.act(record) => {
+                request.plain_words(self.machine.names())
+            }
             _ => self.describe(record).0,
         })
     }

@@ -4,13 +4,17 @@
 //! [`complete`] provides completions.
 
 mod complete;
+mod sequence;
 #[cfg(test)]
 mod tests;
 mod verbs;
 mod words;
+mod write;
 
 pub use complete::{Completion, complete};
+pub use sequence::parse_sequence;
 pub use verbs::{VERBS, Verb};
+pub use write::write;
 
 use super::http::{self, column};
 use super::{Cast, read_act};
@@ -270,6 +274,9 @@ fn act<'a>(
                 return writer.error(word, format!("expected \"{key}\", as in: {}", verb.usage));
             }
             SlotTakes::Word => continue,
+            SlotTakes::Number if let Some((from, to, n)) = on_link(word.text).filter(|_| *key == "id") => {
+                inner.text("from", from).text("to", to).raw("n", &any_json(n))
+            }
             SlotTakes::Number => inner.raw(key, &any_json(word.text)),
             SlotTakes::Node | SlotTakes::Timer | SlotTakes::Operation => inner.raw(key, &text_json(word.text)),
         };
@@ -315,6 +322,12 @@ fn act<'a>(
     // Report missing keys at the end of the line.
     writer.places.push((format!("$.{}", verb.act), end));
     Ok(writer.finish(verb.act, inner))
+}
+
+/// Splits `P1->P2#3`, the third message on a link.
+fn on_link(text: &str) -> Option<(&str, &str, &str)> {
+    let (link, n) = text.split_once('#')?;
+    link.split_once("->").map(|(from, to)| (from, to, n))
 }
 
 /// The value of a verb's key as JSON.

@@ -30,6 +30,8 @@ pub const UNTIL_US_DEFAULT: u64 = 1_000_000;
 pub const TITLE_BYTES_MAX: usize = 1_000;
 /// Maximum number of acts in a scenario: enough for hours of interactive use.
 pub const ACTS_MAX: usize = 100_000;
+/// Message delays between two steps of a sequence: enough for a request that takes several round trips.
+const SEQUENCE_DELAYS: u64 = 12;
 
 /// Everything needed to reproduce a run.
 #[derive(Clone, PartialEq, Eq)]
@@ -182,6 +184,23 @@ impl Scenario {
     /// Parses a [`console`] line for this scenario.
     pub fn read_line(&self, line: &str) -> Result<Act, InputError> {
         console::parse(line, &Cast::of(&*self.machine()))
+    }
+
+    /// An act as a [`console`] line.
+    pub fn write_line(&self, act: &Act) -> String {
+        console::write(act, &Cast::of(&*self.machine()))
+    }
+
+    /// A run with the same settings in which the steps of a [sequence](console::parse_sequence) happen one at a time.
+    pub fn with_sequence(&self, text: &str) -> Result<Scenario, InputError> {
+        let acts = console::parse_sequence(text, &Cast::of(&*self.machine()))?;
+        // The lab's first scenario has delays that suit its timers.
+        let network = self.builtins().next().map_or(self.network, |(_, first)| first.network);
+        let gap_us = SEQUENCE_DELAYS * network.delay.mean_us();
+        let planned = |(step, act): (u64, Act)| PlannedAct { when: When::At(step * gap_us + gap_us / 4), act };
+        let until_us = if acts.is_empty() { UNTIL_US_DEFAULT } else { acts.len() as u64 * gap_us + gap_us / 4 };
+        let acts = (0..).zip(acts).map(planned).collect();
+        Ok(Scenario { setup: self.setup.clone(), network, acts, until_us, ..Scenario::empty(self.lab) })
     }
 
     /// Completions for a console line at byte offset `cursor`.

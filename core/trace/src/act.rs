@@ -1,7 +1,7 @@
 //! Acts: the user's interventions in a run, as data.
 
 use lightcone_base::ids::{MessageId, NodeId, RecordId};
-use lightcone_base::json::{JsonObject, list, millis_text, quote};
+use lightcone_base::json::{JsonObject, in_words, list, millis_text, quote};
 use lightcone_tables::{Fields, LinkChange, Operation};
 
 /// Values in a request's label are truncated to this length. `data` keeps the full value.
@@ -237,6 +237,19 @@ impl Act {
         self.words_with(names, &|id| id.to_string())
     }
 
+    /// Like [`Act::words_with`], but with all details and no JSON. Traces keep the released wording.
+    pub fn plain_words(&self, names: &[String], message: &dyn Fn(MessageId) -> String) -> String {
+        match self {
+            Act::Request(request) => format!("{}: {}", names[usize::from(request.node)], request.plain_words(names)),
+            Act::Link { change, .. } | Act::Network(change) => {
+                let mut settings = JsonObject::new();
+                change.write(&mut settings);
+                format!("{}: {}", self.words(names), in_words(&settings.end()))
+            }
+            _ => self.words_with(names, message),
+        }
+    }
+
     /// Like [`Act::words`], with custom names for messages.
     pub fn words_with(&self, names: &[String], message: &dyn Fn(MessageId) -> String) -> String {
         let name = |node: &NodeId| names[usize::from(*node)].as_str();
@@ -283,6 +296,13 @@ impl RequestAct {
     pub fn write_data(&self, names: &[String], data: &mut JsonObject) {
         data.text("op", self.operation.name);
         write_args(&self.args, self.operation, names, data);
+    }
+
+    /// The operation and its arguments, without JSON.
+    pub fn plain_words(&self, names: &[String]) -> String {
+        let mut args = JsonObject::new();
+        self.args.write(self.operation.args, names, &mut args);
+        format!("{} {}", self.operation.name, in_words(&args.end())).trim_end().into()
     }
 
     /// The request's label, with long values truncated.

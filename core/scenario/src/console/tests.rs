@@ -252,3 +252,29 @@ fn a_body_that_is_offered_can_be_sent() {
     let act = empty("causal-kv").read_line(&format!("POST node2 /put {body}"));
     assert_eq!(act.as_ref().map(Act::kind), Ok("request"), "{act:?}");
 }
+
+#[test]
+fn acts_are_written_as_they_are_typed() {
+    let scenario = empty("vector-clocks");
+    for line in [
+        "P1 send to=P2 message=m1",
+        r#"P1 send to=P2 message="12""#,
+        r#"P1 multicast message="a, b""#,
+        "partition P1 P2 | P3",
+        "link P1 P2 delay=5..20 loss=0.1",
+        "duplicate 17",
+        "deliver P1->P2#3 in 30",
+        "workload local count=20 every=10 nodes=P1,P2",
+        "heal",
+    ] {
+        assert_eq!(scenario.write_line(&scenario.read_line(line).expect(line)), line);
+    }
+}
+
+#[test]
+fn a_sequence_may_abbreviate() {
+    let run = empty("mesi").with_sequence("C1 R A, c2: w A;\r\nC3 write B \"x, y\", crash C1,").expect("a sequence");
+    let lines: Vec<String> = run.acts.iter().map(|planned| run.write_line(&planned.act)).collect();
+    assert_eq!(lines, ["C1 read key=A", "C2 write key=A value=2", "C3 write key=B value=\"x, y\"", "crash C1"]);
+    assert_eq!(run.with_sequence("C1 R A, C9 W A").expect_err("there is no C9").path, "step 2, “C9 W A”");
+}
