@@ -16,6 +16,7 @@ mod memory;
 mod panels;
 mod program;
 mod sight;
+mod start;
 mod words;
 
 pub(crate) use app::App;

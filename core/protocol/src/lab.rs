@@ -103,10 +103,12 @@ pub struct Capabilities {
     pub history: bool,
     /// Logs of other programs can be replayed in it.
     pub log: Option<FromLog>,
+    /// Runs can be drawn by hand: it has the operations `local` and `send TO MESSAGE`, and sends nothing by itself.
+    pub drawing: bool,
 }
 
 impl Capabilities {
-    pub const NONE: Capabilities = Capabilities { memory_trace: None, history: false, log: None };
+    pub const NONE: Capabilities = Capabilities { memory_trace: None, history: false, log: None, drawing: false };
 }
 
 /// Implements [`Lab`] for protocol `P`, for the list of labs.

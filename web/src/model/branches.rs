@@ -6,6 +6,8 @@ mod compare;
 pub(crate) mod drafts;
 pub(crate) mod opened;
 mod saved;
+pub(crate) mod settings;
+pub(crate) mod tables;
 
 pub(crate) use compare::{Compare, Difference, OtherClock, only_in};
 pub(crate) use saved::{Saved, kept_object};
@@ -46,21 +48,23 @@ pub(crate) enum BranchCommand {
     Seed(String),
     /// Index of the action, and its new time in milliseconds.
     Move(usize, String),
-    /// Index of the action, and its replacement as JSON.
+    /// Index of the action, and its replacement as a console line.
     Change(usize, String),
     Duplicate(usize),
     Remove(usize),
-    /// Time in milliseconds, and the action as JSON.
+    /// Time in milliseconds, and the action as a console line.
     Add(String, String),
 }
 
 /// The run to compare with.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Beside {
     /// The same scenario with no rule broken.
     Sound,
     /// The same scenario with this switch toggled.
     Switch(&'static str),
+    /// The same scenario with a setup field set to this JSON.
+    Setting(&'static str, String),
     Builtin(&'static str),
 }
 
@@ -149,6 +153,13 @@ impl Tree {
             if *branch.scenario != *scenario {
                 branch.scenario = Rc::new(scenario.clone());
             }
+        }
+    }
+
+    /// Gives a branch other than the current one a new scenario.
+    pub(crate) fn rewrite(&mut self, id: BranchId, scenario: Scenario) {
+        if let Some(branch) = self.branches.iter_mut().find(|b| b.id == id && id != self.current) {
+            (branch.scenario, branch.known) = (Rc::new(scenario), 0);
         }
     }
 

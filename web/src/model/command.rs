@@ -1,6 +1,7 @@
 //! The commands that components send to the page.
 
 pub(crate) mod challenge;
+pub(crate) mod draw;
 pub(crate) mod exercise;
 pub(crate) mod explore;
 pub(crate) mod export;
@@ -13,9 +14,11 @@ pub(crate) mod program;
 use crate::model::layout::{Edge, Slot, Stage};
 use crate::model::memory::FileId;
 use crate::model::{branches, load, log, memory};
+use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{ClockLabels, LabSpec};
 use lightcone_core::trace::{Act, MessageId, NodeId, RecordId, Surgery};
 use lightcone_core::views::diagram::Axis;
+use lightcone_core::views::export::picture::Symbol;
 
 /// Formats of the one-click exports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,21 +58,22 @@ pub(crate) enum Tab {
     Act,
     Network,
     Rules,
-    /// A tab only on small screens.
+    Setup,
     Inspect,
     /// The editor; a tab only on small screens.
     Code,
 }
 
 impl Tab {
-    /// All tabs in display order, with id and title.
-    pub(crate) const ALL: [(Tab, &'static str, &'static str); 13] = [
+    /// All tabs in display order, with id and title. The lab's views have their own titles.
+    pub(crate) const ALL: [(Tab, &'static str, &'static str); 14] = [
         (Tab::Code, "code", "Code"),
         (Tab::Act, "act", "Actions"),
         (Tab::Network, "network", "Network"),
         (Tab::Rules, "rules", "Rules"),
-        (Tab::Lab, "lab", "Clocks"),
-        (Tab::Inspect, "inspect", "Inspect"),
+        (Tab::Setup, "setup", "Settings"),
+        (Tab::Inspect, "inspect", "Why?"),
+        (Tab::Lab, "lab", ""),
         (Tab::Events, "events", "Events"),
         (Tab::Metrics, "metrics", "Metrics"),
         (Tab::Branches, "branches", "Branches"),
@@ -84,10 +88,29 @@ impl Tab {
         Tab::ALL.iter().find(|(tab, ..)| *tab == self).map_or("", |(_, id, _)| id)
     }
 
-    /// Whether the tab is in the left column.
+    /// Whether the tab is beside the diagram rather than below it.
     pub(crate) fn is_beside(self) -> bool {
-        matches!(self, Tab::Act | Tab::Network | Tab::Rules)
+        matches!(self, Tab::Code | Tab::Act | Tab::Network | Tab::Rules | Tab::Setup | Tab::Inspect)
     }
+
+    /// The panels in the tab that can be closed.
+    pub(crate) fn slots(self) -> &'static [Slot] {
+        match self {
+            Tab::Code => &[],
+            Tab::Act => &[Slot::Act],
+            Tab::Network => &[Slot::Network, Slot::Faults],
+            Tab::Rules => &[Slot::Rules],
+            Tab::Setup => &[Slot::Setup],
+            Tab::Inspect => &[Slot::Inspect],
+            _ => &[Slot::Below],
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RunDialog {
+    New,
+    Compare,
 }
 
 /// A request from the user.
@@ -200,6 +223,19 @@ pub(crate) enum Command {
     Alone,
     Theme,
     Tab(Tab),
+    /// Shows the lab's view with this title.
+    View(String),
+    /// Goes to the next event that is drawn with a symbol.
+    NextMark(Symbol),
+    /// Goes to the start screen, or from there to the run that it shows.
+    Start {
+        open: bool,
+    },
+    /// Opens or closes a dialog that makes a run.
+    RunDialog(Option<RunDialog>),
+    /// Opens a run that the user has just made.
+    NewRun(Box<Scenario>),
+    Draw(draw::DrawCommand),
     /// Resizes the area next to a splitter, in pixels.
     Split(Edge, f64),
     /// Resets a splitter.

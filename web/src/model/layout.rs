@@ -20,7 +20,7 @@ impl Slot {
         (Slot::Network, "network", "Network"),
         (Slot::Faults, "faults", "Faults"),
         (Slot::Setup, "setup", "Settings"),
-        (Slot::Inspect, "inspect", "Inspector"),
+        (Slot::Inspect, "inspect", "Why?"),
         (Slot::Rules, "rules", "Rules"),
         (Slot::Below, "below", "Panels below the diagram"),
     ];
@@ -28,17 +28,11 @@ impl Slot {
     pub(crate) fn id(self) -> &'static str {
         Slot::ALL.iter().find(|(slot, _, _)| *slot == self).map_or("", |(_, id, _)| id)
     }
-
-    pub(crate) fn title(self) -> &'static str {
-        Slot::ALL.iter().find(|(slot, _, _)| *slot == self).map_or("", |(_, _, title)| title)
-    }
 }
 
 /// A splitter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Edge {
-    /// Between the left column and the diagram.
-    Left,
     /// Between the diagram and the right column.
     Right,
     /// Between the diagram and what is below it.
@@ -56,8 +50,7 @@ pub(crate) struct Range {
 impl Edge {
     pub(crate) const fn range(self) -> Range {
         match self {
-            Edge::Left => Range { min: 200, usual: 272, max: 520 },
-            Edge::Right => Range { min: 220, usual: 300, max: 640 },
+            Edge::Right => Range { min: 220, usual: 350, max: 640 },
             Edge::Below => Range { min: 90, usual: 280, max: 900 },
         }
     }
@@ -77,9 +70,8 @@ pub(crate) enum Stage {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Layout {
-    left: u32,
     right: u32,
-    /// Height set by the user. With `None`, the views get what the diagram leaves.
+    /// Height set by the user. With `None`, the views are as tall as they need.
     below: Option<u32>,
     closed: Vec<Slot>,
     pub stage: Stage,
@@ -87,9 +79,7 @@ pub(crate) struct Layout {
 
 impl Default for Layout {
     fn default() -> Self {
-        let usual = |edge: Edge| edge.range().usual;
-        let (left, right) = (usual(Edge::Left), usual(Edge::Right));
-        Layout { left, right, below: None, closed: Vec::new(), stage: Stage::Diagram }
+        Layout { right: Edge::Right.range().usual, below: None, closed: Vec::new(), stage: Stage::Diagram }
     }
 }
 
@@ -97,7 +87,6 @@ impl Layout {
     /// Size of the area next to a splitter, in pixels.
     pub(crate) fn size(&self, edge: Edge) -> u32 {
         match edge {
-            Edge::Left => self.left,
             Edge::Right => self.right,
             Edge::Below => self.below.unwrap_or(edge.range().usual),
         }
@@ -108,7 +97,6 @@ impl Layout {
         let Range { min, max, .. } = edge.range();
         let size = (size.max(0.0) as u32).clamp(min, max);
         match edge {
-            Edge::Left => self.left = size,
             Edge::Right => self.right = size,
             Edge::Below => self.below = Some(size),
         }
@@ -126,9 +114,9 @@ impl Layout {
         self.below.is_some()
     }
 
-    /// Whether all panels are closed.
+    /// Whether all panels of the right column are closed.
     pub(crate) fn is_bare(&self) -> bool {
-        Slot::ALL.iter().all(|(slot, ..)| !self.is_open(*slot))
+        Slot::ALL.iter().all(|(slot, ..)| *slot == Slot::Below || !self.is_open(*slot))
     }
 
     pub(crate) fn is_open(&self, slot: Slot) -> bool {
@@ -142,18 +130,18 @@ impl Layout {
         }
     }
 
-    /// The stored form.
+    /// The stored form. Older versions have the width of a left column in the first place.
     pub(crate) fn text(&self) -> String {
         let closed: Vec<&str> = self.closed.iter().map(|slot| slot.id()).collect();
         let below = self.below.map_or("-".into(), |px| px.to_string());
-        format!("{} {} {below} {} {}", self.left, self.right, closed.join(","), self.stage)
+        format!("- {} {below} {} {}", self.right, closed.join(","), self.stage)
     }
 
     /// Invalid parts keep their defaults.
     pub(crate) fn from_text(text: &str) -> Layout {
         let mut layout = Layout::default();
-        let mut words = text.split(' ');
-        for edge in [Edge::Left, Edge::Right, Edge::Below] {
+        let mut words = text.split(' ').skip(1);
+        for edge in [Edge::Right, Edge::Below] {
             if let Some(size) = words.next().and_then(|w| w.parse::<u32>().ok()) {
                 layout.set(edge, f64::from(size));
             }
@@ -168,11 +156,8 @@ impl Layout {
 
     /// The page's `style` attribute.
     pub(crate) fn style(&self, lanes: usize) -> String {
-        let column = |slots: &[Slot], size: u32| if slots.iter().any(|s| self.is_open(*s)) { size } else { 0 };
-        let left = column(&[Slot::Act, Slot::Network, Slot::Faults, Slot::Setup], self.left);
-        let right = column(&[Slot::Inspect, Slot::Rules], self.right);
         let below = self.below.map_or(String::new(), |px| format!(";--under:{px}px"));
-        format!("--left:{left}px;--right:{right}px;--lanes:{lanes}{below}")
+        format!("--right:{}px;--lanes:{lanes}{below}", self.right)
     }
 }
 
@@ -183,7 +168,7 @@ mod tests {
     #[test]
     fn what_is_kept_comes_back_and_nonsense_stays_as_usual() {
         let mut layout = Layout::default();
-        layout.set(Edge::Left, 300.0);
+        layout.set(Edge::Right, 300.0);
         layout.set(Edge::Below, 1e9);
         layout.toggle(Slot::Rules);
         layout.stage = Stage::Whole;
@@ -194,16 +179,14 @@ mod tests {
         for nonsense in ["", "x", "-1 y  ,,nothing", "999999999999 0 0 "] {
             let read = Layout::from_text(nonsense);
             assert!(Slot::ALL.iter().all(|(slot, _, _)| read.is_open(*slot)), "{nonsense}");
-            assert!(read.size(Edge::Left) <= Edge::Left.range().max);
+            assert!(read.size(Edge::Right) <= Edge::Right.range().max);
         }
     }
 
     #[test]
-    fn a_column_without_open_panels_takes_no_room() {
-        let mut layout = Layout::default();
-        layout.toggle(Slot::Inspect);
-        assert!(layout.style(3).contains("--right:300px"));
-        layout.toggle(Slot::Rules);
-        assert!(layout.style(3).contains("--right:0px"));
+    fn a_layout_with_a_left_column_still_opens() {
+        let layout = Layout::from_text("272 410 150 faults whole");
+        let (right, below) = (410, Some(150));
+        assert_eq!(layout, Layout { right, below, closed: vec![Slot::Faults], stage: Stage::Whole });
     }
 }

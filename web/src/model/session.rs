@@ -74,6 +74,8 @@ pub(crate) struct Session {
     alive: Alive,
     /// Whether a guide is making the current changes.
     guided: bool,
+    /// Whether the user has chosen to draw in the diagram.
+    drawing: bool,
     /// The load that was started last.
     load: Option<Load>,
     /// How often `run` was replaced.
@@ -110,6 +112,7 @@ impl Session {
             shown: 0,
             alive: Alive::default(),
             guided: false,
+            drawing: false,
             load: None,
             runs: 0,
             remake: None,
@@ -138,6 +141,9 @@ impl Session {
         self.panels.take();
         self.count_load();
         look::refresh(self);
+        if let Some(compare) = &mut self.compare {
+            compare.follow(compare.own_us.unwrap_or(self.playback.view_us as u64));
+        }
     }
 
     /// Whether the scenario has ended and its messages have arrived.

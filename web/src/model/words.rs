@@ -3,7 +3,10 @@
 use crate::model::session::Session;
 use lightcone_core::engine::Run;
 use lightcone_core::trace::RecordId;
+use lightcone_core::trace::frame::Panel;
 pub(crate) use lightcone_core::views::diagram::words::event as words_in;
+use std::cmp::Reverse;
+use std::ops::Range;
 
 pub(crate) fn words(s: &Session, id: RecordId) -> String {
     words_in(s.run(), id)
@@ -19,4 +22,20 @@ pub(crate) fn listed_metrics(run: &Run) -> Vec<(&'static str, u64)> {
     let all = run.metrics();
     let is_duplicate = |name: &str| all.iter().any(|(other, _)| name.strip_suffix("_percent") == Some(other));
     all.iter().copied().filter(|(name, _)| !is_duplicate(name)).collect()
+}
+
+/// The views that a text mentions, each with its first place in the text, in the order of the text.
+pub(crate) fn mentions<'a>(text: &str, views: &'a [Panel]) -> Vec<(Range<usize>, &'a str)> {
+    let lower = text.to_ascii_lowercase();
+    let is_whole = |range: &Range<usize>| {
+        !lower[..range.start].ends_with(char::is_alphanumeric) && !lower[range.end..].starts_with(char::is_alphanumeric)
+    };
+    let place = |title: &'a str| {
+        let wanted = title.to_ascii_lowercase();
+        Some((lower.match_indices(&wanted).map(|(at, _)| at..at + title.len()).find(is_whole)?, title))
+    };
+    let mut found: Vec<_> = views.iter().map(Panel::title).filter_map(place).collect();
+    found.sort_by_key(|(range, _)| (range.start, Reverse(range.end)));
+    found.dedup_by(|later, earlier| later.0.start < earlier.0.end);
+    found
 }

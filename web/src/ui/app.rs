@@ -17,7 +17,7 @@ mod room;
 mod state;
 mod working;
 
-use crate::model::command::{Command, Form};
+use crate::model::command::{Command, Form, Tab};
 use crate::model::console::LogRef;
 use crate::model::layout::{Edge, Layout};
 use crate::model::log;
@@ -32,12 +32,14 @@ use crate::platform::{self, Frames, paint};
 use crate::ui::app::menu::ContextMenu;
 use crate::ui::console::Console;
 use crate::ui::controls::{ExportDialog, Header, Help, Transport, close_when_left};
-use crate::ui::diagram::{CutBar, Diagram, Overview, SceneRef, Tip, Toolbar};
+use crate::ui::diagram::{CutBar, Diagram, DrawingBar, Legend, Overview, SceneRef, Tip, Toolbar};
 use crate::ui::panels::{CompareBar, Spoken};
 use crate::ui::program::Rejected;
+use crate::ui::start::Start;
 use crate::ui::words::Glossed;
 use address::opened;
 use commands::first_theme;
+use lightcone_core::base::words::spaced;
 use lightcone_core::views::diagram::lay_out;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::glossary::Glossary;
@@ -77,6 +79,8 @@ pub(crate) struct App {
     embedder: Option<mode::Embedder>,
     /// Only the diagram is shown, for a screenshot.
     alone: bool,
+    /// The start screen is shown.
+    at_start: bool,
     explorer: ExplorerRef,
     cards: ChallengeRef,
     /// The history of operations being checked.
@@ -95,7 +99,9 @@ pub(crate) enum Msg {
     Frame(f64),
     /// A tick that replaces frames in a hidden tab.
     Hidden,
-    /// A script changed the session, or a size changed.
+    /// A script changed the session.
+    Scripted,
+    /// A size changed.
     Changed,
     Do(Command),
     Key(KeyboardEvent),
@@ -145,6 +151,7 @@ impl Component for App {
             mode: Mode::Usual,
             embedder: None,
             alone: false,
+            at_start: address::is_start_address(),
             explorer: Store::new(Explorer::default(), |_| {}),
             cards: working::kept_cards(),
             checker: Store::new(Checker::default(), |_| {}),
@@ -173,7 +180,8 @@ impl Component for App {
                 }
                 return false;
             }
-            Msg::Changed => {
+            Msg::Changed | Msg::Scripted => {
+                self.at_start &= matches!(msg, Msg::Changed);
                 let wide = self.wide();
                 if self.store.read().is_narrower_or_wider(wide) {
                     self.store.change(|s| s.fit_to(wide));
@@ -224,25 +232,34 @@ impl Component for App {
         }
         let model = self.store.model();
         let on = ctx.link().callback(Msg::Do);
+        if self.at_start {
+            return html! {
+                <div class="page start" ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
+                    <Start canvas={self.canvases.diagram.clone()} last_run={address::last_run()} theme={self.theme} on={on.clone()} />
+                    { self.program_view(&model, &on) }{ self.run_dialog_view(&on) }{ self.notices.view(&on) }
+                </div>
+            };
+        }
+        let about = !self.has_about_card() && self.guidance.player.is_none();
         let lanes = self.store.read().run().names().len();
         let glossed = Glossed { glossary: self.glossary.clone(), lab: self.store.read().lab().spec().id };
         html! {
             <ContextProvider<Glossed> context={glossed}>
-            <div class={self.page_class()} data-tab={self.tabs.small.id()} data-beside={self.tabs.left.id()} data-middle={(!self.alone).then(|| self.tabs.middle.id())} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
+            <div class={self.page_class()} data-tab={self.tabs.small.id()} data-point={self.pointed()} style={self.layout.style(lanes)} onclick={self.on_present(ctx)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={self.on_drop(ctx)}>
                 <button class="skip sr" onclick={|_: MouseEvent| platform::focus("#diagram")}>{ "Skip to the diagram" }</button>
                 <Spoken model={model.clone()} on={on.clone()} />
                 <Header model={model.clone()} dark={self.theme == Theme::Dark} layout={self.layout.clone()} guide={self.guidance.player.is_some()} on={on.clone()} />
                 { self.program_view(&model, &on) }
-                { self.left_view(&model, &on) }
                 <main class="middle">
-                    { self.splitter(Edge::Left, &on) }
                     { self.splitter(Edge::Right, &on) }
                     <section class="card diagram" aria-label="Space-time diagram">
-                        <Toolbar model={model.clone()} on={on.clone()} />
+                        <Toolbar model={model.clone()} {about} on={on.clone()} />
+                        <DrawingBar model={model.clone()} on={on.clone()} />
                         <CutBar model={model.clone()} on={on.clone()} />
                         <Diagram model={model.clone()} canvas={self.canvases.diagram.clone()} scene={self.canvases.scene.clone()} on={on.clone()} />
                         { self.hint_view(&on) }
                         <Overview model={model.clone()} canvas={self.canvases.overview.clone()} on={on.clone()} />
+                        <Legend symbols={self.canvases.legend()} theme={self.theme} on={on.clone()} />
                         <Tip model={model.clone()} canvas={self.canvases.diagram.clone()} scene={self.canvases.scene.clone()} below={false} />
                         <CompareBar model={model.clone()} canvas={self.canvases.other.clone()} scene={self.canvases.other_scene.clone()} on={on.clone()} />
                     </section>
@@ -254,7 +271,7 @@ impl Component for App {
                 <Console model={model.clone()} log={self.lines.clone()} open={self.dialogs.console} on={on.clone()} />
                 { self.load_view(&model, &on) }
                 <Transport {model} on={on.clone()} />
-                { self.way_out(&on) }
+                { self.way_out(&on) }{ self.run_dialog_view(&on) }
                 if self.dialogs.help { <Help on={on.clone()} /> }
                 if let Some(first) = self.dialogs.export_dialog { <ExportDialog model={self.store.model()} {first} seen={self.canvases.size()} on={on.clone()} /> }
                 { self.exercise_view(&on) }{ self.working_view(&on) }{ self.notices.view(&on) }
@@ -319,12 +336,13 @@ impl App {
         self.open_linked_exercise();
         self.reopen_log(ctx);
         self.reopen_editor();
+        self.tabs.inspecting = self.store.read().chosen()[0].is_some();
         self.frames.ask();
     }
 
     fn install_api(&self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        platform::install_api(&self.store, move || link.send_message(Msg::Changed), self.canvases.locator());
+        platform::install_api(&self.store, move || link.send_message(Msg::Scripted), self.canvases.locator());
     }
 
     /// Advances playback and paints. Returns whether to render the panels.
@@ -395,7 +413,8 @@ impl App {
         };
         let came = self.store.change(Session::take_consequence);
         if let Some(v) = newest {
-            self.notices.error(format!("Stopped: {} is violated. {}", v.rule, v.explain));
+            self.notices.error(format!("Stopped: the rule “{}” is violated. {}", spaced(&v.rule), v.explain));
+            self.show_tab(Tab::Rules);
         } else if let Some(came) = came {
             self.notices.info(came);
             self.offer_old_future();
@@ -420,7 +439,7 @@ impl App {
         self.paint_other(session, &mut scene, &view);
         paint(&ctx, &scene, self.theme, scale * zoom);
         self.place_hint(&scene, zoom);
-        let moved = self.canvases.set_scene(scene);
+        let moved = self.canvases.set_scene(scene, session);
         self.canvases.paint_companions(session, &self.checker, self.theme);
         if let Some(embedder) = &self.embedder {
             embedder.notify(session);
@@ -433,6 +452,10 @@ impl App {
         session.turn(self.store.read().look().orientation);
         session.fit_to(self.wide());
         self.guidance.forget_run();
+        self.at_start = false;
+        if session.title() != self.store.read().title() {
+            self.tabs.views.clear();
+        }
         if self.mode == Mode::Present {
             session.wait_at_start();
         }

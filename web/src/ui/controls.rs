@@ -17,7 +17,7 @@ mod undo;
 pub(crate) use branch_menu::BranchMenu;
 pub(crate) use drop::{Drop, close, close_when_left};
 pub(crate) use exercise::Exercises;
-pub(crate) use header::Header;
+pub(crate) use header::{GALLERY, Header, NEW_RUN, logo, theme_button};
 pub(crate) use help::{Help, MARKS};
 pub(crate) use leaving::{ExportDialog, use_modal};
 pub(crate) use moments::MomentsMenu;

@@ -1,8 +1,8 @@
 //! Panels such as the inspector, the rules, the lab's views and the event table.
 
+mod about;
 mod acts;
 mod branches;
-mod chips;
 mod compare;
 mod events;
 mod explore;
@@ -11,10 +11,10 @@ mod lab;
 mod metrics;
 mod rules;
 
+pub(crate) use about::About;
 pub(crate) use acts::Acts;
 pub(crate) use branches::Branches;
-pub(crate) use chips::Chips;
-pub(crate) use compare::CompareBar;
+pub(crate) use compare::{CompareBar, ComparedView};
 pub(crate) use events::EventTable;
 pub(crate) use explore::Explore;
 pub(crate) use inspector::{Inspector, Spoken};

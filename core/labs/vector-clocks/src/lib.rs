@@ -37,7 +37,8 @@ use std::sync::Arc;
 pub struct VectorClocks;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<VectorClocks> = LabFor::with(Capabilities { log: Some(from_log), ..Capabilities::NONE });
+pub static LAB: LabFor<VectorClocks> =
+    LabFor::with(Capabilities { log: Some(from_log), drawing: true, ..Capabilities::NONE });
 
 #[cfg(test)]
 fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {

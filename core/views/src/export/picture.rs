@@ -13,7 +13,7 @@ pub mod typst;
 
 pub(crate) use caption::broken;
 pub use caption::{add as add_caption, height as caption_height, words as caption_words};
-pub use legend::add as add_legend;
+pub use legend::{Symbol, add as add_legend};
 pub use tex_text::escape as tex_escape;
 
 use crate::diagram::scene::{Anchor, Point, Rect, Scene};

@@ -1,6 +1,6 @@
 //! Compares two branches: their first difference, and the records that only one has.
 
-use super::BranchId;
+use super::{Beside, BranchId};
 use lightcone_core::engine::Run;
 use lightcone_core::trace::frame::Frame;
 use lightcone_core::trace::{NO_NODE, RecordId};
@@ -35,6 +35,8 @@ pub(crate) struct Compare {
     pub hover: Option<RecordId>,
     /// Its separate time; `None` while it follows the current branch.
     pub own_us: Option<u64>,
+    /// How it is derived from the current branch, if it repeats that branch's actions.
+    pub variant: Option<Beside>,
 }
 
 /// Commands for the time of the compared run.
@@ -67,7 +69,18 @@ impl Compare {
             [only_in(&whole, &run, d.record).collect(), only_in(&run, &whole, d.record).collect()]
         });
         let index = Index::of(&run);
-        Compare { other, frame: run.frame(), index, run, first, alone, until_us, hover: None, own_us: None }
+        Compare {
+            other,
+            frame: run.frame(),
+            index,
+            run,
+            first,
+            alone,
+            until_us,
+            hover: None,
+            own_us: None,
+            variant: None,
+        }
     }
 
     /// The compared run's time, given the current run's.

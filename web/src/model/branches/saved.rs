@@ -61,6 +61,14 @@ impl Saved {
         kept_object(text, FORMAT).and_then(|mut o| o.need("hash")?.string()).is_ok_and(|own| own == hash)
     }
 
+    /// The URL fragment and the title of a stored text, also without loading a program.
+    pub(crate) fn hash_and_title(text: &str) -> Result<(String, Option<String>), InputError> {
+        let mut o = kept_object(text, FORMAT)?;
+        let origin = o.need("origin")?.string()?;
+        let title = Doc::parse(&origin)?.object()?.take("title").map(|title| title.string()).transpose()?;
+        Ok((o.need("hash")?.string()?, title))
+    }
+
     pub(crate) fn parse(text: &str) -> Result<Saved, InputError> {
         let mut o = kept_object(text, FORMAT)?;
         let hash = o.need("hash")?.string()?;

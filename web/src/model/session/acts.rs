@@ -3,6 +3,8 @@
 //! A branch per edit would clutter the tree. An edit shifts later ids, so later actions are anchored to times instead
 //! of records, and name messages by their position on a link.
 
+mod drawing;
+
 use super::Session;
 use lightcone_core::base::json::{Doc, InputError, millis_text};
 use lightcone_core::engine::Run;
@@ -65,7 +67,7 @@ impl Session {
 
     /// Prepares the actions for an edit at `from_us`. Later records and messages will be renumbered, so their ids are
     /// replaced by times and link positions.
-    fn loosened(&self, from_us: u64) -> Vec<PlannedAct> {
+    pub(super) fn loosened(&self, from_us: u64) -> Vec<PlannedAct> {
         self.loosened_where(|_, at_us| at_us >= from_us)
     }
 
@@ -141,8 +143,8 @@ impl Session {
         Ok(())
     }
 
-    pub(crate) fn change_act(&mut self, index: usize, json: &str) -> Result<(), InputError> {
-        let act = self.run.scenario().read_act(json)?;
+    pub(crate) fn change_act(&mut self, index: usize, line: &str) -> Result<(), InputError> {
+        let act = self.run.scenario().read_line(line)?;
         let (planned, at_us, words) = self.planned(index)?;
         if planned.act == act {
             return Ok(());
@@ -171,9 +173,9 @@ impl Session {
         Ok(())
     }
 
-    pub(crate) fn add_act(&mut self, millis: &str, json: &str) -> Result<(), InputError> {
+    pub(crate) fn add_act(&mut self, millis: &str, line: &str) -> Result<(), InputError> {
         let at_us = read_millis(millis)?;
-        let act = self.run.scenario().read_act(json)?;
+        let act = self.run.scenario().read_line(line)?;
         self.room_for_one_more()?;
         let words = self.act_words(&act);
         let mut acts = self.loosened(at_us.saturating_add(1));

@@ -6,6 +6,7 @@ use super::{Kept, Session, kept, look};
 use crate::model::branches::{Branch, BranchId, Saved, Tree};
 use crate::model::link::{Link, sentences};
 use lightcone_core::base::json::{Doc, InputError, millis_text};
+use lightcone_core::base::words::shorten;
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
@@ -211,8 +212,8 @@ impl Session {
         let what = format!("{words} at {} ms", millis_text(self.playback.view_us as u64));
         self.remember(what);
         if loses {
-            // A request's arguments would make the name too long.
-            let short = words.split(" {").next().unwrap_or(words);
+            // All arguments would make the name too long.
+            let short = shorten(words.split(", ").next().unwrap_or(words), 40);
             self.fork(&format!("{short} at {} ms", millis_text(self.playback.view_us as u64)));
         }
     }
@@ -414,7 +415,7 @@ impl Session {
     pub(crate) fn act_words(&self, act: &Act) -> String {
         let trace = self.run.trace();
         let label = |id| if id < trace.message_count() { self.run.quoted_message_label(id) } else { id.to_string() };
-        act.words_with(self.run.names(), &label)
+        act.plain_words(self.run.names(), &label)
     }
 }
 

@@ -1,11 +1,12 @@
 //! Commands that affect only the session, and its setters.
 
-use super::{Session, look};
+use super::{RECORDS_A_FRAME, Session, look};
 use crate::model::command::Command;
 use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::causality::is_event;
 use lightcone_core::views::diagram::Orientation;
+use lightcone_core::views::export::picture::Symbol;
 
 impl Session {
     /// Applies a command, or returns it if it needs more than the session.
@@ -33,6 +34,7 @@ impl Session {
             Command::ZoomHere(factor) => self.zoom(factor, self.viewport.fraction_of(self.now_units())),
             Command::Zoom(factor, place) => self.zoom(factor, place),
             Command::Pan(share) => self.viewport.pan(share),
+            Command::NextMark(symbol) => self.seek_mark(symbol),
             Command::Fit => self.fit(),
             Command::Follow => self.viewport.resume_following(self.now_units()),
             Command::Labels(labels) => self.detail.labels = labels,
@@ -55,6 +57,25 @@ impl Session {
         let next = if forward { (start + 1..trace.len()).find(fits) } else { (0..start).rev().find(fits) };
         if let Some(id) = next {
             self.selection.chosen = first.map_or([Some(id), None], |first| [Some(first), Some(id)]);
+        }
+    }
+
+    /// Goes to the next event with a symbol and selects it. After the last one comes the first.
+    fn seek_mark(&mut self, symbol: Symbol) {
+        let position = self.run.position();
+        let find = |s: &Session, from: RecordId| {
+            let marks =
+                |id: &RecordId| !s.is_hidden(*id) && symbol.marks(&s.run, *id, s.folds() && s.index.is_routine(*id));
+            (from..s.run.trace().len()).find(marks)
+        };
+        if find(self, position).is_none() {
+            self.run.seek_time(self.end_us() as u64, RECORDS_A_FRAME);
+            self.run.seek(position);
+            self.index.update(&self.run);
+        }
+        if let Some(id) = find(self, position).or_else(|| find(self, 0)) {
+            self.seek_event(id);
+            self.selection.chosen = [Some(id), None];
         }
     }
 

@@ -1,9 +1,11 @@
 //! Compares the current run with a branch, a variant with other switches, or another scenario.
 
-use super::Session;
-use crate::model::branches::{Beside, BranchId, Compare, OtherClock};
+use super::{SPAN_MIN, Session};
+use crate::model::branches::{Beside, BranchId, Compare, OtherClock, settings};
 use lightcone_core::base::json::InputError;
 use lightcone_core::labs;
+use lightcone_core::scenario::Scenario;
+use lightcone_core::views::diagram::{Axis, around};
 
 impl Session {
     /// `None` ends the comparison.
@@ -27,8 +29,8 @@ impl Session {
         shown.parent.or_else(|| children().map(|b| b.id))
     }
 
-    /// Adds a branch for another run and compares with it.
-    pub(crate) fn compare_beside(&mut self, beside: Beside) -> Result<(), InputError> {
+    /// The name and scenario of a run to compare with.
+    fn variant(&self, beside: &Beside) -> Result<(String, Scenario), InputError> {
         let mut scenario = self.scenario();
         let name = match beside {
             Beside::Sound => {
@@ -36,29 +38,70 @@ impl Session {
                 "correct protocol".to_string()
             }
             Beside::Switch(name) => {
-                let with = if scenario.setup.turn(name) { "with" } else { "without" };
-                format!("{with} {name}")
+                scenario.setup.turn(name);
+                settings::difference(&scenario, self.run.scenario())
+            }
+            Beside::Setting(field, json) => {
+                // Records and messages have other ids there.
+                scenario.acts = self.loosened(0);
+                scenario = scenario.with_setup_field(field, json)?;
+                settings::difference(&scenario, self.run.scenario())
             }
             Beside::Builtin(id) => {
-                let Some(builtin) = self.lab().spec().scenario(id) else { return Ok(()) };
+                let builtin =
+                    self.lab().spec().scenario(id).ok_or_else(|| InputError::new(*id, "there is no such scenario"))?;
                 scenario = labs::parse(&builtin.json())?;
                 scenario.title.clone()
             }
         };
+        Ok((name, scenario))
+    }
+
+    /// Adds a branch for another run and compares with it.
+    pub(crate) fn compare_beside(&mut self, beside: Beside) -> Result<(), InputError> {
+        let (name, scenario) = self.variant(&beside)?;
         self.remember(format!("compare with “{name}”"));
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         let id = self.tree.beside(&name, scenario);
         self.compare_with(Some(id));
+        if let (Some(compare), Beside::Setting(..) | Beside::Switch(_)) = (&mut self.compare, &beside) {
+            compare.variant = Some(beside);
+            let first_us = compare.first.map_or(0, |first| first.at_us);
+            self.show_to_scale(first_us as f64);
+        }
         Ok(())
     }
 
+    /// Shows what follows a difference on the time axis, the only axis that two runs have in common.
+    fn show_to_scale(&mut self, first_us: f64) {
+        let end_us = self.own_end_us();
+        let span = end_us.min(self.lab().spec().diagram.span_us as f64).max(SPAN_MIN);
+        let from = (first_us - span * 0.2).min(end_us - span).max(0.0);
+        self.pause();
+        self.set_axis(Axis::Time);
+        self.seek_time(from + span);
+        self.viewport.window = (from + around(span).0, from + around(span).1);
+        self.compare_follow();
+    }
+
     pub(super) fn compare_again(&mut self) {
-        if let Some((other, own_us)) = self.compare.as_ref().map(|c| (c.other, c.own_us)) {
-            self.compare_with(Some(other));
-            if let Some(compare) = &mut self.compare {
-                compare.own_us = own_us;
-            }
+        let Some(Compare { other, own_us, variant, .. }) = self.compare.take() else { return };
+        if let Some(Ok((_, scenario))) = variant.as_ref().map(|beside| self.variant(beside)) {
+            self.tree.rewrite(other, scenario);
         }
+        self.compare_with(Some(other));
+        if let Some(compare) = &mut self.compare {
+            (compare.own_us, compare.variant) = (own_us, variant);
+        }
+    }
+
+    /// What to call the current run and the compared one: their settings if those differ, else their branches.
+    pub(crate) fn compared_names(&self) -> Option<[String; 2]> {
+        let other = self.tree.find(self.compare.as_ref()?.other)?;
+        let (ours, theirs) = (self.run.scenario(), &*other.scenario);
+        let differences = [settings::difference(ours, theirs), settings::difference(theirs, ours)];
+        let is_variant = ours.title == theirs.title && !differences[0].is_empty();
+        Some(if is_variant { differences } else { [self.tree.current().name.clone(), other.name.clone()] })
     }
 
     pub(crate) fn set_other_clock(&mut self, clock: OtherClock) {

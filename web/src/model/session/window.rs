@@ -65,7 +65,12 @@ impl Session {
 
     /// Whether routine messages are folded away.
     pub(crate) fn folds(&self) -> bool {
-        self.viewport.axis == Axis::Story && !self.detail.routine
+        self.can_fold() && !self.detail.routine
+    }
+
+    /// Routine messages would bury the story, and the differences between two runs.
+    pub(crate) fn can_fold(&self) -> bool {
+        self.viewport.axis == Axis::Story || self.compare.is_some()
     }
 
     pub(crate) fn toggle_routine(&mut self) {

@@ -74,6 +74,19 @@ impl App {
         self.write_address();
     }
 
+    /// Goes to the start screen, or leaves it for the run that it shows. Back returns from either.
+    pub(super) fn show_start(&mut self, open: bool) {
+        if open {
+            self.write_address();
+            let _ = platform::window().location().set_hash("");
+        } else {
+            platform::push_entry();
+            self.leave_entry();
+            self.at_start = false;
+            self.write_address();
+        }
+    }
+
     /// Keeps the open run for Back and Forward, after the browser has moved to another entry.
     fn leave_entry(&mut self) {
         platform::keep_here(LEFT, platform::kept_here(STORED).as_deref());
@@ -88,6 +101,14 @@ impl App {
     /// Opens what the address asks for after Back, Forward or a link.
     pub(super) fn follow_address(&mut self, ctx: &Context<Self>) {
         if !self.address.is_outdated() {
+            return;
+        }
+        if is_start_address() {
+            self.leave_entry();
+            self.leave_guide();
+            self.notices.dismiss();
+            self.open(first_sight(), "go to the start screen".into());
+            self.at_start = true;
             return;
         }
         let revisited = platform::entry_id().filter(|id| *id != self.address.entry);
@@ -121,7 +142,8 @@ impl App {
 
     pub(super) fn plan_address(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        platform::set_title(&format!("{} · Lightcone", self.store.read().title()));
+        let title = if self.at_start { "Start".into() } else { self.store.read().title() };
+        platform::set_title(&format!("{title} · Lightcone"));
         self.address.timer = Some(Timeout::new(ADDRESS_AFTER_MS, move || link.send_message(Msg::Address)));
     }
 
@@ -141,8 +163,8 @@ impl App {
 
     /// Writes the URL and stores the session for a reload.
     pub(super) fn write_address(&self) -> Kept {
-        if self.address.is_outdated() {
-            // Do not overwrite a URL that the user has just entered.
+        if self.address.is_outdated() || self.at_start {
+            // Do not overwrite a URL that the user has just entered, or the last run with the start screen's.
             return Kept::InLink;
         }
         let session = self.store.read();
@@ -169,6 +191,18 @@ impl App {
             _ => Kept::Nowhere,
         }
     }
+}
+
+/// Whether the URL asks for nothing in particular.
+pub(super) fn is_start_address() -> bool {
+    platform::hash().is_empty() && ["present", "embed"].iter().all(|mode| platform::query(mode).is_none())
+}
+
+/// The URL fragment and title of the run that was open last.
+pub(super) fn last_run() -> Option<(String, Option<String>)> {
+    let read =
+        |text: String| Saved::hash_and_title(&text).ok().or_else(|| link::holds_run(&text).then_some((text, None)));
+    platform::kept(STORED).into_iter().find_map(read)
 }
 
 /// The initial session, and any problem with the link.

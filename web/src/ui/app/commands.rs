@@ -45,12 +45,17 @@ impl App {
         }
         self.alone &= !needs_panels(&command);
         self.note_hint(&command);
+        let keeps_start = keeps_start_screen(&command);
+        // A guide says itself which panel goes with its selection.
+        let chosen = (!matches!(command, Command::Guide(_))).then(|| self.store.read().chosen());
         let left = self.store.change(|s| s.carry_out(command));
         match left {
             None if hovers => {}
             None => self.dialogs.menu = None,
             Some(command) => self.carry_out_outside(ctx, command),
         }
+        self.tabs.inspecting |= chosen.is_some_and(|before| before != self.store.read().chosen());
+        self.at_start &= keeps_start;
     }
 
     /// Acts on the run, and reports a refusal or a new branch.
@@ -197,6 +202,12 @@ fn moves_time(command: &Command) -> bool {
             | Skip(_)
             | SeekEvent(_)
     )
+}
+
+/// Whether the start screen stays after a command, unless that opens a run.
+fn keeps_start_screen(command: &Command) -> bool {
+    use Command::{Dismiss, Files, Open, Program, RunDialog, Start, Theme};
+    matches!(command, Theme | Dismiss | Files(_) | Open(_) | Program(_) | RunDialog(_) | Start { .. })
 }
 
 /// Whether a command opens something that is hidden while only the diagram is shown.

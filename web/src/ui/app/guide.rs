@@ -3,6 +3,7 @@
 mod present;
 
 use super::mode::Mode;
+use super::state::Tabs;
 use super::{App, Msg};
 use crate::model::command::{Command, Tab};
 use crate::model::guide::{Goal, GuideCommand, Player, PlayerRef, TOUR};
@@ -18,6 +19,9 @@ use lightcone_core::views::guide::{EventRef, Guide, PANELS, whole};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
+
+/// The panel in the right column that the guide highlights.
+const POINTED_CONTROLS: &str = ".slot.pointed:not([hidden])";
 
 /// Whether the user allows animations.
 pub(super) fn may_move() -> bool {
@@ -135,7 +139,7 @@ impl App {
             GuideCommand::Event(words) => self.show_event(&words),
             GuideCommand::Panel(panel) => {
                 self.point_at(&panel);
-                self.bring_part(&panel);
+                sight::bring(POINTED_CONTROLS);
                 Ok(())
             }
             GuideCommand::Present { enabled: true } => {
@@ -191,6 +195,7 @@ impl App {
         if restored {
             self.store.change(|s| player.attach(s, step))?;
             self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
+            self.show_what_the_step_mentions();
             return Ok(());
         }
         self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
@@ -205,21 +210,19 @@ impl App {
         self.go_to_lab(lab)?;
         let goal = self.move_by_player(|player, s| player.enter(s, step, may_move()));
         self.guidance.goal = goal.transpose()?.flatten();
-        let first = self.with_player(|player, _| player.points.first().copied()).flatten();
-        if let Some(tab) = first.and_then(Self::tab_of) {
-            self.show_tab(tab);
-        }
-        // On a small screen, scrolling would hide the text. A presentation shows only these views anyway.
-        if let Some(place) = self.guided_panel().filter(|_| self.mode == Mode::Usual && !platform::is_small()) {
-            sight::turn_to_panel(place);
-        }
+        self.show_what_the_step_mentions();
         Ok(())
     }
 
-    /// Index of the first lab view that the step names.
-    fn guided_panel(&self) -> Option<usize> {
-        let views = self.guided_views();
-        self.store.read().panels().iter().position(|panel| views.first().is_some_and(|first| panel.title() == first))
+    fn show_what_the_step_mentions(&mut self) {
+        let points = self.with_player(|player, _| player.points.clone()).unwrap_or_default();
+        self.tabs = Tabs { side: None, views: self.guided_views().to_vec(), ..Tabs::new() };
+        // Of two tabs in one area, the first one named ends up in front.
+        points.iter().rev().filter_map(|part| Self::tab_of(part)).for_each(|tab| self.show_tab(tab));
+        // On a small screen, scrolling would hide the text.
+        if !platform::is_small() {
+            sight::bring(POINTED_CONTROLS);
+        }
     }
 
     pub(super) fn leave_guide(&mut self) {
@@ -249,18 +252,8 @@ impl App {
         let known = PANELS.into_iter().find(|p| *p == part);
         self.with_player(|player, _| player.points = known.into_iter().collect());
         if let Some(tab) = Self::tab_of(part) {
-            self.show_tab(tab);
-        }
-    }
-
-    /// Scrolls a part of the page into view.
-    fn bring_part(&self, part: &str) {
-        match (part, self.guided_panel()) {
-            ("lab", Some(place)) => sight::show_panel(place),
-            ("act", _) => sight::bring(".card.act"),
-            ("setup", _) => sight::bring("[data-slot=setup]"),
-            ("faults", _) => sight::bring("[data-slot=faults]"),
-            _ => sight::raise_tabs(),
+            self.tabs.views = self.guided_views().to_vec();
+            self.open_tab(tab);
         }
     }
 

@@ -75,7 +75,7 @@ impl App {
             Command::Step { forward: false } | Command::Edge { end: false } | Command::Moment { forward: false } => 4,
             Command::Skip(share) if *share < 0.0 => 4,
             Command::NoHints => ALL,
-            Command::Builtin(..) => {
+            Command::Builtin(..) | Command::RunDialog(_) | Command::Draw(_) => {
                 self.hints.rests = true;
                 return;
             }

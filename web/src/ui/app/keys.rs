@@ -41,6 +41,9 @@ impl App {
         if let Some(close) = self.dialogs.close_form() {
             return (key == "Escape").then_some(close);
         }
+        if self.at_start || self.dialogs.run.is_some() {
+            return None;
+        }
         if let Some(command) = self.present_key(e) {
             return Some(Command::Guide(command));
         }
@@ -109,6 +112,7 @@ impl App {
             "p" | "P" => Command::SelectNext { forward: false, extend: e.shift_key() },
             "b" => Command::Tree(BranchCommand::OldFuture),
             "c" => Command::Cut,
+            "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected()?),
             "r" => Command::Look(look::ViewCommand::Routine),
             "o" => Command::Look(look::ViewCommand::Break(None)),
             "v" => Command::Stage(Stage::Views),

@@ -7,7 +7,6 @@ use crate::model::layout::{Layout, Slot, Stage};
 use crate::model::session::{Session, read_millis};
 use crate::model::work::Told;
 use crate::platform;
-use crate::ui::forms::has_situations;
 use lightcone_core::views::guide::CLUSTER;
 use std::cell::RefCell;
 use yew::prelude::*;
@@ -108,20 +107,17 @@ impl App {
         class.extend(self.pacing.is_laying_out().then_some("fresh"));
         class.push(self.guidance.player.is_some().then_some("guided"));
         // On a small screen the inspector then covers the lower third.
-        let chosen =
-            self.mode == Mode::Usual && self.guidance.player.is_none() && self.store.read().chosen()[0].is_some();
-        class.push(chosen.then_some("chosen"));
-        // A history from a file is unrelated to the run, so it replaces the diagram.
-        class.push(
-            (!self.alone && self.tabs.middle == Tab::History && self.checker.read().file.is_some())
-                .then_some("judging"),
-        );
+        let covers = self.mode == Mode::Usual && self.is_inspecting() && self.tabs.small != Tab::Inspect;
+        class.push(covers.then_some("chosen"));
+        // A memory trace or a history from a file is unrelated to the run, so it replaces the diagram.
+        let is_judging = self.is_selected(Tab::History) && self.checker.read().file.is_some();
+        class.push((!self.alone && (is_judging || self.is_selected(Tab::Memory))).then_some("no-diagram"));
+        class.push(self.has_short_column().then_some("short-column"));
         class.push(self.shows_editor().then_some("programming"));
         class.push(self.layout.is_sized().then_some("sized"));
-        class.push(self.layout.is_bare().then_some("bare"));
+        class.push((self.layout.is_bare() && self.guidance.player.is_none()).then_some("bare"));
         class.push(self.alone.then_some("alone"));
         class.push(self.store.read().compare().is_some().then_some("comparing"));
-        class.push(has_situations(&self.store.read()).then_some("situated"));
         match self.layout.stage {
             // These modes have no buttons that would bring the diagram back.
             _ if self.alone || self.mode != Mode::Usual => {}
@@ -175,9 +171,10 @@ impl App {
     pub(super) fn tab_of(part: &str) -> Option<Tab> {
         Some(match part {
             "act" => Tab::Act,
-            "network" | "faults" | "setup" => Tab::Network,
-            "inspect" | "rules" => Tab::Inspect,
-            "switches" => Tab::Rules,
+            "network" | "faults" => Tab::Network,
+            "setup" => Tab::Setup,
+            "inspect" => Tab::Inspect,
+            "rules" | "switches" => Tab::Rules,
             "lab" => Tab::Lab,
             "events" => Tab::Events,
             _ => return None,

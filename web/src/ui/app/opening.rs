@@ -4,16 +4,16 @@ pub(super) mod files;
 pub(super) mod kept;
 pub(super) mod log;
 mod memory;
+mod new_run;
 mod program;
 
 use super::App;
 use crate::model::branches;
 use crate::model::command::{Command, Tab};
 use crate::model::console::{Log, LogRef};
-use crate::model::layout::Slot;
 use crate::model::session::Session;
 use crate::platform;
-use crate::ui::sight;
+use lightcone_core::base::words::spaced;
 use lightcone_core::labs;
 use lightcone_core::protocol::How;
 use std::cell::RefCell;
@@ -44,20 +44,18 @@ impl App {
             Command::Guide(command) => self.guide(ctx, command),
             Command::Line(line) => self.run_line(&line),
             Command::Console { open } => self.dialogs.console = open,
-            Command::Tab(tab) => {
-                self.show_tab(tab);
-                self.open_beside(tab);
-                sight::raise_tabs();
-                // The area with this tab may be closed.
-                if matches!(tab, Tab::Branches | Tab::Acts | Tab::Explore | Tab::History | Tab::Memory)
-                    && !self.layout.is_open(Slot::Below)
-                {
-                    self.layout.toggle(Slot::Below);
-                }
+            Command::Tab(tab) => self.open_tab(tab),
+            Command::View(title) => {
+                self.tabs.views = vec![title];
+                self.open_tab(Tab::Lab);
             }
+            Command::Start { open } => self.show_start(open),
+            Command::RunDialog(dialog) => self.dialogs.run = dialog,
+            Command::NewRun(scenario) => self.open_new_run(*scenario),
+            Command::Draw(command) => self.draw(command),
             Command::Switch(name) => {
                 let next = self.store.read().with_switch(name);
-                self.begin_again(next, format!("switch {name}"));
+                self.begin_again(next, format!("switch “{}”", spaced(name)));
             }
             Command::Setup(field, json) if self.store.read().lab().spec().shows == Some(field) => {
                 let shown = self.store.change(|s| s.look_at(field, &json));

@@ -27,8 +27,8 @@ const REACH: f32 = 14.0;
 const REACH_LINK: f32 = 7.0;
 /// Distance that an arrow key moves a process.
 const KEY_PX: f32 = 12.0;
-/// Height of the pane's heading and padding, in pixels.
-const AROUND: f32 = 70.0;
+/// Height of the pane's padding, in pixels.
+const AROUND: f32 = 16.0;
 /// A partition line extends past both ends by this multiple of its length.
 const BEYOND: f32 = 60.0;
 
@@ -36,6 +36,8 @@ const BEYOND: f32 = 60.0;
 pub(crate) struct Props {
     pub model: Model,
     pub tokens: Tokens,
+    /// It stays mounted, to keep the positions that the user has set.
+    pub hidden: bool,
     pub on: Callback<Command>,
 }
 
@@ -144,7 +146,7 @@ impl Component for Cluster {
         let s = ctx.props().model.get();
         let link = ctx.link();
         html! {
-            <div class="panel cluster">
+            <div class="panel cluster" hidden={ctx.props().hidden}>
                 { self.head(ctx, &s) }
                 <svg ref={self.svg.clone()} id="cluster" class={classes!(self.cutting.then_some("cutting"))} height={format_number(self.size.1)}
                     role="group" aria-label="Processes and messages in transit" tabindex="-1"

@@ -3,17 +3,19 @@
 use super::drop::{Drop, close};
 use super::{Props as ModelProps, UndoButtons, choice, files_of, give_keys_back, value_of};
 use crate::model::Model;
+use crate::model::branches::BranchCommand;
 use crate::model::command::exercise::ExerciseCommand;
 use crate::model::command::export::{ExportCommand, Line};
 use crate::model::command::program::ProgramCommand;
-use crate::model::command::{Command, Form};
+use crate::model::command::{Command, Form, RunDialog};
 use crate::model::guide::GuideCommand;
-use crate::model::layout::{Layout, Slot};
+use crate::model::layout::{Layout, Slot, Stage};
 use lightcone_core::labs;
 use lightcone_core::labs::LABS;
 use yew::prelude::*;
 
-const GALLERY: Command = Command::Program(ProgramCommand::Gallery { open: true });
+pub(crate) const NEW_RUN: Command = Command::RunDialog(Some(RunDialog::New));
+pub(crate) const GALLERY: Command = Command::Program(ProgramCommand::Gallery { open: true });
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -31,9 +33,7 @@ pub(crate) fn Header(props: &Props) -> Html {
     let on = &props.on;
     html! {
         <header class="top">
-            <h1><svg viewBox="0 0 32 32" aria-hidden="true">
-                <path d="M5 5 27 27M27 5 5 27" /><path class="cone" d="M7 4h18l-9 10zM7 28h18l-9-10z" />
-                <circle cx="16" cy="16" r="3.4" /></svg>{ "Lightcone" }</h1>
+            <h1><button class="home" onclick={on.reform(|_| Command::Start { open: true })} title="Go to the start screen">{ logo() }</button></h1>
             <Choosers model={props.model.clone()} on={on.clone()} />
             { guide_button(s.lab().spec().id, props.guide, on) }
             <div class="actions">
@@ -42,11 +42,25 @@ pub(crate) fn Header(props: &Props) -> Html {
                 <button class="share" onclick={on.reform(|_| Command::CopyLink)} title="Copy a link to this run">{ "Share" }</button>
                 <ExportMenu model={props.model.clone()} dark={props.dark} on={on.clone()} />
                 { panels_menu(&props.layout, on) }
-                <button class="icon" onclick={on.reform(|_| Command::Theme)} title="Toggle light or dark theme (t)"
-                    aria-label={if props.dark { "Light theme" } else { "Dark theme" }}>{ if props.dark { "☀" } else { "☾" } }</button>
+                { theme_button(props.dark, on) }
                 <button class="icon" onclick={on.reform(|_| Command::Help { open: true })} aria-label="Help and shortcuts" title="Help and shortcuts (?)">{ "?" }</button>
             </div>
         </header>
+    }
+}
+
+pub(crate) fn logo() -> Html {
+    html! { <>
+        <svg viewBox="0 0 32 32" aria-hidden="true">
+            <path d="M5 5 27 27M27 5 5 27" /><path class="cone" d="M7 4h18l-9 10zM7 28h18l-9-10z" /><circle cx="16" cy="16" r="3.4" />
+        </svg>{ "Lightcone" }
+    </> }
+}
+
+pub(crate) fn theme_button(dark: bool, on: &Callback<Command>) -> Html {
+    html! {
+        <button class="icon" onclick={on.reform(|_| Command::Theme)} title="Toggle light or dark theme (t)"
+            aria-label={if dark { "Light theme" } else { "Dark theme" }}>{ if dark { "☀" } else { "☾" } }</button>
     }
 }
 
@@ -116,6 +130,7 @@ fn Choosers(props: &ModelProps) -> Html {
                 { for spec.scenarios.iter().zip(titles.iter()).map(|(b, title)| choice(b.id, s.builtin_id() == Some(b.id), title)) }
             </select>
             <button onclick={props.on.reform(|_| Command::Reset)} title="Reset this scenario to its start">{ "Reset" }</button>
+            <button onclick={props.on.reform(|_| NEW_RUN)} title="Start with an empty diagram">{ "New run" }</button>
         </div>
     }
 }
@@ -166,6 +181,9 @@ fn ExportMenu(props: &MenuProps) -> Html {
     });
     html! {
         <Drop text="File">
+                { beside(NEW_RUN, "New run", "start with an empty diagram") }
+                { beside(Command::Tree(BranchCommand::Undo), "Undo", "take back the last change") }
+                { beside(Command::CopyLink, "Share", "copy a link to this run") }
                 <button onclick={leave}><b>{ "Export…" }</b><span>{ "save or copy as PDF, LaTeX, Typst, Mermaid, CSV and more, with a choice of range, size and colours" }</span></button>
                 <button onclick={exercise}><b>{ "Exercise…" }</b><span>{ "questions about a run to answer here, print, save or share" }</span></button>
                 { item(Form::Figure, "Figure", "the run's highlights at page width, with a legend, for a report") }
@@ -185,7 +203,6 @@ fn ExportMenu(props: &MenuProps) -> Html {
                     <b>{ "Log your own program" }</b><span>{ "snippets for five languages" }</span>
                 </a>
                 { beside(GALLERY, "Gallery", "browse algorithms and labs") }
-            { beside(Command::CopyLink, "Share", "copy a link to this run") }
                 { beside(Command::Theme, theme, "change the page's colours") }
                 { beside(Command::Help { open: true }, "Help", "quick start, shortcuts and glossary") }
                 { beside(Command::Reset, "Reset", "reset this scenario to its start") }
@@ -219,6 +236,7 @@ fn panels_menu(layout: &Layout, on: &Callback<Command>) -> Html {
         <span class="panels-menu">
             <Drop name="Show or hide panels" text="Panels">
                 { for Slot::ALL.iter().map(row) }
+                <button onclick={on.reform(|_| Command::Stage(Stage::Views))} aria-pressed={(layout.stage == Stage::Views).to_string()}>{ "Swap with the diagram" }</button>
                 <button onclick={on.reform(|_| Command::UsualLayout)}>{ "Reset layout" }</button>
             </Drop>
         </span>

@@ -14,7 +14,7 @@ pub(crate) struct Props {
     pub on: Callback<Command>,
 }
 
-const KEYS: [(&str, &str); 29] = [
+const KEYS: [(&str, &str); 30] = [
     ("Space", "play or pause"),
     (", .", "step one event back or forward"),
     ("← →", "move back or forward in time"),
@@ -36,6 +36,7 @@ const KEYS: [(&str, &str); 29] = [
     ("w", "maximise the panels"),
     ("c", "draw a cut; drag it, or move the selected lane's handle with the arrow keys; Tab selects the next lane"),
     ("b", "after acting at an earlier time, compare the new branch with the original run"),
+    ("Delete", "while editing the diagram, delete the selected event or message"),
     ("Ctrl Z", "undo; Ctrl Shift Z or Ctrl Y to redo"),
     ("[ ]", "go to the previous or next branch"),
     ("d", "show only the diagram, for a screenshot; d or Esc brings back the panels"),

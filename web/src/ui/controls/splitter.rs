@@ -23,8 +23,6 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     // Pointer position and area size at the start of the drag.
     let held = use_mut_ref(|| None::<(f64, f64)>);
     let along = move |e: &PointerEvent| f64::from(if edge == Edge::Below { e.client_y() } else { e.client_x() });
-    // Moving right or down grows the left column and shrinks the other areas.
-    let sign = if edge == Edge::Left { 1.0 } else { -1.0 };
     let down = {
         let held = held.clone();
         Callback::from(move |e: PointerEvent| {
@@ -40,7 +38,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
         let (held, on) = (held.clone(), props.on.clone());
         Callback::from(move |e: PointerEvent| {
             if let Some((start, before)) = *held.borrow() {
-                on.emit(Command::Split(edge, before + sign * (along(&e) - start)));
+                on.emit(Command::Split(edge, before - (along(&e) - start)));
             }
         })
     };
@@ -52,19 +50,18 @@ pub(crate) fn Splitter(props: &Props) -> Html {
                 ("ArrowLeft", false) | ("ArrowUp", true) => -1.0,
                 ("ArrowRight", false) | ("ArrowDown", true) => 1.0,
                 // Minimum and maximum size.
-                ("Home", _) => -sign * f64::INFINITY,
-                ("End", _) => sign * f64::INFINITY,
+                ("Home", _) => f64::INFINITY,
+                ("End", _) => f64::NEG_INFINITY,
                 _ => return,
             };
             e.prevent_default();
             e.stop_propagation();
             let size = part_of(&e, edge).unwrap_or(f64::from(size));
-            on.emit(Command::Split(edge, size + way * sign * KEY_PX));
+            on.emit(Command::Split(edge, size - way * KEY_PX));
         })
     };
     let again = props.on.reform(move |_: MouseEvent| Command::Unsplit(edge));
     let (class, name, way) = match edge {
-        Edge::Left => ("left-edge", "Width of the left column", "vertical"),
         Edge::Right => ("right-edge", "Width of the right column", "vertical"),
         Edge::Below => ("below-edge", "Height of the panels below the diagram", "horizontal"),
     };

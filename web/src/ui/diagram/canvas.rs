@@ -3,9 +3,11 @@
 //! A large component: the meaning of a press depends on all other pointers and keys. The neighbouring files implement
 //! the gestures.
 
+mod pace;
+
 use super::cut::{one_lane, through, whole_line};
+use super::drawing::Surface;
 use super::lane;
-use super::pace::Pace;
 use super::painted::SceneRef;
 use super::retime::{self, Head};
 use super::send;
@@ -18,6 +20,7 @@ use lightcone_core::base::words::counted;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::Orientation;
 use lightcone_core::views::diagram::scene::{Point, Scene};
+use pace::Pace;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use yew::html::Scope;
@@ -29,7 +32,7 @@ const LONG_PRESS_MS: u32 = 550;
 /// Right edge of the triangle before a lane's name.
 const TRIANGLE_PX: f32 = 17.0;
 
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
     pub canvas: NodeRef,
@@ -159,6 +162,7 @@ impl Component for Diagram {
             />
             { super::scale::switch(&session, &ctx.props().on) }
             { self.over(ctx, &session) }
+            if session.is_drawing() { <Surface ..ctx.props().clone() /> }
             </div>
         }
     }

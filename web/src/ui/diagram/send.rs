@@ -136,9 +136,9 @@ pub(super) fn overlay(s: &Session, scene: &Scene, line: &Line) -> Html {
     }
 }
 
-/// Centre and size of each lane's ring at the cursor. There are none while playing or with a cut.
+/// Centre and size of each lane's ring at the cursor. There are none while playing, drawing or with a cut.
 pub(super) fn rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
-    if s.is_playing() || s.look().cut.is_some() || scene.lanes.len() < 2 {
+    if s.is_playing() || s.is_drawing() || s.look().cut.is_some() || scene.lanes.len() < 2 {
         return Vec::new();
     }
     let Some(now) = now_along(s, scene) else { return Vec::new() };

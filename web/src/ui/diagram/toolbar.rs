@@ -1,15 +1,25 @@
 //! The toolbar above the diagram: the scenario's summary, search and view settings.
 
 use super::search::SearchField;
-use crate::model::branches;
-use crate::model::command::Command;
+use crate::model::Model;
+use crate::model::command::draw::DrawCommand;
+use crate::model::command::{Command, RunDialog};
 use crate::model::look::ViewCommand;
 use crate::model::session::Session;
-use crate::ui::controls::{Drop, Props, segmented};
+use crate::ui::controls::{Drop, segmented};
+use crate::ui::panels::About;
 use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::{Axis, LINK_LAYER, Orientation};
 use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub model: Model,
+    /// Whether to include the scenario's description.
+    pub about: bool,
+    pub on: Callback<Command>,
+}
 
 #[component]
 pub(crate) fn Toolbar(props: &Props) -> Html {
@@ -19,12 +29,18 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
     html! {
         <div class="toolbar">
             <h2 class="sr">{ "Space-time diagram" }</h2>
-            { watch(&s, on) }
+            if props.about { <About model={props.model.clone()} {on} /> }
+            if s.lab().capabilities().drawing {
+                <button class="toggle" aria-pressed={s.is_drawing().to_string()} disabled={!s.can_draw()} onclick={on.reform(|_| Command::Draw(DrawCommand::Toggle))}
+                    title={if s.can_draw() { "Add, move and delete events and messages" } else { "Runs with faults or generated load cannot be edited here. Use the action list or start a new run." }}>{ "edit diagram" }</button>
+            }
+            <button class="toggle" aria-pressed={cutting.to_string()} onclick={on.reform(|_| Command::Cut)}
+                title="Draw a cut across the lanes to see whether it is consistent and which messages cross it (c)">{ "draw a cut" }</button>
+            <button class="to-compare" onclick={on.reform(|_| Command::RunDialog(Some(RunDialog::Compare)))}
+                title="Show the same run with another setting beside this one">{ "compare…" }</button>
             <SearchField model={props.model.clone()} on={on.clone()} />
             { view_menu(&s, on) }
             { routine(&s, on) }
-            <button class="toggle" aria-pressed={cutting.to_string()} onclick={on.reform(|_| Command::Cut)}
-                title="Draw a cut across the lanes to see whether it is consistent and which messages cross it (c)">{ "draw a cut" }</button>
             { clocks(&s, on) }
             <div class="group" role="group" aria-label="Zoom">
                 <button onclick={on.reform(|_| Command::ZoomHere(1.25))} aria-label="Zoom out" title="Zoom out (-)">{ "−" }</button>
@@ -46,29 +62,14 @@ fn clocks(s: &Session, on: &Callback<Command>) -> Html {
     segmented("Clock labels", &labels, s.labels(), on.reform(Command::Labels))
 }
 
-/// The toggle for routine messages on the story axis.
+/// The toggle for routine messages.
 fn routine(s: &Session, on: &Callback<Command>) -> Html {
-    if s.axis() != Axis::Story || s.lab().spec().diagram.routine.is_empty() {
+    if !s.can_fold() || s.lab().spec().diagram.routine.is_empty() {
         return html! {};
     }
     html! {
         <button class="toggle routine" aria-pressed={(!s.folds()).to_string()} onclick={on.reform(|_| Command::Look(ViewCommand::Routine))}
             title="Show or hide routine messages such as heartbeats (r)">{ "routine" }</button>
-    }
-}
-
-/// What to watch for in this scenario.
-fn watch(s: &Session, on: &Callback<Command>) -> Html {
-    let broken = &s.run().scenario().setup.broken;
-    html! {
-        <p class="watch" tabindex="0">
-            if !broken.is_empty() {
-                <strong class="broken">{ format!("Broken on purpose: {}", broken.join(", ")) }</strong>
-                <button class="link beside" onclick={on.reform(|_| Command::Tree(branches::BranchCommand::Beside(branches::Beside::Sound)))}
-                    title="Compare with a version of this run that has all switches off">{ "compare with correct run" }</button>
-            }
-            <span>{ s.builtin().map_or("Custom scenario.", |b| b.watch) }</span>
-        </p>
     }
 }
 

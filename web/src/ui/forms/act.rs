@@ -10,6 +10,7 @@ use crate::model::command::Command;
 use crate::model::command::possible::why_not;
 use crate::model::load::LoadCommand;
 use crate::ui::controls::{Props, choice, value_of};
+use lightcone_core::base::words::capitalised;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::tables::{Operation, Param, Takes};
 use yew::prelude::*;
@@ -65,7 +66,7 @@ pub(crate) fn ActPanel(props: &Props) -> Html {
             </label>
             { fields }
             <button class="primary go" onclick={send} disabled={refuse.is_some()} title={refuse.unwrap_or(operation.says)}>
-                { verb(operation.name) }
+                { capitalised(operation.name) }
             </button>
             if let Some(why) = refuse { <p class="why">{ format!("{}: {why}", names[at]) }</p> }
             <FaultBar model={props.model.clone()} on={props.on.clone()} />
@@ -146,10 +147,4 @@ fn request(
     };
     let json = request_json(&names[at], operation, &args_json(operation, false, value));
     (html! { { for operation.args.iter().map(argument) } }, json)
-}
-
-/// Capitalises an operation's name.
-fn verb(operation: &str) -> String {
-    let mut letters = operation.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }

@@ -1,5 +1,6 @@
 //! The input for a setup field, chosen by the field's type.
 
+use crate::model::branches::settings;
 use crate::ui::controls::{Typed, choice, is_checked, value_of};
 use lightcone_core::base::json::{millis_text, quote};
 use lightcone_core::tables::{Param, Takes, Value};
@@ -9,6 +10,9 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub param: &'static Param,
     pub value: Value,
+    /// Shown instead of the setting's name.
+    #[prop_or_default]
+    pub label: Option<&'static str>,
     /// Receives the new value as JSON.
     pub on: Callback<String>,
 }
@@ -60,16 +64,23 @@ pub(crate) fn Field(props: &Props) -> Html {
             html! { <Typed name={p.name} value={text.clone()} {on} /> }
         }
         (_, Value::Json(payload)) => {
-            html! { <Typed name={p.name} value={payload.json().to_string()} {on} /> }
+            return html! {
+                <div class="row" title={p.says}>
+                    <span>{ settings::name(p) }</span>
+                    <details class="as-json">
+                        <summary>{ settings::value_words(p, &props.value) }{ " " }<span class="link">{ "edit as JSON" }</span></summary>
+                        <Typed name={p.name} value={payload.json().to_string()} {on} />
+                        <p class="says">{ p.says }</p>
+                    </details>
+                </div>
+            };
         }
         _ => html! {},
     };
     let unit = matches!(p.takes, Takes::Millis { .. } | Takes::MillisRange { .. });
-    // The unit is shown after the number instead.
-    let name = p.name.trim_end_matches("_ms").replace('_', " ");
     html! {
         <label class={classes!("row", unit.then_some("with-unit"))} title={p.says}>
-            <span>{ name }</span>{ field }
+            <span>{ props.label.map_or_else(|| settings::name(p), String::from) }</span>{ field }
             if unit { <span>{ "ms" }</span> }
         </label>
     }

@@ -11,7 +11,7 @@ use yew::prelude::*;
 /// The first nine situations have number keys.
 const KEYS: usize = 9;
 
-pub(crate) fn has_situations(s: &Session) -> bool {
+fn has_situations(s: &Session) -> bool {
     !s.run().situations().is_empty() || !s.moments().is_empty()
 }
 

@@ -5,7 +5,7 @@ use crate::model::branches::BranchCommand;
 use crate::model::command::Command;
 use crate::model::session::{ActRow, read_millis};
 use crate::ui::controls::{UndoButtons, input_value};
-use lightcone_core::base::json::{Doc, millis_text};
+use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::When;
 use yew::prelude::*;
 
@@ -61,8 +61,14 @@ fn time_trouble(text: &str) -> Option<String> {
 }
 
 fn act_trouble(model: &Model, text: &str) -> Option<String> {
-    let wrong = Doc::parse(text).and_then(|_| model.get().run().scenario().read_act(text)).err()?;
-    Some(wrong.to_string())
+    model.get().run().scenario().read_line(text).err().map(|e| e.to_string())
+}
+
+/// An action's JSON as a console line, or the other way round.
+fn rewritten(model: &Model, text: &str) -> Option<String> {
+    let s = model.get();
+    let act = s.run().scenario().read_line(text).ok()?;
+    Some(if text.starts_with('{') { s.run().scenario().write_line(&act) } else { act.json(s.run().names()) })
 }
 
 /// The state of an edited text or an error message.
@@ -87,7 +93,7 @@ struct RowProps {
 #[component]
 fn Row(props: &RowProps) -> Html {
     let time: Field = use_state(|| None);
-    let json: Field = use_state(|| None);
+    let line: Field = use_state(|| None);
     let trouble: Field = use_state(|| None);
     let row = &props.row;
     let index = row.index;
@@ -105,21 +111,21 @@ fn Row(props: &RowProps) -> Html {
         })
     };
     let apply = {
-        let (json, trouble, on, model) = (json.clone(), trouble.clone(), props.on.clone(), props.model.clone());
+        let (line, trouble, on, model) = (line.clone(), trouble.clone(), props.on.clone(), props.model.clone());
         Callback::from(move |()| {
-            let Some(text) = (*json).clone() else { return };
+            let Some(text) = (*line).clone() else { return };
             let wrong = act_trouble(&model, &text);
             if wrong.is_none() {
-                json.set(None);
+                line.set(None);
                 on.emit(Command::Tree(BranchCommand::Change(index, text)));
             }
             trouble.set(wrong);
         })
     };
     let edit = {
-        let (json, trouble, now) = (json.clone(), trouble.clone(), row.json.clone());
+        let (line, trouble, model, now) = (line.clone(), trouble.clone(), props.model.clone(), row.json.clone());
         Callback::from(move |_: MouseEvent| {
-            json.set(if json.is_some() { None } else { Some(now.clone()) });
+            line.set(if line.is_some() { None } else { rewritten(&model, &now) });
             trouble.set(None);
         })
     };
@@ -142,21 +148,22 @@ fn Row(props: &RowProps) -> Html {
             <span class="words">{ words }</span>
             <em>{ if row.by_hand { "yours" } else { "scenario" } }</em>
             <div class="group">
-                <button onclick={edit} aria-expanded={json.is_some().to_string()} aria-label={format!("Edit {words}")}>{ "edit" }</button>
+                <button onclick={edit} aria-expanded={line.is_some().to_string()} aria-label={format!("Edit {words}")}>{ "edit" }</button>
                 <button onclick={command(BranchCommand::Duplicate(index))} aria-label={format!("Duplicate {words}")}>{ "duplicate" }</button>
                 <button onclick={command(BranchCommand::Remove(index))} aria-label={format!("Delete {words}")}>{ "delete" }</button>
             </div>
-            if let Some(text) = (*json).clone() {
-                <Json name={format!("{words} as JSON")} {text} field={json.clone()} button="apply" on={apply} />
+            if let Some(text) = (*line).clone() {
+                <Editor name={format!("Command for {words}")} model={props.model.clone()} {text} field={line.clone()} button="apply" on={apply} />
             }
             { alert(&trouble) }
         </li>
     }
 }
 
-/// An editor for an action's JSON.
+/// An editor for an action, as a console line or as JSON.
 #[derive(Properties, PartialEq)]
-struct JsonProps {
+struct EditorProps {
+    model: Model,
     name: String,
     text: String,
     field: Field,
@@ -165,7 +172,9 @@ struct JsonProps {
 }
 
 #[component]
-fn Json(props: &JsonProps) -> Html {
+fn Editor(props: &EditorProps) -> Html {
+    let (field, other_form) = (props.field.clone(), rewritten(&props.model, &props.text));
+    let disabled = other_form.is_none();
     let on_enter = {
         let on = props.on.clone();
         Callback::from(move |e: KeyboardEvent| {
@@ -179,6 +188,8 @@ fn Json(props: &JsonProps) -> Html {
             <input type="text" spellcheck="false" autocomplete="off" aria-label={props.name.clone()} value={props.text.clone()}
                 oninput={typing(&props.field)} onkeydown={on_enter} />
             <button onclick={props.on.reform(|_: MouseEvent| ())}>{ props.button }</button>
+            <button class="toggle" aria-pressed={props.text.starts_with('{').to_string()} {disabled}
+                onclick={move |_| field.set(other_form.clone())}>{ "JSON" }</button>
         </div>
     }
 }
@@ -193,22 +204,22 @@ struct AdderProps {
 #[component]
 fn Adder(props: &AdderProps) -> Html {
     let time: Field = use_state(|| None);
-    let json: Field = use_state(|| None);
+    let line: Field = use_state(|| None);
     let trouble: Field = use_state(|| None);
     let (now, example) = {
         let s = props.model.get();
         let first = s.run().names().first().cloned().unwrap_or_default();
-        (millis_text(s.view_us() as u64), format!("{{\"crash\":{{\"node\":\"{first}\"}}}}"))
+        (millis_text(s.view_us() as u64), format!("crash {first}"))
     };
-    let (at, text) = ((*time).clone().unwrap_or(now), (*json).clone().unwrap_or(example));
+    let (at, text) = ((*time).clone().unwrap_or(now), (*line).clone().unwrap_or(example));
     let add = {
-        let (time, json, trouble) = (time.clone(), json.clone(), trouble.clone());
+        let (time, line, trouble) = (time.clone(), line.clone(), trouble.clone());
         let (on, model, at, text) = (props.on.clone(), props.model.clone(), at.clone(), text.clone());
         Callback::from(move |()| {
             let wrong = time_trouble(&at).or_else(|| act_trouble(&model, &text));
             if wrong.is_none() {
                 time.set(None);
-                json.set(None);
+                line.set(None);
                 on.emit(Command::Tree(BranchCommand::Add(at.clone(), text.clone())));
             }
             trouble.set(wrong);
@@ -217,7 +228,7 @@ fn Adder(props: &AdderProps) -> Html {
     html! {
         <div class="adder" role="group" aria-label="Add an action">
             <label class="time"><input type="text" inputmode="decimal" aria-label="Time of the new action" value={at} oninput={typing(&time)} />{ "ms" }</label>
-            <Json name="New action as JSON" {text} field={json.clone()} button="add" on={add} />
+            <Editor name="New action" model={props.model.clone()} {text} field={line.clone()} button="add" on={add} />
             { alert(&trouble) }
         </div>
     }

@@ -1,10 +1,10 @@
 //! The tree of branches.
 
 use crate::model::Model;
-use crate::model::branches::{Beside, Branch, BranchCommand, NAME_CHARS_MAX};
+use crate::model::branches::{Branch, BranchCommand, NAME_CHARS_MAX};
 use crate::model::command::Command;
 use crate::model::session::Session;
-use crate::ui::controls::{Typed, UndoButtons, choice, value_of};
+use crate::ui::controls::{Typed, UndoButtons};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::counted;
 use yew::prelude::*;
@@ -29,46 +29,12 @@ pub(crate) fn Branches(props: &Props) -> Html {
             <div class="head">
                 <p class="says">{ "Acting at an earlier time creates a branch. The original run is kept." }</p>
                 <UndoButtons model={props.model.clone()} on={props.on.clone()} />
-                { beside(&s, &props.on) }
                 <button onclick={copy} title="Create a branch at the current time">{ "branch here" }</button>
             </div>
             <ul class="tree">
                 { for s.tree().rows().into_iter().map(|(depth, branch)| row(&s, depth, branch, &props.on)) }
             </ul>
         </div>
-    }
-}
-
-/// Selects a run to compare with: a toggled switch or another scenario.
-fn beside(s: &Session, on: &Callback<Command>) -> Html {
-    let spec = s.lab().spec();
-    let wanted = move |value: &str| match value.split_once(' ')? {
-        ("switch", id) => Some(Beside::Switch(spec.switches.iter().find(|switch| switch.name == id)?.name)),
-        ("scenario", id) => Some(Beside::Builtin(spec.scenario(id)?.id)),
-        _ => None,
-    };
-    let on = on.clone();
-    let onchange = Callback::from(move |e: Event| {
-        if let Some(beside) = wanted(&value_of(&e)) {
-            // Show the placeholder again.
-            e.target_unchecked_into::<web_sys::HtmlSelectElement>().set_value("");
-            on.emit(Command::Tree(BranchCommand::Beside(beside)));
-        }
-    });
-    let broken = &s.run().scenario().setup.broken;
-    let switch = |name: &'static str| {
-        let with = if broken.contains(&name) { "without" } else { "with" };
-        html! { <option value={format!("switch {name}")}>{ format!("{with} {name}") }</option> }
-    };
-    let others = spec.scenarios.iter().filter(|builtin| s.builtin_id() != Some(builtin.id));
-    html! {
-        <select class="beside" aria-label="Compare with another run" {onchange}>
-            { choice("", true, "Compare with…") }
-            <optgroup label="The same run">{ for spec.switches.iter().map(|s| switch(s.name)) }</optgroup>
-            <optgroup label="Another scenario">
-                { for others.map(|b| html! { <option value={format!("scenario {}", b.id)}>{ b.id }</option> }) }
-            </optgroup>
-        </select>
     }
 }
 

@@ -1,5 +1,9 @@
 //! The comparison of two runs and their first difference.
 
+mod view;
+
+pub(crate) use view::ComparedView;
+
 use crate::model::branches::{BranchCommand, Compare, OtherClock};
 use crate::model::command::Command;
 use crate::model::words::words_in;
@@ -34,9 +38,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let last = use_mut_ref(Point::default);
     let pressed = use_mut_ref(Point::default);
     let s = props.model.get();
-    let Some(compare) = &s.compare() else { return html! {} };
-    let shown = s.tree().current().name.clone();
-    let other = s.tree().find(compare.other).map(|b| b.name.clone()).unwrap_or_default();
+    let (Some(compare), Some([shown, other])) = (s.compare(), s.compared_names()) else { return html! {} };
     let command = |command: BranchCommand| props.on.reform(move |_: MouseEvent| Command::Tree(command.clone()));
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
@@ -61,7 +63,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
                 </div>
             </div>
             <div class="which shown-name"><b>{ &shown }</b></div>
-            <div class="which other-name"><b>{ &other }</b></div>
+            <div class="which other-name"><b>{ &other }</b><span>{ "Boxed events happen in only one run." }</span></div>
             <canvas id="other" class="other" ref={props.canvas.clone()} role="img" aria-label={label}
                 onwheel={wheel} onpointerdown={down} onpointermove={moved} onpointerleave={leave} onclick={click} />
             <Tip model={props.model.clone()} canvas={props.canvas.clone()} scene={props.scene.clone()} below={true} />

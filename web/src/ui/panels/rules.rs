@@ -1,11 +1,13 @@
 //! The lab's rules and whether they hold.
 
+use super::about::with_view_links;
 use crate::model::Model;
 use crate::model::command::{Command, Tab};
 use crate::ui::words::explained;
+use lightcone_core::base::words::{counted, spaced};
 use yew::prelude::*;
 
-/// With more rules, the descriptions start collapsed.
+/// With more rules, those that hold are collapsed.
 const RULES_OPEN: usize = 2;
 
 /// The only rule that is named after its violation.
@@ -32,23 +34,30 @@ pub(crate) fn Rules(props: &Props) -> Html {
                 <details open={violation.is_some() || spec.rules.len() <= RULES_OPEN}>
                     <summary>
                         <b><span aria-hidden="true">{ if violation.is_some() { "✕ " } else { "✓ " } }</span>
-                            if violation.is_none() && rule.rule == STUCK { { "not " } }{ &rule.rule }</b>
+                            if violation.is_none() && rule.rule == STUCK { { "not " } }{ spaced(&rule.rule) }</b>
                         <span class="sr">{ if violation.is_some() { " violated" } else { " holds" } }</span>
                     </summary>
                     if let Some(v) = violation {
-                        <p>{ explained(v.explain.clone()) }</p>
+                        <p>{ with_view_links(&s, &v.explain, explained, &props.on) }</p>
                         { show(v.events.last().copied().unwrap_or(v.id), &props.on) }
                     }
-                    <p class="rule">{ explained(says) }<em>{ format!(" {source}") }</em></p>
+                    <p class="rule">{ with_view_links(&s, says, explained, &props.on) }<em>{ format!(" {source}") }</em></p>
                 </details>
             </li>
         }
     };
+    let (shown, others): (Vec<_>, Vec<_>) =
+        s.frame().rules.iter().partition(|rule| rule.violated.is_some() || spec.rules.len() <= RULES_OPEN);
     html! {
         <section class="card rules">
             <h2>{ if violations.is_empty() { "All rules hold" } else { "A rule is violated" } }</h2>
-            <ul>{ for s.frame().rules.iter().map(row) }</ul>
-            <button class="link" onclick={props.on.reform(|_: MouseEvent| Command::Tab(Tab::Rules))}>{ "break a rule on purpose" }</button>
+            <ul>{ for shown.into_iter().map(row) }</ul>
+            if !others.is_empty() {
+                <details class="fold">
+                    <summary>{ format!("Show {}", counted(others.len() as u64, "rule that holds", "rules that hold")) }</summary>
+                    <ul>{ for others.into_iter().map(row) }</ul>
+                </details>
+            }
             <button class="link" onclick={props.on.reform(|_: MouseEvent| Command::Tab(Tab::Explore))}>{ "search for a failing run" }</button>
         </section>
     }

@@ -2,22 +2,16 @@
 
 use crate::model::command::Command;
 use crate::model::command::program::ProgramCommand;
-use crate::model::session::Session;
 use crate::platform;
 use crate::ui::controls::use_modal;
-use gloo_timers::callback::Timeout;
+use crate::ui::start::Thumbnail;
 use lightcone_core::labs::program::examples::{self, Summary};
-use lightcone_core::labs::{self, LABS, program};
+use lightcone_core::labs::{LABS, program};
 use lightcone_core::protocol::Lab;
-use lightcone_core::tables::{ClockLabels, Example};
+use lightcone_core::tables::Example;
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::diagram::{View, lay_out};
 use std::rc::Rc;
-use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
-
-/// The size at which a picture is laid out. It is shown at about half of that.
-const PICTURE_PX: (f32, f32) = (480.0, 240.0);
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -81,33 +75,14 @@ struct CardProps {
 
 #[component]
 fn Card(props: &CardProps) -> Html {
-    let (canvas, messages) = (use_node_ref(), use_state(|| None));
-    let wanted = (props.lab.clone().filter(|_| props.ready), props.theme, canvas.clone(), messages.setter());
-    use_effect_with(wanted, |wanted| {
-        let (lab, theme, canvas, messages) = wanted.clone();
-        // One task per picture lets the page respond in between.
-        let task = Timeout::new(30, move || messages.set(lab.and_then(|lab| draw(&lab, &canvas.cast()?, theme))));
-        move || drop(task)
-    });
+    let messages = use_state_eq(|| None);
+    let on_drawn = use_callback(messages.setter(), |count, set| set.set(Some(count)));
     let Summary { title, says, cost } = props.summary.clone();
     let counted = messages.filter(|_| cost.is_empty()).map(|count| format!("Messages: {count} in this run."));
     html! {
         <li><button onclick={&props.onclick}>
-            if props.lab.is_some() { <canvas ref={canvas} aria-hidden="true" /> }
+            if props.lab.is_some() { <Thumbnail lab={props.lab.clone().filter(|_| props.ready)} theme={props.theme} {on_drawn} /> }
             <b>{ title }</b><span>{ says }</span><small>{ counted.unwrap_or(cost) }</small>
         </button></li>
     }
-}
-
-/// Draws a lab's first scenario, and returns the number of its messages.
-fn draw(lab: &str, canvas: &HtmlCanvasElement, theme: Theme) -> Option<u32> {
-    let builtin = labs::find(lab)?.spec().scenarios.first()?;
-    let mut session = Session::new(labs::parse(&builtin.json()).ok()?);
-    session.seek_time(session.end_us());
-    session.fit();
-    let (width, height) = PICTURE_PX;
-    let view = View { labels: ClockLabels::None, now_us: None, ..session.view(width, height) };
-    let (context, scale) = platform::size_canvas(canvas, width.into(), height.into())?;
-    platform::paint(&context, &lay_out(session.run(), session.index(), &view, session.frame()), theme, scale);
-    Some(session.run().trace().message_count())
 }

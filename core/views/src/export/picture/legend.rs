@@ -17,66 +17,104 @@ const MARGIN: f32 = 10.0;
 const APART: f32 = 11.0;
 const BEHIND: f32 = 16.0;
 
-/// Entries that follow those in `KINDS`.
-const ROUTINE: &str = "routine messages";
-const VOTE: &str = "vote granted";
-const REFUSED: &str = "vote refused";
-const BROKEN: &str = "violates the rule";
+/// What a mark in the diagram stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Symbol {
+    Event(Kind),
+    Routine,
+    Vote { granted: bool },
+    Violation,
+}
 
-/// Event kinds in legend order.
-const KINDS: [(Kind, &str); 12] = [
-    (Kind::Request, "request"),
-    (Kind::Reply, "reply"),
-    (Kind::Local, "local event"),
-    (Kind::Send, "send"),
-    (Kind::Receive, "receive"),
-    (Kind::Deliver, "delivery"),
-    (Kind::Timeout, "timer expires"),
-    (Kind::State, "state change"),
-    (Kind::Persist, "written to disk"),
-    (Kind::Crash, "crash"),
-    (Kind::Restart, "restart"),
-    (Kind::Drop, "lost"),
+/// All symbols in legend order.
+const SYMBOLS: [(Symbol, &str); 18] = [
+    (Symbol::Event(Kind::Request), "request"),
+    (Symbol::Event(Kind::Reply), "reply"),
+    (Symbol::Event(Kind::Local), "local event"),
+    (Symbol::Event(Kind::Send), "send"),
+    (Symbol::Event(Kind::Receive), "receive"),
+    (Symbol::Event(Kind::Deliver), "delivery"),
+    (Symbol::Event(Kind::Timeout), "timer expires"),
+    (Symbol::Event(Kind::State), "state change"),
+    (Symbol::Event(Kind::Persist), "written to disk"),
+    (Symbol::Event(Kind::Crash), "crash"),
+    (Symbol::Event(Kind::Restart), "restart"),
+    (Symbol::Event(Kind::Pause), "pause"),
+    (Symbol::Event(Kind::Resume), "resume"),
+    (Symbol::Event(Kind::Drop), "lost"),
+    (Symbol::Routine, "routine messages"),
+    (Symbol::Vote { granted: true }, "vote granted"),
+    (Symbol::Vote { granted: false }, "vote refused"),
+    (Symbol::Violation, "violates the rule"),
 ];
 
 /// A symbol centred on (`R`, 0).
 type Sign = Vec<(Shape, Option<Ink>)>;
 
+impl Symbol {
+    /// The symbols that are visible in a picture, with their meanings.
+    pub fn visible_in(scene: &Scene, run: &Run) -> Vec<(Symbol, &'static str)> {
+        let record = |id: RecordId| run.trace().record(id);
+        let inside = |at: Point| scene.clip.is_none_or(|clip| clip.holds(at));
+        let events = scene.events.iter().filter(|event| inside(event.at));
+        let events =
+            events.map(|event| if event.folded { Symbol::Routine } else { Symbol::Event(record(event.id).kind) });
+        // A loss is a cross on an arrow, not a mark on a lane.
+        let ends = scene.arrows.iter().filter(|arrow| inside(arrow.to)).filter_map(|arrow| arrow.end);
+        let losses = ends.map(|end| record(end).kind).filter(|kind| *kind == Kind::Drop).map(Symbol::Event);
+        let votes = scene.ballots.iter().filter_map(|(_, id)| Symbol::of_vote(run, *id));
+        let seen: Vec<Symbol> =
+            events.chain(losses).chain(votes).chain(has_rings(scene).then_some(Symbol::Violation)).collect();
+        SYMBOLS.into_iter().filter(|(symbol, _)| seen.contains(symbol)).collect()
+    }
+
+    fn of_vote(run: &Run, receive: RecordId) -> Option<Symbol> {
+        run.ballot(run.trace().record(receive).message).map(|ballot| Symbol::Vote { granted: ballot != Ballot::No })
+    }
+
+    /// Whether a record is drawn with this symbol. `folded` says that it is drawn as routine.
+    pub fn marks(self, run: &Run, id: RecordId, folded: bool) -> bool {
+        let kind = run.trace().record(id).kind;
+        match self {
+            Symbol::Event(own) => own == kind && (!folded || kind == Kind::Drop),
+            Symbol::Routine => folded,
+            Symbol::Vote { .. } => kind == Kind::Receive && Symbol::of_vote(run, id) == Some(self),
+            Symbol::Violation => kind == Kind::Violation,
+        }
+    }
+
+    /// A small picture of the symbol alone.
+    pub fn icon(self) -> Scene {
+        let item = |(mut shape, ink): (Shape, Option<Ink>)| {
+            shape.shift(ROW / 2.0 - R, ROW / 2.0);
+            Item { shape, ink: ink.unwrap_or(Ink::Text), alpha: 1.0, clipped: false, part: None }
+        };
+        Scene { width: ROW, height: ROW, items: self.sign().into_iter().map(item).collect(), ..Scene::default() }
+    }
+
+    fn sign(self) -> Sign {
+        match self {
+            Symbol::Event(Kind::Drop) => lost((R, 0.0)),
+            // These are normally drawn above the lane.
+            Symbol::Event(kind @ (Kind::Request | Kind::Reply)) => mark(kind, (R, R * 2.0), R),
+            Symbol::Event(kind) => mark(kind, (R, 0.0), R),
+            Symbol::Routine => stroke(),
+            Symbol::Vote { granted } => vote(granted),
+            Symbol::Violation => vec![(Shape::Ring { at: (R, 0.0), r: R, width: 2.0, filled: false }, Some(Ink::Bad))],
+        }
+    }
+}
+
 /// Adds a legend below a picture, increasing its height.
 pub fn add(scene: &mut Scene, run: &Run) {
-    let is = |id: RecordId, kind: Kind| run.trace().record(id).kind == kind;
-    let seen = |kind: Kind| match kind {
-        // A loss is a cross on an arrow, not a mark on a lane.
-        Kind::Drop => scene.arrows.iter().filter_map(|arrow| arrow.end).any(|end| is(end, kind)),
-        _ => scene.events.iter().any(|event| !event.folded && is(event.id, kind)),
-    };
-    // Requests and replies are normally drawn above the lane.
-    let drop = |kind| if matches!(kind, Kind::Request | Kind::Reply) { R * 2.0 } else { 0.0 };
-    let sign = |kind| if kind == Kind::Drop { lost((R, 0.0)) } else { mark(kind, (R, drop(kind)), R) };
-    let kinds = KINDS.into_iter().filter(|(kind, _)| seen(*kind)).map(|(kind, words)| (sign(kind), words));
-    let votes = |yes: bool| {
-        scene.ballots.iter().any(|(_, id)| (run.ballot(run.trace().record(*id).message) != Some(Ballot::No)) == yes)
-    };
-    let others = [
-        (scene.events.iter().any(|event| event.folded), stroke(), ROUTINE),
-        (votes(true), vote(true), VOTE),
-        (votes(false), vote(false), REFUSED),
-        (
-            has_rings(scene),
-            vec![(Shape::Ring { at: (R, 0.0), r: R, width: 2.0, filled: false }, Some(Ink::Bad))],
-            BROKEN,
-        ),
-    ];
-    let others = others.into_iter().filter(|(is_there, ..)| *is_there).map(|(_, sign, words)| (sign, words));
-    let shown: Vec<(Sign, &str)> = kinds.chain(others).collect();
     let (mut x, mut y) = (MARGIN, scene.height + ROW * 0.5);
     let mut items = Vec::new();
-    for (sign, words) in shown {
+    for (symbol, words) in Symbol::visible_in(scene, run) {
         let wide = APART + text_width(words, SIZE, false);
         if x > MARGIN && x + wide > scene.width - MARGIN {
             (x, y) = (MARGIN, y + ROW);
         }
-        for (mut shape, ink) in sign {
+        for (mut shape, ink) in symbol.sign() {
             shape.shift(x, y);
             items.push((shape, ink.unwrap_or(Ink::Text)));
         }

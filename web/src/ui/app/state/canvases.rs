@@ -11,7 +11,8 @@ use crate::ui::history::paint_history;
 use lightcone_core::trace::RecordId;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
-use std::cell::Cell;
+use lightcone_core::views::export::picture::Symbol;
+use std::cell::{Cell, RefCell};
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
@@ -29,6 +30,7 @@ pub(crate) struct Canvases {
     overview_ms: Cell<f64>,
     pub history: NodeRef,
     pub tokens: Tokens,
+    legend: RefCell<Vec<(Symbol, &'static str)>>,
     sizes: Sizes,
     arrangement: Arrangement,
     /// Overlays must be rendered again after the next paint.
@@ -51,6 +53,7 @@ impl Canvases {
             overview_ms: Cell::new(f64::MIN),
             history: NodeRef::default(),
             tokens: Tokens::default(),
+            legend: RefCell::default(),
             sizes: Sizes::new(move || on_resize.emit(())),
             arrangement: Arrangement::default(),
             resized: false,
@@ -97,12 +100,19 @@ impl Canvases {
         }
     }
 
-    /// Keeps the scene for hit testing. Returns whether the lanes moved.
-    pub(crate) fn set_scene(&self, scene: Scene) -> bool {
+    /// Keeps the scene for hit testing. Returns whether the lanes moved or the legend changed.
+    pub(crate) fn set_scene(&self, scene: Scene, session: &Session) -> bool {
+        let symbols = Symbol::visible_in(&scene, session.run());
+        let has_other_symbols = self.legend.replace(symbols.clone()) != symbols;
         let mut kept = self.scene.0.borrow_mut();
         let moved = (&kept.lanes, kept.plot) != (&scene.lanes, scene.plot);
         *kept = scene;
-        moved
+        moved || has_other_symbols
+    }
+
+    /// The symbols in the scene that was painted last.
+    pub(crate) fn legend(&self) -> Vec<(Symbol, &'static str)> {
+        self.legend.borrow().clone()
     }
 
     /// Paints the overview and the history chart, and moves the cluster's messages.

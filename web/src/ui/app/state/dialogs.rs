@@ -3,7 +3,7 @@
 use crate::model::command::exercise::ExerciseCommand;
 use crate::model::command::export::{Choice, ExportCommand};
 use crate::model::command::program::ProgramCommand;
-use crate::model::command::{Command, Menu};
+use crate::model::command::{Command, Menu, RunDialog};
 use crate::ui::app::export::Asked;
 use std::rc::Rc;
 
@@ -11,6 +11,7 @@ use std::rc::Rc;
 pub(in crate::ui::app) struct Dialogs {
     pub menu: Option<Menu>,
     pub help: bool,
+    pub run: Option<RunDialog>,
     pub console: bool,
     /// The initial options of the export dialog, while it is open.
     pub export_dialog: Option<Choice>,

@@ -1,30 +1,53 @@
 //! The selected tab in each part of the screen.
 
 use crate::model::command::Tab;
+use crate::model::session::Session;
+use crate::model::words::mentions;
+use lightcone_core::trace::frame::Panel;
+use lightcone_core::views::guide::CLUSTER;
+
+/// More views than this do not fit side by side.
+const VIEWS_MAX: usize = 2;
 
 pub(crate) struct Tabs {
-    pub left: Tab,
+    /// The tab in the right column; `None` leaves the column to a guide.
+    pub side: Option<Tab>,
+    /// Whether the inspector covers that tab, because the user has selected an event.
+    pub inspecting: bool,
     pub middle: Tab,
     /// The only panel that a small screen shows.
     pub small: Tab,
+    /// Titles of the lab's views that the user or a guide has chosen.
+    pub views: Vec<String>,
 }
 
 impl Tabs {
     pub(crate) fn new() -> Tabs {
-        Tabs { left: Tab::Act, middle: Tab::Lab, small: Tab::Lab }
+        Tabs { side: Some(Tab::Act), inspecting: false, middle: Tab::Lab, small: Tab::Lab, views: Vec::new() }
     }
 
     pub(crate) fn show(&mut self, tab: Tab) {
         self.small = tab;
-        if tab.is_beside() {
-            self.left = tab;
-        } else if !matches!(tab, Tab::Inspect | Tab::Code) {
+        if !tab.is_beside() {
             self.middle = tab;
+        } else if tab != Tab::Code {
+            (self.side, self.inspecting) = (Some(tab), false);
         }
+    }
+
+    /// The lab's views to show: the chosen ones, else those that the scenario is about, else the first.
+    pub(crate) fn shown_views(&self, s: &Session) -> Vec<String> {
+        let exists = |title: &&str| *title == CLUSTER || s.panels().iter().any(|panel| panel.title() == *title);
+        let (lesson, watch) = s.builtin().map_or((&[][..], ""), |builtin| (builtin.lesson, builtin.watch));
+        let mentioned = mentions(watch, s.panels()).first().map(|(_, title)| *title);
+        let first = lesson.iter().copied().find(exists).or(mentioned).or(s.panels().first().map(Panel::title));
+        let chosen: Vec<String> =
+            self.views.iter().filter(|title| exists(&title.as_str())).take(VIEWS_MAX).cloned().collect();
+        if chosen.is_empty() { vec![first.unwrap_or(CLUSTER).into()] } else { chosen }
     }
 
     /// The ids to store. Showing them in this order restores the selection.
     pub(crate) fn text(&self) -> String {
-        [self.left, self.middle, self.small].map(Tab::id).join(" ")
+        [self.side.unwrap_or(Tab::Act), self.middle, self.small].map(Tab::id).join(" ")
     }
 }

@@ -1,0 +1,122 @@
+//! Reduces a lab's view to a plain table, so that two runs can be compared cell by cell.
+
+use lightcone_core::trace::frame::{Cell, Panel};
+use std::collections::BTreeMap;
+
+/// A row's heading, and how many earlier rows have the same.
+type Row = (String, usize);
+
+/// The same view in two runs, with the rows and columns of both.
+#[derive(Default)]
+pub(crate) struct Tables {
+    pub rows: Vec<Row>,
+    pub columns: Vec<String>,
+    /// By row and column index.
+    cells: BTreeMap<(usize, usize), [String; 2]>,
+}
+
+impl Tables {
+    pub(crate) fn new(title: &str, sides: [&[Panel]; 2]) -> Tables {
+        let mut tables = Tables::default();
+        for (side, panels) in sides.into_iter().enumerate() {
+            let rows = panels.iter().find(|panel| panel.title() == title).map(rows_of).unwrap_or_default();
+            for (n, (head, cells)) in rows.iter().enumerate() {
+                let repeats = rows[..n].iter().filter(|(other, _)| other == head).count();
+                let row = index_of(&mut tables.rows, (head.clone(), repeats));
+                for (column, text) in cells {
+                    let column = index_of(&mut tables.columns, column.clone());
+                    tables.cells.entry((row, column)).or_default()[side].clone_from(text);
+                }
+            }
+        }
+        tables
+    }
+
+    /// A cell's text in each run.
+    pub(crate) fn cell(&self, row: usize, column: usize) -> [&str; 2] {
+        self.cells.get(&(row, column)).map_or(["", ""], |[ours, theirs]| [ours, theirs])
+    }
+
+    pub(crate) fn differ(&self) -> bool {
+        self.cells.values().any(|[ours, theirs]| ours != theirs)
+    }
+}
+
+/// Appends the item if it is new.
+fn index_of<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
+    list.iter().position(|known| *known == item).unwrap_or_else(|| {
+        list.push(item);
+        list.len() - 1
+    })
+}
+
+/// Each row's heading, and its cells as column and text.
+fn rows_of(panel: &Panel) -> Vec<(String, Vec<(String, String)>)> {
+    let under = |columns: &[String], cells: &[Cell]| {
+        columns.iter().cloned().zip(cells.iter().map(|c| c.text.clone())).collect()
+    };
+    match panel {
+        Panel::Table { columns, rows, .. } => {
+            rows.iter().map(|(head, cells)| (head.clone(), under(columns, cells))).collect()
+        }
+        Panel::Things { columns, rows, .. } => {
+            rows.iter().map(|row| (row.name.clone(), under(columns, &row.cells))).collect()
+        }
+        Panel::Lists { lists, .. } => {
+            let numbered =
+                |items: &[Cell]| (1..).zip(items).map(|(n, item)| (format!("{n}."), item.text.clone())).collect();
+            lists.iter().map(|(head, items)| (head.clone(), numbered(items))).collect()
+        }
+        Panel::Matrix { columns, rows, .. } => Vec::from_iter(rows.iter().map(|row| {
+            let texts = row.cells.iter().flat_map(|cell| {
+                let text = if cell.text.is_empty() { String::new() } else { format!("{} {}", cell.text, cell.word) };
+                std::iter::repeat_n(text, cell.span.max(1).into())
+            });
+            let cells = [("state".into(), row.says.clone())].into_iter().chain(columns.iter().cloned().zip(texts));
+            (row.head.clone(), cells.collect())
+        })),
+        Panel::Graph { nodes, edges, .. } => Vec::from_iter((0..).zip(nodes).map(|(n, node)| {
+            let arrows = edges.iter().filter(|edge| edge.from == n);
+            let cells = arrows.map(|edge| (format!("→ {}", nodes[usize::from(edge.to)].label), edge.label.clone()));
+            (node.label.clone(), cells.collect())
+        })),
+        Panel::Ring { members, keys, .. } => Vec::from_iter(keys.iter().map(|key| {
+            let holders = key.walk.iter().filter_map(|(member, _)| members.get(usize::from(*member)));
+            let role = |n: usize| if n == 0 { "owner" } else { "replica" }.to_string();
+            (key.label.clone(), holders.enumerate().map(|(n, member)| (member.name.clone(), role(n))).collect())
+        })),
+        Panel::Caches { caches, memory, .. } => {
+            let caches = caches.iter().map(|cache| {
+                let lines = cache.sets.iter().flat_map(|set| &set.places).filter(|place| !place.line.is_empty());
+                (cache.name.clone(), lines.map(|p| (p.line.clone(), format!("{} · {}", p.state, p.value))).collect())
+            });
+            let memory = memory.iter().map(|line| (line.line.clone(), line.value.clone()));
+            caches.chain([("memory".into(), memory.collect())]).collect()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::branches::Beside;
+    use crate::model::session::Session;
+    use lightcone_core::labs;
+    use lightcone_core::scenario::Scenario;
+
+    #[test]
+    fn an_owner_differs_from_a_sharer_and_later_actions_reach_both_runs() {
+        let empty = Scenario::empty(labs::find("mesi").expect("a lab"));
+        let mut s = Session::new(empty.with_sequence("C1 W A").expect("a sequence"));
+        s.compare_beside(Beside::Setting("protocol", "\"moesi\"".into())).expect("a setting");
+        let tables =
+            |s: &Session| Tables::new("Caches", [s.panels(), &s.compare().expect("a comparison").run.panels()]);
+        assert_eq!(s.compared_names(), Some(["protocol: mesi".into(), "protocol: moesi".into()]));
+        assert!(!tables(&s).differ());
+        s.act(empty.read_line("C2 read A").expect("a request"));
+        s.seek_time(100_000.0);
+        s.compare_follow();
+        assert_eq!(tables(&s).cell(0, 0), ["S · 1", "O · 1"]);
+        assert_eq!(tables(&s).cell(1, 0), ["S · 1", "S · 1"]);
+    }
+}

@@ -1,0 +1,92 @@
+//! Drawing by hand: a surface over the diagram that turns gestures into edits.
+
+mod gesture;
+mod label;
+
+use super::canvas::Props;
+use crate::model::command::Command;
+use crate::model::command::draw::DrawCommand;
+use crate::platform;
+use crate::ui::controls;
+use gesture::{Drag, Meaning};
+use label::{Label, LabelField};
+use lightcone_core::views::diagram::scene::Point;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// Says what the gestures do.
+#[component]
+pub(crate) fn DrawingBar(controls::Props { model, on }: &controls::Props) -> Html {
+    let s = model.get();
+    if !s.is_drawing() {
+        return html! {};
+    }
+    let delete = s.delete_selected().map(|delete| on.reform(move |_| Command::Draw(delete.clone())));
+    let click = if platform::prefers("(pointer: coarse)") { "tap" } else { "click" };
+    html! {
+        <div class="drawing-bar">
+            <p>
+                <b>{ "Message:" }</b>{ " drag from lane to lane. " }<b>{ "Local event:" }</b>{ format!(" {click} a lane. ") }
+                <b>{ "Move:" }</b>{ " drag an event. " }<b>{ "Rename:" }</b>{ format!(" {click} an arrow.") }
+            </p>
+            <button disabled={delete.is_none()} onclick={delete} title="Delete the selected event (Delete)">{ "Delete" }</button>
+            <button onclick={on.reform(|_| Command::Draw(DrawCommand::Toggle))}>{ "Done" }</button>
+        </div>
+    }
+}
+
+fn place(e: &MouseEvent) -> Point {
+    (e.offset_x() as f32, e.offset_y() as f32)
+}
+
+#[component]
+pub(super) fn Surface(props: &Props) -> Html {
+    // Pointer events may arrive faster than renders, so the drag is not in a state handle.
+    let (drag, render, label) = (use_mut_ref(|| None::<Drag>), use_force_update(), use_state(|| None::<Label>));
+    let onpointerdown = {
+        let (drag, props) = (drag.clone(), props.clone());
+        move |e: PointerEvent| {
+            if e.button() == 0 && e.is_primary() {
+                let _ = e.target_unchecked_into::<Element>().set_pointer_capture(e.pointer_id());
+                drag.replace(Some(Drag::new(&props.scene.0.borrow(), place(&e))));
+                // Keys go to the diagram, and an open label is saved.
+                e.prevent_default();
+                platform::focus("#diagram");
+            }
+        }
+    };
+    let onpointermove = {
+        let (drag, render) = (drag.clone(), render.clone());
+        move |e: PointerEvent| {
+            let moved = drag.borrow_mut().as_mut().filter(|_| e.is_primary()).map(|drag| drag.at = place(&e));
+            if moved.is_some() {
+                render.force_update();
+            }
+        }
+    };
+    let released = {
+        let (drag, props, label) = (drag.clone(), props.clone(), label.setter());
+        Callback::from(move |e: PointerEvent| {
+            let finished = drag.take().filter(|_| e.type_() == "pointerup");
+            let Meaning { command, label: named } =
+                finished.map(|drag| drag.meaning(&props.model.get())).unwrap_or_default();
+            // A phone's keyboard would cover the diagram after every arrow.
+            label.set(named.filter(|_| command.is_none() || e.pointer_type() != "touch"));
+            command.into_iter().for_each(|command| props.on.emit(command));
+            render.force_update();
+        })
+    };
+    let scene = props.scene.clone();
+    let onwheel = props.on.reform(move |e: WheelEvent| {
+        e.prevent_default();
+        scene.wheeled(&e, place(&e))
+    });
+    let (preview, close) = (drag.borrow().as_ref().map(|drag| drag.preview(&props.model.get())), label.setter());
+    html! { <>
+        <div class="drawing" {onpointerdown} {onpointermove} onpointerup={&released} onpointercancel={released} {onwheel} />
+        <svg class="overlay" aria-hidden="true">{ preview }</svg>
+        if let Some(label) = (*label).clone() {
+            <LabelField {label} on={&props.on} on_close={move |()| close.set(None)} />
+        }
+    </> }
+}

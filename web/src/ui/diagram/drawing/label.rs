@@ -1,0 +1,75 @@
+//! The field on an arrow in which the user types the message's text.
+
+use crate::model::branches::BranchCommand;
+use crate::model::command::Command;
+use crate::model::command::draw::{DrawCommand, Spot};
+use crate::platform;
+use lightcone_core::views::diagram::scene::Point;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+#[derive(Clone, PartialEq)]
+pub(super) struct Label {
+    pub send: Spot,
+    pub at: Point,
+    pub text: String,
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub label: Label,
+    pub on: Callback<Command>,
+    pub on_close: Callback<()>,
+}
+
+/// Saves the text when it loses the focus.
+#[component]
+pub(super) fn LabelField(Props { label, on, on_close }: &Props) -> Html {
+    let field = use_node_ref();
+    use_effect_with((label.clone(), field.clone()), |(label, field)| {
+        if let Some(field) = field.cast::<HtmlInputElement>() {
+            field.set_value(&label.text);
+            let _ = field.focus();
+            field.select();
+        }
+    });
+    let delete = Command::Draw(DrawCommand::Delete(label.send));
+    let onblur = {
+        let (label, on, on_close) = (label.clone(), on.clone(), on_close.clone());
+        move |e: FocusEvent| {
+            let text = e.target_unchecked_into::<HtmlInputElement>().value();
+            if text != label.text {
+                on.emit(Command::Draw(DrawCommand::Rename(label.send, text)));
+            }
+            on_close.emit(());
+        }
+    };
+    let onkeydown = {
+        let (text, on, delete) = (label.text.clone(), on.clone(), delete.clone());
+        move |e: KeyboardEvent| {
+            let field: HtmlInputElement = e.target_unchecked_into();
+            // Until the user types or moves the caret, keys apply to the arrow.
+            let untouched = field.value() == text && field.selection_start() != field.selection_end();
+            match e.key().as_str() {
+                "Enter" if !e.is_composing() => {}
+                "Escape" => field.set_value(&text),
+                "Delete" if untouched => on.emit(delete.clone()),
+                "z" if untouched && (e.ctrl_key() || e.meta_key()) => on.emit(Command::Tree(BranchCommand::Undo)),
+                _ => return,
+            }
+            e.prevent_default();
+            platform::focus("#diagram");
+        }
+    };
+    let onclick = on.reform(move |_| {
+        platform::focus("#diagram");
+        delete.clone()
+    });
+    html! {
+        <div class="arrow-label" style={format!("--x:{}px;top:{}px", label.at.0, label.at.1)}>
+            <input type="text" ref={field} aria-label="Message text" autocomplete="off" autocapitalize="off" {onblur} {onkeydown} />
+            // Taking the focus would close the field before the click arrives.
+            <button aria-label="Delete message" onmousedown={|e: MouseEvent| e.prevent_default()} {onclick}>{ "Delete" }</button>
+        </div>
+    }
+}

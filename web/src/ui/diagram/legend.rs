@@ -1,0 +1,47 @@
+//! The legend of the marks that are visible. Each entry leads to the next event of its kind.
+
+use crate::model::command::Command;
+use crate::platform;
+use lightcone_core::views::diagram::theme::Theme;
+use lightcone_core::views::export::picture::Symbol;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub symbols: Vec<(Symbol, &'static str)>,
+    pub theme: Theme,
+    pub on: Callback<Command>,
+}
+
+#[component]
+pub(crate) fn Legend(props: &Props) -> Html {
+    html! {
+        <div class="diagram-legend" role="group" aria-label="Legend">
+            for (symbol, words) in props.symbols.iter().copied() {
+                <button key={words} aria-label={format!("Next: {words}")} title="Go to the next one" onclick={props.on.reform(move |_| Command::NextMark(symbol))}>
+                    <Icon {symbol} theme={props.theme} />{ words }
+                </button>
+            }
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct IconProps {
+    symbol: Symbol,
+    theme: Theme,
+}
+
+#[component]
+fn Icon(props: &IconProps) -> Html {
+    let canvas = use_node_ref();
+    use_effect_with((props.symbol, props.theme, canvas.clone()), |(symbol, theme, canvas)| {
+        let icon = symbol.icon();
+        let sized =
+            canvas.cast().and_then(|canvas| platform::size_canvas(&canvas, icon.width.into(), icon.height.into()));
+        if let Some((context, scale)) = sized {
+            platform::paint(&context, &icon, *theme, scale);
+        }
+    });
+    html! { <canvas ref={canvas} aria-hidden="true" /> }
+}

@@ -1,0 +1,80 @@
+//! What the dialogs for a new run and for a comparison have in common.
+
+mod compare;
+mod new;
+
+pub(crate) use compare::CompareDialog;
+pub(crate) use new::NewRunDialog;
+
+use crate::model::command::Command;
+use crate::ui::controls::{input_value, use_modal};
+use lightcone_core::base::json::InputError;
+use lightcone_core::base::words::capitalised;
+use lightcone_core::labs;
+use lightcone_core::protocol::Lab;
+use lightcone_core::trace::Act;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+struct FrameProps {
+    title: &'static str,
+    button: &'static str,
+    /// Gives the commands that the form stands for. After an error, the dialog stays open.
+    submit: Callback<(), Result<Vec<Command>, InputError>>,
+    on: Callback<Command>,
+    children: Html,
+}
+
+#[component]
+fn Frame(props: &FrameProps) -> Html {
+    let (dialog, error) = (use_node_ref(), use_state(|| None::<String>));
+    use_modal(dialog.clone());
+    let close = props.on.reform(|()| Command::RunDialog(None));
+    let (submit, on, set_error) = (props.submit.clone(), props.on.clone(), error.setter());
+    let onsubmit = move |e: SubmitEvent| {
+        e.prevent_default();
+        match submit.emit(()) {
+            Ok(commands) => [Command::RunDialog(None)].into_iter().chain(commands).for_each(|command| on.emit(command)),
+            Err(error) => {
+                set_error.set(Some(format!("{}.", capitalised(error.to_string().trim_start_matches("$.setup.")))))
+            }
+        }
+    };
+    html! {
+        <dialog class="dialog run-dialog" ref={dialog} aria-label={props.title} oncancel={close.reform(|_| ())}>
+            <form {onsubmit} novalidate=true>
+                <h2>{ props.title }</h2>
+                { props.children.clone() }
+                if let Some(error) = &*error { <p class="trouble" role="alert">{ error }</p> }
+                <div class="group wrap">
+                    <button class="primary">{ props.button }</button>
+                    <button type="button" onclick={close.reform(|_| ())}>{ "Cancel" }</button>
+                </div>
+            </form>
+        </dialog>
+    }
+}
+
+fn text_row(name: &'static str, text: &UseStateHandle<String>, placeholder: &'static str) -> Html {
+    let set = text.setter();
+    html! {
+        <label class="row"><span>{ name }</span>
+            <input type="text" value={(**text).clone()} {placeholder} autocomplete="off" spellcheck="false" oninput={move |e| set.set(input_value(&e))} />
+        </label>
+    }
+}
+
+/// The field for a sequence, with the first requests of the lab's first scenario as an example.
+fn sequence_row(lab: &'static dyn Lab, text: &UseStateHandle<String>, placeholder: &'static str) -> Html {
+    let example = lab.spec().scenarios.first().and_then(|first| labs::parse(&first.json()).ok()).map(|first| {
+        let requests = first.acts.iter().filter(|planned| matches!(planned.act, Act::Request(_)));
+        requests.take(2).map(|planned| first.write_line(&planned.act)).collect::<Vec<_>>().join(", ")
+    });
+    let example = if lab.capabilities().memory_trace.is_some() { Some("C1 R A, C2 W A".into()) } else { example };
+    html! { <>
+        { text_row("sequence", text, placeholder) }
+        if let Some(example) = example.filter(|example| !example.is_empty()) {
+            <p class="says">{ "Steps that happen one after another, such as " }<code>{ example }</code></p>
+        }
+    </> }
+}

@@ -1,0 +1,39 @@
+//! One of the lab's views in both runs, with the cells that differ marked.
+
+use crate::model::Model;
+use crate::model::branches::tables::Tables;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub model: Model,
+    pub title: String,
+}
+
+#[component]
+pub(crate) fn ComparedView(props: &Props) -> Html {
+    let s = props.model.get();
+    let (Some(compare), Some(names)) = (s.compare(), s.compared_names()) else { return html! {} };
+    let tables = Tables::new(&props.title, [s.panels(), &compare.run.panels()]);
+    let cell = |side: usize, texts: [&str; 2]| match texts[side] {
+        text if texts[0] == texts[1] => html! { <td>{ text }</td> },
+        text => html! { <td><mark>{ if text.is_empty() { "–" } else { text } }</mark></td> },
+    };
+    html! {
+        <div class="compared">
+            for (side, name) in names.iter().enumerate() {
+                <div class="scroll" tabindex="0" role="region" aria-label={format!("{}, {name}", props.title)}>
+                    <table class="matrix">
+                        <caption>{ name }</caption>
+                        <thead><tr><td></td>for column in &tables.columns { <th scope="col">{ column }</th> }</tr></thead>
+                        <tbody>
+                            for (row, (head, _)) in tables.rows.iter().enumerate() {
+                                <tr><th scope="row">{ head }</th>{ for (0..tables.columns.len()).map(|column| cell(side, tables.cell(row, column))) }</tr>
+                            }
+                        </tbody>
+                    </table>
+                </div>
+            }
+        </div>
+    }
+}

@@ -1,0 +1,87 @@
+//! The start screen: what Lightcone is, a run that plays, and the labs.
+
+mod thumbnail;
+
+pub(crate) use thumbnail::Thumbnail;
+
+use crate::model::command::Command;
+use crate::model::guide::TOUR;
+use crate::platform;
+use crate::ui::controls::{GALLERY, NEW_RUN, logo, theme_button};
+use lightcone_core::labs::LABS;
+use lightcone_core::tables::LabSpec;
+use lightcone_core::views::diagram::theme::Theme;
+use std::collections::BTreeMap;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    /// The canvas on which the page plays its run.
+    pub canvas: NodeRef,
+    /// URL fragment and title.
+    pub last_run: Option<(String, Option<String>)>,
+    pub theme: Theme,
+    pub on: Callback<Command>,
+}
+
+#[component]
+pub(crate) fn Start(Props { canvas, last_run, theme, on }: &Props) -> Html {
+    let steps = use_state(BTreeMap::<String, usize>::new);
+    use_effect_with(steps.setter(), |set| {
+        let set = set.clone();
+        platform::fetch_text("guides/index.json", move |text| {
+            set.set(text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default());
+        });
+    });
+    html! { <>
+        <header class="top"><h1>{ logo() }</h1>{ theme_button(*theme == Theme::Dark, on) }</header>
+        <main>
+            <div class="hero">
+                <p>{ "Run distributed-systems protocols in your browser, see every message and clock, and break things to learn why each rule exists." }</p>
+                <nav aria-label="Ways to start">
+                    if let Some((hash, title)) = last_run {
+                        <a class="primary" href={format!("#{hash}")}>{ format!("Continue: {}", title.as_deref().unwrap_or("your last run")) }</a>
+                    }
+                    <a class={last_run.is_none().then_some("primary")} href={format!("#guide={TOUR}")}>{ "Take the tour" }</a>
+                    <button onclick={on.reform(|_| NEW_RUN)} title="Draw your own diagram">{ "New run" }</button>
+                    <button onclick={on.reform(|_| GALLERY)} title="Paxos, two-phase commit and more, as Python that you can edit">{ "More algorithms" }</button>
+                </nav>
+                <button class="first" aria-label="Open this run" title="Open this run" onclick={on.reform(|_| Command::Start { open: false })}>
+                    <canvas id="diagram" ref={canvas} />
+                </button>
+            </div>
+            <ul class="labs" aria-label="Labs">
+                { for LABS.iter().map(|lab| card(lab.spec(), steps.get(lab.spec().id).copied(), *theme)) }
+            </ul>
+        </main>
+    </> }
+}
+
+/// `steps` is the length of the lab's guide, once it is known.
+fn card(spec: &LabSpec, steps: Option<usize>, theme: Theme) -> Html {
+    let first_sentence = spec.says.split_inclusive(". ").next();
+    html! {
+        <li class="card">
+            <a href={format!("#lab={}", spec.id)}>
+                <Thumbnail lab={spec.id.to_string()} {theme} />
+                <h2>{ spec.title }</h2>
+                <p>{ first_sentence }</p>
+            </a>
+            <div class="progress">{ steps.map(|steps| guide_link(spec, steps)) }</div>
+        </li>
+    }
+}
+
+fn guide_link(spec: &LabSpec, steps: usize) -> Html {
+    let done =
+        platform::stored(&format!("lightcone.guide.{}", spec.id)).and_then(|text| text.parse().ok()).unwrap_or(0);
+    let (text, next) = match done {
+        0 => (format!("Start the guide: {steps} steps"), 1),
+        done if done < steps => (format!("Continue the guide: {done} of {steps} done"), done + 1),
+        _ => (format!("Guide completed: {steps} steps"), 1),
+    };
+    html! { <>
+        <a href={format!("#guide={}.{next}", spec.id)}>{ text }<span class="sr">{ format!(", {}", spec.title) }</span></a>
+        if done > 0 { <progress max={steps.to_string()} value={done.to_string()} aria-hidden="true" /> }
+    </> }
+}
