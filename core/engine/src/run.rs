@@ -3,6 +3,7 @@
 mod moment;
 #[cfg(test)]
 mod tests;
+mod why;
 mod words;
 
 use super::hash::TraceHash;

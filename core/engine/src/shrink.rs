@@ -3,12 +3,14 @@
 //!
 //! Random choices first become explicit acts: each request of a workload, each late or lost message. Acts are then
 //! removed in ever smaller chunks, and processes, settings, times and values are simplified, until nothing changes. A
-//! candidate is accepted if the first watched rule that it violates is still the same.
+//! candidate is accepted if the first watched rule that it violates is still the same. A last pass retimes the run for
+//! readers.
 //!
 //! A [`Shrinker`] tries one candidate per step, so callers can pause or stop at any point.
 
 mod draft;
 mod passes;
+mod retime;
 #[cfg(test)]
 mod tests;
 
@@ -20,6 +22,8 @@ use lightcone_trace::{RecordId, When};
 
 /// Default limit on the number of runs.
 pub const BUDGET: u32 = 4_000;
+/// Retiming gets one in this many runs of the budget.
+const RETIME_SHARE: u32 = 10;
 /// Up to this many acts, individual requests are kept even if workloads would be shorter.
 const ACTS_FEW: usize = 12;
 /// An explicit network is kept if it needs at most this many more acts than the random one.
@@ -48,6 +52,8 @@ pub enum Pass {
     Values,
     /// Ends the run earlier.
     End,
+    /// Changes delays and times so that the diagram is easy to read.
+    Retime,
 }
 
 impl Pass {
@@ -64,6 +70,7 @@ impl Pass {
             Pass::Times => "times rounded and moved earlier",
             Pass::Values => "values simplified",
             Pass::End => "run shortened",
+            Pass::Retime => "retimed for reading",
         }
     }
 }
@@ -105,6 +112,17 @@ pub struct Small {
     pub stages: Vec<Stage>,
 }
 
+impl Small {
+    /// Plays the scenario, and lets it settle if the violation needs that.
+    pub fn replay(&self) -> Run {
+        let mut run = run(self.scenario.clone());
+        if self.settle {
+            run.settle();
+        }
+        run
+    }
+}
+
 /// The initial passes. Those in `AGAIN` then repeat until nothing changes.
 const ONCE: [Pass; 7] =
     [Pass::Acts, Pass::Requests, Pass::Acts, Pass::Processes, Pass::Settings, Pass::Messages, Pass::Acts];
@@ -120,6 +138,13 @@ enum Gain {
     Less,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Phase {
+    Shrinking,
+    Retiming,
+    Done,
+}
+
 /// How often the network is made explicit: once early, and once more when little is left.
 const EXPLICIT_MAX: u32 = 2;
 
@@ -127,6 +152,8 @@ const EXPLICIT_MAX: u32 = 2;
 pub struct Shrinker {
     rule: &'static str,
     limits: Limits,
+    /// The faults that the lab tolerates.
+    tolerated: Limits,
     settle: bool,
     draft: Draft,
     played: Played,
@@ -151,7 +178,7 @@ pub struct Shrinker {
     loaded: Option<Draft>,
     /// How often the network was made explicit.
     explicit: u32,
-    done: bool,
+    phase: Phase,
 }
 
 impl Shrinker {
@@ -181,6 +208,7 @@ impl Shrinker {
         let mut shrinker = Shrinker {
             rule,
             limits,
+            tolerated: Limits::of(scenario.lab.spec()),
             settle,
             draft,
             played,
@@ -197,7 +225,7 @@ impl Shrinker {
             chance: None,
             loaded: None,
             explicit: 0,
-            done: false,
+            phase: Phase::Shrinking,
         };
         shrinker.trim();
         shrinker.enter();
@@ -227,14 +255,10 @@ impl Shrinker {
 
     /// Tries one candidate. Returns false when the run is minimal or the budget is used up.
     pub fn step(&mut self) -> bool {
-        while !self.done {
-            if self.tried >= self.budget {
+        while self.phase != Phase::Done {
+            if self.is_spent() {
                 self.judge_explicit();
-                self.leave();
-                self.done = true;
-                break;
-            }
-            if let Some(next) = self.candidate() {
+            } else if let Some(next) = self.candidate() {
                 self.attempt(next);
                 return true;
             }
@@ -252,6 +276,9 @@ impl Shrinker {
     /// The smallest failing run so far.
     pub fn small(&self) -> Small {
         let (mut scenario, settle) = by_itself(&self.played.scenario, self.rule, self.played.settle);
+        if !self.played.settle && self.limits.condition.is_none() {
+            scenario.until_us = retime::end_us(&self.played);
+        }
         let mut after = self.size();
         after.acts += usize::from(settle != self.played.settle);
         scenario.title = title(&scenario, self.rule, self.limits.condition.as_ref());
@@ -266,8 +293,18 @@ impl Shrinker {
         }
     }
 
+    /// Whether the current phase has used up its share of the budget.
+    fn is_spent(&self) -> bool {
+        let reserve = self.budget / RETIME_SHARE;
+        match self.phase {
+            Phase::Shrinking => self.tried >= self.budget - reserve,
+            Phase::Retiming | Phase::Done => self.tried >= self.budget || self.here.0 >= reserve,
+        }
+    }
+
     fn pass(&self) -> Pass {
         match ONCE.get(self.place) {
+            _ if self.phase != Phase::Shrinking => Pass::Retime,
             Some(pass) => *pass,
             None => AGAIN[self.place - ONCE.len()],
         }
@@ -281,7 +318,13 @@ impl Shrinker {
         if self.options.is_none() {
             let mut options = self.list();
             options.retain(|d| *d != self.draft);
-            options.drain(..self.vain.min(options.len()));
+            if self.pass() == Pass::Retime {
+                // One change can make a rejected one worthwhile, so those come round again.
+                self.vain %= options.len().max(1);
+                options.rotate_left(self.vain);
+            } else {
+                options.drain(..self.vain.min(options.len()));
+            }
             options.reverse();
             self.options = Some(options);
         }
@@ -304,6 +347,7 @@ impl Shrinker {
             Pass::Times => passes::rounder_times(draft, &self.times()),
             Pass::Values => passes::simpler_values(draft),
             Pass::End if self.settle => passes::earlier_end(draft),
+            Pass::Retime => retime::variants(draft),
             _ => Vec::new(),
         }
     }
@@ -337,7 +381,8 @@ impl Shrinker {
         if !self.draft.steps.iter().any(|s| matches!(s.moment, Moment::Behind { .. })) {
             return;
         }
-        let by_time = !matches!(self.pass(), Pass::Times | Pass::Values | Pass::Settings | Pass::Messages);
+        let by_time =
+            !matches!(self.pass(), Pass::Times | Pass::Values | Pass::Settings | Pass::Messages | Pass::Retime);
         let run = run(self.played.scenario.clone());
         let anchors = self.anchors(&run);
         for (step, id) in self.draft.steps.iter_mut().zip(anchors) {
@@ -379,8 +424,8 @@ impl Shrinker {
         let played = self.play(&draft);
         let same = played.violation.as_ref().is_some_and(|v| v.rule == self.rule);
         // A fault that the protocol does not tolerate would violate the rule for another reason.
-        let tolerated = Limits::of(draft.base.lab.spec());
-        if !same || tolerated.admits(&self.played.scenario) && !tolerated.admits(&played.scenario) {
+        let untolerated = self.tolerated.admits(&self.played.scenario) && !self.tolerated.admits(&played.scenario);
+        if !same || untolerated || self.pass() == Pass::Retime && !retime::is_clearer(&played, &self.played) {
             self.vain += 1;
             self.chunk.1 += self.chunk.0;
             return;
@@ -422,6 +467,10 @@ impl Shrinker {
         if self.pass() == Pass::Acts {
             self.judge_explicit();
         }
+        if self.phase == Phase::Retiming {
+            self.phase = Phase::Done;
+            return;
+        }
         self.place += 1;
         if self.place == ONCE.len() {
             self.gains = (Gain::Less, Gain::None);
@@ -430,8 +479,13 @@ impl Shrinker {
             let (last, this) = self.gains;
             // Times and values could keep changing forever, so stop after two rounds without other progress.
             let over = this == Gain::None || this.max(last) == Gain::Plainer;
-            self.done = over && !self.takes_loads_back();
+            if over && !self.takes_loads_back() {
+                self.phase = Phase::Retiming;
+            }
             (self.place, self.gains) = (ONCE.len(), (this, Gain::None));
+        }
+        if self.is_spent() {
+            self.phase = Phase::Retiming;
         }
         self.enter();
     }

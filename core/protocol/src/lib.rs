@@ -15,6 +15,7 @@
 mod check;
 mod effects;
 mod extensions;
+mod inquiry;
 mod lab;
 pub mod machine;
 mod situation;
@@ -24,6 +25,7 @@ mod typed;
 pub use check::{Broken, Check, Findings, Guard, Past, StateCheck, Watch};
 pub use effects::{Crash, Effect, Input, Out, What};
 pub use extensions::{CrashDetector, Extensions};
+pub use inquiry::{Inquiry, Wanted};
 pub use lab::{Capabilities, FromLog, FromMemoryTrace, Lab, LabFor, Language, LoadProgram, Misfit, context};
 // Labs outside this repository use this name.
 #[doc(hidden)]

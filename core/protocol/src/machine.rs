@@ -13,6 +13,7 @@ use lightcone_base::log::RunLog;
 use lightcone_base::sheet::Sheet;
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Detail, Kind, MessageId, NodeId, NoteId, RecordId, RequestAct, TimerId, Trace};
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -142,6 +143,16 @@ pub trait Machine: DynClone {
     fn observed(&self, node: NodeId, stamp: Vec<u32>) -> Vec<u32>;
     /// An explanation of an event's outcome, and a literature reference.
     fn why(&self, kind: Kind, node: NodeId, note: NoteId) -> Option<(String, &'static str)>;
+    /// See [`Story::explain`](crate::Story::explain).
+    fn explain(&self, records: Records<'_>, id: RecordId) -> Option<Explanation>;
+    /// Answers a question about `interior`, the state after record `id`.
+    fn answer(
+        &self,
+        interior: &dyn Interior,
+        records: Records<'_>,
+        id: RecordId,
+        question: Question,
+    ) -> Option<Explanation>;
     /// The application message inside a message: origin and sequence number.
     fn item_sent(&self, message: MessageId) -> Option<(NodeId, u64)>;
     /// The application message that a note reports as delivered.

@@ -1,9 +1,10 @@
 //! The presentation of a protocol: labels, views and checks.
 
-use super::{Context, Extensions, Guard, Outlook, Protocol, Seen, Situation};
+use super::{Context, Extensions, Guard, Inquiry, Outlook, Protocol, Seen, Situation};
 use lightcone_base::json::JsonObject;
 use lightcone_tables::{LinkRule, Sample, Value};
 use lightcone_trace::frame::{Badge, Band, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 
 /// Computes a process's band, if it has one. Called after every record of a running process, so it must be cheap.
@@ -50,6 +51,17 @@ pub trait Story: Protocol {
 
     /// Explains an event's outcome by the protocol's rules, with a literature reference.
     fn why(_ctx: &Context<Self>, _kind: Kind, _node: NodeId, _note: &Self::Note) -> Option<(String, &'static str)> {
+        None
+    }
+
+    /// Says in one sentence why something waits, or is rejected, elected or lost, at the inquiry's record, and names
+    /// the messages behind it. `None` for other records. The engine explains lost messages itself.
+    fn explain(_inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        None
+    }
+
+    /// Answers a question that [`Story::panels`] has offered in the same state.
+    fn answer(_inquiry: &Inquiry<'_, Self>, _seen: &[Seen<'_, Self>], _question: Question) -> Option<Explanation> {
         None
     }
 

@@ -5,8 +5,8 @@
 
 use super::machine::{Finding, Input, Interior, Left, Machine, Outcome, Records, Request};
 use super::{
-    self as protocol, Context, Effect, Guard, Misfit, Out, Outlook, Past, Seen, Situation, StateCheck, Story, Watch,
-    What,
+    self as protocol, Context, Effect, Guard, Inquiry, Misfit, Out, Outlook, Past, Seen, Situation, StateCheck, Story,
+    Watch, What,
 };
 use borsh::BorshSerialize;
 use lightcone_base::json::JsonObject;
@@ -14,6 +14,7 @@ use lightcone_base::log::RunLog;
 use lightcone_base::sheet::Sheet;
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, NoteId, RecordId, RequestAct, TimerId};
 use std::any::Any;
 use std::collections::{BTreeSet, VecDeque};
@@ -347,6 +348,24 @@ impl<P: Story> Machine for Typed<P> {
 
     fn why(&self, kind: Kind, node: NodeId, note: NoteId) -> Option<(String, &'static str)> {
         P::why(&self.ctx, kind, node, self.note(note))
+    }
+
+    fn explain(&self, records: Records<'_>, id: RecordId) -> Option<Explanation> {
+        P::explain(&Inquiry { ctx: &self.ctx, id, past: &self.watch(records).history })
+    }
+
+    fn answer(
+        &self,
+        interior: &dyn Interior,
+        records: Records<'_>,
+        id: RecordId,
+        question: Question,
+    ) -> Option<Explanation> {
+        P::answer(
+            &Inquiry { ctx: &self.ctx, id, past: &self.watch(records).history },
+            &Inner::of(interior).seen(),
+            question,
+        )
     }
 
     fn item_sent(&self, message: MessageId) -> Option<(NodeId, u64)> {

@@ -1,5 +1,7 @@
 //! Explanations of timeouts, and the milestones of a run.
 
+mod why;
+
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::trace::Kind;

@@ -58,6 +58,27 @@ pub fn previous_event(trace: &Trace, id: RecordId) -> Option<RecordId> {
     })
 }
 
+/// The input whose step made record `id`: the record itself if it is one.
+pub fn input_of(trace: &Trace, id: RecordId) -> Option<RecordId> {
+    let Record { node, at_us, .. } = *trace.record(id);
+    let is_input = |kind| matches!(kind, Kind::Receive | Kind::Timeout | Kind::Request | Kind::Boot | Kind::Restart);
+    let mut instant = (trace.first()..=id).rev().take_while(|&i| trace.record(i).at_us == at_us);
+    instant.find(|&i| trace.record(i).node == node && is_input(trace.record(i).kind))
+}
+
+/// The message that a record sends, receives or loses, or else the one whose arrival led to the record.
+pub fn arrow_of(trace: &Trace, id: RecordId) -> Option<MessageId> {
+    let own = |id| Some(trace.record(id).message).filter(|&message| message != NONE);
+    own(id).or_else(|| own(input_of(trace, id)?))
+}
+
+/// The record before `end` that receives a message, or else the one that first loses it.
+pub fn end_of(trace: &Trace, message: MessageId, end: RecordId) -> Option<RecordId> {
+    let since = trace.message(message).send.max(trace.first());
+    let first = |kind| (since..end).find(|&id| (trace.record(id).kind, trace.record(id).message) == (kind, message));
+    first(Kind::Receive).or_else(|| first(Kind::Drop))
+}
+
 /// A causal path from `a` to `b` inclusive, along program order and messages. Empty if there is none.
 pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     let start = trace.record(a);

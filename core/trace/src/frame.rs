@@ -3,6 +3,7 @@
 mod caches;
 mod pictures;
 
+use crate::why::Question;
 pub use caches::{
     BusPast, BusPicture, BusRequest, BusTurn, CachePicture, CachePlace, CacheSet, MemoryLine, PlainTable, ThingRow,
     as_table, state_tone,
@@ -76,6 +77,9 @@ impl Band {
 pub struct Cell {
     pub text: String,
     pub mark: Mark,
+    /// What a click on it asks.
+    #[serde(skip)]
+    pub why: Option<Question>,
 }
 
 /// How a value is highlighted. No mark relies on colour alone.
@@ -100,11 +104,16 @@ pub enum Mark {
 
 impl Cell {
     pub fn plain(text: impl Into<String>) -> Cell {
-        Cell { text: text.into(), mark: Mark::Plain }
+        Cell::marked(text, Mark::Plain)
     }
 
     pub fn marked(text: impl Into<String>, mark: Mark) -> Cell {
-        Cell { text: text.into(), mark }
+        Cell { text: text.into(), mark, why: None }
+    }
+
+    /// Makes the cell a link that asks a question.
+    pub fn asking(self, why: impl Into<Option<Question>>) -> Cell {
+        Cell { why: why.into(), ..self }
     }
 }
 

@@ -13,6 +13,7 @@ pub mod causality;
 mod detail;
 pub mod frame;
 mod record;
+pub mod why;
 
 pub use act::{Act, PlannedAct, RequestAct, Surgery, When, Which, Workload};
 pub use detail::{Detail, LAYER_LINK, LinkEvent, LinkNote, Refusal, Violation, drop_reason};

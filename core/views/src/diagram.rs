@@ -82,6 +82,8 @@ pub struct View {
     pub lit: Vec<RecordId>,
     /// Records to draw a ring around.
     pub ringed: Vec<RecordId>,
+    /// Messages to highlight, because they explain something.
+    pub evidence: Vec<MessageId>,
     /// Hide clocks from this record on, because the user is being asked for one.
     pub veil: Option<RecordId>,
     /// Lanes that are drawn as a thin line only.
@@ -126,6 +128,7 @@ impl View {
             hidden: vec![LINK_LAYER],
             lit: Vec::new(),
             ringed: Vec::new(),
+            evidence: Vec::new(),
             veil: None,
             orientation: Orientation::Right,
             collapsed: Vec::new(),

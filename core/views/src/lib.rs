@@ -8,6 +8,7 @@
 pub mod diagram;
 pub mod exercise;
 pub mod export;
+pub mod failure;
 pub mod glossary;
 pub mod guide;
 pub mod series;

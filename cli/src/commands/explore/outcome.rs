@@ -8,12 +8,16 @@ use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::explore::{Found, Limits, by_itself};
 use lightcone_core::engine::shrink::{BUDGET, Shrinker, Small};
 use lightcone_core::scenario::Scenario;
+use lightcone_core::trace::why::Explanation;
+use lightcone_core::views::failure;
+use std::io::IsTerminal;
 
 /// What a search found. The default is "nothing".
 #[derive(Default)]
 pub(super) struct Outcome {
     found: Option<Found>,
-    minimised: Option<Small>,
+    /// With the three steps that lead to its violation.
+    minimised: Option<(Small, [Explanation; 3])>,
     /// The smallest scenario that shows the violation, and whether it needs `--settle` to do so.
     example: Option<(Scenario, bool)>,
 }
@@ -31,7 +35,8 @@ impl Outcome {
             while clock.signal().is_none() && shrinker.step() {}
             let small = shrinker.small();
             self.example = Some((small.scenario.clone(), small.settle));
-            self.minimised = Some(small);
+            let steps = failure::steps(&small.replay(), &small.violation);
+            self.minimised = Some((small, steps));
         }
     }
 
@@ -42,8 +47,8 @@ impl Outcome {
     /// Adds the violation and the result of minimising it to a JSON object.
     pub(super) fn describe(&self, object: &mut JsonObject) {
         object.raw("violation", &self.found.as_ref().map_or("null".into(), report::violation));
-        if let Some(small) = &self.minimised {
-            object.raw("shrunk", &report::shrunk(small));
+        if let Some((small, steps)) = &self.minimised {
+            object.raw("shrunk", &report::shrunk(small, steps));
         }
     }
 
@@ -58,6 +63,12 @@ impl Outcome {
             });
             return Err(Failure::Interrupted(signal));
         };
+        // Scripts find the steps in the JSON.
+        if let Some((_, steps)) = self.minimised.as_ref().filter(|_| std::io::stderr().is_terminal()) {
+            for (number, step) in (1..).zip(steps) {
+                say(format!("{number}. {}", step.sentence));
+            }
+        }
         if let Some(path) = &options.output {
             write_file(path, scenario.to_json().as_bytes())?;
             if *settle || !is_stdout(path) {

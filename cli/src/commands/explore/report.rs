@@ -7,6 +7,7 @@ use lightcone_core::engine::explore::{Coverage, Found, Limits, Search};
 use lightcone_core::engine::shrink::{Size, Small};
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
+use lightcone_core::trace::why::Explanation;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -52,8 +53,8 @@ pub(super) fn violation(found: &Found) -> String {
     v.end()
 }
 
-/// The result of minimising: sizes before and after, and what each pass did.
-pub(super) fn shrunk(small: &Small) -> String {
+/// The result of minimising: sizes before and after, what each pass did, and the steps to the violation.
+pub(super) fn shrunk(small: &Small, steps: &[Explanation]) -> String {
     let mut o = JsonObject::new();
     o.int("runs", small.runs).text("rule", small.violation.rule).text("explain", &small.violation.explain);
     o.int("record", small.violation.id).bool("settle", small.settle);
@@ -66,7 +67,12 @@ pub(super) fn shrunk(small: &Small) -> String {
             o.raw("size", &size(stage.size)).end()
         }),
     );
-    o.end()
+    let step = |step: &Explanation| {
+        let mut o = JsonObject::new();
+        o.text("text", &step.sentence).int("record", step.event);
+        o.list("messages", step.arrows.iter().map(u32::to_string)).end()
+    };
+    o.list("steps", steps.iter().map(step)).end()
 }
 
 fn size(size: Size) -> String {

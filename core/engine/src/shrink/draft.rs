@@ -53,6 +53,8 @@ pub(super) struct Played {
     pub(super) settle: bool,
     /// Number of records up to and including the violation.
     pub(super) records: u32,
+    /// May continue a little beyond the violation.
+    pub(super) run: Run,
 }
 
 impl Draft {
@@ -93,7 +95,7 @@ impl Draft {
             end_at(&mut scenario, at_us);
         }
         let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);
-        Played { scenario, violation, at_us, settle: false, records }
+        Played { scenario, violation, at_us, settle: false, records, run }
     }
 
     /// A new run with only the timed acts.
@@ -122,7 +124,7 @@ impl Draft {
             end_at(&mut scenario, at_us);
         }
         let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);
-        Played { scenario, violation, at_us, settle: settled, records }
+        Played { scenario, violation, at_us, settle: settled, records, run }
     }
 
     fn go(&self, run: &mut Run, until_us: u64, stops: Option<&Limits>) {

@@ -115,3 +115,20 @@ fn figure_8_comes_down_to_its_own_steps_where_what_comes_of_it_is_watched() {
     assert_eq!(again.violations()[0].rule, "commit-current-term", "that is how it comes about");
     assert_eq!(limits.first(&again), Some(small.violation));
 }
+
+#[test]
+fn retiming_slants_the_arrows_and_keeps_events_apart() {
+    let steep = r#"{"format":"lightcone/1","lab":"causal-multicast","setup":{"broken":["no-buffer"]},"network":{"delay_ms":10},"acts":[
+        {"at_ms":0,"act":{"link":{"from":"P1","to":"P3","delay_ms":5000}}},{"at_ms":0,"act":{"request":{"node":"P1","op":"multicast"}}},
+        {"at_ms":2000,"act":{"request":{"node":"P2","op":"multicast"}}}],"until_ms":3000}"#;
+    let small = shrink(&labs::parse(steep).expect("a scenario"), BUDGET).expect("it is bad");
+    shows_it_again(&small);
+    let [.., shrunk, retimed] = small.stages[..] else { panic!("there are several passes") };
+    assert_eq!((retimed.pass, retimed.size.acts), (Pass::Retime, shrunk.size.acts));
+    let run = small.replay();
+    for message in run.trace().messages.iter_from(0) {
+        assert!(message.due_us <= small.scenario.until_us, "the arrow is complete");
+        assert!(message.sent_us > 0, "nothing is sent on top of a process's start");
+        assert!((message.due_us - message.sent_us) * 6 >= small.scenario.until_us, "{message:?}");
+    }
+}

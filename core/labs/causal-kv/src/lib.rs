@@ -26,6 +26,7 @@
 mod anti_entropy;
 mod checks;
 mod client;
+mod explain;
 mod node;
 mod replica;
 mod scenarios;
@@ -42,10 +43,11 @@ use lightcone_base::json::{Doc, InputError, JsonObject, Payload};
 use lightcone_kit::cast::{self, Servers};
 use lightcone_kit::words::Quoting;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
+    BandOf, Capabilities, Context, Guard, Input, Inquiry, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
 };
 use lightcone_tables::{LabSpec, Value, Values};
 use lightcone_trace::frame::{Field, Panel};
+use lightcone_trace::why::{self, Explanation};
 use lightcone_trace::{Kind, NodeId};
 use node::Node;
 use replica::Replica;
@@ -454,6 +456,14 @@ impl Story for CausalKv {
 
     fn why(ctx: &Ctx, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         words::why(ctx, kind, node, note)
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: why::Question) -> Option<Explanation> {
+        explain::answer(inquiry, seen, question)
     }
 
     fn fields(ctx: &Ctx, _me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

@@ -8,7 +8,9 @@ use lightcone_base::clock;
 use lightcone_base::words::counted;
 use lightcone_kit::words::{Quoting, short_name, shorten};
 use lightcone_protocol::Seen;
+use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Band, Cell, Field, Mark, Panel};
+use lightcone_trace::why::Topic;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -17,7 +19,7 @@ const KEYS_SHOWN_MAX: usize = 60;
 
 type Saw<'a> = Seen<'a, CausalKv>;
 
-fn node_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Node> {
+pub(super) fn node_of<'a>(seen: &'a Saw<'_>) -> Option<&'a Node> {
     match seen.state.map(|state| &state.0) {
         Some(Role::Node(node)) => Some(node),
         _ => None,
@@ -92,7 +94,12 @@ fn stores(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let row = |key: &Arc<str>| {
         let slots: Vec<Option<&Slot>> = nodes.iter().map(|s| s.durable.shown.store.get(key)).collect();
         let newest = slots.iter().flatten().max_by_key(|slot| slot.winner.rank()).map(|slot| slot.winner.id());
-        (shorten(key), slots.iter().map(|slot| store_cell(ctx, *slot, newest)).collect())
+        let cell = |me: usize| {
+            let conflict = slots[me].filter(|slot| !slot.losers.is_empty());
+            let item = conflict.and_then(|_| nodes[me].durable.shown.store.keys().position(|other| other == key));
+            store_cell(ctx, slots[me], newest).asking(item.map(|item| Topic::Lost.about(me as NodeId, item)))
+        };
+        (shorten(key), (0..nodes.len()).map(cell).collect())
     };
     Panel::Table {
         title: "Stores".into(),
@@ -115,21 +122,23 @@ fn store_cell(ctx: &Ctx, slot: Option<&Slot>, newest: Option<VersionId>) -> Cell
 }
 
 fn buffers(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
-    let held = |seen: &Saw<'_>| {
-        let Some(node) = node_of(seen) else { return Vec::new() };
+    let held = |me: usize| {
+        let Some(node) = node_of(&seen[me]) else { return Vec::new() };
         let mut cells = Vec::new();
-        for held in &node.buffer {
+        for (i, held) in node.buffer.iter().enumerate() {
+            let why = Topic::Held.about(me as NodeId, i);
             let version = &held.version;
             let what = format!("{} {}", id_text(ctx, version.id()), pair(version, Quoting::Off));
-            cells.push(Cell::marked(what, Mark::Held));
+            cells.push(Cell::marked(what, Mark::Held).asking(why));
             let missing = missing_text(ctx, &lacks(&node.replica, version));
-            cells.push(Cell::marked(format!("waiting for {missing}"), Mark::Missing));
+            cells.push(Cell::marked(format!("waiting for {missing}"), Mark::Missing).asking(why));
         }
-        for waiter in &node.waiting {
+        for (i, waiter) in node.waiting.iter().enumerate() {
+            let why = Topic::Waiting.about(me as NodeId, i);
             let what = format!("{}: {}", ctx.name(waiter.client), question_text(&waiter.question));
-            cells.push(Cell::marked(what, Mark::Held));
+            cells.push(Cell::marked(what, Mark::Held).asking(why));
             let missing = missing_text(ctx, &node.replica.missing(&waiter.deps));
-            cells.push(Cell::marked(format!("waiting for {missing}"), Mark::Missing));
+            cells.push(Cell::marked(format!("waiting for {missing}"), Mark::Missing).asking(why));
         }
         cells
     };
@@ -137,7 +146,7 @@ fn buffers(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         title: "Buffers".into(),
         says: "Replicated writes and client requests that are held back, each with the writes it is waiting for."
             .into(),
-        lists: (0..ctx.setup.nodes.count()).map(|i| (ctx.names[i].clone(), held(&seen[i]))).collect(),
+        lists: (0..ctx.setup.nodes.count()).map(|i| (ctx.names[i].clone(), held(i))).collect(),
     }
 }
 

@@ -24,6 +24,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
+mod explain;
 mod scenarios;
 mod tables;
 #[cfg(test)]
@@ -36,9 +37,12 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_base::log::Log;
 use lightcone_kit::group::{self, Vector};
 use lightcone_kit::words::Quoting;
-use lightcone_protocol::{BandOf, Context, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story};
+use lightcone_protocol::{
+    BandOf, Context, Guard, Input, Inquiry, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
+};
 use lightcone_tables::{LabSpec, Values};
 use lightcone_trace::frame::{Band, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -468,6 +472,14 @@ impl Story for CausalMulticast {
 
     fn why(ctx: &Context<Self>, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         Some((words::why(ctx, node, note), "Birman, Schiper and Stephenson 1991, §5.1"))
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        explain::answer(inquiry, seen, question)
     }
 
     fn fields(_ctx: &Context<Self>, _me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

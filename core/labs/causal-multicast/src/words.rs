@@ -7,6 +7,7 @@ use lightcone_kit::words::{Quoting, message as label, vector};
 use lightcone_protocol::{Context, Seen};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Cell, Mark, Panel};
+use lightcone_trace::why::Topic;
 
 type Ctx = Context<CausalMulticast>;
 
@@ -203,11 +204,12 @@ fn buffers(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
     let list = |(me, name): (usize, &String)| {
         let disk = seen[me].durable;
         let mut cells = Vec::new();
-        for (letter, _) in disk.buffer.iter().take(LIST_ITEMS_MAX) {
-            cells.push(Cell::marked(item(ctx, letter), Mark::Held));
+        for (i, (letter, _)) in disk.buffer.iter().take(LIST_ITEMS_MAX).enumerate() {
+            cells.push(Cell::marked(item(ctx, letter), Mark::Held).asking(Topic::Held.about(me as NodeId, i)));
             for m in missing(&disk.vector, letter) {
                 let waits = format!("{}: needs {}, has {}", ctx.name(m.component), m.needs, m.has);
-                cells.push(Cell::marked(waits, Mark::Missing));
+                let why = Topic::Waiting.about(me as NodeId, i * ctx.processes() + usize::from(m.component));
+                cells.push(Cell::marked(waits, Mark::Missing).asking(why));
             }
         }
         (name.clone(), cells)
@@ -243,20 +245,22 @@ fn orders(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
 fn vectors(ctx: &Ctx, seen: &[Seen<'_, CausalMulticast>]) -> Panel {
     let row = |(me, name): (usize, &String)| {
         let disk = seen[me].durable;
-        let mut awaited = vec![false; ctx.processes()];
-        for m in disk.buffer.iter().flat_map(|(letter, _)| missing(&disk.vector, letter)) {
-            awaited[usize::from(m.component)] = true;
+        let mut awaited = vec![None; ctx.processes()];
+        for (i, (letter, _)) in disk.buffer.iter().enumerate() {
+            for k in missing(&disk.vector, letter).iter().map(|m| usize::from(m.component)) {
+                awaited[k].get_or_insert(Topic::Waiting.about(me as NodeId, i * ctx.processes() + k));
+            }
         }
         let cell = |k: usize| {
             let mine = disk.vector[k];
             let mark = match mine.cmp(&seen[k].durable.vector[k]) {
                 _ if me == k => Mark::Own,
-                _ if awaited[k] => Mark::Missing,
+                _ if awaited[k].is_some() => Mark::Missing,
                 std::cmp::Ordering::Less => Mark::Behind,
                 std::cmp::Ordering::Equal => Mark::Plain,
                 std::cmp::Ordering::Greater => Mark::Ahead,
             };
-            Cell::marked(mine.to_string(), mark)
+            Cell::marked(mine.to_string(), mark).asking(awaited[k])
         };
         (name.clone(), (0..ctx.processes()).map(cell).collect())
     };

@@ -54,11 +54,12 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_coherence::{Counters, State as LineState, Transaction};
 use lightcone_kit::words::Quoting;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, CrashDetector, Extensions, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol,
-    Seen, Story,
+    BandOf, Capabilities, Context, CrashDetector, Extensions, Guard, Input, Inquiry, LabFor, Misfit, Out, ProcessInfo,
+    Protocol, Seen, Story,
 };
 use lightcone_tables::{LabSpec, Sample, Value, Values};
 use lightcone_trace::frame::{Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 use line::{Content, Line};
 pub use note::Note;
@@ -369,6 +370,14 @@ impl Story for Mesi {
 
     fn why(ctx: &Ctx, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         why::why(ctx, node, note)
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        views::explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        views::explain::answer(inquiry, seen, question)
     }
 
     fn fields(ctx: &Ctx, me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

@@ -1,6 +1,7 @@
 //! The lab's fields, bands and panels.
 
 pub(super) mod charts;
+pub(super) mod explain;
 mod machine;
 pub(super) mod walk;
 
@@ -18,6 +19,7 @@ use lightcone_trace::frame::{
     Band, BusPast, BusPicture, BusRequest, BusTurn, CachePicture, CachePlace, CacheSet, Cell, Field, Mark, MemoryLine,
     Panel, ThingRow, state_tone,
 };
+use lightcone_trace::why::Topic;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
@@ -170,6 +172,7 @@ fn cache_picture(ctx: &Ctx, cache: usize, seen: &Saw<'_>) -> CachePicture {
         up: true,
         sets: used.take(SETS_MAX).map(set).collect(),
         sets_in_all,
+        why: waits.is_some().then_some(Topic::Waiting.about(cache as NodeId, 0)),
         waits,
         queue: cached.queue.iter().take(QUEUE_MAX).map(|(_, a)| access(a)).collect(),
     }
@@ -219,6 +222,7 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPicture {
         }
     };
     let waiting = bus.queue.iter().map(|asked| BusRequest {
+        why: Some(Topic::Waiting.about(asked.by, 0)),
         by: ctx.name(asked.by).into(),
         what: asked.transaction.name().into(),
         line: shorten(&asked.line.name),
@@ -261,12 +265,15 @@ fn states(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         ways.filter(|(_, way)| !way.key.is_empty()).map(line).collect::<Vec<_>>()
     };
     let lines: BTreeSet<Line> = caches.iter().filter_map(cached_of).flat_map(sets).collect();
-    let cell = |seen: &Saw<'_>, line: &Line| {
-        let Some(cached) = cached_of(seen) else { return Cell::marked("down", Mark::Missing) };
+    let cell = |cache: usize, line: &Line| {
+        let Some(cached) = cached_of(&caches[cache]) else { return Cell::marked("down", Mark::Missing) };
         match cached.waits_in(ctx.setup.family()).filter(|(waiting, _)| *waiting == line) {
-            Some((_, name)) => Cell::marked(name, Mark::Held),
+            Some((_, name)) => Cell::marked(name, Mark::Held).asking(Topic::Waiting.about(cache as NodeId, 0)),
             None => match state_of(cached, line) {
-                State::I => Cell::marked("I", Mark::Behind),
+                State::I => {
+                    let slot = cached.lines.sets().flatten().position(|way| way.key == line.name);
+                    Cell::marked("I", Mark::Behind).asking(slot.map(|slot| Topic::Lost.about(cache as NodeId, slot)))
+                }
                 state @ (State::M | State::O) => Cell::marked(state.letter(), Mark::Own),
                 state => Cell::plain(state.letter()),
             },
@@ -276,7 +283,7 @@ fn states(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         name: shorten(&line.name),
         key: line.name.to_string(),
         chosen: is_shown(ctx, &line.name),
-        cells: caches.iter().map(|seen| cell(seen, line)).collect(),
+        cells: (0..caches.len()).map(|cache| cell(cache, line)).collect(),
     };
     Panel::Things {
         title: "States".into(),

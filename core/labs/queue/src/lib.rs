@@ -61,10 +61,12 @@ pub use item::{Delivery, Id, Item, Phase, Receipt, Schedule, Stage};
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_kit::words::Quoting;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, Guard, Input, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen, Story,
+    BandOf, Capabilities, Context, Guard, Input, Inquiry, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen,
+    Story,
 };
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 pub use members::{Standing, Table};
 pub use note::Note;
@@ -478,6 +480,14 @@ impl Story for Queue {
 
     fn samples(note: &Note) -> Vec<Sample> {
         views::charts::samples(note)
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        views::explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        views::explain::answer(inquiry, seen, question)
     }
 
     fn fields(ctx: &Ctx, me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

@@ -1,6 +1,7 @@
 //! The lab's fields, bands and panels.
 
 pub(super) mod charts;
+pub(super) mod explain;
 mod queues;
 mod ring;
 pub(super) mod timing;

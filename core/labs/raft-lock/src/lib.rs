@@ -55,11 +55,12 @@ use borsh::BorshSerialize;
 use client::{Client, Job};
 use lightcone_base::json::JsonObject;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, Extensions, Guard, Input, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen,
-    Situation, Story,
+    BandOf, Capabilities, Context, Extensions, Guard, Input, Inquiry, LabFor, Misfit, Out, Outlook, ProcessInfo,
+    Protocol, Seen, Situation, Story,
 };
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Ballot, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 use locks::{Locks, Mode, Outcome};
 use log::config::Config;
@@ -468,6 +469,14 @@ impl Story for RaftLock {
 
     fn why(ctx: &Ctx, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         why::why(ctx, node, note)
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        views::explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        views::explain::answer(inquiry, seen, question)
     }
 
     fn fields(ctx: &Ctx, _me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

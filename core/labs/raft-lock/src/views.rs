@@ -2,6 +2,7 @@
 
 pub(super) mod charts;
 mod configs;
+pub(super) mod explain;
 mod locks;
 mod logs;
 pub(super) mod ring;

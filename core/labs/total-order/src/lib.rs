@@ -28,6 +28,7 @@
 
 mod account;
 mod checks;
+mod explain;
 mod notes;
 mod scenarios;
 mod sequencer;

@@ -1,12 +1,13 @@
 //! Connects the lab's labels, panels, checks and metrics to the engine.
 
 use super::notes::{self, Note};
-use super::{Durable, Message, TotalOrder, account, checks, views};
+use super::{Durable, Message, TotalOrder, account, checks, explain, views};
 use lightcone_base::json::JsonObject;
 use lightcone_kit::words::Quoting;
-use lightcone_protocol::{BandOf, Context, Guard, Seen, Story};
+use lightcone_protocol::{BandOf, Context, Guard, Inquiry, Seen, Story};
 use lightcone_tables::Value;
 use lightcone_trace::frame::{Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 
 impl Story for TotalOrder {
@@ -61,6 +62,14 @@ impl Story for TotalOrder {
 
     fn why(ctx: &Context<Self>, kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         notes::why(ctx, kind, node, note)
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        explain::answer(inquiry, seen, question)
     }
 
     fn fields(ctx: &Context<Self>, me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

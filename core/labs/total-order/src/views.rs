@@ -6,12 +6,13 @@ use lightcone_kit::words::names;
 use lightcone_protocol::{Context, Seen};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Band, Cell, Field, Mark, Panel};
+use lightcone_trace::why::Topic;
 
 /// Maximum number of messages listed per queue. The rest are shown as a count.
 const LISTED_MAX: usize = 24;
 
 /// The head of a process's queue. `missing` is empty if the current step is about to deliver it.
-fn head(ctx: &Context<TotalOrder>, me: NodeId, durable: &Durable) -> Option<Head> {
+pub(super) fn head(ctx: &Context<TotalOrder>, me: NodeId, durable: &Durable) -> Option<Head> {
     let message = durable.queue.values().next()?;
     let missing = Handler { durable, arrived: None, fresh: None }.missing(ctx, me, message);
     Some(Head { message: message.clone(), missing })
@@ -59,21 +60,22 @@ pub(super) fn band(durable: &Durable) -> Option<Band> {
 pub(super) fn queues(ctx: &Context<TotalOrder>, seen: &[Seen<'_, TotalOrder>]) -> Panel {
     let list = |(me, s): (usize, &Seen<'_, TotalOrder>)| {
         let mut cells = Vec::new();
-        for (place, message) in s.durable.queue.iter().take(LISTED_MAX) {
+        let why = |item| Topic::Held.about(me as NodeId, item);
+        for (i, (place, message)) in s.durable.queue.iter().take(LISTED_MAX).enumerate() {
             let name = notes::name(ctx, message.origin, message.seq);
             let place = match s.durable.number_of(*place) {
                 Some(number) => format!("{name}: number {number}"),
                 None if ctx.setup.sequencer => format!("{name}: no number yet"),
                 None => format!("{name} at ({}, {})", message.timestamp, ctx.name(message.origin)),
             };
-            cells.push(Cell::marked(place, Mark::Held));
+            cells.push(Cell::marked(place, Mark::Held).asking(why(i)));
         }
         if ctx.setup.sequencer {
             if let Some(what) = sequencer::waits_for(ctx, s.durable) {
-                cells.insert(0, Cell::marked(format!("waiting for {what}"), Mark::Missing));
+                cells.insert(0, Cell::marked(format!("waiting for {what}"), Mark::Missing).asking(why(0)));
             }
         } else if let Some(Head { missing, .. }) = head(ctx, me as NodeId, s.durable) {
-            cells.insert(1, waits_for(ctx, seen, &missing));
+            cells.insert(1, waits_for(ctx, seen, &missing).asking((!missing.is_empty()).then_some(why(0))));
         }
         let more = s.durable.queue.len().saturating_sub(LISTED_MAX);
         if more > 0 {

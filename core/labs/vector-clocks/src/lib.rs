@@ -11,6 +11,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod checks;
+mod explain;
 mod replayed;
 mod scenarios;
 #[cfg(test)]
@@ -24,10 +25,11 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_kit::group::Vector;
 use lightcone_kit::{group, words};
 use lightcone_protocol::{
-    Capabilities, Context, Extensions, Guard, Input, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
+    Capabilities, Context, Extensions, Guard, Input, Inquiry, LabFor, Misfit, Out, ProcessInfo, Protocol, Seen, Story,
 };
 use lightcone_tables::{LabSpec, Operation, Param, Rule, Switch, Takes, Value, Values};
 use lightcone_trace::frame::{Cell, Field, Mark, Panel};
+use lightcone_trace::why::{Explanation, Question, Topic};
 use lightcone_trace::{Kind, NodeId};
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -293,6 +295,10 @@ impl Story for VectorClocks {
         Some((text, "Fidge 1988; Mattern 1989, §5"))
     }
 
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        explain::answer(inquiry, seen, question)
+    }
+
     fn fields(_ctx: &Context<Self>, _me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {
         vec![Field::new("clock", clock::text(seen.durable))]
     }
@@ -307,7 +313,8 @@ impl Story for VectorClocks {
                     std::cmp::Ordering::Equal => Mark::Plain,
                     std::cmp::Ordering::Greater => Mark::Ahead,
                 };
-                Cell::marked(mine.to_string(), mark)
+                let why = (mark == Mark::Behind).then_some(Topic::Waiting.about(me as NodeId, k));
+                Cell::marked(mine.to_string(), mark).asking(why)
             };
             (name.clone(), (0..ctx.processes()).map(cell).collect())
         };

@@ -52,11 +52,12 @@ use file::File;
 use lightcone_base::json::JsonObject;
 use lightcone_kit::words::Quoting;
 use lightcone_protocol::{
-    BandOf, Capabilities, Context, Guard, Input, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen, Situation,
-    Story,
+    BandOf, Capabilities, Context, Guard, Input, Inquiry, LabFor, Misfit, Out, Outlook, ProcessInfo, Protocol, Seen,
+    Situation, Story,
 };
 use lightcone_tables::{LabSpec, LinkRule, Sample, Value, Values};
 use lightcone_trace::frame::{Badge, Field, Panel};
+use lightcone_trace::why::{Explanation, Question};
 use lightcone_trace::{Kind, NodeId};
 use log::{Entry, History, Snapshot, Zxid};
 pub use message::{Answer, How, Message, Push, Standing, Sync, ToClient, ToServer, Vote, Word, Zab};
@@ -259,6 +260,14 @@ impl Story for ZkLock {
 
     fn why(ctx: &Ctx, _kind: Kind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         words::why::why(ctx, node, note)
+    }
+
+    fn explain(inquiry: &Inquiry<'_, Self>) -> Option<Explanation> {
+        views::explain::event(inquiry)
+    }
+
+    fn answer(inquiry: &Inquiry<'_, Self>, seen: &[Seen<'_, Self>], question: Question) -> Option<Explanation> {
+        views::explain::answer(inquiry, seen, question)
     }
 
     fn fields(ctx: &Ctx, _me: NodeId, seen: &Seen<'_, Self>) -> Vec<Field> {

@@ -2,6 +2,7 @@
 
 pub(super) mod charts;
 mod ensemble;
+pub(super) mod explain;
 mod file;
 mod queue;
 mod sessions;

@@ -1,6 +1,7 @@
 //! Data for the panel that shows caches on a bus.
 
 use super::Cell;
+use crate::why::Question;
 use lightcone_base::json::millis_text;
 use lightcone_coherence::State;
 use serde::Serialize;
@@ -60,6 +61,9 @@ pub struct CachePicture {
     pub waits: Option<String>,
     /// The processor's pending accesses, oldest first.
     pub queue: Vec<String>,
+    /// What a click on it asks.
+    #[serde(skip)]
+    pub why: Option<Question>,
 }
 
 /// A line of memory.
@@ -105,6 +109,9 @@ pub struct BusRequest {
     /// The transaction type, such as `BusRdX`.
     pub what: String,
     pub line: String,
+    /// What a click on it asks.
+    #[serde(skip)]
+    pub why: Option<Question>,
 }
 
 /// A completed bus transaction.

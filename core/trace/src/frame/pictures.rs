@@ -3,6 +3,7 @@
 //! Everything shown by colour or shape is also given in words, so the same data yields the text alternative.
 
 use super::Mark;
+use crate::why::Question;
 use serde::Serialize;
 
 /// A node of a graph.
@@ -16,6 +17,9 @@ pub struct GraphNode {
     pub mark: Mark,
     /// Grid position (column, row). Unless all nodes have one, they are laid out on a circle.
     pub at: Option<(u8, u8)>,
+    /// What a click on it asks.
+    #[serde(skip)]
+    pub why: Option<Question>,
 }
 
 /// A directed edge. Parallel edges and self-loops are allowed.
@@ -58,6 +62,9 @@ pub struct MatrixCell {
     pub word: String,
     /// The previous content, drawn small and struck through.
     pub was: Option<String>,
+    /// What a click on it asks.
+    #[serde(skip)]
+    pub why: Option<Question>,
 }
 
 /// What a mark between two columns looks like.
@@ -93,6 +100,9 @@ pub struct MatrixRow {
     /// Their spans add up to at most the number of columns.
     pub cells: Vec<MatrixCell>,
     pub pins: Vec<Pin>,
+    /// What a click on it asks.
+    #[serde(skip)]
+    pub why: Option<Question>,
 }
 
 /// The status that a [`Badge`] shows, for example of a vote.

@@ -30,6 +30,7 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Seen<'_, Mesi>]) -> Panel {
     let states = ctx.setup.family().states();
     let at = |state: State| line.is_some().then(|| holders(caches, state, |seen| super::line_state(seen, line)));
     let node = |state: &State| GraphNode {
+        why: None,
         label: label(ctx, *state, &at(*state).unwrap_or_default()),
         says: String::new(),
         tone: Some(state_tone(*state)),

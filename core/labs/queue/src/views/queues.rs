@@ -1,5 +1,6 @@
 //! Messages by state on each replica, and how far consumers are behind.
 
+use super::explain::question;
 use super::ring::{queues, servers};
 use super::{Saw, broker_of, consumer_of, names};
 use crate::clients::consumer;
@@ -28,8 +29,7 @@ pub(super) fn union(seen: &[Saw<'_>], queue: &Rc<str>) -> BTreeMap<Id, Item> {
 }
 
 /// A queue's message counts: live, ready, in flight, dead, acknowledged.
-fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> [usize; 5] {
-    let all = union(seen, queue);
+fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, all: &BTreeMap<Id, Item>) -> [usize; 5] {
     let of = |phase| all.values().filter(|item| item.phase == phase).count();
     let flying = all.keys().filter(|id| flight(ctx, seen, queue, **id).is_some());
     let in_flight = flying.filter(|id| all[*id].phase == Phase::Live).count();
@@ -38,12 +38,12 @@ fn counts(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> [usize; 5] {
 }
 
 /// When an in-flight message becomes visible again, according to the serving brokers.
-fn flight(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, id: Id) -> Option<u64> {
+pub(super) fn flight(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, id: Id) -> Option<u64> {
     servers(ctx, seen, queue).into_iter().filter_map(|b| flight_at(seen, queue, id, b)).max()
 }
 
 /// When a delayed message becomes ready.
-fn due_us(seen: &[Saw<'_>], item: &Item) -> Option<u64> {
+pub(super) fn due_us(seen: &[Saw<'_>], item: &Item) -> Option<u64> {
     let mut fronts = seen.iter().filter_map(|seen| broker_of(seen)?.queues.get(&item.queue)?.front.as_ref());
     fronts.find_map(|front| front.delayed.get(&item.id).copied())
 }
@@ -95,6 +95,7 @@ fn matrix(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>) -> Option<Panel> {
             tone,
             cells: shown.iter().map(cell).collect(),
             pins: Vec::new(),
+            why: None,
         }
     };
     let rest = if more > 0 { format!(" Not shown: {more} more.") } else { String::new() };
@@ -134,22 +135,26 @@ fn cell(ctx: &Ctx, seen: &[Saw<'_>], queue: &Rc<str>, item: Option<&Item>, broke
         (Phase::Dead, _) => (text, 3, Look::Struck, "dead letter".into()),
         (Phase::Acked, _) => ("acked".into(), 0, Look::Hatched, "acknowledged".into()),
     };
-    MatrixCell { text, span: 1, tone: Some(tone), look, word: format!("{word}{priority}{times}"), was: None }
+    let why = (item.phase != Phase::Acked).then_some(question(item.id));
+    MatrixCell { text, span: 1, tone: Some(tone), look, word: format!("{word}{priority}{times}"), was: None, why }
 }
 
 /// The consumer lag of each queue. It counts distinct messages, so it is never negative.
 pub(super) fn lag(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
     let row = |queue: &Rc<str>| {
-        let [live, ready, in_flight, dead, acked] = counts(ctx, seen, queue);
+        let all = union(seen, queue);
+        let [live, ready, in_flight, dead, acked] = counts(ctx, seen, queue, &all);
+        let flying = all.values().find(|item| item.phase == Phase::Live && flight(ctx, seen, queue, item.id).is_some());
+        let dead_letter = all.values().find(|item| item.phase == Phase::Dead);
         let works = (0..ctx.processes() as NodeId).filter(|w| works_on(&seen[usize::from(*w)], queue));
         let marked = |n: usize, mark| Cell::marked(n.to_string(), if n > 0 { mark } else { Mark::Plain });
         let cells = vec![
             Cell::plain(names(ctx, servers(ctx, seen, queue))),
             marked(live, Mark::Behind),
             Cell::plain(ready.to_string()),
-            marked(in_flight, Mark::Held),
+            marked(in_flight, Mark::Held).asking(flying.map(|item| question(item.id))),
             Cell::plain(acked.to_string()),
-            marked(dead, Mark::Bad),
+            marked(dead, Mark::Bad).asking(dead_letter.map(|item| question(item.id))),
             Cell::plain(names(ctx, works)),
         ];
         (shorten(queue), cells)

@@ -6,6 +6,7 @@ use crate::{Ctx, Ring};
 use lightcone_kit::words::shorten;
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Cell, Mark, Panel, RingKey, RingMember, RingMove, RingPlace};
+use lightcone_trace::why::Topic;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -151,8 +152,10 @@ pub(super) fn shares(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         let moves = Cell::marked(share_next.clone(), if share_next == share_now { Mark::Plain } else { Mark::Ahead });
         let serves = all.iter().filter(|queue| servers(ctx, seen, queue).contains(&b)).count();
         let stands = if up { standing.name() } else { "down" };
+        let waits = up && matches!(standing, Standing::Joining | Standing::Leaving);
         let cells = vec![
-            Cell::marked(stands, if up && standing == Standing::Member { Mark::Plain } else { Mark::Held }),
+            Cell::marked(stands, if up && standing == Standing::Member { Mark::Plain } else { Mark::Held })
+                .asking(waits.then_some(Topic::Waiting.about(b, 0))),
             Cell::plain(share_now),
             moves,
             Cell::plain(serves.to_string()),

@@ -3,7 +3,9 @@
 use super::{Saw, server_of};
 use crate::Ctx;
 use crate::log::config::listed;
+use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Cell, Mark, Panel};
+use lightcone_trace::why::Topic;
 
 /// `None` if the run neither sets nor changes its voters.
 pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Option<Panel> {
@@ -11,7 +13,7 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Option<Panel> {
         return None;
     }
     let commit = servers.iter().filter_map(server_of).map(|s| s.log.config_entry(s.commit).map_or(0, |e| e.0)).max();
-    let row = |(name, seen): (&String, &Saw<'_>)| {
+    let row = |(me, seen): (NodeId, &Saw<'_>)| {
         let server = server_of(seen);
         let log = server.map_or(&seen.durable.log, |server| &server.log);
         let index = log.config_index();
@@ -27,16 +29,22 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Option<Panel> {
             0 => Cell::plain(""),
             _ => Cell::plain(format!("{} of {}", mask.count_ones() / 2 + 1, listed(ctx, mask))),
         };
+        let why = (mark == Mark::Held).then_some(Topic::Held.about(me, 0));
         let learners = Cell::plain(listed(ctx, config.learners & !config.old));
         (
-            name.clone(),
-            vec![Cell::marked(entry + status, mark), majority(config.old), majority(config.voters), learners],
+            ctx.name(me).to_string(),
+            vec![
+                Cell::marked(entry + status, mark).asking(why),
+                majority(config.old),
+                majority(config.voters),
+                learners,
+            ],
         )
     };
     Some(Panel::Table {
         title: "Configurations".into(),
         says: "Each server uses the latest configuration in its log (marked “c”), even if it is pending (not yet known to be committed). Joint consensus needs both majorities.".into(),
         columns: ["entry", "old voters", "voters", "learners"].map(String::from).to_vec(),
-        rows: ctx.names.iter().zip(servers).map(row).collect(),
+        rows: (0..).zip(servers).map(row).collect(),
     })
 }

@@ -7,6 +7,7 @@ use crate::{Ctx, Index};
 use lightcone_kit::words::shorten;
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Cell, GraphEdge, GraphNode, Mark, Panel};
+use lightcone_trace::why::Topic;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -23,7 +24,8 @@ pub(super) fn table(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
             .map(|w| format!("{} {}{}", ctx.name(w.client), w.mode.name(), if w.upgrade { " upgrade" } else { "" }))
             .collect();
         let waits = Cell::marked(queue.join(" → "), if queue.is_empty() { Mark::Plain } else { Mark::Held });
-        (shorten(name), vec![Cell::marked(holders.join(", "), Mark::Own), waits])
+        let why = lock.queue.front().map(|first| Topic::Waiting.about(first.client, 0));
+        (shorten(name), vec![Cell::marked(holders.join(", "), Mark::Own), waits.asking(why)])
     };
     let rows: Vec<_> = rows.map(row).collect();
     if rows.is_empty() {
@@ -98,7 +100,8 @@ fn picture(ctx: &Ctx, waits: &Waits) -> Panel {
             _ => (Mark::Plain, format!("age {age}")),
         };
         let tone = Some((client % 7) as u8);
-        GraphNode { label: ctx.name(*client).into(), says, tone, mark, at: None }
+        let why = waits.all.iter().any(|wait| wait.0 == *client).then_some(Topic::Waiting.about(*client, 0));
+        GraphNode { label: ctx.name(*client).into(), says, tone, mark, at: None, why }
     };
     let place = |client: NodeId| clients.iter().position(|c| *c == client);
     let edge = |wait: &Wait| {

@@ -5,6 +5,7 @@ use super::{Saw, Server, band, server_of};
 use crate::{Command, Ctx, Index, Log, Standing, Term};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Look, MatrixCell, MatrixRow, Panel, Pin, PinLook};
+use lightcone_trace::why::Topic;
 
 /// Only this many of the latest entries are shown.
 const COLUMNS_MAX: Index = 16;
@@ -43,6 +44,9 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
             head: ctx.names[i].clone(),
             says: stands.map_or_else(|| "down".into(), |band| band.text()),
             tone: stands.map(|band| band.tone),
+            why: server
+                .filter(|s| matches!(s.role, Standing::Leader | Standing::Candidate))
+                .map(|_| Topic::Elected.about(i as NodeId, 0)),
             cells: cells(ctx, server, logs[i], leader, stretch),
             pins: pins(i, server, leader.filter(|leader| leader.config(ctx).is_member(i as NodeId)), stretch),
         }
@@ -91,6 +95,7 @@ fn cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Server>, 
         span: 1,
         tone: Some(((entry.term + TONES - 1) % TONES) as u8),
         look,
+        why: None,
         word: format!("{word}: {}", command_text(ctx, &entry.command)),
         was: gone.filter(|term| *term != entry.term).map(|term| term.to_string()),
     }

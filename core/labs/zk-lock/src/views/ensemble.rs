@@ -4,6 +4,7 @@ use super::{Saw, band, leader_of, name_or, server_of};
 use crate::words::change_text;
 use crate::{Ctx, Disk, History, Zxid};
 use lightcone_trace::frame::{Cell, Look, Mark, MatrixCell, MatrixRow, Panel, Pin, PinLook};
+use lightcone_trace::why::Topic;
 
 /// Only this many of the latest transactions are shown.
 const COLUMNS_MAX: u32 = 12;
@@ -31,7 +32,7 @@ pub(super) fn logs(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         if base >= first {
             let word = format!("in the snapshot up to {}", log.base());
             let (text, span) = (format!("to {}", log.base()), (base + 1 - first) as u16);
-            cells.push(MatrixCell { text, span, tone: None, look: Look::Hatched, word, was: None });
+            cells.push(MatrixCell { text, span, tone: None, look: Look::Hatched, word, was: None, why: None });
         }
         cells.extend((first.max(base + 1)..=last).map(|index| cell(ctx, log, leader, (index, applied, committed))));
         let count = log.iter().filter(|entry| entry.zxid <= committed).count() as u32 + base;
@@ -42,6 +43,7 @@ pub(super) fn logs(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
             says: stands.map_or_else(|| "down".into(), |band| band.text()),
             tone: stands.map(|band| band.tone),
             cells,
+            why: server.filter(|s| s.leader(i as u16) == Some(i as u16)).map(|_| Topic::Elected.about(i as u16, 0)),
             pins: pins.into_iter().collect(),
         }
     };
@@ -75,6 +77,7 @@ fn cell(
         look,
         word: format!("{word}: {}", change_text(ctx, &entry.txn.change)),
         was: None,
+        why: None,
     }
 }
 

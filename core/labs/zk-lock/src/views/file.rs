@@ -7,13 +7,14 @@ use crate::words::file_op_text;
 use lightcone_base::json::JsonObject;
 use lightcone_kit::words::message;
 use lightcone_trace::frame::{Cell, Mark, Panel};
+use lightcone_trace::why::Topic;
 
 /// Maximum number of accesses shown.
 const PAST_MAX: usize = 16;
 /// Only this many of the latest lines are shown.
 const LINES_MAX: usize = 20;
 
-fn file<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<&'a File> {
+pub(super) fn file<'a>(ctx: &Ctx, seen: &'a [Saw<'_>]) -> Option<&'a File> {
     file_of(seen.get(usize::from(ctx.setup.file_node()))?)
 }
 
@@ -40,7 +41,7 @@ pub(super) fn accesses(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
             false => ("rejected", Mark::Missing),
         };
         let cells = vec![
-            Cell::marked(result, mark),
+            Cell::marked(result, mark).asking(is_stale(past).then_some(Topic::Rejected.about(past.by, i))),
             Cell::plain(ctx.name(past.by)),
             Cell::marked(past.access.token.to_string(), if past.old { Mark::Behind } else { Mark::Plain }),
             Cell::plain(file_op_text(&past.access.file_op, &mut JsonObject::new())),

@@ -8,6 +8,7 @@ use crate::{Ctx, Zxid};
 use lightcone_kit::words::shorten;
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Cell, GraphEdge, GraphNode, Mark, Panel};
+use lightcone_trace::why::Topic;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -20,7 +21,7 @@ const ACROSS_MAX: usize = 5;
 const QUEUE_MAX: usize = 15;
 
 /// The client and attempt that a lock node belongs to.
-fn attempt_of<'a>(seen: &'a [Saw<'_>], path: &Path, node: &Znode) -> Option<(NodeId, &'a Attempt)> {
+pub(super) fn attempt_of<'a>(seen: &'a [Saw<'_>], path: &Path, node: &Znode) -> Option<(NodeId, &'a Attempt)> {
     seen.iter().enumerate().find_map(|(i, seen)| {
         let ours = |a: &&Attempt| a.node.as_ref().is_some_and(|n| n.path == *path && n.czxid == node.czxid);
         Some((i as NodeId, client_of(seen)?.locks.values().find(ours)?))
@@ -75,6 +76,7 @@ fn draw(
         tone: None,
         mark: Mark::Plain,
         at: Some((across / 2, row)),
+        why: None,
     });
     let shown = &queue[..queue.len().min(QUEUE_MAX)];
     for (i, (path, node)) in shown.iter().enumerate() {
@@ -99,7 +101,8 @@ fn draw(
         };
         let count = attempt_of(seen, path, node).map(|(_, attempt)| hold_count(attempt)).unwrap_or_default();
         let says = format!("{says} #{}{count}", spot.seq);
-        nodes.push(GraphNode { label, says, tone: None, mark, at });
+        let item = tree.nodes.keys().position(|other| other == *path).filter(|_| mark != Mark::Own);
+        nodes.push(GraphNode { label, says, tone: None, mark, at, why: item.map(|i| Topic::Waiting.about(0, i)) });
         let watched = attempt_of(seen, path, node).and_then(|(_, a)| match &a.phase {
             Phase::Wait(on) => Some(Rc::clone(on)),
             _ => None,
@@ -121,7 +124,7 @@ fn draw(
 }
 
 /// The names of the clients that have a watch on `path` at any server.
-fn watchers(ctx: &Ctx, seen: &[Saw<'_>], path: &Path) -> String {
+pub(super) fn watchers(ctx: &Ctx, seen: &[Saw<'_>], path: &Path) -> String {
     let servers = seen[..ctx.setup.servers.count()].iter().filter_map(super::server_of);
     let watched = |server: &Server| -> Vec<String> {
         let on = |watches: &std::collections::BTreeSet<Watch>| watches.iter().any(|watch| watch.path == *path);
@@ -141,7 +144,7 @@ pub(super) fn tree(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         let says = "No server is running.".into();
         return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
     };
-    let row = |(path, node): (&Path, &Znode)| {
+    let row = |(i, (path, node)): (usize, (&Path, &Znode))| {
         let depth = path.matches('/').count();
         let head = if depth == 1 { path.to_string() } else { format!("{}/{}", "  ".repeat(depth - 1), name(path)) };
         let owner = match server.tree.sessions.get(&node.owner) {
@@ -157,11 +160,11 @@ pub(super) fn tree(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
             Cell::plain(zxid_text(node.czxid)),
             Cell::plain(node.version.to_string()),
             Cell::plain(next),
-            Cell::marked(watchers, mark),
+            Cell::marked(watchers, mark).asking((mark == Mark::Held).then_some(Topic::Held.about(0, i))),
         ];
         (head, cells)
     };
-    let rows: Vec<_> = server.tree.nodes.iter().take(NODES_MAX).map(row).collect();
+    let rows: Vec<_> = server.tree.nodes.iter().take(NODES_MAX).enumerate().map(row).collect();
     let columns = ["session", "created", "version", "next number", "watched by"].map(String::from).to_vec();
     Panel::Table { title, says, columns, rows }
 }

@@ -37,12 +37,20 @@ pub(super) fn panel(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         if parts > 0 {
             let tone = Some(if (left_us * PARTS).div_ceil(owner.setup.session_us) <= PARTS / 3 { 1 } else { 2 });
             let word = format!("{left} left");
-            cells.push(MatrixCell { text: left, span: parts as u16, tone, look: Look::Solid, word, was: None });
+            cells.push(MatrixCell {
+                text: left,
+                span: parts as u16,
+                tone,
+                look: Look::Solid,
+                word,
+                was: None,
+                why: None,
+            });
         }
         let head = client.map_or_else(|| session.to_string(), |client| format!("{session} {}", ctx.name(client)));
         let says =
             if all_equal { says.into() } else { format!("{says}, timeout {} ms", millis_text(owner.setup.session_us)) };
-        MatrixRow { head, says, tone: None, cells, pins: Vec::new() }
+        MatrixRow { head, says, tone: None, cells, pins: Vec::new(), why: None }
     };
     let rows: Vec<MatrixRow> = lead.owners.iter().map(row).collect();
     // Label only the middle and last columns; there is no room for more.

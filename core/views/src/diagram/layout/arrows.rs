@@ -1,5 +1,6 @@
 //! Message arrows, from the send to the receipt or loss.
 
+mod evidence;
 mod labels;
 
 use super::super::index::Arrow;
@@ -38,7 +39,9 @@ impl Sheet<'_> {
         let arrows = self.index.arrows_between(self.stretch_us.0, self.stretch_us.1);
         let seen = |f: &&FlightFrame| {
             let message = f.message.unwrap_or(NONE);
-            self.shows(f.link, message) && !self.is_folded_message(message) && !self.index.leaves_out(f.origin)
+            (self.shows(f.link, message) || self.is_evidence(message, f.origin))
+                && !self.is_folded_message(message)
+                && !self.index.leaves_out(f.origin)
         };
         let flights: Vec<FlightFrame> = self.frame.in_flight.iter().filter(seen).cloned().collect();
         let mut lines: Vec<Line> = arrows.filter_map(|a| self.ended(a)).collect();
@@ -47,6 +50,7 @@ impl Sheet<'_> {
         let ends: BTreeMap<_, Point> = to_come.map(|line| (key(line), line.to)).collect();
         let end_of = |f: &FlightFrame| ends.get(&(f.origin, f.message.unwrap_or(NONE), f.copy)).copied();
         lines.extend(flights.iter().map(|f| self.under_way(f, end_of(f))));
+        self.highlight_evidence(&mut lines);
         for line in &lines {
             self.room.take_line(line.from, line.to, (line.place.message, line.place.copy));
         }
@@ -60,7 +64,7 @@ impl Sheet<'_> {
 
     fn ended(&self, arrow: &Arrow) -> Option<Line> {
         if self.is_folded_message(arrow.message)
-            || !self.shows(arrow.link, arrow.message)
+            || !(self.shows(arrow.link, arrow.message) || self.is_evidence(arrow.message, arrow.origin))
             || self.index.leaves_out(arrow.origin)
             || self.index.leaves_out(arrow.end)
             || (self.is_ahead(arrow.origin) && self.is_ahead(arrow.end) && self.shown_us().is_none())

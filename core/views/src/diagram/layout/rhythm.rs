@@ -24,7 +24,9 @@ pub(super) fn thin_lanes(run: &Run, index: &Index, view: &View, visible: (Record
     let mut told = vec![false; run.names().len()];
     for id in visible.0..visible.1 {
         let record = trace.record(id);
-        let told_of = is_drawn(record.kind) && record.kind != Kind::Boot && !index.is_routine(id);
+        let told_of = is_drawn(record.kind)
+            && record.kind != Kind::Boot
+            && (!index.is_routine(id) || view.evidence.contains(&record.message));
         if told_of && !index.leaves_out(id) {
             told[usize::from(record.node)] = true;
         }
@@ -43,6 +45,7 @@ pub(super) fn brought_out(trace: &Trace, index: &Index, view: &View) -> Vec<Mess
     }
     let chosen = view.chosen.into_iter().flatten().filter(|&id| id < trace.len());
     let mut all: Vec<MessageId> = chosen.flat_map(|id| news(trace, id)).collect();
+    all.extend(&view.evidence);
     all.retain(|&message| index.is_routine_message(message));
     all
 }

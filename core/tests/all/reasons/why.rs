@@ -1,0 +1,181 @@
+//! "Why?" and the three steps of a violation, over all built-in scenarios.
+
+use lightcone_core::engine::{Run, run};
+use lightcone_core::labs::{self, LABS};
+use lightcone_core::trace::frame::{Ballot, Cell, Look, Mark, Panel};
+use lightcone_core::trace::why::{ARROWS_MAX, Explanation, Question, first_sentence};
+use lightcone_core::trace::{Kind, NONE};
+use lightcone_core::views::diagram::words::message;
+use lightcone_core::views::failure;
+use std::collections::BTreeSet;
+
+/// Records to check per scenario, and moments at which to check its views.
+const RECORDS_MAX: u32 = 1_500;
+const MOMENTS: u32 = 40;
+
+fn played(name: &str) -> Run {
+    let (lab, id) = name.split_once('/').expect("lab/scenario");
+    let builtin = labs::find(lab).and_then(|lab| lab.spec().scenario(id)).expect(name);
+    let mut run = Run::new(labs::parse(&builtin.json()).expect(name));
+    run.seek_time(run.scenario().until_us, RECORDS_MAX);
+    run
+}
+
+fn scenarios() -> impl Iterator<Item = String> {
+    let specs = LABS.iter().map(|lab| lab.spec());
+    specs.flat_map(|spec| spec.scenarios.iter().map(|builtin| format!("{}/{}", spec.id, builtin.id)))
+}
+
+/// Everything in a view: its text, whether it looks as if it were waiting, elected or rejected, and its question.
+fn things(panel: &Panel) -> Vec<(String, bool, Option<Question>)> {
+    let cell = |c: &Cell| {
+        (c.text.clone(), matches!(c.mark, Mark::Held | Mark::Missing) && !["down", "out"].contains(&&*c.text), c.why)
+    };
+    match panel {
+        Panel::Table { rows, .. } | Panel::Lists { lists: rows, .. } => {
+            rows.iter().flat_map(|row| &row.1).map(cell).collect()
+        }
+        Panel::Things { rows, .. } => rows.iter().flat_map(|row| &row.cells).map(cell).collect(),
+        Panel::Graph { nodes, .. } => {
+            nodes.iter().map(|n| (n.label.clone(), matches!(n.mark, Mark::Held | Mark::Bad), n.why)).collect()
+        }
+        Panel::Matrix { title, rows, .. } => {
+            let waits = |look| title.starts_with("Queue") && !matches!(look, Look::Empty | Look::Hatched);
+            let cells = rows.iter().flat_map(|row| &row.cells).map(|c| (c.word.clone(), waits(c.look), c.why));
+            rows.iter().map(|row| (row.says.clone(), row.says.starts_with("lead"), row.why)).chain(cells).collect()
+        }
+        Panel::Caches { caches, bus, .. } => {
+            let queued = bus.queue.iter().map(|request| (request.by.clone(), true, request.why));
+            caches.iter().map(|cache| (cache.name.clone(), cache.waits.is_some(), cache.why)).chain(queued).collect()
+        }
+        Panel::Ring { .. } => Vec::new(),
+    }
+}
+
+/// Checks an answer against the first `end` records of the trace.
+fn check(run: &Run, end: u32, found: &Explanation, name: &str) {
+    let (trace, says) = (run.trace(), |words: &str| found.sentence.contains(words));
+    let ends = |message, kind| (0..end).any(|id| (trace.record(id).message, trace.record(id).kind) == (message, kind));
+    let any = |holds: &dyn Fn(u32) -> bool| found.arrows.iter().any(|&arrow| holds(arrow));
+    let what = format!("{name} at {end}: {found:?}");
+    assert!(found.sentence.ends_with('.') && first_sentence(&found.sentence) == found.sentence, "{what}");
+    assert!(found.event < end && found.arrows.len() <= ARROWS_MAX && !any(&|m| trace.message(m).send >= end), "{what}");
+    // A rejection describes the moment at which it was sent.
+    assert!(
+        !says("still in transit") || says("rejects") || any(&|m| !ends(m, Kind::Receive) && !ends(m, Kind::Drop)),
+        "{what}"
+    );
+    assert!(!says("was lost") || any(&|m| ends(m, Kind::Drop)), "{what}");
+    if says("holds back") || says("waits for") || says("is elected") && !says("needs no vote") {
+        let is_subject = |node: u16| found.sentence.starts_with(&run.names()[usize::from(node)]);
+        assert!(any(&|m| is_subject(trace.message(m).from) || is_subject(trace.message(m).to)), "{what}");
+    }
+    if says("is elected") {
+        let is_named = |m| says(&run.names()[usize::from(trace.message(m).from)]);
+        assert!(!any(&|m| !is_named(m) || !ends(m, Kind::Receive) || run.ballot(m) == Some(Ballot::No)), "{what}");
+        assert!(!says("needs no vote") || !run.names().iter().any(|other| other.eq_ignore_ascii_case("S2")), "{what}");
+    }
+}
+
+#[test]
+fn everything_that_waits_in_a_view_has_an_answer() {
+    let mut labs = BTreeSet::new();
+    for name in scenarios() {
+        let mut run = played(&name);
+        let len = run.trace().len();
+        for end in (run.names().len() as u32..=len).step_by(len.div_ceil(MOMENTS) as usize) {
+            run.seek(end);
+            for (text, waits, why) in run.panels().iter().flat_map(things) {
+                assert!(why.is_some() || !waits, "{name} at {end}: no question on {text}");
+                let Some(question) = why else { continue };
+                let found = run.answer(question);
+                assert!(found.is_some(), "{name} at {end}: no answer on {text}");
+                found.inspect(|found| check(&run, run.position(), found, &name));
+                labs.insert(run.scenario().lab.spec().id);
+            }
+        }
+    }
+    assert_eq!(labs.len(), 8);
+}
+
+#[test]
+fn every_loss_rejection_and_election_has_an_answer() {
+    for name in scenarios() {
+        let run = played(&name);
+        for id in (0..run.trace().len()).filter(|&id| run.trace().record(id).kind != Kind::Violation) {
+            let (record, label) = (run.trace().record(id), run.label(id));
+            let words = ["vote no", "rejected", "refused", "aborted", "not leader", "not the leader"];
+            let refusal = record.kind == Kind::Receive
+                && (label.ends_with(" held") && !label.contains('=') || words.iter().any(|word| label.contains(word)));
+            let notable = run.milestone(record).is_some_and(|word| word != "membership changed");
+            let Some(found) = run.explain(id) else {
+                assert!(!(refusal || notable || record.kind == Kind::Drop), "{name}: {id} {label}");
+                continue;
+            };
+            check(&run, id + 1, &found, &name);
+            assert!(
+                record.kind != Kind::Drop || record.message == NONE || found.arrows.contains(&record.message),
+                "{name}: {id}"
+            );
+        }
+    }
+}
+
+#[test]
+fn every_switch_fails_in_three_steps_on_adjacent_lanes() {
+    for (spec, switch) in LABS.iter().flat_map(|lab| lab.spec().switches.iter().map(|switch| (lab.spec(), switch))) {
+        let mut run = run(labs::parse(&spec.scenario(switch.scenario).expect(switch.name).json()).expect(switch.name));
+        if !run.is_violated() {
+            run.settle();
+        }
+        let violation = &run.violations()[0];
+        let [a, b, c] = failure::steps(&run, violation);
+        assert!(a.event <= b.event && b.event <= c.event && a.sentence != b.sentence, "{}: {a:?} {b:?}", switch.name);
+        assert!([a, b, c].iter().all(|step| first_sentence(&step.sentence) == step.sentence), "{}", switch.name);
+        let lanes = failure::lanes(&run, violation);
+        let cited = |place: &usize| violation.events.iter().any(|&id| run.trace().record(id).node == lanes[*place]);
+        let places: Vec<usize> = (0..run.names().len()).filter(cited).collect();
+        assert!(places.windows(2).all(|pair| pair[1] == pair[0] + 1), "{}: {lanes:?}", switch.name);
+    }
+}
+
+#[test]
+fn the_arrows_are_the_ones_that_a_textbook_would_point_at() {
+    let cases: [(&str, &str, &[&str]); 10] = [
+        ("vector-clocks/lost", "was lost", &["news (P1 → P2)"]),
+        (
+            "total-order/concurrent",
+            "P3 holds back P1#1 because an earlier message could still come from P2: P2's ack",
+            &["P1#1 left (P1 → P2)", "P1#1 left (P1 → P3)", "ack P1#1 (P2 → P3)"],
+        ),
+        ("total-order/sequencer-gap", "which is number 1", &["P2#1 +100.00 (P2 → P3)", "P2#1 is 1 (P1 → P3)"]),
+        ("causal-multicast/lost", "was lost", &["one (P1 → P2)", "one (P1 → P3)", "two (P2 → P3)"]),
+        (
+            "causal-kv/waits",
+            "was lost",
+            &["node1/1 x = new (node1 → node2)", "ok node1/1 (node1 → client1)", "get x (client1 → node2)"],
+        ),
+        ("zk-lock/sleeper", "rejects", &["write 1 #1:7 (c2 → file)", "write 1 #1:6 (c1 → file)"]),
+        ("raft-lock/first-election", "is elected", &["vote yes term 1 (S1 → S2)", "vote yes term 1 (S3 → S2)"]),
+        (
+            "raft-lock/deadlock-two",
+            "is aborted",
+            &["acquire b exclusive (client_A → S1)", "acquire a exclusive (client_B → S1)"],
+        ),
+        ("queue/consumer-crash", "has not acknowledged", &["consume orders (w1 → b2)", "p1-1 tea (b2 → w1)"]),
+        ("mesi/without-e", "busy with C1's BusUpgr", &["BusUpgr a (C1 → bus)", "BusUpgr b (C2 → bus)"]),
+    ];
+    for (name, words, expected) in cases {
+        let mut run = played(name);
+        let found = (1..=run.trace().len()).find_map(|end| {
+            run.seek(end);
+            run.panels()
+                .iter()
+                .flat_map(things)
+                .filter_map(|(.., why)| run.answer(why?))
+                .find(|found| found.sentence.contains(words))
+        });
+        let arrows: Vec<String> = found.expect(name).arrows.iter().map(|&arrow| message(&run, arrow)).collect();
+        assert_eq!(arrows, expected, "{name}");
+    }
+}
