@@ -21,7 +21,7 @@ function packed(page: Page): Promise<string> {
   return page.evaluate(() => /&z=([^&]*)/.exec(location.hash)?.[1] ?? '');
 }
 
-test('a search finds a failing run, minimises it and opens it at the violation', async ({ page }) => {
+test('a search finds a failing run, minimises it and opens it', async ({ page }) => {
   const fetched: string[] = [];
   page.on('request', (r) => fetched.push(r.url()));
   const explore = await panel(page, '#lab=total-order&scenario=concurrent');
@@ -41,9 +41,8 @@ test('a search finds a failing run, minimises it and opens it at the violation',
   await expect(page.getByRole('alert')).toContainText(`${rule} is violated.`);
   const shown = await broken(page);
   expect(shown.rule).toBe(rule);
-  // One event may violate several rules, each with its own record.
+  // The run continues until its arrows are complete.
   expect(shown.event).toBeGreaterThanOrEqual(shown.id);
-  expect(shown.event).toBeLessThan(shown.id + 4);
   expect(shown.id + 1).toBe(Number(after));
   expect(await page.evaluate(() => window.lightcone.scenario()['setup'])).toMatchObject({ broken: ['no-acks'] });
   // The URL contains the whole run, so a reload reproduces the violation.

@@ -440,10 +440,12 @@ impl Session {
             hidden: self.detail.hidden.clone(),
             lit,
             ringed: self.selection.ringed.clone(),
+            evidence: Vec::new(),
             veil: self.selection.veil,
             left_out: Vec::new(),
             millimetres: None,
         };
+        self.mark_explanation(&mut view);
         if let Some(finder) = &self.look.finder {
             let (first, end) = diagram::visible(self.run.trace(), &self.index, &view);
             view.hits = finder.search.hits_between(first, end).to_vec();

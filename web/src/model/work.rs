@@ -24,6 +24,7 @@ use lightcone_core::engine::explore::{CONDITION, Limits};
 use lightcone_core::engine::shrink::{Pass, Size};
 use lightcone_core::histories::Model;
 use lightcone_core::scenario::Scenario;
+use lightcone_core::trace::why::Explanation;
 use lightcone_core::views::export::Form;
 use serde::{Deserialize, Serialize};
 
@@ -77,6 +78,10 @@ pub(crate) struct Bad {
     /// Records until the rule breaks.
     pub events: u32,
     pub at_us: u64,
+    /// Whether a switch is on, so that there is a correct protocol to compare with.
+    pub broken: bool,
+    /// The three steps to the violation; empty unless the run is minimised.
+    pub steps: Vec<Explanation>,
 }
 
 /// The progress of shrinking.

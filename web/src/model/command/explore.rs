@@ -40,6 +40,10 @@ pub(crate) enum ExploreCommand {
     Resume,
     Stop,
     Open(Found),
+    /// Highlights a step of the minimised run, which is opened if necessary.
+    Step(usize),
+    /// Shows the minimised run beside the same run with all rules in force.
+    Compare,
 }
 
 /// The two versions of a run that the search has found.

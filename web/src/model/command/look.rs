@@ -1,5 +1,6 @@
 //! Commands that change only the view of a run.
 
+use lightcone_core::trace::why::{Explanation, Question};
 use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_core::views::diagram::Orientation;
 
@@ -34,4 +35,8 @@ pub(crate) enum ViewCommand {
     Routine,
     /// Sets the visible range, in axis units.
     Window(f64, f64),
+    /// Answers a question from a lab's view, and selects the event that the answer is about.
+    Why(Question),
+    /// Highlights a step of a violation, without selecting an event.
+    Highlight(Explanation),
 }

@@ -28,7 +28,7 @@ impl Session {
             Command::VisitRecord(id) => self.visit_record(id),
             Command::SeekEvent(id) => self.seek_event(id),
             Command::Hover(event) => self.selection.hover = event,
-            Command::Choose(event) => self.selection.choose(event),
+            Command::Choose(event) => self.choose(event),
             Command::SelectNext { forward, extend } => self.select_next(forward, extend),
             Command::ZoomHere(factor) => self.zoom(factor, self.viewport.fraction_of(self.now_units())),
             Command::Zoom(factor, place) => self.zoom(factor, place),
@@ -55,6 +55,7 @@ impl Session {
         let next = if forward { (start + 1..trace.len()).find(fits) } else { (0..start).rev().find(fits) };
         if let Some(id) = next {
             self.selection.chosen = first.map_or([Some(id), None], |first| [Some(first), Some(id)]);
+            self.reveal_explanation();
         }
     }
 

@@ -1,5 +1,7 @@
 //! The diagram's orientation, lanes, search and cut.
 
+mod why;
+
 pub(crate) use crate::model::command::look::ViewCommand;
 use crate::model::session::Session;
 use lightcone_core::trace::causality::{self, Cut};
@@ -53,6 +55,7 @@ pub(crate) struct Look {
     pub order: Vec<NodeId>,
     pub finder: Option<Finder>,
     pub cut: Option<CutTool>,
+    why: why::Why,
 }
 
 impl Look {
@@ -118,6 +121,8 @@ pub(crate) fn carry_out(s: &mut Session, command: ViewCommand) {
         }
         ViewCommand::NoCut => s.look.cut = None,
         ViewCommand::Break(at) => open_break(s, at),
+        ViewCommand::Why(question) => s.ask_why(question),
+        ViewCommand::Highlight(step) => s.highlight(step),
         ViewCommand::Routine => s.toggle_routine(),
         ViewCommand::Window(from, to) => {
             if to - from >= crate::model::session::SPAN_MIN {

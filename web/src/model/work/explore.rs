@@ -27,6 +27,10 @@ pub(crate) enum Effect {
     End,
     /// Opens a run at its violation.
     Open(Box<Bad>),
+    /// Highlights a step of a run.
+    Step(Box<Bad>, usize),
+    /// Compares a run with the correct protocol.
+    Compare(Box<Bad>),
     /// Shows an error.
     Refuse(String),
 }
@@ -224,7 +228,11 @@ impl Explorer {
                 self.end(true, None, None);
                 return if going { Effect::End } else { Effect::Nothing };
             }
-            ExploreCommand::Open(found) => return self.opened(found),
+            ExploreCommand::Open(found) => return self.found(found).map_or(Effect::Nothing, Effect::Open),
+            ExploreCommand::Step(step) => {
+                return self.found(Found::Shrunk).map_or(Effect::Nothing, |bad| Effect::Step(bad, step));
+            }
+            ExploreCommand::Compare => return self.found(Found::Shrunk).map_or(Effect::Nothing, Effect::Compare),
         }
         Effect::Nothing
     }
@@ -286,13 +294,13 @@ impl Explorer {
         Effect::Begin(Box::new(Job::Shrink { scenario: session.run().scenario().clone() }))
     }
 
-    fn opened(&self, found: Found) -> Effect {
-        let State::Over(outcome) = &self.state else { return Effect::Nothing };
+    fn found(&self, found: Found) -> Option<Box<Bad>> {
+        let State::Over(outcome) = &self.state else { return None };
         let bad = match found {
             Found::Shrunk => outcome.small.as_ref().map(|(bad, _)| bad),
             Found::Original => outcome.whole.as_ref(),
         };
-        bad.map_or(Effect::Nothing, |bad| Effect::Open(Box::new(bad.clone())))
+        bad.cloned().map(Box::new)
     }
 
     /// Handles a message from the worker. Returns the notice to show, if any.

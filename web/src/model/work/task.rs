@@ -8,6 +8,7 @@ use lightcone_core::engine::explore::{BATCH, Found, Limits, Search, Tried, run_a
 use lightcone_core::engine::shrink::{BUDGET, Pass, Shrinker, Size, Small};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::views::export::Form;
+use lightcone_core::views::failure;
 
 const RECORDS_A_STEP: u32 = 2_000;
 
@@ -168,14 +169,12 @@ fn shrunk(shrinker: Box<Shrinker>) -> (State, Report) {
 }
 
 fn small(small: &Small) -> Report {
-    let mut run = lightcone_core::engine::run(small.scenario.clone());
-    if small.settle {
-        run.settle();
-    }
+    let run = small.replay();
     let id = small.violation.id;
     let at_us = if id < run.trace().len() { run.trace().record(id).at_us } else { run.now_us() };
     let violation = (small.violation.rule, small.violation.explain.as_str(), id);
-    let bad = described(&small.scenario, violation, small.settle, small.after, at_us);
+    let mut bad = described(&small.scenario, violation, small.settle, small.after, at_us);
+    bad.steps = failure::steps(&run, &small.violation).into();
     let steps = small.stages.iter().map(|s| Step::of(s.pass, s.tried, s.size)).collect();
     Report::Small(bad, steps)
 }
@@ -199,6 +198,8 @@ pub(super) fn described(
         processes: count(size.processes),
         events: size.events,
         at_us,
+        broken: !scenario.setup.broken.is_empty(),
+        steps: Vec::new(),
     }
 }
 

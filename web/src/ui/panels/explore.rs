@@ -2,6 +2,9 @@
 
 mod challenge;
 mod result;
+mod steps;
+
+pub(super) use steps::FailureSteps;
 
 use crate::model::Model;
 use crate::model::command::Command;
@@ -38,22 +41,22 @@ pub(crate) fn Explore(props: &Props) -> Html {
     let bad = s.run().is_violated();
     html! {
         <div class="explore">
-            <div class={classes!("both", (e.state != State::Idle).then_some("started"))}>
-                <div class="asked">
-                    <p class="says">{ "Search many runs in the background for a violation. The failing run is then reduced to a minimal example." }</p>
-                    { source(&e, going, &command) }
-                    <div class="start">
-                        <button class="primary" disabled={going} onclick={press(&command, ExploreCommand::Start)}>{ "Start" }</button>
-                        if bad {
-                            <button disabled={going} title="Remove everything from this run that is not needed for the violation"
-                                onclick={press(&command, ExploreCommand::Shrink)}>{ "Minimise this run" }</button>
-                        }
-                    </div>
-                    { rules(&s, &e, going, &command) }
-                    { switches(&s, &e, going, &command) }
-                    if e.source == Source::Random { { faults(&e, &e.faults(&s), going, &command) } }
+            if e.state != State::Idle {
+                <Result explorer={props.explorer.clone()} elsewhere={e.elsewhere(&s)} shown={s.pinned().cloned()} on={command.clone()} />
+            }
+            <div class="asked">
+                <p class="says">{ "Search many runs in the background for a violation. The failing run is then reduced to a minimal example." }</p>
+                { source(&e, going, &command) }
+                <div class="start">
+                    <button class="primary" disabled={going} onclick={press(&command, ExploreCommand::Start)}>{ "Start" }</button>
+                    if bad {
+                        <button disabled={going} title="Remove everything from this run that is not needed for the violation"
+                            onclick={press(&command, ExploreCommand::Shrink)}>{ "Minimise this run" }</button>
+                    }
                 </div>
-                <Result explorer={props.explorer.clone()} elsewhere={e.elsewhere(&s)} on={command} />
+                { rules(&s, &e, going, &command) }
+                { switches(&s, &e, going, &command) }
+                if e.source == Source::Random { { faults(&e, &e.faults(&s), going, &command) } }
             </div>
             <Cards model={props.model.clone()} challenge={props.challenge.clone()} on={props.on.clone()} />
         </div>

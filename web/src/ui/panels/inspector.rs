@@ -1,4 +1,6 @@
-//! The inspector: an event with its clocks before and after, or the relation between two events.
+//! The inspector: why an event happened and what it changed, or the relation between two events.
+
+mod data;
 
 use crate::model::Model;
 use crate::model::command::Command;
@@ -6,11 +8,12 @@ use crate::model::session::Session;
 use crate::model::words::{own_clock, words};
 use crate::ui::words::explained;
 use lightcone_core::base::clock::Relation;
-use lightcone_core::base::json::{millis_text, pretty};
+use lightcone_core::base::json::millis_text;
 use lightcone_core::tables::ClockLabels;
-use lightcone_core::trace::causality::{path, previous_event};
-use lightcone_core::trace::{Kind, NONE, RecordId};
-use lightcone_core::views::diagram::words::comparison;
+use lightcone_core::trace::causality::{end_of, path, previous_event};
+use lightcone_core::trace::why::{Explanation, first_sentence};
+use lightcone_core::trace::{Kind, MessageId, NONE, RecordId};
+use lightcone_core::views::diagram::words::{comparison, message};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -42,6 +45,7 @@ pub(crate) fn Spoken(props: &Props) -> Html {
     let s = props.model.get();
     let text = match (s.is_playing(), s.chosen(), s.shown()) {
         (true, ..) => String::new(),
+        _ if let Some(found) = s.pinned() => found.sentence.clone(),
         (_, [Some(a), Some(b)], _) => {
             let how = match s.relation() {
                 Some((_, _, Relation::Before)) => "happened before",
@@ -78,8 +82,19 @@ fn event(s: &Session, id: RecordId, on: &Callback<Command>) -> Html {
     if s.is_veiled(id) {
         return html! { <><h3 class="what">{ words(s, id) }</h3><p class="empty">{ "Hidden until you answer." }</p></> };
     }
+    let found = s.explanation(id);
+    let mut reasons = s.run().reasons(id);
+    if let Some(found) = &found {
+        // The answer may be the first sentence of a reason.
+        for (_, text, _) in reasons.iter_mut().filter(|(_, text, _)| found.sentence.ends_with(first_sentence(text))) {
+            text.drain(..first_sentence(text).len());
+        }
+    }
+    let mut reasons = reasons.into_iter().map(|reason| why(s, id, reason, on));
+    let first = found.map(|found| answer(s, &found, on)).or_else(|| reasons.next());
     html! {
         <>
+            <div class="first">{ first }</div>
             <h3 class="what">{ words(s, id) }</h3>
             <p class="facts">
                 { format!("{} ms · event {id} · {}", millis_text(record.at_us), record.kind.name()) }
@@ -89,13 +104,28 @@ fn event(s: &Session, id: RecordId, on: &Callback<Command>) -> Html {
                 }
             </p>
             if let Some(change) = own_clock(s, s.run(), id).filter(|_| s.lab().spec().own_clock.is_some()) { <p class="own-clock"><b>{ change }</b></p> }
-            { for s.run().reasons(id).into_iter().map(|reason| why(s, id, reason, on)) }
+            { for reasons }
             if record.kind.ticks() { { clocks_wanted(s, id) } }
-            if record.kind == Kind::Violation {
-                { for s.run().violations().into_iter().filter(|v| v.id == id).map(|v| html! { <p class="why bad">{ v.explain }</p> }) }
-            }
             { process(s, id) }
-            <details class="data"><summary>{ "data" }</summary><pre tabindex="0">{ pretty(&s.run().data(id)) }</pre></details>
+            { data::details(&s.run().data(id)) }
+        </>
+    }
+}
+
+/// The sentence, and links to the messages behind it.
+fn answer(s: &Session, found: &Explanation, on: &Callback<Command>) -> Html {
+    let trace = s.run().trace();
+    let bad = trace.record(found.event).kind == Kind::Violation;
+    let arrow = |&id: &MessageId| {
+        let event = end_of(trace, id, s.run().position()).unwrap_or(trace.message(id).send);
+        html! { <li>{ jump(event, message(s.run(), id), on) }</li> }
+    };
+    html! {
+        <>
+            <p class={classes!("why", bad.then_some("bad"))}>{ explained(found.sentence.clone()) }</p>
+            if !found.arrows.is_empty() {
+                <ul class="evidence" aria-label="Messages behind it">{ for found.arrows.iter().map(arrow) }</ul>
+            }
         </>
     }
 }

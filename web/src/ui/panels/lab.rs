@@ -7,6 +7,7 @@ mod matrix;
 mod ring;
 mod tables;
 mod things;
+mod why;
 
 pub(crate) use caches::cache_cards;
 
@@ -64,7 +65,7 @@ fn panel(panel: &Panel, things: &Things) -> Html {
                 <div class="scroll" tabindex="0" role="region" aria-label={title.clone()}>
                     <table class="matrix">
                         <thead><tr><td></td>{ for columns.iter().map(|c| html! { <th scope="col">{ c }</th> }) }</tr></thead>
-                        <tbody>{ for rows.iter().map(row) }</tbody>
+                        <tbody>{ for rows.iter().map(|r| row(r, &things.on)) }</tbody>
                     </table>
                 </div>
             </div>
@@ -86,10 +87,10 @@ fn panel(panel: &Panel, things: &Things) -> Html {
             }) }
         },
         Panel::Graph { title, says, nodes, edges } => html! {
-            <div class="panel half">{ head(title, says) }<SaveView title={title.clone()} />{ graph(title, nodes, edges) }</div>
+            <div class="panel half">{ head(title, says) }<SaveView title={title.clone()} />{ graph(title, nodes, edges, &things.on) }</div>
         },
         Panel::Matrix { title, says, columns, rows } => html! {
-            <div class="panel">{ head(title, says) }{ matrix(title, columns, rows) }</div>
+            <div class="panel">{ head(title, says) }{ matrix(title, columns, rows, &things.on) }</div>
         },
         Panel::Ring { title, says, members, keys, moves } => html! {
             <div class="panel">{ head(title, says) }if !members.is_empty() { <SaveView title={title.clone()} /> }{ ring(title, members, keys, moves) }</div>
@@ -97,7 +98,7 @@ fn panel(panel: &Panel, things: &Things) -> Html {
         Panel::Lists { title, says, lists } => html! {
             <div class={classes!("panel", if lists.len() > LISTS_NARROW { "broad" } else { "half" })}>
                 { head(title, says) }
-                <div class="scroll lists" tabindex="0" role="region" aria-label={title.clone()}>{ for lists.iter().map(list) }</div>
+                <div class="scroll lists" tabindex="0" role="region" aria-label={title.clone()}>{ for lists.iter().map(|l| list(l, &things.on)) }</div>
             </div>
         },
     }
@@ -107,12 +108,12 @@ fn head(title: &str, says: &str) -> Html {
     html! { <Head key={title.to_string()} title={Rc::from(title)} says={Rc::from(says)} /> }
 }
 
-fn list((head, items): &(String, Vec<Cell>)) -> Html {
+fn list((head, items): &(String, Vec<Cell>), on: &Callback<Command>) -> Html {
     html! {
         <div class="list">
             <h3>{ head }</h3>
             if items.is_empty() { <p class="empty">{ "empty" }</p> }
-            <ol>{ for items.iter().map(|c| html! { <li class={class(c.mark)}>{ &c.text }</li> }) }</ol>
+            <ol>{ for items.iter().map(|c| html! { <li class={class(c.mark)}>{ why::link(&c.text, c.why, on) }</li> }) }</ol>
         </div>
     }
 }
@@ -129,7 +130,7 @@ pub(super) fn class(mark: Mark) -> &'static str {
     }
 }
 
-fn row((head, cells): &(String, Vec<Cell>)) -> Html {
-    let cell = |c: &Cell| html! { <td class={class(c.mark)}>{ &c.text }</td> };
+fn row((head, cells): &(String, Vec<Cell>), on: &Callback<Command>) -> Html {
+    let cell = |c: &Cell| html! { <td class={class(c.mark)}>{ why::link(&c.text, c.why, on) }</td> };
     html! { <tr><th scope="row">{ head }</th>{ for cells.iter().map(cell) }</tr> }
 }

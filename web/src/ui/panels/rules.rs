@@ -1,5 +1,6 @@
 //! The lab's rules and whether they hold.
 
+use super::explore::FailureSteps;
 use crate::model::Model;
 use crate::model::command::{Command, Tab};
 use crate::ui::words::explained;
@@ -36,7 +37,7 @@ pub(crate) fn Rules(props: &Props) -> Html {
                         <span class="sr">{ if violation.is_some() { " violated" } else { " holds" } }</span>
                     </summary>
                     if let Some(v) = violation {
-                        <p>{ explained(v.explain.clone()) }</p>
+                        <FailureSteps model={props.model.clone()} violation={v.clone()} on={props.on.clone()} />
                         { show(v.events.last().copied().unwrap_or(v.id), &props.on) }
                     }
                     <p class="rule">{ explained(says) }<em>{ format!(" {source}") }</em></p>

@@ -1,6 +1,6 @@
 //! The progress and result of a search.
 
-use super::press;
+use super::{press, steps};
 use crate::model::Model;
 use crate::model::work::explore::{ExploreCommand, Explorer, Found, Going, Outcome, State};
 use crate::model::work::{Bad, Step};
@@ -8,6 +8,7 @@ use crate::ui::words::explained;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::engine::explore::CONDITION;
+use lightcone_core::trace::why::Explanation;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -15,6 +16,8 @@ pub(super) struct Props {
     pub explorer: Model<Explorer>,
     /// The title of the search's lab, if another lab is open.
     pub elsewhere: Option<&'static str>,
+    /// The step that the diagram highlights.
+    pub shown: Option<Explanation>,
     pub on: Callback<ExploreCommand>,
 }
 
@@ -22,11 +25,9 @@ pub(super) struct Props {
 pub(super) fn Result(props: &Props) -> Html {
     let e = props.explorer.get();
     let inner = match &e.state {
-        State::Idle => {
-            html! { <p class="empty">{ "Results appear here." }</p> }
-        }
+        State::Idle => html! {},
         State::Going(going) => progress(going, &props.on),
-        State::Over(outcome) => over(outcome, &props.on),
+        State::Over(outcome) => over(outcome, props.shown.as_ref(), &props.on),
     };
     html! {
         <section class="result" aria-label="Search">
@@ -99,12 +100,12 @@ fn broke(bad: &Bad) -> Html {
             if bad.rule != CONDITION {
                 <p><b>{ format!("✕ {} is violated", bad.rule) }</b>{ if bad.settle { " once all faults have ended" } else { "" } }</p>
             }
-            <p>{ explained(bad.explain.clone()) }</p>
+            if bad.steps.is_empty() { <p>{ explained(bad.explain.clone()) }</p> }
         </div>
     }
 }
 
-fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
+fn over(outcome: &Outcome, shown: Option<&Explanation>, on: &Callback<ExploreCommand>) -> Html {
     let searched = outcome.tried > 0;
     let bad = outcome.small.as_ref().map(|(bad, _)| bad).or(outcome.whole.as_ref());
     let says = match (bad, &outcome.error) {
@@ -123,24 +124,31 @@ fn over(outcome: &Outcome, on: &Callback<ExploreCommand>) -> Html {
     };
     html! {
         <>
-            <p class="came"><b>{ says }</b></p>
-            if let Some(covered) = &outcome.covered { <p>{ covered.clone() }</p> }
-            if outcome.orders {
-                { states(outcome.tried, outcome.coverage, outcome.rate) }
-            } else if searched {
-                { counts(outcome.tried, None, outcome.coverage, outcome.rate) }
-            }
-            if let Some(bad) = bad { { broke(bad) } }
-            { sizes(outcome) }
-            <div class="group wrap">
-                if outcome.small.is_some() {
+            <div class="outcome">
+                if let Some(bad) = bad { { broke(bad) } }
+                <p class="came">{ says }</p>
+                if let Some((small, _)) = &outcome.small {
                     <button class="primary" onclick={press(on, ExploreCommand::Open(Found::Shrunk))}>{ "Open the minimal example" }</button>
+                    if small.broken {
+                        <button onclick={press(on, ExploreCommand::Compare)}>{ "Show beside the correct run" }</button>
+                    }
                 }
                 if outcome.whole.is_some() {
                     <button onclick={press(on, ExploreCommand::Open(Found::Original))}>{ "Open the original run" }</button>
                 }
             </div>
-            if let Some((_, steps)) = &outcome.small { { passes(steps) } }
+            if let Some((small, _)) = &outcome.small { { steps::list(&small.steps, shown, &on.reform(ExploreCommand::Step)) } }
+            if let Some(covered) = &outcome.covered { <p>{ covered.clone() }</p> }
+            <details class="fold" open={bad.is_none()}>
+                <summary>{ "Search statistics" }</summary>
+                if outcome.orders {
+                    { states(outcome.tried, outcome.coverage, outcome.rate) }
+                } else if searched {
+                    { counts(outcome.tried, None, outcome.coverage, outcome.rate) }
+                }
+                { sizes(outcome) }
+                if let Some((_, steps)) = &outcome.small { { passes(steps) } }
+            </details>
         </>
     }
 }
@@ -173,10 +181,5 @@ fn passes(steps: &[Step]) -> Html {
     let row = |step: &Step| {
         html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", size(step.acts, step.processes, step.events), counted(step.runs, "attempt", "attempts")) }</li> }
     };
-    html! {
-        <details class="fold">
-            <summary>{ "minimisation steps" }</summary>
-            <ol class="passes">{ for steps.iter().map(row) }</ol>
-        </details>
-    }
+    html! { <ol class="passes">{ for steps.iter().map(row) }</ol> }
 }

@@ -1,6 +1,7 @@
 //! Caches, bus and memory. Each is an HTML table or list, so screen readers can read it.
 
 use super::things::Things;
+use super::why::link;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::frame::{BusPast, BusPicture, BusTurn, CachePicture, CachePlace, CacheSet, MemoryLine};
 use yew::prelude::*;
@@ -15,7 +16,7 @@ pub(super) fn picture(caches: &[CachePicture], bus: &BusPicture, memory: &[Memor
     html! {
         <div class="scroll machine" tabindex="0" role="region" aria-label="Caches, bus and memory">
             <div class={classes!("caches", (caches.len() > IN_A_ROW).then_some("rows"))}>{ for caches.iter().map(|c| cache(c, bus, Some(things))) }</div>
-            { self::bus(bus) }
+            { self::bus(bus, things) }
             <div class="ends">{ self::memory(memory, things) }{ log(&bus.log) }</div>
         </div>
     }
@@ -50,7 +51,9 @@ fn cache(cache: &CachePicture, bus: &BusPicture, things: Option<&Things>) -> Htm
                 <caption>
                     <b>{ &cache.name }</b>
                     if !cache.up { <span class="note">{ "down: its lines are lost" }</span> }
-                    if let Some(waits) = &cache.waits { <span class="note held">{ format!("waiting for {waits}") }</span> }
+                    if let Some((waits, things)) = cache.waits.as_ref().zip(things) {
+                        <span class="note held">{ link(&format!("waiting for {waits}"), cache.why, &things.on) }</span>
+                    }
                 </caption>
                 if used {
                     <thead><tr>
@@ -126,14 +129,14 @@ fn place(place: &CachePlace, shown: Columns<'_>) -> Html {
     }
 }
 
-fn bus(bus: &BusPicture) -> Html {
+fn bus(bus: &BusPicture, things: &Things) -> Html {
     html! {
         <section class={classes!("bus", bus.now.is_some().then_some("busy"))} aria-label="Bus">
             <h3>{ "bus" }</h3>
             { bus.now.as_ref().map_or_else(|| html! { <p class="idle">{ "idle" }</p> }, turn) }
             if !bus.queue.is_empty() {
                 <p class="next">{ "next:" }</p>
-                <ol>{ for bus.queue.iter().map(|r| html! { <li>{ format!("{} {} by {}", r.what, r.line, r.by) }</li> }) }</ol>
+                <ol>{ for bus.queue.iter().map(|r| html! { <li>{ link(&format!("{} {} by {}", r.what, r.line, r.by), r.why, &things.on) }</li> }) }</ol>
             }
         </section>
     }

@@ -2,6 +2,8 @@
 
 use super::class;
 use super::tables::graph_words;
+use super::why::{ask, link};
+use crate::model::command::Command;
 use crate::ui::cluster::{Point, on_ring};
 use lightcone_core::trace::frame::{GraphEdge, GraphNode};
 use lightcone_core::views::diagram::font::text_width;
@@ -32,7 +34,7 @@ struct Spot {
 }
 
 /// The graph and its text alternative.
-pub(super) fn graph(title: &str, nodes: &[GraphNode], edges: &[GraphEdge]) -> Html {
+pub(super) fn graph(title: &str, nodes: &[GraphNode], edges: &[GraphEdge], on: &Callback<Command>) -> Html {
     if nodes.is_empty() {
         return html! {};
     }
@@ -43,13 +45,16 @@ pub(super) fn graph(title: &str, nodes: &[GraphNode], edges: &[GraphEdge]) -> Ht
     };
     let arrows: Vec<(Html, Html)> = edges.iter().enumerate().map(arrow).collect();
     let (lines, labels): (Vec<Html>, Vec<Html>) = arrows.into_iter().unzip();
+    // The keyboard and screen readers cannot reach the nodes of a picture.
+    let asks = |node: &GraphNode| node.why.map(|_| link(&format!("Why does {} wait?", node.label), node.why, on));
     html! {
         <>
             <svg class="graph" viewBox={format!("0 0 {} {}", format_number(WIDTH), format_number(height))} role="img" aria-label={title.to_string()}>
                 <g>{ for lines }</g>
-                <g>{ for nodes.iter().zip(&spots).map(|(node, spot)| draw_node(node, *spot, height / 2.0)) }</g>
+                <g>{ for nodes.iter().zip(&spots).map(|(node, spot)| draw_node(node, *spot, height / 2.0, on)) }</g>
                 <g>{ for labels }</g>
             </svg>
+            <p class="why-links">{ for nodes.iter().filter_map(asks) }</p>
             { graph_words(nodes, edges) }
         </>
     }
@@ -83,13 +88,13 @@ fn text(class: &'static str, at: Point, px: f32, words: &str) -> Html {
     html! { <@{"text"} {class} x={format_number(at.0)} y={format_number(at.1)} font-size={format_number(px)} text-anchor="middle">{ words }</@> }
 }
 
-fn draw_node(node: &GraphNode, spot: Spot, middle: f32) -> Html {
+fn draw_node(node: &GraphNode, spot: Spot, middle: f32, on: &Callback<Command>) -> Html {
     // Outwards, where no arrows end.
     let above = node.at.is_none() && spot.at.1 < middle - HALF;
     let says = if above { spot.at.1 - HALF - 6.0 } else { spot.at.1 + HALF + SMALL + 2.0 };
     let (Spot { at: (x, y), half: (hw, hh), .. }, tone) = (spot, node.tone.map(|tone| format!("tone{tone}")));
     html! {
-        <g class={classes!("vertex", class(node.mark), tone)}>
+        <g class={classes!("vertex", class(node.mark), tone, node.why.map(|_| "linked"))} onclick={node.why.map(|question| ask(question, on))}>
             <rect x={format_number(x - hw)} y={format_number(y - hh)} width={format_number(2.0 * hw)} height={format_number(2.0 * hh)} rx={format_number(hh)} />
             { text("name", (x, y + NAME * 0.35), NAME, &node.label) }
             { text("small", (x, says), SMALL, &node.says) }

@@ -1,37 +1,39 @@
 //! A matrix as an HTML table, so screen readers can read it.
 
 use super::tables::cell_words;
+use super::why::{ask, link};
+use crate::model::command::Command;
 use lightcone_core::trace::frame::{Look, MatrixCell, MatrixRow, Pin, PinLook};
 use yew::prelude::*;
 
-pub(super) fn matrix(title: &str, columns: &[String], rows: &[MatrixRow]) -> Html {
+pub(super) fn matrix(title: &str, columns: &[String], rows: &[MatrixRow], on: &Callback<Command>) -> Html {
     let head = |c: &String| html! { <th scope="col">{ c }</th> };
     html! {
         <div class="scroll logs" tabindex="0" role="region" aria-label={title.to_string()}>
             <table class="log">
                 <thead><tr><td></td>{ for columns.iter().map(head) }<td></td></tr></thead>
-                <tbody>{ for rows.iter().map(|r| row(r, columns.len())) }</tbody>
+                <tbody>{ for rows.iter().map(|r| row(r, columns.len(), on)) }</tbody>
             </table>
         </div>
     }
 }
 
-fn row(row: &MatrixRow, columns: usize) -> Html {
+fn row(row: &MatrixRow, columns: usize, on: &Callback<Command>) -> Html {
     let tone = row.tone.map(|tone| format!("tone{tone}"));
     let pins: Vec<&str> = row.pins.iter().map(|p| p.says.as_str()).collect();
     let mut column = 0;
     let mut cells = Vec::new();
     for c in &row.cells {
         let span = c.span.max(1);
-        cells.push(cell(c, span, within(row, column, span)));
+        cells.push(cell(c, span, within(row, column, span), on));
         column += span;
     }
     let rest = (columns as u16).saturating_sub(column);
-    cells.extend((0..rest).map(|i| cell(&MatrixCell::default(), 1, within(row, column + i, 1))));
+    cells.extend((0..rest).map(|i| cell(&MatrixCell::default(), 1, within(row, column + i, 1), on)));
     html! {
         <tr>
             <th scope="row">
-                { &row.head }<small class={classes!(tone)}>{ &row.says }</small>
+                { &row.head }<small class={classes!(tone)}>{ link(&row.says, row.why, on) }</small>
                 <span class="sr">{ pins.join(", ") }</span>
             </th>
             { for cells }
@@ -46,7 +48,7 @@ fn within(row: &MatrixRow, column: u16, span: u16) -> Vec<Html> {
     here.map(|p| pin(p, u32::from(p.before - column) * 100 / u32::from(span))).collect()
 }
 
-fn cell(c: &MatrixCell, span: u16, pins: Vec<Html>) -> Html {
+fn cell(c: &MatrixCell, span: u16, pins: Vec<Html>, on: &Callback<Command>) -> Html {
     let look = match c.look {
         Look::Empty => "none",
         Look::Solid => "solid",
@@ -58,9 +60,13 @@ fn cell(c: &MatrixCell, span: u16, pins: Vec<Html>) -> Html {
     let words = cell_words(c);
     html! {
         <td colspan={span.to_string()} title={(!words.is_empty()).then(|| words.clone())}>
-            <span class={classes!("entry", look, tone)} aria-hidden="true">{ &c.text }</span>
+            <span class={classes!("entry", look, tone, c.why.map(|_| "linked"))} aria-hidden="true">{ &c.text }</span>
             if let Some(was) = &c.was { <s class="was" aria-hidden="true">{ was }</s> }
-            <span class="sr">{ words }</span>
+            if let Some(question) = c.why {
+                <button class="why-cell" title={format!("{words}. Why?")} onclick={ask(question, on)}><span class="sr">{ &words }</span></button>
+            } else {
+                <span class="sr">{ &words }</span>
+            }
             { for pins }
         </td>
     }

@@ -73,7 +73,7 @@ impl Things {
     }
 
     pub(super) fn row(&self, row: &ThingRow) -> Html {
-        let cell = |c: &lightcone_core::trace::frame::Cell| html! { <td class={super::class(c.mark)}>{ &c.text }</td> };
+        let cell = |c: &lightcone_core::trace::frame::Cell| html! { <td class={super::class(c.mark)}>{ super::why::link(&c.text, c.why, &self.on) }</td> };
         html! {
             <tr class={self.class(&row.key, row.chosen)} data-thing={row.key.clone()}>
                 <th scope="row">{ self.name(&row.name, &row.key, row.chosen) }</th>{ for row.cells.iter().map(cell) }

@@ -1,0 +1,57 @@
+//! An event's `data` in words, with the JSON one click away.
+
+use lightcone_core::base::json::{Doc, millis_text, pretty};
+use lightcone_core::base::words::shorten;
+use yew::prelude::*;
+
+/// Longer or more deeply nested values are cut off. The JSON has them in full.
+const CHARS_MAX: usize = 200;
+const DEPTH_MAX: usize = 4;
+
+pub(super) fn details(json: &str) -> Html {
+    let fields = Doc::parse(json).map(|doc| fields(&doc, 0)).unwrap_or_default();
+    if fields.is_empty() {
+        return html! {};
+    }
+    let row = |(name, value): &(String, String)| html! { <><dt>{ name }</dt><dd>{ shorten(value, CHARS_MAX) }</dd></> };
+    html! {
+        <>
+            <details class="data state" open=true><summary>{ "Details" }</summary><dl>{ for fields.iter().map(row) }</dl></details>
+            <details class="data"><summary>{ "JSON" }</summary><pre tabindex="0">{ pretty(json) }</pre></details>
+        </>
+    }
+}
+
+fn fields(doc: &Doc<'_>, depth: usize) -> Vec<(String, String)> {
+    let Ok(mut object) = doc.object() else { return Vec::new() };
+    let keys = object.keys();
+    let field = |key: String| {
+        let value = object.take(&key)?;
+        Some(match (key.strip_suffix("_us"), value.int(0, u64::MAX)) {
+            // Nested keys may be the user's own.
+            _ if depth > 0 => (key, words(&value, depth)),
+            (Some(name), Ok(us)) => (name.replace('_', " "), format!("{} ms", millis_text(us))),
+            _ => (key.replace('_', " "), words(&value, depth)),
+        })
+    };
+    keys.into_iter().take(CHARS_MAX).filter_map(field).collect()
+}
+
+fn words(doc: &Doc<'_>, depth: usize) -> String {
+    let parts: Vec<String> = if depth > DEPTH_MAX {
+        return "…".into();
+    } else if let Ok(items) = doc.list() {
+        items.iter().take(CHARS_MAX).map(|item| words(item, depth + 1)).collect()
+    } else if doc.is_object() || doc.is_null() {
+        fields(doc, depth + 1).iter().map(|(name, value)| format!("{name}: {value}")).collect()
+    } else if let Ok(yes) = doc.bool() {
+        return if yes { "yes" } else { "no" }.into();
+    } else {
+        return doc.payload().map(|value| value.shown()).unwrap_or_default();
+    };
+    match (parts.is_empty(), depth) {
+        (true, _) => "none".into(),
+        (_, 0) => parts.join(", "),
+        _ => format!("({})", parts.join(", ")),
+    }
+}
