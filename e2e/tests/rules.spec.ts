@@ -24,7 +24,7 @@ for (const [scenario, name] of [
     const rules = page.locator('.rules');
     await expect(rules.locator('h2')).toHaveText('A rule is violated');
     await expect(rules.locator('li.violated')).toContainText('clock-matches-causality violated');
-    await expect(rules.locator('li.violated p:not(.rule)')).toHaveText(String(first.data['explain']));
+    await expect(rules.getByRole('list', { name: 'How it happens' }).getByRole('button').last()).toHaveText(String(first.data['explain']));
     // The offending event is selected. Deselect it to see its red ring.
     const bad = (first.data['events'] as number[]).at(-1)!;
     await page.keyboard.press('Escape');
