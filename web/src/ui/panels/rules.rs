@@ -1,6 +1,7 @@
 //! The lab's rules and whether they hold.
 
 use super::about::with_view_links;
+use super::explore::FailureSteps;
 use crate::model::Model;
 use crate::model::command::{Command, Tab};
 use crate::ui::words::explained;
@@ -38,7 +39,7 @@ pub(crate) fn Rules(props: &Props) -> Html {
                         <span class="sr">{ if violation.is_some() { " violated" } else { " holds" } }</span>
                     </summary>
                     if let Some(v) = violation {
-                        <p>{ with_view_links(&s, &v.explain, explained, &props.on) }</p>
+                        <FailureSteps model={props.model.clone()} violation={v.clone()} on={props.on.clone()} />
                         { show(v.events.last().copied().unwrap_or(v.id), &props.on) }
                     }
                     <p class="rule">{ with_view_links(&s, says, explained, &props.on) }<em>{ format!(" {source}") }</em></p>
