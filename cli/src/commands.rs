@@ -2,6 +2,8 @@
 
 pub(crate) mod exercise;
 pub(crate) mod explore;
+pub(crate) mod grade;
+pub(crate) mod guide;
 pub(crate) mod history;
 pub(crate) mod import;
 pub(crate) mod labs;

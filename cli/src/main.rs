@@ -12,7 +12,7 @@ mod usage;
 mod values;
 
 use clap::{CommandFactory, FromArgMatches, Parser};
-use commands::{exercise, explore, history, import, labs, manual, memory_trace, render, run};
+use commands::{exercise, explore, grade, guide, history, import, labs, manual, memory_trace, render, run};
 use std::process::ExitCode;
 use terminal::{Failure, unusable};
 
@@ -30,6 +30,10 @@ enum Command {
     Render(render::Options),
     /// Generate an exercise sheet and its answers
     Exercise(exercise::Options),
+    /// Check a guide or an assignment, or make a link to it
+    Guide(guide::Options),
+    /// Replay students' answers to an assignment and list the results
+    Grade(grade::Options),
     /// Read a program's log and work out the order of its events
     Import(import::Options),
     /// Check whether a history of operations is linearizable
@@ -46,6 +50,7 @@ enum Command {
 const GROUPS: &[usage::Group] = &[
     ("Simulate", &["labs", "run", "explore"]),
     ("Make figures and exercises", &["render", "exercise"]),
+    ("Use guides and assignments", &["guide", "grade"]),
     ("Check your own programs", &["import", "history", "memory-trace"]),
     ("Set up your shell", &["completions", "man"]),
 ];
@@ -68,6 +73,8 @@ fn dispatch() -> Result<(), Failure> {
         Command::Explore(options) => explore::command(&options),
         Command::Render(options) => render::command(&options),
         Command::Exercise(options) => exercise::command(&options),
+        Command::Guide(options) => guide::command(&options),
+        Command::Grade(options) => grade::command(&options),
         Command::Import(options) => import::command(&options),
         Command::History(options) => history::command(&options),
         Command::MemoryTrace(options) => memory_trace::command(&options),

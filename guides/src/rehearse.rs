@@ -1,57 +1,95 @@
-//! A dry run of a guide: loads every scenario, finds every event and answers every question.
+//! A dry run of a guide: loads every scenario, finds every event, answers every question and solves every task.
 
+use crate::guide::{Ask, Guide, Slip, Step, Target, one_of, scenario};
+use crate::task::{Check, Condition, Judgement, Marks, cut_after, known_processes};
+use crate::{RECORDS_MAX, Wrong, at, wrong};
+use lightcone_core::base::words::grouped;
 use lightcone_core::engine::Run;
-use lightcone_core::labs;
-use lightcone_core::protocol::Lab;
-use lightcone_core::trace::RecordId;
+use lightcone_core::scenario::Scenario;
+use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::frame::Panel;
-use lightcone_core::views::guide::{Answer, CLUSTER, Guide, Move, Place, Step, whole};
-use std::iter;
+use lightcone_core::views::diagram::Index;
+use lightcone_core::views::guide::{Answer, CLUSTER, EventRef, Move, Query};
+use std::cell::Cell;
 
-/// Minimum number of questions, so that every guide is interactive.
-const ASKS_MIN: usize = 2;
+/// Limit on the records that all commands together simulate or search, so that no guide freezes the page.
+const WORK_MAX: u32 = 25 * RECORDS_MAX;
+/// The page has room for this many lab views.
+const VIEWS_MAX: usize = 2;
+/// The parts in each side tab. Only one tab is visible at a time.
+const TABS: [&[&str]; 5] = [&["act"], &["network", "faults"], &["setup"], &["switches", "rules"], &["inspect"]];
+
+/// Runs all steps and returns the answer to each step's question, or else the first error of each step.
+pub fn rehearse(guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<Wrong>> {
+    let (mut answers, mut errors, work) = (Vec::new(), Vec::new(), Cell::new(0));
+    if guide.is_assignment && guide.tasks().next().is_none() {
+        errors.push(at(1)("an assignment needs at least one check block".into()));
+    }
+    let mut stage = None;
+    for (i, step) in guide.steps.iter().enumerate().take_while(|_| work.get() <= WORK_MAX) {
+        if let Some(start) = &step.start {
+            stage = Some(Stage::new(start.clone(), &work));
+        } else if let Some(which) = needs_scenario(guide, i) {
+            errors.push(at(step.line)(format!("{which} must open a scenario, with load or a scenario block")));
+            stage = None;
+        }
+        match stage.as_mut().map(|stage| stage.step(step)) {
+            Some(Ok(answer)) => answers.push(answer),
+            Some(Err(e)) => errors.push(e),
+            None => {}
+        }
+    }
+    if errors.is_empty() { Ok(answers) } else { Err(errors) }
+}
+
+/// Describes a step that cannot continue the previous step's run.
+fn needs_scenario(guide: &Guide, i: usize) -> Option<&'static str> {
+    match i {
+        0 => Some("the first step"),
+        _ if guide.steps[i - 1].check.is_some() => Some("a step that follows a task"),
+        _ => (guide.is_assignment && guide.steps[i].check.is_some()).then_some("each task of an assignment"),
+    }
+}
 
 /// The simulated state of the page.
-struct Stage {
-    /// `None` for a tour, which names a lab with each scenario.
-    lab: Option<&'static dyn Lab>,
-    run: Option<Run>,
-    chosen: [Option<RecordId>; 2],
+struct Stage<'a> {
+    run: Run,
+    /// The same run, simulated to its end.
+    whole: Run,
+    /// The cursor's time, which may lie between two records.
+    at_us: u64,
+    marks: Marks,
+    work: &'a Cell<u32>,
 }
 
-/// Runs all steps and returns the answer to each step's question. A guide not named after a lab is a tour.
-///
-/// # Errors
-/// The index of the failing step and a message.
-pub fn rehearse(name: &str, guide: &Guide) -> Result<Vec<Option<Answer>>, (usize, String)> {
-    let mut stage = Stage { lab: labs::find(name), run: None, chosen: [None, None] };
-    if guide.steps.iter().filter(|s| s.ask.is_some()).count() < ASKS_MIN {
-        return Err((0, format!("a guide must ask at least {ASKS_MIN} questions")));
+impl<'a> Stage<'a> {
+    fn new(scenario: Scenario, work: &'a Cell<u32>) -> Stage<'a> {
+        let run = Run::new(scenario);
+        Stage { whole: run.fork(), run, at_us: 0, marks: Marks::default(), work }
     }
-    if !guide.steps[0].loads() {
-        return Err((0, "the first step must open a scenario with load …".into()));
-    }
-    let mut answers = Vec::new();
-    for (i, step) in guide.steps.iter().enumerate() {
-        if i > 0 && guide.steps[i - 1].check.is_some() && !step.loads() {
-            return Err((i, "a step that follows a check must open a scenario".into()));
-        }
-        answers.push(stage.step(step).map_err(|what| (i, what))?);
-    }
-    Ok(answers)
-}
 
-impl Stage {
-    fn step(&mut self, step: &Step) -> Result<Option<Answer>, String> {
-        if let Some(late) = step.moves.iter().skip(1).find(|m| matches!(m, Move::Load(_))) {
-            return Err(format!("a step may open only one scenario, and must do so first: {late:?}"));
+    fn step(&mut self, step: &Step) -> Result<Option<Answer>, Wrong> {
+        self.marks.chosen = [None, None];
+        for (line, command) in &step.moves {
+            // The page drops such an action when a student acts before it.
+            if matches!(command, Move::Act(_)) && step.check.as_ref().is_some_and(|check| check.is_start_fixed) {
+                return wrong(*line, "in an assignment, put a task's given actions in a scenario block");
+            }
+            self.play(command).map_err(at(*line))?;
         }
-        self.chosen = [None, None];
-        for one in &step.moves {
-            self.play(one)?;
+        // Views come and go during a run, so look for them where the step ends.
+        let panels = self.run.panels();
+        let view = |title: &String| one_of("view", title, panels.iter().map(Panel::title).chain([CLUSTER]));
+        for (line, command) in &step.moves {
+            if let Move::View(titles) = command {
+                titles.iter().try_for_each(view).map_err(at(*line))?;
+            }
         }
-        for words in linked(&step.html) {
-            lightcone_core::views::guide::EventRef::parse(&words)?.need(&whole(self.run()?))?;
+        for (line, target) in &step.links {
+            match target {
+                Target::Event(event) => self.find(event).map_err(at(*line))?,
+                Target::View(title) => view(title).map_err(at(*line))?,
+            }
         }
         if let Some(check) = &step.check {
             self.check(check)?;
@@ -59,126 +97,145 @@ impl Stage {
         step.ask.as_ref().map(|ask| self.answer(ask)).transpose()
     }
 
-    fn run(&self) -> Result<&Run, String> {
-        self.run.as_ref().ok_or_else(|| "no scenario is open".into())
-    }
-
-    fn play(&mut self, one: &Move) -> Result<(), String> {
-        if let Move::Load(which) = one {
-            let (lab, id) = match (one.elsewhere(), self.lab) {
-                (Some(_), Some(_)) => return Err("a guide may only load scenarios from its own lab".into()),
-                (Some((lab, id)), None) => (labs::find(lab).ok_or_else(|| format!("there is no lab {lab}"))?, id),
-                (None, Some(lab)) => (lab, which.as_str()),
-                (None, None) => return Err("a tour must name the lab of each scenario: load LAB/SCENARIO".into()),
-            };
-            let builtin = lab.spec().scenario(id);
-            let json = match builtin {
-                Some(builtin) => builtin.json(),
-                None if id.starts_with('{') => id.into(),
-                None => return Err(format!("the lab has no scenario {id}")),
-            };
-            let scenario = labs::parse(&json).map_err(|e| e.to_string())?;
-            if scenario.lab.spec().id != lab.spec().id {
-                return Err("this scenario belongs to a different lab".into());
-            }
-            let mut run = Run::new(scenario);
-            run.seek_time(0, u32::MAX);
-            self.run = Some(run);
-            return Ok(());
-        }
-        let all = whole(self.run()?);
-        for event in one.events() {
-            event.need(&all)?;
-        }
-        if let Move::Hide(kind, _) = one {
-            let mut index = lightcone_core::views::diagram::Index::default();
-            index.update(&all);
-            if !index.kinds().contains(&kind.as_str()) {
-                return Err(format!("there is no message kind {kind} (available: {})", index.kinds().join(", ")));
-            }
-        }
-        if let Move::Choose(a, b) = one {
-            self.chosen = [a.find(&all), b.as_ref().and_then(|b| b.find(&all))];
-        }
-        if let Move::View(titles) = one {
-            let panels = self.run()?.panels();
-            let known: Vec<&str> = iter::once(CLUSTER).chain(panels.iter().map(Panel::title)).collect();
-            if let Some(title) = titles.iter().find(|title| !known.contains(&title.as_str())) {
-                return Err(format!("there is no panel {title} (available: {})", known.join(", ")));
-            }
-        }
-        let run = self.run.as_mut().expect("a scenario is open");
-        match one {
-            Move::Seek(place) | Move::Play(place) => seek(run, place, &all)?,
-            Move::Act(line) => {
-                let act = run.scenario().read_line(line).map_err(|e| e.to_string())?;
-                let now = run.now_us();
-                run.act(act, now);
-            }
-            _ => {}
+    /// Accounts for one pass over the run.
+    fn charge(&self) -> Result<(), String> {
+        self.work.update(|work| work + self.whole.trace().len().max(self.run.trace().len()));
+        if self.work.get() > WORK_MAX {
+            return Err("the guide takes too long to play; shorten its scenarios or split it".into());
         }
         Ok(())
     }
 
-    fn check(&mut self, check: &lightcone_core::views::guide::Check) -> Result<(), String> {
-        if check.until.holds(self.run()?, self.chosen) {
-            return Err("the check is already satisfied when the step begins".into());
+    fn find(&self, event: &EventRef) -> Result<(), String> {
+        self.charge()?;
+        event.need(&self.whole).map(drop)
+    }
+
+    fn simulate_to_end(&mut self) -> Result<(), String> {
+        self.whole = self.run.fork();
+        let done = seek(&mut self.whole, self.run.scenario().until_us.max(self.at_us));
+        self.charge().and(done)
+    }
+
+    fn play(&mut self, command: &Move) -> Result<(), String> {
+        command.events().into_iter().try_for_each(|event| self.find(event))?;
+        match command {
+            Move::Load(which) => {
+                *self = Stage::new(scenario(which)?, self.work);
+                self.simulate_to_end()?;
+                seek(&mut self.run, 0)?;
+            }
+            Move::Seek(place) | Move::Play(place) => {
+                let (at_us, position) = place.find(&self.whole)?;
+                let done = seek(&mut self.run, at_us);
+                self.charge().and(done)?;
+                self.at_us = at_us;
+                if let Some(position) = position {
+                    self.run.seek(position.max(self.run.names().len() as u32));
+                }
+                if at_us > self.run.scenario().until_us {
+                    self.simulate_to_end()?;
+                }
+            }
+            Move::Act(line) => {
+                let act = self.run.scenario().read_line(line).map_err(|e| e.to_string())?;
+                self.run.act(act, self.at_us);
+                if self.run.frame().mid_step {
+                    seek(&mut self.run, self.at_us)?;
+                }
+                self.simulate_to_end()?;
+            }
+            Move::Hide(kind, _) => {
+                self.charge()?;
+                one_of("message kind", kind, Index::of(&self.whole).kinds().iter().copied())?;
+            }
+            Move::Choose(a, b) => self.marks.chosen = [Some(a), b.as_ref()].map(|event| event?.find(&self.whole)),
+            Move::Cut(events) => self.marks.cut = cut_after(events, &self.whole)?,
+            Move::View(titles) if titles.len() > VIEWS_MAX => {
+                return Err(format!("a step can show at most {VIEWS_MAX} views"));
+            }
+            Move::Point(parts) if TABS.iter().filter(|tab| tab.iter().any(|part| parts.contains(part))).count() > 1 => {
+                let tabs = TABS.map(|tab| tab.join(" and ")).join("; ");
+                return Err(format!("a step can point at only one of these tabs: {tabs}"));
+            }
+            Move::Labels(ClockLabels::Own) if self.run.scenario().lab.spec().own_clock.is_none() => {
+                return Err("this lab's protocol has no clock of its own".into());
+            }
+            Move::Ring(_) | Move::Point(_) | Move::View(_) | Move::Labels(_) | Move::Axis(_) | Move::Fit => {}
         }
-        for one in &check.show {
-            self.play(one)?;
+        Ok(())
+    }
+
+    fn check(&mut self, check: &Check) -> Result<(), Wrong> {
+        check.until.validate(&self.run).map_err(at(check.line))?;
+        if check.is_start_fixed && matches!(check.until, Condition::Broken(_)) {
+            return wrong(check.line, "students may not change switches in an assignment");
+        }
+        let start = self.run.scenario().clone();
+        if check.judge(&start, &self.run, &self.marks) == Judgement::Solved {
+            return wrong(check.line, "the task is already solved when the step begins");
+        }
+        if check.is_start_fixed && check.judge(&start, &self.whole, &self.marks) == Judgement::Solved {
+            return wrong(check.line, "playing the scenario solves this task, so remove some of its actions");
+        }
+        let Some(&(first, _)) = check.show.first() else { return Ok(()) };
+        for (line, command) in &check.show {
+            self.play(command).map_err(at(*line))?;
         }
         // The effect may only show later in the run.
-        let all = whole(self.run()?);
-        if !check.until.holds(&all, self.chosen) {
-            return Err(format!("the show: lines do not satisfy the check: {:?}", check.until));
+        match [&self.run, &self.whole].map(|run| check.judge(&start, run, &self.marks)) {
+            [Judgement::Solved, _] | [_, Judgement::Solved] => Ok(()),
+            [_, Judgement::Open] => wrong(first, "the show lines do not solve the task"),
+            [_, Judgement::Rejected(why)] => wrong(first, format!("the show lines do not solve the task: {why}")),
         }
-        Ok(())
     }
 
-    fn answer(&self, ask: &lightcone_core::views::guide::Ask) -> Result<Answer, String> {
-        let run = self.run()?;
-        let all = whole(run);
-        let answer = ask.answer.answer(&all, &ask.choices)?;
-        if ask.answer.is_clock() {
-            let event = ask.answer.events()[0].need(&all)?;
-            if event < run.position() {
-                return Err("a question about a clock must come before its event; use seek before …".into());
-            }
+    fn answer(&self, ask: &Ask) -> Result<Answer, Wrong> {
+        if let Query::Count(event) | Query::Exists(event) = &ask.answer {
+            known_processes(event, &self.run).map_err(at(ask.line))?;
         }
-        if !answer.is_right(&answer.given()) {
-            return Err("the correct answer is not accepted".into());
+        let answer = self.charge().and_then(|()| ask.answer.answer(&self.whole, &ask.choices)).map_err(at(ask.line))?;
+        if ask.answer.is_clock() && ask.answer.events()[0].find(&self.whole) < Some(self.run.position()) {
+            return wrong(ask.line, "a question about a clock must come before its event; use seek before …");
         }
         for slip in &ask.slips {
-            let texts = slip.texts();
-            let possible = match &answer {
-                Answer::Choice(options, _) => options.iter().any(|option| slip.fits(std::slice::from_ref(option))),
-                Answer::Order(labels) => labels.len() == texts.len() && texts.iter().all(|t| labels.contains(t)),
-                Answer::Clock(names, _) => names.len() == texts.len() && texts.iter().all(|t| t.parse::<u32>().is_ok()),
-                Answer::Number(_) => slip.given.parse::<u64>().is_ok(),
-                Answer::Text(_) => !slip.given.is_empty(),
-            };
-            if !possible {
-                return Err(format!("“{}” is not a possible answer: {answer:?}", slip.given));
-            }
-            if slip.fits(&answer.given()) || answer.is_right(&texts) {
-                return Err(format!("“{}” is listed as wrong but is correct", slip.given));
+            check_slip(slip, &answer).map_err(at(slip.line))?;
+        }
+        if ask.wrong.is_empty() {
+            let Answer::Choice(options, _) = &answer else { return wrong(ask.line, "the line wrong: … is missing") };
+            if let Some([option]) =
+                options.chunks(1).find(|given| !answer.is_right(given) && ask.said_to(given).is_empty())
+            {
+                return wrong(ask.line, format!("the wrong answer “{option}” is not explained; add a wrong line"));
             }
         }
         Ok(answer)
     }
 }
 
-fn seek(run: &mut Run, place: &Place, all: &Run) -> Result<(), String> {
-    let (at_us, position) = place.find(all)?;
-    run.seek_time(at_us, u32::MAX);
-    if let Some(position) = position {
-        run.seek(position);
+fn check_slip(slip: &Slip, answer: &Answer) -> Result<(), String> {
+    let texts = slip.texts();
+    let possible = match answer {
+        Answer::Choice(options, _) => options.chunks(1).any(|given| slip.fits(given)),
+        Answer::Order(labels) => labels.len() == texts.len() && texts.iter().all(|t| labels.contains(t)),
+        Answer::Clock(names, _) => names.len() == texts.len() && texts.iter().all(|t| t.parse::<u32>().is_ok()),
+        Answer::Number(_) => slip.given.parse::<u64>().is_ok(),
+        Answer::Text(_) => true,
+    };
+    if !possible {
+        return Err(format!(
+            "“{}” is not a possible answer; the correct one is “{}”",
+            slip.given,
+            answer.given().join(", ")
+        ));
+    }
+    if slip.fits(&answer.given()) || answer.is_right(&texts) {
+        return Err(format!("“{}” is listed as wrong but is correct", slip.given));
     }
     Ok(())
 }
 
-/// The events that a text links to.
-fn linked(html: &str) -> Vec<String> {
-    let words = html.split("data-event=\"").skip(1).filter_map(|rest| rest.split('"').next());
-    words.map(|w| w.replace("&quot;", "\"").replace("&lt;", "<").replace("&amp;", "&")).collect()
+fn seek(run: &mut Run, at_us: u64) -> Result<(), String> {
+    let is_complete = run.seek_time(at_us, RECORDS_MAX.saturating_sub(run.trace().len()));
+    if is_complete { Ok(()) } else { Err(format!("the run has more than {} events", grouped(RECORDS_MAX.into()))) }
 }

@@ -1,36 +1,30 @@
 //! Builds and rehearses every guide, and checks that errors name their line.
 
-use lightcone_core::views::guide::Guide;
-use lightcone_guides::{Draft, build, files, rehearse};
+use lightcone_core::views::guide::{Answer, Move};
+use lightcone_guides::{Guide, build, check, files, rehearse};
 
 #[test]
-fn every_guide_can_be_gone_through_and_answers_its_own_questions() {
-    let mut wrong = Vec::new();
+fn built_in_guides_name_their_views_and_explain_each_wrong_choice() {
     for (lab, path) in files().expect("the folder is there") {
-        match build(&lab, &path) {
-            Err(what) => wrong.push(what),
-            Ok(json) => {
-                let guide = Guide::parse(&json).expect("what is built is read");
-                let steps = guide.steps.len();
-                // The tour has twelve stops and an end.
-                let fits = if lab == "tour" { steps == 13 } else { (6..=10).contains(&steps) };
-                if !fits {
-                    wrong.push(format!("{lab} has {steps} steps: a guide has 6 to 10"));
-                }
-                let answers = rehearse(&lab, &guide).expect("it was built");
-                let asked: Vec<String> =
-                    answers.iter().flatten().map(lightcone_core::views::guide::Answer::text).collect();
-                println!("{lab}: {}", asked.join(" · "));
+        let guide = build(&path).unwrap_or_else(|errors| panic!("{errors}"));
+        let answers = rehearse(&guide).expect("it was built");
+        assert!(guide.steps.len() >= 6 && answers.iter().flatten().count() >= 2, "{lab} is too short");
+        for (step, answer) in guide.steps.iter().zip(answers) {
+            let place = format!("{lab}.md:{}", step.line);
+            assert!(step.moves.iter().any(|(_, m)| matches!(m, Move::View(_))), "{place} names no view");
+            assert!(step.check.as_ref().is_none_or(|check| !check.show.is_empty()), "{place} has no solution");
+            if let (Some(ask), Some(Answer::Choice(options, _))) = (&step.ask, answer) {
+                assert_eq!(ask.slips.len(), options.len() - 1, "{place}: {options:?}");
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The line and message of a guide's error.
+const HEAD: &str = "---\ntitle: T\nlab: vector-clocks\n---\n\n";
+
+/// The line and message of a guide's first error.
 fn wrong(body: &str) -> (usize, String) {
-    let text = format!("---\ntitle: T\nsays: S\n---\n\n{body}");
-    let e = Draft::read(&text).expect_err(body);
+    let e = check(&format!("{HEAD}{body}")).expect_err(body).remove(0);
     (e.line, e.what)
 }
 
@@ -46,8 +40,8 @@ fn what_is_wrong_is_named_with_its_line() {
         ("## A\n\n[x](<event:fall P1>)\n", 8, "unknown event kind"),
         ("## A\n\n# B\n", 8, "nothing else"),
         ("## A\n```ask\nquestion: x\n```\n", 7, "answer: … is missing"),
-        ("## A\n```ask\nquestion: x\nanswer: guess send\n```\n", 9, "unknown query guess"),
-        ("## A\n```ask\nx: y\n```\n", 8, "an ask block takes"),
+        ("## A\n```ask\nquestion: x\nanswer: guess send\nright: r\n```\n", 9, "unknown query guess"),
+        ("## A\n```ask\nx: y\nquestion: q\nanswer: count send\nright: r\n```\n", 8, "an ask block takes"),
         ("## A\n```check\nuntil: broken\n```\n", 8, "until takes"),
         ("## A\n```check\nnothing\n```\n", 8, "key: value"),
         ("## A\n```scenario\n{}\n```\n", 7, "format"),
@@ -57,17 +51,54 @@ fn what_is_wrong_is_named_with_its_line() {
         assert_eq!(found.0, line, "{body}: {}", found.1);
         assert!(found.1.contains(what), "{body}: {}", found.1);
     }
-    assert_eq!(Draft::read("## A").expect_err("no head").line, 1);
-    assert_eq!(Draft::read("---\ntitle: T\n## A").expect_err("an open head").line, 1);
+    assert_eq!(Guide::parse("## A").expect_err("no head")[0].line, 1);
+    assert_eq!(Guide::parse("---\ntitle: T\n## A").expect_err("an open head")[0].line, 1);
 }
 
 #[test]
 fn text_is_escaped_and_links_stay_on_the_page() {
     let text = "---\ntitle: T\nsays: S\n---\n## A\n*a* `b<c` & [m1](<event:send P1 \"m1\">) [Rules](panel:rules)\n";
-    let json = Draft::read(text).expect("a guide").json();
-    let guide = Guide::parse(&json).expect("a guide");
+    let guide = Guide::parse(text).expect("a guide");
     let html = &guide.steps[0].html;
     assert!(html.starts_with("<p><em>a</em> <code>b&lt;c</code> &amp; <button"), "{html}");
     assert!(html.contains("data-event=\"send P1 &quot;m1&quot;\">m1</button>"), "{html}");
     assert!(html.contains("data-panel=\"rules\">Rules</button>"), "{html}");
+}
+
+#[test]
+fn the_rehearsal_names_the_line_of_the_command_or_link() {
+    for (rest, line, what) in [
+        ("seek receive P2 #99\n```", 9, "no event"),
+        ("view Logs\n```", 9, "no view Logs (available: Clocks, Cluster)"),
+        ("view Clocks, Cluster, Clocks\n```", 9, "at most 2"),
+        ("point act rules\n```", 9, "only one of these tabs"),
+        ("act workload local count=100000 every=0.1\nseek 900000 ms\n```", 10, "more than 200,000 events"),
+        ("```\n\n[x](view:Logs)", 11, "no view Logs"),
+        ("```\n[x](event:send P1)", 10, "angle brackets"),
+        ("```\n![x](a.png)", 10, "nothing else"),
+        ("```\n```chek\nuntil: crash\n```", 10, "```check"),
+        ("```\n```check\nuntil: violated nothing\n```", 11, "no rule nothing"),
+        ("```\n```check\nuntil: crash P9\n```", 11, "no process P9"),
+        ("```\n```check\nuntil: crash\nhint: <i>x</i>\n```", 12, "HTML"),
+        ("```\n```check\nuntil: crash P1\nshow: act crash P2\n```", 12, "do not solve"),
+        ("```\n```ask\nanswer: exists crash\nquestion: q\nright: r\n```", 11, "“yes” is not explained"),
+    ] {
+        let found = wrong(&format!("## A\n```do\nload textbook\n{rest}"));
+        assert!(found.0 == line && found.1.contains(what), "{rest}: {found:?}");
+    }
+}
+
+#[test]
+fn notes_are_kept_apart_from_the_text_also_in_a_windows_file() {
+    let text = format!("\u{feff}{HEAD}## A\nText\n```notes\nAsk <them>.\nWait.\n```\n").replace('\n', "\r\n");
+    let step = Guide::parse(&text).expect("a guide").steps.remove(0);
+    assert_eq!((&*step.html, &*step.notes), ("<p>Text</p>", "Ask <them>.\nWait."));
+}
+
+#[test]
+fn a_guide_with_any_line_missing_gives_errors_inside_the_file() {
+    let lines: Vec<&str> = include_str!("../vector-clocks.md").lines().collect();
+    let without = |i: usize| [&lines[..i], &lines[i + 1..]].concat().join("\n");
+    let errors: Vec<_> = (0..lines.len()).filter_map(|i| check(&without(i)).err()).flatten().collect();
+    assert!(errors.len() > 40 && errors.iter().all(|e| (1..lines.len()).contains(&e.line)), "{errors:?}");
 }

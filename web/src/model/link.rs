@@ -4,21 +4,14 @@
 //! (RFC 4648, section 5). Readable fields follow. `k` is the xxHash32 of everything before it, as eight hex digits.
 //! Version 1 had plain JSON in `s` and no checksum. Such links and hand-written ones are still accepted.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use lightcone_core::labs::PROGRAMMABLE;
-use miniz_oxide::{deflate, inflate};
+pub(crate) use lightcone_guides::link::WRITTEN_CHARS_MAX;
+use lightcone_guides::link::{READ_CHARS_MAX, pack, unpack};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use xxhash_rust::xxh32::xxh32;
 
 /// The version that is written.
 const VERSION: u32 = 2;
-/// Chat programs and learning platforms may truncate longer links.
-pub(crate) const WRITTEN_CHARS_MAX: usize = 8_000;
-/// Version 1 links had up to 30,000 characters.
-const READ_CHARS_MAX: usize = 64_000;
-/// Limit on the decompressed scenario.
-const UNFOLDED_BYTES_MAX: usize = 4_000_000;
 const QUOTED_CHARS: usize = 40;
 /// Escapes the same characters as `encodeURIComponent`.
 const PLAIN: &AsciiSet = &NON_ALPHANUMERIC
@@ -46,7 +39,7 @@ fn check(text: &str) -> String {
 
 /// Writes a link to a run. `rest` has further fields, such as the cursor and view settings.
 pub(crate) fn write(lab: &str, scenario: &str, rest: &[(&str, String)]) -> String {
-    let small = URL_SAFE_NO_PAD.encode(deflate::compress_to_vec_zlib(scenario.as_bytes(), 9));
+    let small = pack(scenario);
     let mut link = format!("v={VERSION}&lab={}&z={small}", encode(lab));
     for (key, value) in rest {
         link += &format!("&{key}={}", encode(value));
@@ -117,7 +110,7 @@ impl Link {
 
     fn asks_for(&self, text: &str, damage: Option<&str>) -> Asked {
         if let Some(small) = self.value("z") {
-            return unfold(&small).map_or_else(
+            return unpack(&small).map_or_else(
                 || Asked::Nothing(self.value("lab"), damage.unwrap_or("Its scenario is damaged.").into()),
                 Asked::Run,
             );
@@ -185,13 +178,6 @@ fn body(text: &str) -> (&str, Option<String>) {
         None if check.starts_with(end) => (whole, Some("Its last characters are missing.".into())),
         None => (whole, Some("Part of it has been changed or is missing.".into())),
     }
-}
-
-/// Decodes and decompresses; `None` if damaged.
-fn unfold(small: &str) -> Option<String> {
-    let bytes = URL_SAFE_NO_PAD.decode(small).ok()?;
-    let text = inflate::decompress_to_vec_zlib_with_limit(&bytes, UNFOLDED_BYTES_MAX).ok()?;
-    String::from_utf8(text).ok()
 }
 
 /// Extracts the lab id from possibly truncated scenario JSON.

@@ -1,8 +1,7 @@
 //! The one-line commands of a guide step.
 
-use super::words::{EventRef, Token, tokens};
+use super::words::{EventRef, tokens};
 use crate::diagram::Axis;
-use lightcone_base::clock::Relation;
 use lightcone_base::json::Doc;
 use lightcone_engine::Run;
 use lightcone_tables::{ClockLabels, TIME_US_MAX};
@@ -60,6 +59,8 @@ pub enum Move {
     View(Vec<String>),
     /// Selects one event, or compares two.
     Choose(EventRef, Option<EventRef>),
+    /// Draws a cut just after these events. It includes nothing from other processes.
+    Cut(Vec<EventRef>),
     Labels(ClockLabels),
     Axis(Axis),
     /// Hides a message kind (`true`) or shows it again.
@@ -80,6 +81,7 @@ impl Move {
             "seek" => Move::Seek(Place::parse(needed()?)?),
             "play" => Move::Play(Place::parse(rest.strip_prefix("to ").unwrap_or(needed()?))?),
             "ring" => Move::Ring(EventRef::list(&tokens(needed()?)?)?),
+            "cut" => Move::Cut(EventRef::list(&tokens(needed()?)?)?),
             "point" => Move::Point(needed()?.split_whitespace().map(panel).collect::<Result<_, _>>()?),
             "view" => Move::View(needed()?.split(',').map(|title| title.trim().to_string()).collect()),
             "choose" => {
@@ -99,18 +101,10 @@ impl Move {
             "hide" | "show" => Move::Hide(needed()?.to_string(), word == "hide"),
             "fit" => Move::Fit,
             _ => {
-                let known = "load, act, seek, play, ring, point, view, choose, labels, axis, hide, show, fit";
+                let known = "load, act, seek, play, ring, point, view, choose, cut, labels, axis, hide, show, fit";
                 return Err(format!("unknown step command {word}; expected one of {known}"));
             }
         })
-    }
-
-    /// The lab and scenario of a `load LAB/SCENARIO` command.
-    pub fn elsewhere(&self) -> Option<(&str, &str)> {
-        match self {
-            Move::Load(which) if !which.starts_with('{') => which.split_once('/'),
-            _ => None,
-        }
     }
 
     /// The events that the command refers to.
@@ -119,7 +113,7 @@ impl Move {
             Move::Seek(Place::Behind(e) | Place::Before(e)) | Move::Play(Place::Behind(e) | Place::Before(e)) => {
                 vec![e]
             }
-            Move::Ring(events) => events.iter().collect(),
+            Move::Ring(events) | Move::Cut(events) => events.iter().collect(),
             Move::Choose(a, b) => [Some(a), b.as_ref()].into_iter().flatten().collect(),
             _ => Vec::new(),
         }
@@ -179,70 +173,4 @@ fn begins(run: &Run, id: RecordId) -> RecordId {
     let (trace, record) = (run.trace(), run.trace().record(id));
     let input = Some(record.cause).filter(|&cause| cause != NONE).map(|cause| (cause, trace.record(cause)));
     input.filter(|(_, input)| (input.node, input.at_us) == (record.node, record.at_us)).map_or(id, |(cause, _)| cause)
-}
-
-/// The condition that completes a task.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Condition {
-    /// The event has happened.
-    Event(EventRef),
-    /// This rule is violated; `None` for any rule.
-    Violated(Option<String>),
-    /// A switch of `setup.broken` is on.
-    Broken(String),
-    /// Two events with this relation are selected.
-    Chosen(Relation),
-}
-
-impl Condition {
-    /// Parses an event, `violated RULE`, `broken SWITCH`, `chosen concurrent` or `chosen before`.
-    pub fn parse(line: &str) -> Result<Condition, String> {
-        let words = tokens(line)?;
-        let word = |i: usize| match words.get(i) {
-            Some(Token::Word(word)) => word.as_str(),
-            _ => "",
-        };
-        Ok(match (word(0), word(1)) {
-            ("violated", "") => Condition::Violated(None),
-            ("violated", rule) => Condition::Violated(Some(rule.into())),
-            ("broken", switch) if !switch.is_empty() => Condition::Broken(switch.into()),
-            ("chosen", "concurrent") => Condition::Chosen(Relation::Concurrent),
-            ("chosen", "before") => Condition::Chosen(Relation::Before),
-            ("chosen" | "broken", _) => {
-                return Err("until takes an event, violated, broken SWITCH, chosen concurrent or chosen before".into());
-            }
-            _ => Condition::Event(EventRef::parse(line)?),
-        })
-    }
-
-    /// Why the selected pair is not what the task asks for, if it asks for a pair and this one is wrong.
-    pub fn objection(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> Option<String> {
-        let (Condition::Chosen(_), [Some(a), Some(b)]) = (self, chosen) else { return None };
-        if a.max(b) >= run.trace().len() || self.holds(run, chosen) {
-            return None;
-        }
-        crate::diagram::words::comparison(run, a, b)
-    }
-
-    /// Whether the condition holds at the cursor, given the selected events.
-    pub fn holds(&self, run: &Run, chosen: [Option<RecordId>; 2]) -> bool {
-        match self {
-            Condition::Event(event) => event.find(run).is_some_and(|id| id < run.position()),
-            Condition::Violated(rule) => {
-                run.violations().iter().any(|v| rule.as_ref().is_none_or(|rule| rule == v.rule))
-            }
-            Condition::Broken(switch) => run.scenario().setup.broken.iter().any(|b| b == switch),
-            Condition::Chosen(wanted) => {
-                let [Some(a), Some(b)] = chosen else { return false };
-                let len = run.trace().len();
-                let found =
-                    (a < len && b < len).then(|| lightcone_trace::causality::relation(run.trace(), a, b)).flatten();
-                match wanted {
-                    // The reader may select them in either order.
-                    Relation::Before => matches!(found, Some(Relation::Before | Relation::After)),
-                    wanted => found == Some(*wanted),
-                }
-            }
-        }
-    }
 }

@@ -91,40 +91,4 @@ fn nonsense_gives_a_sentence() {
     for line in ["", "clock", "clock now", "relation send P1", "value of send", "field P1 after send", "guess send"] {
         assert!(Query::parse(line).is_err_and(|e| !e.is_empty()), "{line}");
     }
-    for line in ["", "chosen", "chosen equal", "broken", "x"] {
-        assert!(Condition::parse(line).is_err(), "{line}");
-    }
-    for json in [
-        "",
-        "{}",
-        r#"{"steps":[]}"#,
-        r#"{"steps":[{"do":["fly"]}]}"#,
-        r#"{"steps":[{"ask":{}}]}"#,
-        r#"{"steps":[{"x":1}]}"#,
-    ] {
-        assert!(Guide::parse(json).is_err(), "{json}");
-    }
-}
-
-#[test]
-fn a_guide_is_read_as_it_was_written() {
-    let json = r#"{"title":"T","says":"S","steps":[
-        {"title":"One","html":"<p>x</p>","do":["load textbook","play to receive P2 #1","choose local P1 #1, local P3 #1"]},
-        {"title":"Two","ask":{"question":"?","answer":"clock receive P2 #1","right":"r","wrong":"w"},
-         "check":{"until":"crash P2","hint":"h","done":"d","show":["act crash P2"]}}]}"#;
-    let guide = Guide::parse(json).expect("a guide");
-    assert_eq!((guide.title.as_str(), guide.steps.len()), ("T", 2));
-    assert!(guide.steps[0].loads() && !guide.steps[1].loads());
-    assert_eq!(guide.steps[0].moves[1].events().len(), 1);
-    let check = guide.steps[1].check.as_ref().expect("a check");
-    let mut run = textbook();
-    assert!(!check.until.holds(&run, [None, None]));
-    let act = run.scenario().read_line("crash P2").expect("a line");
-    run.act(act, run.now_us());
-    assert!(check.until.holds(&run, [None, None]));
-    run.seek(0);
-    assert!(!check.until.holds(&run, [None, None]), "not yet, at the beginning");
-    let chosen = Condition::parse("chosen concurrent").expect("a condition");
-    assert!(chosen.holds(&run, [Some(event("local P1 #1")), Some(event("local P3 #1"))]));
-    assert!(!chosen.holds(&run, [Some(event("local P1 #1")), None]));
 }

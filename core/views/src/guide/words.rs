@@ -2,7 +2,7 @@
 
 use lightcone_base::json::Doc;
 use lightcone_engine::Run;
-use lightcone_trace::{Kind, NO_NODE, RecordId};
+use lightcone_trace::{Kind, NO_NODE, NONE, RecordId};
 use std::fmt;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,13 +129,18 @@ impl EventRef {
         Ok(event)
     }
 
+    /// The processes that the reference names.
+    pub fn processes(&self) -> impl Iterator<Item = &String> {
+        self.node.iter().chain(&self.from)
+    }
+
     fn fits(&self, run: &Run, id: RecordId) -> bool {
         let (trace, names) = (run.trace(), run.names());
         let record = trace.record(id);
         let name = |node: u16| names.get(usize::from(node)).filter(|_| node != NO_NODE);
         let is = |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
         let sender = || match record.kind {
-            Kind::Receive | Kind::Drop => trace.message(record.message).from,
+            Kind::Receive | Kind::Drop if record.message != NONE => trace.message(record.message).from,
             _ => NO_NODE,
         };
         record.kind == self.kind

@@ -1,14 +1,19 @@
 //! Commands for guides and presentations.
 
+use crate::model::guide::Source;
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum GuideCommand {
     /// Opens the current lab's guide.
     Open,
     /// Opens the tour of all labs.
     Tour,
-    /// A guide's JSON has arrived. With `restored`, the open run comes from a link or reload and is kept.
-    Fetched {
-        name: &'static str,
+    /// Opens the guide of the lab with this id.
+    Start(&'static str),
+    /// The text of a guide or an answer has arrived; without `source`, from the user's own file. With `restored`, the
+    /// open run comes from a link or reload and is kept.
+    Loaded {
+        source: Option<Source>,
         text: String,
         step: usize,
         restored: bool,
@@ -17,12 +22,24 @@ pub(crate) enum GuideCommand {
     To(usize),
     /// Resets the current step after the user has deviated from it.
     Restore,
+    /// Goes to a step and forgets its answer or solution.
+    Retry(usize),
+    /// Shows the results, or the form for handing in.
+    Finish,
+    /// Copies a link to a custom guide.
+    CopyLink,
+    /// Sets the name on the answer to an assignment.
+    Name(String),
+    CopyAnswer,
+    SaveAnswer,
     Leave,
     Answer(Vec<String>),
     /// Reveals the answer or performs the task.
     ShowMe,
     /// Selects an event that the text mentions.
     Event(String),
+    /// Shows a lab view that the text mentions.
+    View(String),
     /// Highlights a panel that the text mentions.
     Panel(String),
     Present {

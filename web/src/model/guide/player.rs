@@ -1,12 +1,16 @@
 //! Plays a guide and tracks the user's progress.
 
+use super::{Outcome, Results, Source};
+use crate::model::look::{self, ViewCommand};
 use crate::model::session::Session;
 use lightcone_core::engine::Run;
-use lightcone_core::labs;
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::RecordId;
-use lightcone_core::views::guide::{Answer, Guide, Move, Place, Query, whole};
+use lightcone_core::views::guide::{Answer, Move, Place, Query, whole};
+use lightcone_guides::submission::Solution;
+use lightcone_guides::task::{Check, Judgement, Marks, actions_used, cut_after};
+use lightcone_guides::{Guide, scenario};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -84,15 +88,20 @@ pub(crate) struct Progress {
     pub given: Vec<String>,
     /// Whether the step's task is done.
     pub done: bool,
+    /// Whether the outcome has been recorded.
+    is_attempted: bool,
 }
 
 /// A guide and the user's position in it.
 pub(crate) struct Player {
-    pub name: &'static str,
+    pub source: Source,
     pub guide: Guide,
     /// Index of the current step.
     pub at: usize,
+    /// Whether the results are shown instead of the step.
+    pub is_finished: bool,
     pub progress: Vec<Progress>,
+    pub results: Results,
     /// Highlighted parts of the page.
     pub points: Vec<&'static str>,
     /// The lab views that the step names.
@@ -115,17 +124,27 @@ impl PartialEq for PlayerRef {
 }
 
 impl Player {
-    pub(crate) fn new(name: &'static str, guide: Guide) -> Player {
-        let progress = vec![Progress::default(); guide.steps.len()];
-        let (points, about, views) = (Vec::new(), Vec::new(), Rc::default());
-        Player { name, guide, at: 0, progress, points, views, answer: None, why: None, about, expected: None }
+    pub(crate) fn new(source: Source, guide: Guide, results: Results) -> Player {
+        Player {
+            progress: vec![Progress::default(); guide.steps.len()],
+            source,
+            guide,
+            results,
+            at: 0,
+            is_finished: false,
+            points: Vec::new(),
+            views: Rc::default(),
+            answer: None,
+            why: None,
+            about: Vec::new(),
+            expected: None,
+        }
     }
 
-    /// The lab last named up to `step`, or else the guide's own.
+    /// The lab of the last scenario loaded up to `step`.
     pub(crate) fn lab_of(&self, step: usize) -> Option<&'static dyn Lab> {
         let steps = &self.guide.steps[..=step.min(self.guide.steps.len() - 1)];
-        let named = steps.iter().rev().find_map(|step| step.lab());
-        labs::find(named.unwrap_or(self.name))
+        steps.iter().rev().find_map(|step| Some(step.start.as_ref()?.lab))
     }
 
     /// Whether the user has deviated from the step, which pauses the guide.
@@ -151,13 +170,16 @@ impl Player {
     pub(crate) fn enter(&mut self, session: &mut Session, step: usize, animate: bool) -> Result<Option<Goal>, String> {
         let step = step.min(self.guide.steps.len() - 1);
         let moves = &self.guide.steps[step].moves;
-        let plays_on = !moves.iter().any(|m| matches!(m, Move::Seek(_) | Move::Load(_)));
+        let plays_on = !moves.iter().any(|(_, m)| matches!(m, Move::Seek(_) | Move::Load(_)));
         let follows = self.expected.is_some() && step == self.at + 1 && !self.is_left_alone(session);
-        let loads = (0..=step).rev().find(|&i| self.guide.steps[i].loads()).unwrap_or(0);
+        let loads = (0..=step).rev().find(|&i| self.guide.steps[i].start.is_some()).unwrap_or(0);
         let first = if plays_on && follows { step } else { loads };
         session.point_at(Vec::new(), None);
         session.choose_both([None, None]);
-        self.at = step;
+        if self.expected.is_some() && step == self.at + 1 {
+            self.mark_read();
+        }
+        (self.at, self.is_finished) = (step, false);
         self.points.clear();
         self.views = Rc::default();
         let mut goal = None;
@@ -169,16 +191,19 @@ impl Player {
             {
                 Goal::reach(there, session);
             }
-            for one in self.guide.steps[i].moves.clone() {
+            for (_, one) in self.guide.steps[i].moves.clone() {
                 goal = self.play(session, &one, goal, i == step)?;
             }
         }
         if step == 0 || first < step || !plays_on {
             session.follow_clock();
         }
-        self.reveal_ringed(session)?;
+        reveal(session, session.ringed().iter().copied().max());
         self.prepare(session)?;
         self.expected = Some(session.run().scenario().clone());
+        if self.open_solution(session) {
+            return Ok(None);
+        }
         Ok(goal.and_then(|goal: Goal| goal.start(session, animate)))
     }
 
@@ -188,7 +213,7 @@ impl Player {
         self.enter(&mut scratch, step, false)?;
         if !self.is_left_alone(session) {
             session.point_at(scratch.ringed().to_vec(), scratch.veil());
-            self.reveal_ringed(session)?;
+            reveal(session, session.ringed().iter().copied().max());
         }
         Ok(())
     }
@@ -201,7 +226,7 @@ impl Player {
     fn play_in(&mut self, s: &mut Session, one: &Move, goal: Option<Goal>, last: bool) -> Result<Option<Goal>, String> {
         match one {
             Move::Load(which) => {
-                let next = opened(s, which)?;
+                let next = opened(s, scenario(which)?);
                 s.replace(next, String::new());
                 return Ok(None);
             }
@@ -247,20 +272,17 @@ impl Player {
             }
             Move::Choose(a, b) => {
                 let all = whole(s.run());
-                s.choose_both([Some(a.need(&all)?), b.as_ref().map(|b| b.need(&all)).transpose()?]);
+                let chosen = [Some(a.need(&all)?), b.as_ref().map(|b| b.need(&all)).transpose()?];
+                reveal(s, chosen[0].max(chosen[1]));
+                s.choose_both(chosen);
+            }
+            Move::Cut(events) => {
+                let cut = cut_after(events, &whole(s.run()))?;
+                reveal(s, cut.iter().max().and_then(|bound| bound.checked_sub(1)));
+                draw_cut(s, &cut);
             }
         }
         Ok(goal)
-    }
-
-    /// Simulates far enough to show highlighted future events.
-    fn reveal_ringed(&self, s: &mut Session) -> Result<(), String> {
-        let latest = s.ringed().iter().copied().max().filter(|&id| id >= s.run().trace().len());
-        if let Some(id) = latest {
-            let at_us = whole(s.run()).trace().record(id).at_us;
-            s.make_known(at_us);
-        }
-        Ok(())
     }
 
     /// Computes the answer and hides it.
@@ -288,11 +310,17 @@ impl Player {
         let progress = &mut self.progress[self.at];
         progress.given = given;
         progress.verdict = if right { Verdict::Right } else { Verdict::Wrong };
+        self.record(if right { Outcome::Right } else { Outcome::Missed });
         if right { self.uncover(s, animate) } else { None }
     }
 
     /// Reveals the answer or performs the task.
     pub(crate) fn show(&mut self, s: &mut Session, animate: bool) -> Result<Option<Goal>, String> {
+        // Playing the run gives nothing away.
+        let only_plays = |check: &Check| check.show.iter().all(|(_, command)| matches!(command, Move::Play(_)));
+        if !self.guide.steps[self.at].check.as_ref().is_some_and(only_plays) {
+            self.record(Outcome::Missed);
+        }
         if let Some(answer) = &self.answer {
             let progress = &mut self.progress[self.at];
             (progress.verdict, progress.given) = (Verdict::Shown, answer.given());
@@ -308,7 +336,7 @@ impl Player {
     fn perform_task(&mut self, s: &mut Session, animate: bool) -> Result<Option<Goal>, String> {
         let moves = self.guide.steps[self.at].check.as_ref().map(|c| c.show.clone()).unwrap_or_default();
         let mut goal = None;
-        for one in moves {
+        for (_, one) in moves {
             goal = self.play(s, &one, goal, true)?;
         }
         Ok(goal.and_then(|goal| goal.start(s, animate)))
@@ -329,13 +357,77 @@ impl Player {
 
     /// Checks whether the user has completed the task.
     pub(crate) fn watch(&mut self, s: &Session) {
-        if self.is_elsewhere(s) {
+        if self.progress[self.at].done || self.judge(s) != Judgement::Solved {
             return;
         }
-        let step = &self.guide.steps[self.at];
-        let progress = &mut self.progress[self.at];
-        let holds = |check: &lightcone_core::views::guide::Check| check.until.holds(s.run(), s.chosen());
-        progress.done |= step.check.as_ref().is_some_and(holds);
+        self.progress[self.at].done = true;
+        let solution = self.guide.steps[self.at].check.as_ref().map(|check| Solution::new(check, s.run(), marks(s)));
+        if let Some(slot) = self.solution(self.at) {
+            *slot = solution;
+        }
+        self.record(Outcome::Right);
+    }
+
+    /// Whether the open run solves the step's task.
+    pub(crate) fn judge(&self, s: &Session) -> Judgement {
+        match (&self.guide.steps[self.at].check, &self.expected) {
+            (Some(check), Some(start)) if !self.is_elsewhere(s) => check.judge(start, s.run(), &marks(s)),
+            _ => Judgement::Open,
+        }
+    }
+
+    /// The number of actions that the user has added to the step's run.
+    pub(crate) fn actions_used(&self, s: &Session) -> u64 {
+        self.expected.as_ref().map_or(0, |start| actions_used(start, s.run().scenario()))
+    }
+
+    /// The place for a step's solution, if the step is a task of an assignment.
+    fn solution(&mut self, step: usize) -> Option<&mut Option<Solution>> {
+        let task = self.guide.tasks().position(|(i, ..)| i == step)?;
+        self.results.submission.as_mut()?.solutions.get_mut(task)
+    }
+
+    /// Opens the step's recorded solution. Returns whether there is one.
+    fn open_solution(&mut self, s: &mut Session) -> bool {
+        let Some(Some(Solution { scenario, events, marks })) = self.solution(self.at).cloned() else { return false };
+        let mut next = opened(s, scenario);
+        next.show_labels(s.labels());
+        next.seek_event(events.saturating_sub(1));
+        next.fit();
+        next.choose_both(marks.chosen.map(|id| id.filter(|id| *id < next.run().trace().len())));
+        draw_cut(&mut next, &marks.cut);
+        s.as_guide(|s| s.replace(next, String::new()));
+        self.progress[self.at].done = true;
+        true
+    }
+
+    /// Records how the step went. Only the first attempt counts.
+    fn record(&mut self, outcome: Outcome) {
+        if !std::mem::replace(&mut self.progress[self.at].is_attempted, true) {
+            self.results.outcomes[self.at] = outcome;
+        }
+    }
+
+    fn mark_read(&mut self) {
+        let outcome = &mut self.results.outcomes[self.at];
+        if *outcome == Outcome::Unseen {
+            *outcome = Outcome::Read;
+        }
+    }
+
+    /// Forgets a step's answer or solution, so that the user can try again.
+    pub(crate) fn reset(&mut self, step: usize) {
+        self.progress[step] = Progress::default();
+        if let Some(slot) = self.solution(step) {
+            *slot = None;
+        }
+    }
+
+    /// Moves on from the last step to the results.
+    pub(crate) fn finish(&mut self) {
+        self.mark_read();
+        self.points.clear();
+        self.is_finished = true;
     }
 
     /// Whether the step's question has been answered or its task done.
@@ -343,26 +435,44 @@ impl Player {
         self.progress[self.at].verdict.is_over() || self.progress[self.at].done
     }
 
-    /// Whether the step has an open question or task.
+    /// Whether the step has an answer or a solution that is still to be shown.
     pub(crate) fn waits(&self) -> bool {
         let (step, progress) = (&self.guide.steps[self.at], &self.progress[self.at]);
-        (step.ask.is_some() && !progress.verdict.is_over()) || (step.check.is_some() && !progress.done)
+        (step.ask.is_some() && !progress.verdict.is_over())
+            || (step.check.as_ref().is_some_and(|check| !check.show.is_empty()) && !progress.done)
     }
 }
 
 /// A session paused at the start of a scenario.
-fn opened(before: &Session, which: &str) -> Result<Session, String> {
-    let (lab, id) = match which.split_once('/').filter(|_| !which.starts_with('{')) {
-        Some((lab, id)) => (labs::find(lab).ok_or_else(|| format!("there is no lab {lab}"))?, id),
-        None => (before.lab(), which),
-    };
-    let builtin = lab.spec().scenario(id).map(|b| b.json());
-    let json = builtin.or(id.starts_with('{').then(|| id.into()));
-    let json = json.ok_or_else(|| format!("the lab has no scenario {which}"))?;
-    let mut session = Session::new(labs::parse(&json).map_err(|e| e.to_string())?);
+fn opened(before: &Session, scenario: Scenario) -> Session {
+    let mut session = Session::new(scenario);
     session.pause();
     session.turn(before.look().orientation);
-    Ok(session)
+    session
+}
+
+/// Simulates far enough to show a future event.
+fn reveal(s: &mut Session, event: Option<RecordId>) {
+    if let Some(id) = event.filter(|&id| id >= s.run().trace().len()) {
+        let all = whole(s.run());
+        // A later action of the step may have shortened the run.
+        s.make_known(all.trace().record(id.min(all.trace().len() - 1)).at_us);
+    }
+}
+
+fn marks(s: &Session) -> Marks {
+    let handles = s.look().cut_line().into_iter().flat_map(|line| line.handles);
+    Marks { chosen: s.chosen(), cut: handles.map(|(_, bound)| bound).collect() }
+}
+
+/// Draws a cut in the form of [`Marks::cut`].
+fn draw_cut(s: &mut Session, cut: &[RecordId]) {
+    let trace = s.run().trace();
+    let handle = |bound: RecordId| (s.index().units(s.axis(), trace, bound.saturating_sub(1)), bound);
+    if cut.len() == trace.width() {
+        let handles = cut.iter().map(|bound| handle(trace.len().min(*bound))).collect();
+        look::carry_out(s, ViewCommand::Cut(handles));
+    }
 }
 
 #[cfg(test)]
@@ -373,9 +483,10 @@ mod tests {
     fn players() -> Vec<(Player, Session)> {
         let files = lightcone_guides::files().expect("the guides are there");
         let player = |(id, path): (String, std::path::PathBuf)| {
-            let json = lightcone_guides::build(&id, &path).expect("a guide");
+            let guide = lightcone_guides::build(&path).expect("a guide");
             let name = crate::model::guide::named(&id).expect("a guide");
-            let player = Player::new(name, Guide::parse(&json).expect("a guide"));
+            let results = Results::parse(&guide, "");
+            let player = Player::new(Source::Builtin(name), guide, results);
             let lab = player.lab_of(0).expect("a lab");
             let first = labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
             (player, Session::new(first))
@@ -398,7 +509,7 @@ mod tests {
             }
             for (i, expected) in forward.iter().enumerate().rev() {
                 player.enter(&mut s, i, false).expect("a step");
-                assert_eq!(place(&s), *expected, "{} step {}", player.name, i + 1);
+                assert_eq!(place(&s), *expected, "{} step {}", player.source, i + 1);
             }
         }
     }
@@ -419,7 +530,7 @@ mod tests {
             }
             assert_ne!(*s.run().scenario(), by_hand);
             assert_eq!(s.travel(true).as_deref(), Some("the guide's changes"));
-            assert_eq!((s.run().scenario(), s.view_us()), (&by_hand, at_us), "{}", player.name);
+            assert_eq!((s.run().scenario(), s.view_us()), (&by_hand, at_us), "{}", player.source);
             assert!(s.travel(true).is_some_and(|what| what.starts_with("crash")));
             assert!(s.travel(true).is_none());
             // The user's actions in the guide's run are separate undo steps.
@@ -442,10 +553,11 @@ mod tests {
                 let now_us = s.run().now_us();
                 let ringed_us = s.ringed().iter().map(|&id| s.run().trace().record(id).at_us).max().unwrap_or(0);
                 let last = s.run().trace().len() - 1;
-                let next = player.guide.steps[i].moves.iter().flat_map(Move::events).filter_map(|e| e.find(s.run()));
+                let next =
+                    player.guide.steps[i].moves.iter().flat_map(|(_, m)| m.events()).filter_map(|e| e.find(s.run()));
                 let next_us = next.map(|id| s.run().trace().record(id).at_us).max().unwrap_or(0);
                 let known_us = s.run().trace().record(last).at_us;
-                assert!(known_us <= now_us.max(ringed_us).max(next_us), "{} step {}", player.name, i + 1);
+                assert!(known_us <= now_us.max(ringed_us).max(next_us), "{} step {}", player.source, i + 1);
             }
         }
     }
@@ -481,7 +593,7 @@ mod tests {
                     assert!(player.waits());
                     player.show(&mut s, false).expect("it can be shown");
                     player.watch(&s);
-                    assert!(!player.waits(), "{} step {}", player.name, i + 1);
+                    assert!(!player.waits(), "{} step {}", player.source, i + 1);
                     continue;
                 }
                 s.act_json(r#"{"heal":{}}"#).expect("an act");
@@ -496,7 +608,7 @@ mod tests {
     fn playing_stops_where_the_guide_wants_it() {
         let (mut player, mut s) = players().remove(0);
         let with_play = (0..player.guide.steps.len())
-            .find(|&i| player.guide.steps[i].moves.iter().any(|m| matches!(m, Move::Play(_))))
+            .find(|&i| player.guide.steps[i].moves.iter().any(|(_, m)| matches!(m, Move::Play(_))))
             .expect("a step that plays");
         let goal = player.enter(&mut s, with_play, true).expect("a step").expect("it plays");
         assert!(s.is_playing());

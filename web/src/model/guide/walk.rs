@@ -1,6 +1,6 @@
 //! A random walk through labs, scenarios and guides. Checks that no state leaks between runs and that playback works.
 
-use super::{Goal, GuideCommand, Player};
+use super::{Goal, GuideCommand, Player, Results, Source};
 use crate::model::command::Command;
 use crate::model::session::Session;
 use lightcone_core::base::random::{Purpose, draw, in_range};
@@ -8,14 +8,14 @@ use lightcone_core::labs::{self, LABS};
 use lightcone_core::tables::ClockLabels;
 use lightcone_core::trace::Act;
 use lightcone_core::views::diagram::Axis;
-use lightcone_core::views::guide::Guide;
+use lightcone_guides::Guide;
 
 const STEPS: u64 = 1_000;
 
 /// A minimal model of the page.
 struct Walker {
     session: Session,
-    guides: Vec<(&'static str, String)>,
+    guides: Vec<(&'static str, Guide)>,
     player: Option<Player>,
     goal: Option<Goal>,
     drawn: u64,
@@ -25,7 +25,7 @@ impl Walker {
     fn new() -> Walker {
         let guide = |(id, path): (String, std::path::PathBuf)| {
             let name = super::named(&id).expect("a guide");
-            (name, lightcone_guides::build(&id, &path).expect("a guide"))
+            (name, lightcone_guides::build(&path).expect("a guide"))
         };
         let guides = lightcone_guides::files().expect("the guides are there").into_iter().map(guide).collect();
         let session = Session::new(crate::model::session::first_scenario());
@@ -71,8 +71,9 @@ impl Walker {
     /// Opens a random guide at a random step.
     fn guide(&mut self) {
         let which = self.one_of(self.guides.len());
-        let (name, json) = self.guides[which].clone();
-        let player = Player::new(name, Guide::parse(&json).expect("a guide"));
+        let (name, guide) = self.guides[which].clone();
+        let results = Results::parse(&guide, "");
+        let player = Player::new(Source::Builtin(name), guide, results);
         let step = self.one_of(player.guide.steps.len());
         self.player = Some(player);
         self.handle(GuideCommand::To(step));

@@ -1,11 +1,13 @@
 //! Opens, steps through and closes guides.
 
+mod open;
 mod present;
 
 use super::mode::Mode;
 use super::{App, Msg};
 use crate::model::command::{Command, Tab};
-use crate::model::guide::{Goal, GuideCommand, Player, PlayerRef, TOUR};
+use crate::model::guide::{Goal, GuideCommand, Player, PlayerRef, Results, Source, TOUR};
+use crate::model::link::Link;
 use crate::model::session::Session;
 use crate::model::{Model, Store};
 use crate::platform;
@@ -14,8 +16,7 @@ use crate::ui::sight;
 use lightcone_core::labs;
 use lightcone_core::protocol::Lab;
 use lightcone_core::tables::LabSpec;
-use lightcone_core::views::guide::{EventRef, Guide, PANELS, whole};
-use std::cell::RefCell;
+use lightcone_core::views::guide::{EventRef, PANELS, whole};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -25,22 +26,28 @@ pub(super) fn may_move() -> bool {
 }
 
 /// The guide and 0-based step in a fragment such as `guide=LAB` or `guide=LAB.3`.
-pub(super) fn linked(hash: &str) -> Option<(&'static str, usize)> {
-    let value = hash.split('&').find_map(|part| part.strip_prefix("guide="))?;
-    let (name, step) = value.split_once('.').unwrap_or((value, "1"));
-    let name = crate::model::guide::named(name)?;
-    Some((name, step.parse::<usize>().unwrap_or(1).saturating_sub(1)))
+pub(super) fn linked(hash: &str) -> Option<(Source, usize)> {
+    Source::parse(&Link::read(hash).value("guide")?)
 }
 
 /// The lab to open while a guide is loading.
-pub(super) fn lab_of(name: &str) -> &'static LabSpec {
-    labs::find(name).unwrap_or(labs::LABS[0]).spec()
+pub(super) fn lab_of(source: Source) -> &'static LabSpec {
+    let own = if let Source::Builtin(name) = source { labs::find(name) } else { None };
+    own.unwrap_or(labs::LABS[0]).spec()
+}
+
+/// Opens a built-in guide at its first step.
+fn start(ctx: &Context<App>, name: &'static str) {
+    platform::guide_taken();
+    open::fetch(ctx, Source::Builtin(name), 0, false);
 }
 
 /// The open guide or presentation.
 #[derive(Default)]
 pub(super) struct Guidance {
     pub player: Option<PlayerRef>,
+    /// The player's results as last stored; `None` if this page stores nothing.
+    stored: Option<Results>,
     /// Where the current animation stops.
     pub goal: Option<Goal>,
     /// The cursor before each step of a presentation.
@@ -51,7 +58,7 @@ impl Guidance {
     /// The value of `guide` in the URL.
     pub(super) fn link_value(&self) -> Option<String> {
         let player = self.player.as_ref()?.0.borrow();
-        Some(format!("{}.{}", player.name, player.at + 1))
+        Some(format!("{}.{}", player.source, player.at + 1))
     }
 
     pub(super) fn forget_run(&mut self) {
@@ -72,31 +79,23 @@ impl Guidance {
             self.goal = None;
         }
         if let Some(player) = &self.player {
-            player.0.borrow_mut().watch(&store.read());
+            let mut player = player.0.borrow_mut();
+            player.watch(&store.read());
+            if let Some(stored) = self.stored.as_mut().filter(|stored| **stored != player.results) {
+                stored.clone_from(&player.results);
+                open::store_results(&player);
+            }
         }
     }
 }
 
 impl App {
     pub(super) fn open_linked_guide(&mut self, ctx: &Context<Self>) {
-        if let Some((name, step)) = linked(&platform::hash()) {
+        if let Some((source, step)) = linked(&platform::hash()) {
             // Keep the URL's run if it has one; otherwise the guide opens its own.
             let restored = !platform::hash().starts_with("guide=");
-            self.fetch_guide(ctx, name, step, restored);
+            open::fetch(ctx, source, step, restored);
         }
-    }
-
-    fn fetch_guide(&self, ctx: &Context<Self>, name: &'static str, step: usize, restored: bool) {
-        let link = ctx.link().clone();
-        platform::fetch_text(&format!("guides/{name}.json"), move |text| {
-            link.send_message(match text {
-                Some(text) => Msg::Do(Command::Guide(GuideCommand::Fetched { name, text, step, restored })),
-                None => Msg::Notice {
-                    text: "The guide could not be loaded. Some of the site's files may be missing.".into(),
-                    is_error: true,
-                },
-            });
-        });
     }
 
     /// The lab views that the current step names.
@@ -106,18 +105,19 @@ impl App {
 
     pub(super) fn guide(&mut self, ctx: &Context<Self>, command: GuideCommand) {
         let done = match command {
-            GuideCommand::Open => {
-                crate::platform::guide_taken();
-                let lab = self.store.read().lab().spec().id;
-                self.fetch_guide(ctx, lab, 0, false);
-                Ok(())
+            GuideCommand::Open => return start(ctx, self.store.read().lab().spec().id),
+            GuideCommand::Tour => return start(ctx, TOUR),
+            GuideCommand::Start(lab) => return start(ctx, lab),
+            GuideCommand::CopyLink => return self.copy_guide_link(ctx),
+            GuideCommand::CopyAnswer => return self.copy_answer_link(ctx),
+            GuideCommand::SaveAnswer => return self.save_answer(),
+            GuideCommand::Name(name) => return self.change_player(|player| player.results.sign(name)),
+            GuideCommand::Finish => return self.change_player(Player::finish),
+            GuideCommand::Loaded { source, text, step, restored } => self.begin(source, &text, step, restored),
+            GuideCommand::Retry(step) => {
+                self.change_player(|player| player.reset(step));
+                self.enter(step)
             }
-            GuideCommand::Tour => {
-                crate::platform::guide_taken();
-                self.fetch_guide(ctx, TOUR, 0, false);
-                Ok(())
-            }
-            GuideCommand::Fetched { name, text, step, restored } => self.begin(name, &text, step, restored),
             GuideCommand::To(step) => self.enter(step),
             GuideCommand::Restore => self.with_player(|player, _| player.at).map_or(Ok(()), |at| self.enter(at)),
             GuideCommand::Leave => {
@@ -133,6 +133,10 @@ impl App {
             }
             GuideCommand::ShowMe => self.show_me(),
             GuideCommand::Event(words) => self.show_event(&words),
+            GuideCommand::View(title) => {
+                self.change_player(|player| player.views = Rc::new([title]));
+                return self.guide(ctx, GuideCommand::Panel("lab".into()));
+            }
             GuideCommand::Panel(panel) => {
                 self.point_at(&panel);
                 self.bring_part(&panel);
@@ -161,6 +165,10 @@ impl App {
         Some(then(&mut player.0.borrow_mut(), &self.store.read()))
     }
 
+    fn change_player(&self, change: impl FnOnce(&mut Player)) {
+        self.with_player(|player, _| change(player));
+    }
+
     pub(super) fn move_by_player<T>(&self, then: impl FnOnce(&mut Player, &mut Session) -> T) -> Option<T> {
         let player = self.guidance.player.as_ref()?;
         Some(self.store.change(|s| then(&mut player.0.borrow_mut(), s)))
@@ -182,19 +190,6 @@ impl App {
             self.open_for_guide(scenario);
         }
         Ok(())
-    }
-
-    fn begin(&mut self, name: &'static str, text: &str, step: usize, restored: bool) -> Result<(), String> {
-        let guide = Guide::parse(text).map_err(|e| e.to_string())?;
-        let mut player = Player::new(name, guide);
-        self.go_to_lab(player.lab_of(step))?;
-        if restored {
-            self.store.change(|s| player.attach(s, step))?;
-            self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
-            return Ok(());
-        }
-        self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
-        self.enter(step)
     }
 
     pub(super) fn enter(&mut self, step: usize) -> Result<(), String> {

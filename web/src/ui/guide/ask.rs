@@ -1,5 +1,6 @@
 //! A guide's question, answer fields and feedback.
 
+use super::paragraph;
 use crate::model::Model;
 use crate::model::guide::GuideCommand;
 use crate::model::guide::{PlayerRef, Progress, Verdict};
@@ -21,7 +22,6 @@ pub(crate) fn Question(props: &Props) -> Html {
     let typed = use_state(|| progress.given.clone());
     let (Some(ask), Some(answer)) = (&step.ask, &player.answer) else { return html! {} };
     let over = progress.verdict.is_over();
-    let html = |text: &str| Html::from_html_unchecked(AttrValue::from(format!("<p>{text}</p>")));
     let submit = {
         let (on, typed) = (props.on.clone(), typed.clone());
         Callback::from(move |e: SubmitEvent| {
@@ -29,23 +29,23 @@ pub(crate) fn Question(props: &Props) -> Html {
             on.emit(GuideCommand::Answer((*typed).clone()));
         })
     };
-    let values = if over { answer.given() } else { (*typed).clone() };
+    let values = (*typed).clone();
     let complete = values.len() == answer.given().len() && values.iter().all(|v| !v.trim().is_empty());
     html! {
         <form class={classes!("ask", over.then_some("over"))} onsubmit={submit} aria-label="Question">
-            { html(&ask.question) }
-            { fields(answer, &values, over, &typed, &props.on) }
+            { paragraph(&ask.question) }
+            if !over { { fields(answer, &values, &typed, &props.on) } }
             if !over && !matches!(answer, Answer::Choice(..)) {
                 <button class="primary" type="submit" disabled={!complete}>{ "Check" }</button>
             }
             <div role="status">
                 { verdict(progress, answer) }
                 if progress.verdict == Verdict::Wrong {
-                    { html(ask.said_to(&progress.given)) }
+                    { paragraph(ask.said_to(&progress.given)) }
                     <button type="button" onclick={props.on.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
                 }
                 if over {
-                    { html(&ask.right) }
+                    { paragraph(&ask.right) }
                     if let Some((text, source)) = &player.why { <p class="why">{ text }<em>{ format!(" {source}") }</em></p> }
                 }
             </div>
@@ -56,7 +56,7 @@ pub(crate) fn Question(props: &Props) -> Html {
 fn verdict(progress: &Progress, answer: &Answer) -> Html {
     match progress.verdict {
         Verdict::Open => html! {},
-        Verdict::Wrong => html! { <b class="cross">{ format!("No, it is not {}.", progress.given.join(", ")) }</b> },
+        Verdict::Wrong => html! { <b class="cross">{ format!("“{}” is not correct.", progress.given.join(", ")) }</b> },
         Verdict::Right => html! { <b class="tick">{ format!("Correct: {}.", answer.text()) }</b> },
         Verdict::Shown => html! { <b>{ format!("The answer is {}.", answer.text()) }</b> },
     }
@@ -65,7 +65,6 @@ fn verdict(progress: &Progress, answer: &Answer) -> Html {
 fn fields(
     answer: &Answer,
     values: &[String],
-    over: bool,
     typed: &UseStateHandle<Vec<String>>,
     on: &Callback<GuideCommand>,
 ) -> Html {
@@ -80,7 +79,7 @@ fn fields(
         html! {
             <label><span>{ name.to_string() }</span>
                 <input type="text" inputmode={if number { "numeric" } else { "text" }} autocomplete="off"
-                    value={values.get(i).cloned().unwrap_or_default()} disabled={over} {oninput} />
+                    value={values.get(i).cloned().unwrap_or_default()} {oninput} />
             </label>
         }
     };
@@ -96,17 +95,16 @@ fn fields(
                     let text = text.clone();
                     move |_: MouseEvent| GuideCommand::Answer(vec![text.clone()])
                 });
-                let chosen = values.first() == Some(text);
-                html! { <button type="button" aria-pressed={chosen.to_string()} disabled={over} {onclick}>{ text }</button> }
+                html! { <button type="button" {onclick}>{ text }</button> }
             };
             html! { <div class="choices" role="group" aria-label="Choices">{ for options.iter().map(option) }</div> }
         }
-        Answer::Order(right) => order(right, values, over, typed),
+        Answer::Order(right) => order(right, values, typed),
     }
 }
 
 /// An ordering question, answered by clicking the options in sequence.
-fn order(right: &[String], values: &[String], over: bool, typed: &UseStateHandle<Vec<String>>) -> Html {
+fn order(right: &[String], values: &[String], typed: &UseStateHandle<Vec<String>>) -> Html {
     let mut options = right.to_vec();
     options.sort();
     let option = |text: &String| {
@@ -123,7 +121,7 @@ fn order(right: &[String], values: &[String], over: bool, typed: &UseStateHandle
             })
         };
         let number = place.map(|i| format!("{}. ", i + 1)).unwrap_or_default();
-        html! { <button type="button" aria-pressed={place.is_some().to_string()} disabled={over} {onclick}>{ number }{ text }</button> }
+        html! { <button type="button" aria-pressed={place.is_some().to_string()} {onclick}>{ number }{ text }</button> }
     };
     html! {
         <div class="choices" role="group" aria-label="Select in order, first to last">{ for options.iter().map(option) }</div>

@@ -1,12 +1,13 @@
 //! A guide's step beside the diagram.
 
 use super::ask::Question;
+use super::ending::{hand_in, results};
+use super::task::task;
 use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::guide::GuideCommand;
-use crate::model::guide::{Player, PlayerRef, TOUR};
+use crate::model::guide::{Player, PlayerRef, Source, TOUR};
 use crate::model::session::Session;
-use lightcone_core::views::guide::Check;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -30,7 +31,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
     {
         // Focus the new step's heading for keyboard and screen reader users.
         let heading = heading.clone();
-        use_effect_with((at, player.guide.title.clone()), move |_| {
+        use_effect_with((at, player.is_finished, player.guide.title.clone()), move |_| {
             if let Some(heading) = heading.cast::<web_sys::HtmlElement>() {
                 if let Some(card) = heading.parent_element() {
                     card.set_scroll_top(0);
@@ -39,47 +40,82 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
             }
         });
     }
-    if player.is_elsewhere(&s) {
+    if player.is_elsewhere(&s) && !player.is_finished {
         return elsewhere(&player, s.lab().spec().title, &command);
     }
-    let to = |step: usize| command.reform(move |_: MouseEvent| GuideCommand::To(step));
-    let text = Html::from_html_unchecked(AttrValue::from(format!("<div>{}</div>", step.html)));
+    let (title, body) = match &player.results.submission {
+        _ if !player.is_finished => (step.title.as_str(), body(props, &player, &s, &command)),
+        Some(answer) => ("Hand in your answer", hand_in(&player, answer, &command)),
+        None => ("Your results", results(&player, &command)),
+    };
     html! {
         <section class="card guide" aria-label="Guide" tabindex={props.present.then_some("0")} onclick={links(&command)}>
             <div class="guide-head">
-                <span>{ format!("{} · step {} of {count}", player.guide.title, at + 1) }</span>
-                if !props.present && player.name != TOUR {
-                    <button class="link" onclick={command.reform(|_| GuideCommand::Tour)} title="Take a twelve-step tour of all the labs">{ "Tour" }</button>
-                }
-                if !props.present {
-                    <button class="link" onclick={command.reform(|_| GuideCommand::Present { enabled: true })} title="Present on a projector, with large text and one-key navigation">{ "Present" }</button>
+                <span title={format!("{}\n{}", player.guide.title, player.guide.says)}>{ &player.guide.title }</span>
+                if props.present {
+                    { place(&player) }
+                } else {
+                    if !matches!(player.source, Source::Builtin(_)) && !player.is_finished {
+                        <button class="link" onclick={command.reform(|_| GuideCommand::CopyLink)} title="Copy a link that opens this for others, without your answers">{ "Copy link" }</button>
+                    } else if matches!(player.source, Source::Builtin(name) if name != TOUR) {
+                        <button class="link" onclick={command.reform(|_| GuideCommand::Tour)} title="Take a twelve-step tour of all the labs">{ "Tour" }</button>
+                    }
+                    if !player.is_finished {
+                        <button class="link" onclick={command.reform(|_| GuideCommand::Present { enabled: true })} title="Present on a projector, with large text and one-key navigation">{ "Present" }</button>
+                    }
                     <button class="plain" onclick={command.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
                 }
             </div>
             <div class="bar" role="progressbar" aria-label="Progress" aria-valuemin="0" aria-valuemax={count.to_string()} aria-valuenow={(at + 1).to_string()}>
                 <i style={format!("width:{}%", (at + 1) * 100 / count)}></i>
             </div>
-            <h2 class="step" tabindex="-1" ref={heading}>{ &step.title }</h2>
-            { text }
+            <h2 class="step" tabindex="-1" ref={heading}>{ title }</h2>
+            { body }
+            { foot(&player, &command) }
+        </section>
+    }
+}
+
+fn place(player: &Player) -> String {
+    format!("step {} of {}", player.at + 1, player.guide.steps.len())
+}
+
+/// The step's text and its question or task.
+fn body(props: &Props, player: &Player, s: &Session, command: &Callback<GuideCommand>) -> Html {
+    let step = &player.guide.steps[player.at];
+    html! {
+        <>
+            { Html::from_html_unchecked(format!("<div>{}</div>", step.html).into()) }
             if player.answer.is_some() {
-                <Question key={at} model={props.model.clone()} player={props.player.clone()} on={command.clone()} />
+                <Question key={format!("{} {}", player.source.key(), player.at)} model={props.model.clone()} player={props.player.clone()} on={command.clone()} />
             }
-            if let Some(check) = &step.check { { task(&s, &player, check, &command) } }
-            if player.is_left_alone(&s) {
+            if let Some(check) = &step.check { { task(s, player, check, command) } }
+            if player.is_left_alone(s) {
                 <div class="alone" role="status">
                     <span>{ "You are exploring on your own." }</span>
                     <button onclick={command.reform(|_| GuideCommand::Restore)}>{ "Back to the guide" }</button>
                 </div>
             }
-            <div class="guide-foot">
-                <button onclick={to(at.saturating_sub(1))} disabled={at == 0}>{ "Back" }</button>
-                if at + 1 < count {
-                    <button class={(!player.waits()).then_some("primary")} onclick={to(at + 1)}>{ "Next" }</button>
-                } else {
-                    <button class="primary" onclick={command.reform(|_| GuideCommand::Leave)}>{ "Finish" }</button>
-                }
-            </div>
-        </section>
+        </>
+    }
+}
+
+fn foot(player: &Player, command: &Callback<GuideCommand>) -> Html {
+    let back = if player.is_finished { Some(player.at) } else { player.at.checked_sub(1) };
+    let (label, next) = match player.at + 1 {
+        _ if player.is_finished => ("Close", GuideCommand::Leave),
+        next if next < player.guide.steps.len() => ("Next", GuideCommand::To(next)),
+        _ if player.guide.is_assignment => ("Hand in", GuideCommand::Finish),
+        _ => ("Finish", GuideCommand::Finish),
+    };
+    let step = &player.guide.steps[player.at];
+    let is_due = !player.is_finished && (player.is_solved() || (step.ask.is_none() && step.check.is_none()));
+    html! {
+        <div class="guide-foot">
+            <button onclick={command.reform(move |_| GuideCommand::To(back.unwrap_or(0)))} disabled={back.is_none()}>{ "Back" }</button>
+            <span>{ if player.is_finished { String::new() } else { place(player) } }</span>
+            <button class={is_due.then_some("primary")} onclick={command.reform(move |_| next.clone())}>{ label }</button>
+        </div>
     }
 }
 
@@ -101,40 +137,18 @@ fn elsewhere(player: &Player, lab: &str, command: &Callback<GuideCommand>) -> Ht
     }
 }
 
-/// Handles clicks on references to events and panels.
+/// Handles clicks on references to events, views and panels.
 fn links(command: &Callback<GuideCommand>) -> Callback<MouseEvent> {
     let command = command.clone();
     Callback::from(move |e: MouseEvent| {
         let element = e.target().and_then(|t| t.dyn_into::<Element>().ok());
-        let Some(link) = element.and_then(|e| e.closest("[data-event],[data-panel]").ok().flatten()) else { return };
+        let Some(link) = element.and_then(|e| e.closest("button").ok().flatten()) else { return };
         if let Some(words) = link.get_attribute("data-event") {
             command.emit(GuideCommand::Event(words));
-        } else if let Some(panel) = link.get_attribute("data-panel").filter(|_| link.tag_name() == "BUTTON") {
+        } else if let Some(title) = link.get_attribute("data-view") {
+            command.emit(GuideCommand::View(title));
+        } else if let Some(panel) = link.get_attribute("data-panel") {
             command.emit(GuideCommand::Panel(panel));
         }
     })
-}
-
-/// The step's task and whether it is done.
-fn task(s: &Session, player: &Player, check: &Check, command: &Callback<GuideCommand>) -> Html {
-    let done = player.progress[player.at].done;
-    let html = |text: &str| Html::from_html_unchecked(AttrValue::from(format!("<p>{text}</p>")));
-    html! {
-        <div class={classes!("task", done.then_some("done"))} role="status">
-            if done {
-                <b class="tick">{ "Done" }</b>
-                { html(&check.done) }
-            } else {
-                <b>{ "Your turn" }</b>
-                if let Some(why) = check.until.objection(s.run(), s.chosen()) {
-                    <p><b class="cross">{ "Not this pair." }</b>{ format!(" {why} Select two other events.") }</p>
-                }
-                { html(&check.hint) }
-                <div class="group wrap">
-                    <button onclick={command.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button>
-                    <button onclick={command.reform(|_| GuideCommand::Restore)}>{ "Restart this step" }</button>
-                </div>
-            }
-        </div>
-    }
 }

@@ -2,6 +2,7 @@
 
 use crate::model::command::program::ProgramCommand;
 use crate::model::command::{Command, history};
+use crate::model::guide::GuideCommand;
 use crate::model::log::{self, is_log, is_scenario, may_be_log};
 use crate::model::memory::{self, FileId, HEAD_BYTES, looks_like_trace};
 use crate::platform;
@@ -9,11 +10,14 @@ use crate::ui::app::{App, Msg};
 use lightcone_core::base::json::repair;
 use lightcone_core::histories::is_history;
 use lightcone_core::labs::program::PYTHON;
+use lightcone_core::scenario::FORMAT;
 use lightcone_core::views::diagram::svg;
+use lightcone_guides::looks_like_guide;
+use lightcone_guides::submission::Submission;
 use web_sys::{ClipboardEvent, DragEvent};
 use yew::prelude::*;
 
-/// Opens a log, a history or a scenario that is pasted outside a text field.
+/// Opens a guide, a log, a history or a scenario that is pasted outside a text field.
 pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
     platform::on_window("paste", move |e: ClipboardEvent| {
         if e.default_prevented() || platform::is_text(e.target()) {
@@ -21,17 +25,25 @@ pub(in crate::ui::app) fn listen_to_pastes(link: html::Scope<App>) {
         }
         let text = e.clipboard_data().and_then(|data| data.get_data("text/plain").ok()).unwrap_or_default();
         // Other text was probably meant for another page, so it causes no error.
-        if text.trim_start().starts_with(['{', '<']) || is_scenario(&text) || is_history(&text) || is_log(&text) {
+        if text.trim_start().starts_with(['{', '<'])
+            || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|is| is(&text))
+        {
             e.prevent_default();
             link.send_message(Msg::Do(command_for("pasted.log".into(), text)));
         }
     });
 }
 
-/// The command that opens a text as a program, a history, a log or a scenario.
+/// The command that opens a text as a program, a guide, an answer, a history, a log or a scenario.
 fn command_for(name: String, text: String) -> Command {
-    if name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(PYTHON.extension)) {
+    let has_extension = |wanted| name.rsplit_once('.').is_some_and(|(_, own)| own.eq_ignore_ascii_case(wanted));
+    // A Markdown file may also be a scenario in a fenced block.
+    let is_guide =
+        looks_like_guide(&text) || (has_extension("md") && (text.starts_with("---") || !text.contains(FORMAT)));
+    if has_extension(PYTHON.extension) {
         Command::Program(ProgramCommand::Open(text))
+    } else if is_guide || Submission::is_one(&text) {
+        Command::Guide(GuideCommand::Loaded { source: None, text, step: 0, restored: false })
     } else if is_history(&text) {
         Command::History(history::HistoryCommand::Open(name, text))
     } else if may_be_log(&text) || is_log(&text) {

@@ -1,0 +1,68 @@
+//! `lightcone guide`.
+
+use crate::input::text;
+use crate::output::{check_outputs, write_file};
+use crate::terminal::{Failure, printable, unusable, warn, wrong};
+use lightcone_core::base::words::counted;
+use lightcone_core::views::guide::Answer;
+use lightcone_guides::{Guide, Wrong, link, rehearse};
+use std::path::{Path, PathBuf};
+
+#[derive(clap::Args)]
+#[command(after_help = "\
+Plays every step, and prints the answer to each question. Errors give their line (status 2).
+
+Example:
+  lightcone guide lesson.md --link https://example.edu/lightcone/")]
+pub(crate) struct Options {
+    /// A guide or an assignment in Markdown, or - for standard input
+    #[arg(value_hint = clap::ValueHint::FilePath)]
+    file: PathBuf,
+    /// Print a link that contains the students' copy, for the page at this address
+    #[arg(long, value_name = "URL")]
+    link: Option<String>,
+    /// Write the students' copy, which leaves out an assignment's solutions and notes
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+}
+
+pub(crate) fn command(options: &Options) -> Result<(), Failure> {
+    let stream = check_outputs([&options.file], &[options.output.as_ref()])?;
+    let (guide, answers) = read(&options.file)?;
+    if let Some(path) = &options.output {
+        write_file(path, guide.handout.as_bytes())?;
+    }
+    let Some(site) = &options.link else { return stream.print(&outline(&guide, &answers)) };
+    let link = link::containing(site, &guide.handout).map_err(|what| wrong(&options.file, what))?;
+    if link.len() > link::WRITTEN_CHARS_MAX {
+        warn("the link is so long that mail programs and learning platforms may cut it off");
+    }
+    stream.print(&(link + "\n"))
+}
+
+/// Parses and rehearses a guide. Also returns the answer to each step's question.
+pub(super) fn read(path: &Path) -> Result<(Guide, Vec<Option<Answer>>), Failure> {
+    let report = |errors: Vec<Wrong>| {
+        let mut lines = errors.iter().map(|e| format!("{}:{}: {}", path.display(), e.line, e.what));
+        let last = lines.next_back().unwrap_or_default();
+        lines.for_each(warn);
+        unusable(last)
+    };
+    let guide = Guide::parse(&text(path)?).map_err(report)?;
+    let answers = rehearse(&guide).map_err(report)?;
+    Ok((guide, answers))
+}
+
+fn outline(guide: &Guide, answers: &[Option<Answer>]) -> String {
+    let mut lines = vec![format!("{}: {}, no errors", guide.title, counted(guide.steps.len() as u64, "step", "steps"))];
+    for (i, (step, answer)) in guide.steps.iter().zip(answers).enumerate() {
+        let result = match (answer, &step.check) {
+            (Some(answer), _) => format!(" – answer: {}", answer.text()),
+            (_, Some(check)) if check.show.is_empty() => " – task without a solution to test".into(),
+            (_, Some(_)) => " – the solution works".into(),
+            _ => String::new(),
+        };
+        lines.push(format!("{:3}. {}{result}", i + 1, step.title));
+    }
+    lines.iter().map(|line| printable(line) + "\n").collect()
+}

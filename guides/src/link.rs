@@ -1,0 +1,46 @@
+//! Texts inside links: zlib-compressed (RFC 1950) and base64url-encoded (RFC 4648, section 5).
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use lightcone_core::base::words::grouped;
+use miniz_oxide::{deflate, inflate};
+
+/// Chat programs and learning platforms may truncate longer links.
+pub const WRITTEN_CHARS_MAX: usize = 8_000;
+/// The longest link that the page opens.
+pub const READ_CHARS_MAX: usize = 64_000;
+/// Starts a value of `guide=` that contains a guide or an answer.
+pub const PACKED: &str = "z-";
+const UNPACKED_BYTES_MAX: usize = 4_000_000;
+
+/// Compresses and encodes.
+pub fn pack(text: &str) -> String {
+    URL_SAFE_NO_PAD.encode(deflate::compress_to_vec_zlib(text.as_bytes(), 9))
+}
+
+/// Decodes and decompresses; `None` if damaged.
+pub fn unpack(packed: &str) -> Option<String> {
+    let bytes = URL_SAFE_NO_PAD.decode(packed).ok()?;
+    String::from_utf8(inflate::decompress_to_vec_zlib_with_limit(&bytes, UNPACKED_BYTES_MAX).ok()?).ok()
+}
+
+/// A link to the page at `site` that contains a guide or an answer.
+pub fn containing(site: &str, text: &str) -> Result<String, String> {
+    // The step also marks the end: mail programs leave a final - or _ out of a link.
+    let link = format!("{}#guide={PACKED}{}.1", site.split('#').next().unwrap_or(site), pack(text));
+    if link.len() > READ_CHARS_MAX {
+        let [length, limit] = [link.len(), READ_CHARS_MAX].map(|n| grouped(n as u64));
+        return Err(format!("the link would have {length} characters, but the limit is {limit}; use a file instead"));
+    }
+    Ok(link)
+}
+
+/// The contents of the links in plain text, HTML or CSV, with `None` for a damaged link. Links may be wrapped across
+/// lines, or inside a mail filter's redirect.
+pub(crate) fn contents(text: &str) -> impl Iterator<Item = Option<String>> {
+    let values = ["guide=", "guide%3D"].into_iter().flat_map(|key| text.split(key).skip(1));
+    values.filter_map(|value| value.strip_prefix(PACKED)).map(|rest| {
+        let unwrapped = rest.chars().filter(|c| !c.is_whitespace());
+        unpack(&unwrapped.take_while(|c| c.is_ascii_alphanumeric() || "-_".contains(*c)).collect::<String>())
+    })
+}

@@ -1,0 +1,293 @@
+//! Parses the Markdown of a guide.
+
+use crate::guide::{Ask, Guide, Slip, Step, one_of, scenario};
+use crate::task::{ACTION_KINDS, Check, Condition};
+use crate::text::{block, inline};
+use crate::{Wrong, at, wrong};
+use lightcone_core::base::json::repair;
+use lightcone_core::labs;
+use lightcone_core::views::guide::{Move, Query};
+use std::collections::BTreeSet;
+
+/// The tags of the fenced blocks that hold instructions.
+pub(crate) const BLOCKS: [&str; 5] = ["do", "scenario", "ask", "check", "notes"];
+const FENCE: &str = "```";
+/// Fifty times the size of the longest built-in guide.
+const BYTES_MAX: usize = 500_000;
+const STEPS_MAX: usize = 200;
+
+/// A line and its number.
+type Line<'a> = (usize, &'a str);
+
+/// Whether a text starts with front matter and has a step.
+pub fn looks_like_guide(text: &str) -> bool {
+    text.trim_start().starts_with("---") && text.contains("\ntitle:") && text.contains("\n## ")
+}
+
+impl Guide {
+    /// Parses a guide without running it. Reports the first error of each step.
+    pub fn parse(source: &str) -> Result<Guide, Vec<Wrong>> {
+        if source.len() > BYTES_MAX {
+            return Err(vec![at(1)(format!("a guide may have at most {} kB", BYTES_MAX / 1_000))]);
+        }
+        let lines: Vec<Line<'_>> = (1..).zip(source.trim_start_matches('\u{feff}').lines()).collect();
+        let (mut reader, mut errors) = (Reader::default(), Vec::new());
+        let sections = reader.front_matter(&lines).and_then(|body| sections(body, lines.len()));
+        for section in sections.map_err(|e| vec![e])? {
+            match reader.step(section) {
+                Ok(step) => reader.guide.steps.push(step),
+                Err(e) => errors.push(e),
+            }
+        }
+        let Reader { mut guide, private, .. } = reader;
+        let public = lines.iter().filter(|(line, _)| !guide.is_assignment || !private.contains(line));
+        guide.handout = public.flat_map(|(_, text)| [*text, "\n"]).collect();
+        if errors.is_empty() { Ok(guide) } else { Err(errors) }
+    }
+}
+
+/// The lines of one step.
+#[derive(Default)]
+struct Section<'a> {
+    heading: Line<'a>,
+    /// Blocks are replaced by blank lines, which keeps line numbers correct.
+    text: Vec<&'a str>,
+    /// The tag and content of each block.
+    blocks: Vec<(Line<'a>, &'a [Line<'a>])>,
+}
+
+fn sections<'a>(mut lines: &'a [Line<'a>], last_line: usize) -> Result<Vec<Section<'a>>, Wrong> {
+    let mut found: Vec<Section<'a>> = Vec::new();
+    while let Some(&(line, text)) = lines.split_off_first() {
+        if let Some(title) = text.strip_prefix("## ") {
+            if found.len() == STEPS_MAX {
+                return wrong(line, format!("a guide may have at most {STEPS_MAX} steps"));
+            }
+            found.push(Section { heading: (line, title.trim()), ..Section::default() });
+            continue;
+        }
+        let Some(section) = found.last_mut() else {
+            if text.trim().is_empty() {
+                continue;
+            }
+            return wrong(line, "a guide's text begins with the heading of its first step: ## …");
+        };
+        let Some(tag) = text.strip_prefix(FENCE).map(str::trim) else {
+            section.text.push(text);
+            continue;
+        };
+        let end = lines.iter().position(|(_, text)| text.starts_with(FENCE));
+        let Some(end) = end.filter(|&end| lines[end].1.trim_end() == FENCE) else {
+            return wrong(line, "this block is not closed");
+        };
+        if BLOCKS.contains(&tag) {
+            section.blocks.push(((line, tag), &lines[..end]));
+            section.text.extend(std::iter::repeat_n("", end + 2));
+        } else if lines[..end].iter().any(|(_, text)| text.starts_with("until:") || text.starts_with("question:")) {
+            return wrong(line, "start a question with ```ask and a task with ```check");
+        } else {
+            section.text.push(text);
+            section.text.extend(lines[..=end].iter().map(|(_, text)| text));
+        }
+        lines = &lines[end + 1..];
+    }
+    if found.is_empty() { wrong(last_line, "there is no step; start one with a ## heading") } else { Ok(found) }
+}
+
+/// A `key: value` line. Indented lines continue the value.
+struct Field<'a> {
+    line: usize,
+    last_line: usize,
+    key: &'a str,
+    value: String,
+}
+
+impl Field<'_> {
+    fn number(&self) -> Result<u32, Wrong> {
+        self.value.parse().or_else(|_| wrong(self.line, format!("{} takes a whole number", self.key)))
+    }
+}
+
+/// Parses the fields of the block that starts at line `first`.
+fn fields<'a>(first: usize, lines: &[Line<'a>], required: &[&str]) -> Result<Vec<Field<'a>>, Wrong> {
+    let (mut found, mut keys) = (Vec::<Field<'a>>::new(), BTreeSet::new());
+    for &(line, text) in lines.iter().filter(|(_, text)| !text.trim().is_empty()) {
+        match (text.starts_with([' ', '\t']), found.last_mut(), text.split_once(':')) {
+            (true, Some(field), _) => {
+                field.value.extend([" ", text.trim()]);
+                field.last_line = line;
+            }
+            (false, _, Some((key, value))) => {
+                let key = key.trim();
+                if !keys.insert(key) && key != "show" {
+                    return wrong(line, format!("{key} appears twice"));
+                }
+                found.push(Field { line, last_line: line, key, value: value.trim().into() });
+            }
+            _ => return wrong(line, "expected key: value"),
+        }
+    }
+    match required.iter().find(|key| !keys.contains(**key)) {
+        Some(key) => wrong(first, format!("the line {key}: … is missing")),
+        None => Ok(found),
+    }
+}
+
+/// Removes a field that [`fields`] has required.
+fn take<'a>(fields: &mut Vec<Field<'a>>, key: &str) -> Field<'a> {
+    fields.remove(fields.iter().position(|field| field.key == key).expect("the field is required"))
+}
+
+#[derive(Default)]
+struct Reader {
+    guide: Guide,
+    /// The lab of `load` commands that name none.
+    lab: Option<String>,
+    /// The lines with solutions and notes.
+    private: BTreeSet<usize>,
+}
+
+impl Reader {
+    /// Reads the front matter and returns the lines after it.
+    fn front_matter<'a>(&mut self, lines: &'a [Line<'a>]) -> Result<&'a [Line<'a>], Wrong> {
+        let mut parts = lines.splitn(3, |(_, text)| text.trim_end() == "---");
+        let is_first = parts.next().is_some_and(|before| before.iter().all(|(_, text)| text.trim().is_empty()));
+        let (true, Some(head), Some(body)) = (is_first, parts.next(), parts.next()) else {
+            return wrong(1, "a guide must begin with title: … between two lines of ---");
+        };
+        for Field { line, key, value, .. } in fields(1, head, &["title"])? {
+            match key {
+                "title" => self.guide.title = value,
+                "says" => self.guide.says = value,
+                "lab" if labs::find(&value).is_some() => self.lab = Some(value),
+                "lab" => one_of("lab", &value, labs::ids()).map_err(at(line))?,
+                "kind" => {
+                    one_of("kind", &value, ["guide", "assignment"]).map_err(at(line))?;
+                    self.guide.is_assignment = value == "assignment";
+                }
+                _ => return wrong(line, format!("the front matter takes title, says, lab and kind, not {key}")),
+            }
+        }
+        Ok(body)
+    }
+
+    fn step(&mut self, section: Section<'_>) -> Result<Step, Wrong> {
+        let (line, title) = section.heading;
+        let mut step = Step { line, title: title.into(), ..Step::default() };
+        step.html = block(&section.text.join("\n"), line + 1, &mut step.links)?;
+        for ((line, tag), lines) in section.blocks {
+            let content = || lines.iter().map(|(_, text)| *text).collect::<Vec<_>>().join("\n");
+            match tag {
+                "scenario" => {
+                    let json = repair(&content()).map_err(at(line))?.text.trim().to_string();
+                    if !json.starts_with('{') {
+                        return wrong(line, "a scenario block must contain a JSON object");
+                    }
+                    step.moves.insert(0, (line, Move::Load(json)));
+                }
+                "do" => {
+                    for &(line, text) in lines.iter().filter(|(_, text)| !text.trim().is_empty()) {
+                        step.moves.push(self.command(line, text)?);
+                    }
+                }
+                "notes" => {
+                    step.notes = format!("{}\n\n{}", step.notes, content()).trim().into();
+                    self.private.extend(line..line + lines.len() + 2);
+                }
+                _ if step.ask.is_some() || step.check.is_some() => {
+                    return wrong(line, "a step may have only one ask or check block");
+                }
+                "ask" => step.ask = Some(ask(line, lines, &mut step)?),
+                _ => step.check = Some(self.check(line, lines, &mut step)?),
+            }
+        }
+        for (i, (line, command)) in step.moves.iter().enumerate() {
+            match command {
+                Move::Load(which) if i == 0 => step.start = Some(scenario(which).map_err(at(*line))?),
+                Move::Load(_) => return wrong(*line, "a step may open only one scenario, and must do so first"),
+                _ => {}
+            }
+        }
+        Ok(step)
+    }
+
+    /// Parses a command, and completes `load ID` to `load LAB/ID`.
+    fn command(&self, line: usize, text: &str) -> Result<(usize, Move), Wrong> {
+        match Move::parse(text).map_err(at(line))? {
+            Move::Load(id) if !id.contains(['/', '{']) => match &self.lab {
+                Some(lab) => Ok((line, Move::Load(format!("{lab}/{id}")))),
+                None => wrong(line, format!("write load LAB/{id}, or add lab: LAB to the front matter")),
+            },
+            command => Ok((line, command)),
+        }
+    }
+
+    fn check(&mut self, first: usize, lines: &[Line<'_>], step: &mut Step) -> Result<Check, Wrong> {
+        let mut fields = fields(first, lines, &["until"])?;
+        let until = take(&mut fields, "until");
+        let mut check = Check {
+            line: until.line,
+            until: Condition::parse(&until.value).map_err(at(until.line))?,
+            is_start_fixed: self.guide.is_assignment,
+            actions_max: None,
+            allowed: Vec::new(),
+            points: 1,
+            hint: String::new(),
+            done: String::new(),
+            show: Vec::new(),
+        };
+        for field in fields {
+            let (line, value) = (field.line, &field.value);
+            match field.key {
+                "hint" => check.hint = inline(value, line, &mut step.links)?,
+                "done" => check.done = inline(value, line, &mut step.links)?,
+                "actions" => check.actions_max = Some(field.number()?),
+                "points" => check.points = field.number()?,
+                "allow" => {
+                    for kind in value.split([' ', ',']).filter(|kind| !kind.is_empty()) {
+                        one_of("action", kind, ACTION_KINDS).map_err(at(line))?;
+                        check.allowed.push(kind.into());
+                    }
+                }
+                "show" => {
+                    check.show.push(self.command(line, value)?);
+                    self.private.extend(line..=field.last_line);
+                }
+                key => {
+                    let known = "until, actions, allow, points, hint, done and show";
+                    return wrong(line, format!("a check block takes {known}, not {key}"));
+                }
+            }
+        }
+        Ok(check)
+    }
+}
+
+fn ask(first: usize, lines: &[Line<'_>], step: &mut Step) -> Result<Ask, Wrong> {
+    let mut fields = fields(first, lines, &["question", "answer", "right"])?;
+    let mut html = |field: &Field<'_>| inline(&field.value, field.line, &mut step.links);
+    let answer = take(&mut fields, "answer");
+    let mut ask = Ask {
+        line: answer.line,
+        question: html(&take(&mut fields, "question"))?,
+        answer: Query::parse(&answer.value).map_err(at(answer.line))?,
+        right: html(&take(&mut fields, "right"))?,
+        choices: Vec::new(),
+        wrong: String::new(),
+        slips: Vec::new(),
+    };
+    for field in fields {
+        match (field.key, field.key.strip_prefix("wrong ")) {
+            (_, Some(given)) => {
+                ask.slips.push(Slip { line: field.line, given: given.trim().into(), says: html(&field)? })
+            }
+            ("wrong", _) => ask.wrong = html(&field)?,
+            ("choices", _) => ask.choices = field.value.split('|').map(|choice| choice.trim().into()).collect(),
+            (key, _) => {
+                let known = "question, answer, choices, right and wrong";
+                return wrong(field.line, format!("an ask block takes {known}, not {key}"));
+            }
+        }
+    }
+    Ok(ask)
+}

@@ -1,0 +1,237 @@
+//! Tasks, and whether a run solves them. The page, the rehearsal and the grader all use [`Check::judge`].
+
+use crate::RECORDS_MAX;
+use crate::guide::one_of;
+use lightcone_core::base::clock::Relation;
+use lightcone_core::base::words::{counted, grouped};
+use lightcone_core::engine::{Run, explore};
+use lightcone_core::scenario::Scenario;
+use lightcone_core::trace::{Act, RecordId, causality};
+use lightcone_core::views::diagram::words::comparison;
+use lightcone_core::views::guide::{EventRef, Move};
+
+/// The values of [`Act::kind`].
+pub(crate) const ACTION_KINDS: [&str; 14] = [
+    "request",
+    "workload",
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "partition",
+    "heal",
+    "network",
+    "link",
+    "message",
+    "timeout",
+    "timer",
+    "settle",
+];
+
+/// A task for the reader.
+#[derive(Clone, Debug)]
+pub struct Check {
+    /// The line of the condition.
+    pub line: usize,
+    pub until: Condition,
+    /// Whether the reader may only add actions to the step's scenario.
+    pub is_start_fixed: bool,
+    /// Limit on the added actions.
+    pub actions_max: Option<u32>,
+    /// The kinds of action that may be added. If empty, all may.
+    pub allowed: Vec<String>,
+    pub points: u32,
+    /// What to do, as HTML.
+    pub hint: String,
+    /// Feedback once the task is done, as HTML.
+    pub done: String,
+    /// Commands that do the task for the reader, each with its line.
+    pub show: Vec<(usize, Move)>,
+}
+
+/// What the reader has marked in the diagram.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Marks {
+    pub chosen: [Option<RecordId>; 2],
+    /// For each process, the first record outside the cut. Empty without a cut.
+    pub cut: Vec<RecordId>,
+}
+
+/// The cut that ends with these events, in the form of [`Marks::cut`].
+pub fn cut_after(events: &[EventRef], run: &Run) -> Result<Vec<RecordId>, String> {
+    let mut cut = vec![0; run.names().len()];
+    for event in events {
+        let id = event.need(run)?;
+        let bound = cut.get_mut(usize::from(run.trace().record(id).node));
+        *bound.ok_or_else(|| format!("“{event}” does not belong to a process"))? = id + 1;
+    }
+    Ok(cut)
+}
+
+/// Whether a run solves a task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Judgement {
+    Solved,
+    /// The condition does not hold yet.
+    Open,
+    /// Playing on will not help, for the reason in this sentence.
+    Rejected(String),
+}
+
+impl Check {
+    /// Judges a run at its cursor. `start` is the scenario that the task begins with.
+    pub fn judge(&self, start: &Scenario, run: &Run, marks: &Marks) -> Judgement {
+        match self.objection(start, run.scenario()) {
+            Some(why) => Judgement::Rejected(why),
+            None if self.is_start_fixed && self.until.records_needed(run) > RECORDS_MAX => {
+                Judgement::Rejected(format!("The run has more than {} events.", grouped(RECORDS_MAX.into())))
+            }
+            None => self.until.judge(run, marks),
+        }
+    }
+
+    /// Why a scenario cannot count, whatever happens in it.
+    pub(crate) fn objection(&self, start: &Scenario, scenario: &Scenario) -> Option<String> {
+        if self.is_start_fixed
+            && let Some(part) = changed_part(start, scenario)
+        {
+            return Some(format!("{part} was changed."));
+        }
+        let is_allowed = |kind: &str| self.allowed.is_empty() || self.allowed.iter().any(|allowed| allowed == kind);
+        if let Some(act) = added(start, scenario).find(|act| !is_allowed(act.kind())) {
+            return Some(format!("The action “{}” is not allowed.", act.kind()));
+        }
+        let (limit, used) = (self.actions_max?, actions_used(start, scenario));
+        (used > limit.into())
+            .then(|| format!("The run adds {}, but the limit is {limit}.", counted(used, "action", "actions")))
+    }
+}
+
+/// The actions that remain after matching those of `start` in order.
+fn added<'a>(start: &'a Scenario, scenario: &'a Scenario) -> impl Iterator<Item = &'a Act> {
+    let mut given = start.acts.iter().peekable();
+    scenario.acts.iter().filter(move |planned| given.next_if_eq(planned).is_none()).map(|planned| &planned.act)
+}
+
+/// The number of actions added to `start`. Each request of a workload counts.
+pub fn actions_used(start: &Scenario, scenario: &Scenario) -> u64 {
+    added(start, scenario).map(|act| if let Act::Workload(load) = act { load.count } else { 1 }).sum()
+}
+
+/// The first part of `start` that `scenario` does not keep. Titles, end times and display settings do not matter.
+fn changed_part(start: &Scenario, scenario: &Scenario) -> Option<String> {
+    if start.lab != scenario.lab {
+        return Some("The lab or program".into());
+    }
+    let (spec, old, new) = (start.lab.spec(), &start.setup, &scenario.setup);
+    let mut switches = old.broken.iter().chain(&new.broken);
+    if let Some(name) = switches.find(|name| old.broken.contains(name) != new.broken.contains(name)) {
+        return Some(format!("The switch “{name}”"));
+    }
+    let mut settings = old.fields.names().chain(new.fields.names()).filter(|name| spec.shows != Some(*name));
+    if let Some(name) = settings.find(|name| old.fields.value(spec.setup, name) != new.fields.value(spec.setup, name)) {
+        return Some(format!("The setting “{name}”"));
+    }
+    let kept = scenario.acts.len() - added(start, scenario).count();
+    let parts = [
+        (start.seed != scenario.seed, "The seed"),
+        (start.network != scenario.network, "The initial network"),
+        (kept != start.acts.len(), "One of the given actions"),
+    ];
+    parts.into_iter().find(|(is_changed, _)| *is_changed).map(|(_, part)| part.into())
+}
+
+/// The condition that completes a task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Condition {
+    /// The event has happened.
+    Event(EventRef),
+    /// This rule is violated; `None` for any rule.
+    Violated(Option<String>),
+    /// A switch of `setup.broken` is on.
+    Broken(String),
+    /// Two events with this relation are selected.
+    Chosen(Relation),
+    /// A cut is drawn. A consistent one needs a message in transit, or the empty cut would do.
+    Cut { consistent: bool },
+    /// The text of an [`explore::Condition`].
+    Where(String),
+}
+
+impl Condition {
+    pub(crate) fn parse(line: &str) -> Result<Condition, String> {
+        Ok(match line.split_whitespace().collect::<Vec<_>>().as_slice() {
+            ["violated"] => Condition::Violated(None),
+            ["violated", rule] => Condition::Violated(Some(rule.to_string())),
+            ["broken", switch] => Condition::Broken(switch.to_string()),
+            ["chosen", "concurrent"] => Condition::Chosen(Relation::Concurrent),
+            ["chosen", "before"] => Condition::Chosen(Relation::Before),
+            ["cut", "consistent"] => Condition::Cut { consistent: true },
+            ["cut", "inconsistent"] => Condition::Cut { consistent: false },
+            ["where", words @ ..] => Condition::Where(words.join(" ")),
+            [] | ["violated" | "broken" | "chosen" | "cut", ..] => {
+                return Err("until takes an event, violated RULE, broken SWITCH, chosen concurrent, chosen before, \
+                            cut consistent, cut inconsistent or where CONDITION"
+                    .into());
+            }
+            _ => Condition::Event(EventRef::parse(line)?),
+        })
+    }
+
+    /// Checks the names in the condition, since a misspelt one would make the task unsolvable.
+    pub(crate) fn validate(&self, run: &Run) -> Result<(), String> {
+        let spec = run.scenario().lab.spec();
+        match self {
+            Condition::Event(event) => known_processes(event, run),
+            Condition::Violated(Some(rule)) => one_of("rule", rule, spec.rules.iter().map(|rule| rule.name)),
+            Condition::Broken(switch) => one_of("switch", switch, spec.switches.iter().map(|switch| switch.name)),
+            Condition::Where(text) => explore::Condition::parse(text, spec).map(drop).map_err(|e| e.what),
+            Condition::Violated(None) | Condition::Chosen(_) | Condition::Cut { .. } => Ok(()),
+        }
+    }
+
+    /// The number of records that a replay needs to reach the same judgement. Marks may lie after the cursor.
+    pub(crate) fn records_needed(&self, run: &Run) -> u32 {
+        if matches!(self, Condition::Chosen(_) | Condition::Cut { .. }) { run.trace().len() } else { run.position() }
+    }
+
+    fn judge(&self, run: &Run, marks: &Marks) -> Judgement {
+        let holds = match self {
+            Condition::Event(event) => event.find(run).is_some_and(|id| id < run.position()),
+            Condition::Violated(rule) => {
+                run.violations().iter().any(|v| rule.as_ref().is_none_or(|rule| rule == v.rule))
+            }
+            Condition::Broken(switch) => run.scenario().setup.broken.iter().any(|b| b == switch),
+            Condition::Where(text) => {
+                explore::Condition::parse(text, run.scenario().lab.spec()).is_ok_and(|c| c.find(run).is_some())
+            }
+            Condition::Chosen(wanted) => return judge_pair(*wanted, run, marks.chosen).unwrap_or(Judgement::Open),
+            Condition::Cut { .. } if marks.cut.len() != run.names().len() => false,
+            Condition::Cut { consistent } => {
+                let cut = causality::cut(run.trace(), &marks.cut);
+                return Judgement::Rejected(String::from(match (consistent, cut.is_consistent()) {
+                    (false, true) => "This cut is consistent.",
+                    (true, false) => "This cut is not consistent.",
+                    (true, true) if cut.in_flight.is_empty() => "No message is in transit across this cut.",
+                    _ => return Judgement::Solved,
+                }));
+            }
+        };
+        if holds { Judgement::Solved } else { Judgement::Open }
+    }
+}
+
+/// Checks the process names of an event that need not happen.
+pub(crate) fn known_processes(event: &EventRef, run: &Run) -> Result<(), String> {
+    event.processes().try_for_each(|name| one_of("process", name, run.names().iter().map(String::as_str)))
+}
+
+fn judge_pair(wanted: Relation, run: &Run, chosen: [Option<RecordId>; 2]) -> Option<Judgement> {
+    let [a, b] = chosen.map(|id| id.filter(|id| *id < run.trace().len()));
+    let (a, b) = (a?, b?);
+    // The reader may select them in either order.
+    if causality::relation(run.trace(), a.min(b), a.max(b))? == wanted {
+        return Some(Judgement::Solved);
+    }
+    Some(Judgement::Rejected(format!("Not this pair. {} Select two other events.", comparison(run, a, b)?)))
+}

@@ -1,0 +1,38 @@
+//! A step's task and whether it is done.
+
+use super::paragraph;
+use crate::model::guide::{GuideCommand, Player};
+use crate::model::session::Session;
+use lightcone_guides::task::{Check, Judgement};
+use yew::prelude::*;
+
+pub(super) fn task(s: &Session, player: &Player, check: &Check, on: &Callback<GuideCommand>) -> Html {
+    let (at, is_graded) = (player.at, player.guide.is_assignment);
+    let done = player.progress[at].done;
+    html! {
+        <div class={classes!("task", done.then_some("done"))} role="status">
+            if done {
+                <b class="tick">{ "Done" }</b>
+                { paragraph(&check.done) }
+                if is_graded {
+                    <p>{ "Your solution is recorded. Hand it in after the last step." }</p>
+                    <div class="group"><button onclick={on.reform(move |_| GuideCommand::Retry(at))}>{ "Discard solution" }</button></div>
+                }
+            } else {
+                <b>{ if is_graded { "Not solved yet" } else { "Your turn" } }</b>
+                if let Judgement::Rejected(why) = player.judge(s) {
+                    <p class="cross">{ why }</p>
+                }
+                { paragraph(&check.hint) }
+                if let Some(limit) = check.actions_max.filter(|limit| *limit > 0) {
+                    <p>{ format!("Actions used: {} of {limit}", player.actions_used(s)) }</p>
+                }
+                if !check.allowed.is_empty() { <p>{ format!("Allowed actions: {}", check.allowed.join(", ")) }</p> }
+                <div class="group wrap">
+                    if !check.show.is_empty() { <button onclick={on.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button> }
+                    <button onclick={on.reform(|_| GuideCommand::Restore)}>{ "Restart this step" }</button>
+                </div>
+            }
+        </div>
+    }
+}
