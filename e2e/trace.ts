@@ -1,19 +1,28 @@
 // Answers the guides' questions from the trace, independently of the app's own implementation.
 import type { Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { TraceRecord } from './helpers.ts';
 
 export interface GuideStep {
   title: string;
-  html: string;
   do: string[];
-  ask?: { question: string; answer: string; choices?: string[]; right: string; wrong: string };
-  check?: { until: string; hint: string; done: string; show: string[] };
+  ask: { answer: string } | undefined;
+  check: { until: string } | undefined;
 }
 
 export interface Guide {
-  title: string;
-  says: string;
   steps: GuideStep[];
+}
+
+/** The outline of a built-in guide. */
+export function readGuide(name: string): Guide {
+  const source = readFileSync(join(import.meta.dirname, '..', 'guides', `${name}.md`), 'utf8');
+  const steps = source.split('\n## ').slice(1).map((text) => {
+    const [answer, until, commands] = [/^answer: (.*)/m, /^until: (.*)/m, /```do\n([^`]*)\n```/].map((pattern) => pattern.exec(text)?.[1]);
+    return { title: text.split('\n')[0]!, do: commands?.split('\n') ?? [], ask: answer ? { answer } : undefined, check: until ? { until } : undefined };
+  });
+  return { steps };
 }
 
 /** Runs the scenario of `page` to its end in `other`. */

@@ -6,7 +6,7 @@ import { clean } from '../axe.ts';
 import { PROGRAM_LAB } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, clock, frames, inkIn, isSmall, place, ready, start, tab } from '../helpers.ts';
-import { answer, wholeTrace, type Guide, type GuideStep } from '../trace.ts';
+import { answer, readGuide, wholeTrace, type Guide, type GuideStep } from '../trace.ts';
 
 // Guides animate their steps.
 test.use({ contextOptions: { reducedMotion: 'no-preference' } });
@@ -21,7 +21,7 @@ const button = (page: Page, name: string) => guide(page).getByRole('button', { n
 
 async function open(page: Page, lab = 'vector-clocks', step = 1): Promise<Guide> {
   await start(page, `#guide=${lab}.${step}`);
-  const read = (await (await page.request.get(`guides/${lab}.json`)).json()) as Guide;
+  const read = readGuide(lab);
   await expect(heading(page)).toHaveText(read.steps[step - 1]!.title);
   return read;
 }
@@ -81,6 +81,10 @@ for (const lab of LABS) {
       }
       await button(page, i + 1 < read.steps.length ? 'Next' : 'Finish').click();
     }
+    await expect(heading(page)).toHaveText('Your results');
+    const index = (await (await page.request.get('guides/index.json')).json()) as Record<string, number>;
+    expect(await page.evaluate((key) => localStorage.getItem(key), `lightcone.guide.${lab}`)).toBe(String(index[lab]));
+    await button(page, 'Close').click();
     await expect(guide(page)).toHaveCount(0);
   });
 }
@@ -92,6 +96,30 @@ async function nothingCovered(page: Page) {
   );
   for (const [i, part] of parts.slice(1).entries()) expect(part.top, `${part.name} lies over ${parts[i]!.name}`).toBeGreaterThanOrEqual(parts[i]!.bottom - 0.5);
 }
+
+test('the ending lists right answers and steps to read again, also after a reload', async ({ page }) => {
+  const progress = () => page.evaluate(() => localStorage.getItem('lightcone.guide.vector-clocks'));
+  await open(page, 'vector-clocks', 3);
+  await give(page, ['2', '1', '0'], false);
+  await button(page, 'Next').click();
+  await give(page, ['3', '3', '3'], false);
+  await give(page, ['4', '3', '3'], false);
+  expect(await progress()).toBe('2');
+  await open(page, 'vector-clocks', 9);
+  await page.reload();
+  await button(page, 'Finish').click();
+  await expect(guide(page)).toContainText('You got 1 of 6 right.');
+  await expect(page.getByRole('list', { name: 'What you got right' })).toHaveText('Counting events');
+  await clean(page, 'the ending');
+  await button(page, 'Merging two clocks').click();
+  await give(page, ['4', '3', '3'], false);
+  await open(page, 'vector-clocks', 9);
+  await button(page, 'Finish').click();
+  await expect(guide(page)).toContainText('You got 2 of 6 right.');
+  expect(await progress()).toBe('3');
+  await button(page, 'Next lab: Totally ordered multicast').click();
+  await expect(heading(page)).toHaveText('Two updates, two results');
+});
 
 test('a first visit offers the guide, and a reload restores the step', async ({ page }) => {
   await start(page);
@@ -326,10 +354,10 @@ test('guides, presentations and embeds pass axe', { tag: '@phone' }, async ({ pa
 });
 
 test('an invalid guide file shows an error', async ({ page }) => {
-  await page.route('**/guides/*.json', (route) => route.fulfill({ status: 200, body: 'nothing like a guide' }));
+  await page.route('**/guides/*.txt', (route) => route.fulfill({ status: 200, body: 'nothing like a guide' }));
   await atEnd(page);
   await page.getByRole('button', { name: /guide/i }).click();
-  await expect(page.getByRole('alert')).toContainText('The guide cannot continue');
+  await expect(page.getByRole('alert')).toContainText('The guide cannot be opened');
 });
 
 test('a guide fits a narrow screen', { tag: '@phone' }, async ({ page }) => {

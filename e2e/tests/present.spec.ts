@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { frames, start } from '../helpers.ts';
-import type { Guide } from '../trace.ts';
+import { readGuide } from '../trace.ts';
 
 const position = (page: Page) => page.evaluate(() => window.lightcone.frame().event);
 
@@ -42,7 +42,7 @@ test('in a guide, ← hides the answer again and Home goes to the first step', a
 });
 
 test('a task names only controls that a presentation has', async ({ page }) => {
-  const { steps } = (await (await page.request.get('guides/raft-lock.json')).json()) as Guide;
+  const { steps } = readGuide('raft-lock');
   const step = steps.findIndex((s) => s.check?.until === 'violated commit-current-term') + 1;
   expect(step).toBeGreaterThan(0);
   await start(page, `?present#guide=raft-lock.${step}`);

@@ -63,3 +63,59 @@ impl Results {
         self.outcomes.iter().filter(|outcome| **outcome != Outcome::Unseen).count()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::guide::{Player, Source, next_lab};
+    use crate::model::session::{Session, first_scenario};
+
+    /// Opens the example on a page of the manual.
+    fn open(page: &str, stored: &str) -> (Player, Session) {
+        let (_, text) = page.split("````").nth(1).and_then(|block| block.split_once('\n')).expect("an example");
+        let guide = lightcone_guides::check(text).expect("a guide");
+        let results = Results::parse(&guide, stored);
+        (Player::new(Source::of_text(text), guide, results), Session::new(first_scenario()))
+    }
+
+    #[test]
+    fn solutions_made_in_the_page_pass_the_grader_and_open_again() {
+        let page = include_str!("../../../../docs/assignments.md");
+        let (mut player, mut s) = open(page, "");
+        for step in 0..3 {
+            player.enter(&mut s, step, false).expect("a step");
+            player.watch(&s);
+            assert!(!player.is_solved());
+            player.show(&mut s, false).expect("a solution");
+            s.seek_time(s.end_us());
+            player.watch(&s);
+        }
+        let (mut player, mut s) = open(page, &player.results.text());
+        let grades = |player: &Player| player.results.submission.as_ref().expect("an answer").grade(&player.guide);
+        assert_eq!(grades(&player), [Ok(3), Ok(1), Ok(2)]);
+        for step in 0..3 {
+            player.enter(&mut s, step, false).expect("a step");
+            assert_eq!(player.judge(&s), lightcone_guides::task::Judgement::Solved);
+        }
+        player.reset(1);
+        assert_eq!(grades(&player), [Ok(3), Err("Not solved.".into()), Ok(2)]);
+    }
+
+    #[test]
+    fn the_first_attempt_counts_until_the_step_is_tried_again() {
+        let (mut player, mut s) = open(include_str!("../../../../docs/guides.md"), "");
+        let right = ["2", "1", "0"].map(String::from);
+        player.enter(&mut s, 0, false).expect("a step");
+        player.submit(&mut s, Vec::new(), false);
+        player.submit(&mut s, right.to_vec(), false);
+        player.enter(&mut s, 1, false).expect("a step");
+        assert_eq!(player.results.completed(), 1);
+        player.finish();
+        assert_eq!(Results::parse(&player.guide, &player.results.text()).outcomes, [Outcome::Missed, Outcome::Read]);
+        assert_eq!(next_lab(&player).map(|lab| lab.id), Some("total-order"));
+        player.reset(0);
+        player.enter(&mut s, 0, false).expect("a step");
+        player.submit(&mut s, right.to_vec(), false);
+        assert_eq!(player.results.outcomes[0], Outcome::Right);
+    }
+}

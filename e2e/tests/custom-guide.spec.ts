@@ -1,0 +1,111 @@
+// Custom guides and assignments, using the examples in the manual.
+import type { Page } from '@playwright/test';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { clean } from '../axe.ts';
+import { run } from '../cli.ts';
+import { expect, test } from '../fixtures.ts';
+import { drag, frames, openFile, place, records, start } from '../helpers.ts';
+
+const example = (page: string) => readFileSync(join(import.meta.dirname, '..', '..', 'docs', page), 'utf8').split(/````.*\n/)[1]!;
+const [LESSON, HOMEWORK] = [example('guides.md'), example('assignments.md')];
+const guide = (page: Page) => page.getByRole('region', { name: 'Guide', exact: true });
+const button = (page: Page, name: string) => guide(page).getByRole('button', { name, exact: true });
+
+async function copied(page: Page, name: string): Promise<string> {
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await button(page, name).click();
+  await expect(page.getByText('Copied the link')).toBeVisible();
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+/** Opens a link as somebody else would. */
+async function visit(page: Page, link: string): Promise<void> {
+  await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
+  await page.goto('about:blank');
+  await page.goto(link);
+}
+
+/** Adds actions to the open run and plays it. */
+async function play(page: Page, acts: [number, unknown][], changes = {}): Promise<void> {
+  await page.evaluate((more) => {
+    window.lightcone.load({ ...window.lightcone.scenario(), ...more });
+    window.lightcone.run();
+  }, { acts: acts.map(([at_ms, act]) => ({ at_ms, act })), ...changes });
+}
+
+test('a guide file opens, reports errors by line and travels in a link', async ({ page }) => {
+  await start(page);
+  await openFile(page, 'lesson.md', LESSON.replace('Receiving a message', '<b>One</b>').replaceAll('\n', '\r\n'));
+  await expect(guide(page).getByRole('heading')).toHaveText('<b>One</b>');
+  await openFile(page, 'faulty.md', LESSON.replace('before receive P2', 'before receive P7'));
+  await expect(page.getByRole('alert')).toContainText('Line 13: there is no event “receive P7”');
+  await visit(page, await copied(page, 'Copy link'));
+  await button(page, 'Next').click();
+  await expect(page).toHaveURL(/guide=z-.*\.2&/);
+  await page.reload();
+  await expect(guide(page).getByRole('heading')).toHaveText('Your turn');
+});
+
+test('a guide opens by its path, but not by a full address', async ({ page, baseURL }) => {
+  await page.route('**/lessons/one.md', (route) => route.fulfill({ body: LESSON }));
+  await start(page, `#guide=${baseURL}lessons/one.md`);
+  await expect(page.getByRole('alert')).toContainText('is not a path on this site');
+  await start(page, '#guide=../lessons/one.md.2');
+  await expect(guide(page).getByRole('heading')).toHaveText('Your turn');
+});
+
+test('an assignment is handed out, solved, handed in and graded', async ({ page, cli }, info) => {
+  test.slow();
+  const status = guide(page).getByRole('status');
+  const request = (node: string, op: string, args: unknown) => ({ request: { node, op, args } });
+  await start(page);
+  await openFile(page, 'homework.md', HOMEWORK);
+  await visit(page, await copied(page, 'Copy link'));
+  await expect(status).toContainText('Not solved yet');
+  await expect(button(page, 'Show me')).toHaveCount(0);
+
+  const acquire = (node: string) => request(node, 'acquire', { resource_id: 'x' });
+  const locks: [number, unknown][] = [[500, acquire('client_B')], [1200, { partition: { groups: [['client_B']] } }], [1300, acquire('client_A')]];
+  await play(page, locks, { seed: 2 });
+  await expect(status).toContainText('The seed was changed.');
+  await button(page, 'Restart this step').click();
+  await play(page, locks);
+  await expect(status).toContainText('Done');
+
+  await button(page, 'Next').click();
+  await frames(page);
+  const [receive] = await records(page, 'receive');
+  const first = await place(page, (await records(page, 'local'))[0]!.id);
+  await page.mouse.move(first.x + 15, first.y);
+  await page.keyboard.press('c');
+  await expect(status).toContainText('This cut is consistent.');
+  await frames(page);
+  const to = await place(page, receive!.id);
+  await drag(page, { x: first.x + 15, y: to.y }, { x: to.x + 20, y: to.y });
+  await expect(status).toContainText('Done');
+
+  await button(page, 'Next').click();
+  await expect(page).toHaveURL(/guide=z-.*\.3&/);
+  await page.reload();
+  await expect(status).toContainText('Actions used: 0 of 6');
+  const multicast = (node: string) => request(node, 'multicast', { payload: node });
+  await play(page, [[1, { link: { from: 'P2', to: 'P3', delay_ms: 300 } }], [2, multicast('P2')], [90, multicast('P1')]]);
+  await button(page, 'Hand in').click();
+  await expect(button(page, 'Save answer file')).toBeDisabled();
+  await page.getByRole('textbox', { name: 'Your name' }).pressSequentially('Ada King');
+  await clean(page, 'handing in');
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save answer file').click()]);
+  await download.saveAs(info.outputPath('answers', download.suggestedFilename()));
+  const link = await copied(page, 'Copy answer link');
+  writeFileSync(info.outputPath('answers', 'link.txt'), link);
+  writeFileSync(info.outputPath('answers', 'assignment.md'), HOMEWORK);
+  const table = run(cli, ['grade', info.outputPath('answers'), '-o', '-']);
+  expect(table).toContain('Ada King,3,1,2,6,Ada-King.answer.json,\nAda King,3,1,2,6,link.txt,');
+
+  await visit(page, link);
+  await button(page, 'Next').click();
+  await expect(page.getByText('Not consistent:')).toBeVisible();
+  await button(page, 'Discard solution').click();
+  await expect(status).toContainText('Not solved yet');
+});
