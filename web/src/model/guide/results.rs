@@ -1,0 +1,121 @@
+//! How the user did in a guide. Unlike the answers on screen, this is kept between visits.
+
+use lightcone_guides::Guide;
+use lightcone_guides::submission::Submission;
+
+/// How a step went. The value is its stored form.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(u8)]
+pub(crate) enum Outcome {
+    Unseen = b'.',
+    /// The user moved on without trying its question or task, if it has one.
+    Read = b'r',
+    /// The first answer was wrong, or the user asked for the solution.
+    Missed = b'-',
+    Right = b'+',
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Results {
+    /// One per step.
+    pub outcomes: Vec<Outcome>,
+    /// The answer so far, if the guide is an assignment.
+    pub submission: Option<Submission>,
+}
+
+impl Results {
+    /// Parses the stored form, ignoring what does not fit the guide.
+    pub(crate) fn parse(guide: &Guide, stored: &str) -> Results {
+        let (codes, answer) = stored.split_once('\n').unwrap_or_default();
+        let outcome = |code| [Outcome::Read, Outcome::Missed, Outcome::Right].into_iter().find(|o| *o as u8 == code);
+        let outcomes =
+            (0..guide.steps.len()).map(|i| codes.bytes().nth(i).and_then(outcome).unwrap_or(Outcome::Unseen));
+        let mut results = Results { outcomes: outcomes.collect(), submission: None };
+        results.adopt(guide, Submission::parse(answer).unwrap_or_default());
+        results
+    }
+
+    /// Continues with an answer, keeping only the solutions that pass a replay.
+    pub(crate) fn adopt(&mut self, guide: &Guide, answer: Submission) {
+        self.submission = guide.is_assignment.then(|| {
+            let grades = answer.grade(guide).into_iter().enumerate();
+            let solutions =
+                grades.map(|(task, grade)| grade.ok().and_then(|_| answer.solutions[task].clone())).collect();
+            Submission { name: answer.name, handout: guide.handout.clone(), solutions }
+        });
+    }
+
+    /// Puts the student's name on the answer.
+    pub(crate) fn sign(&mut self, name: String) {
+        if let Some(answer) = &mut self.submission {
+            answer.name = name;
+        }
+    }
+
+    /// The stored form.
+    pub(crate) fn text(&self) -> String {
+        let codes: String = self.outcomes.iter().map(|outcome| char::from(*outcome as u8)).collect();
+        format!("{codes}\n{}", self.submission.as_ref().map(Submission::json).unwrap_or_default())
+    }
+
+    /// The number of steps that the user has completed.
+    pub(crate) fn completed(&self) -> usize {
+        self.outcomes.iter().filter(|outcome| **outcome != Outcome::Unseen).count()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::guide::{Player, Source, next_lab};
+    use crate::model::session::{Session, first_scenario};
+
+    /// Opens the example on a page of the manual.
+    fn open(page: &str, stored: &str) -> (Player, Session) {
+        let (_, text) = page.split("````").nth(1).and_then(|block| block.split_once('\n')).expect("an example");
+        let guide = lightcone_guides::check(text).expect("a guide");
+        let results = Results::parse(&guide, stored);
+        (Player::new(Source::of_text(text), guide, results), Session::new(first_scenario()))
+    }
+
+    #[test]
+    fn solutions_made_in_the_page_pass_the_grader_and_open_again() {
+        let page = include_str!("../../../../docs/assignments.md");
+        let (mut player, mut s) = open(page, "");
+        for step in 0..3 {
+            player.enter(&mut s, step, false).expect("a step");
+            player.watch(&s);
+            assert!(!player.is_solved());
+            player.show(&mut s, false).expect("a solution");
+            s.seek_time(s.end_us());
+            player.watch(&s);
+        }
+        let (mut player, mut s) = open(page, &player.results.text());
+        let grades = |player: &Player| player.results.submission.as_ref().expect("an answer").grade(&player.guide);
+        assert_eq!(grades(&player), [Ok(3), Ok(1), Ok(2)]);
+        for step in 0..3 {
+            player.enter(&mut s, step, false).expect("a step");
+            assert_eq!(player.judge(&s), lightcone_guides::task::Judgement::Solved);
+        }
+        player.reset(1);
+        assert_eq!(grades(&player), [Ok(3), Err("Not solved.".into()), Ok(2)]);
+    }
+
+    #[test]
+    fn the_first_attempt_counts_until_the_step_is_tried_again() {
+        let (mut player, mut s) = open(include_str!("../../../../docs/guides.md"), "");
+        let right = ["2", "1", "0"].map(String::from);
+        player.enter(&mut s, 0, false).expect("a step");
+        player.submit(&mut s, Vec::new(), false);
+        player.submit(&mut s, right.to_vec(), false);
+        player.enter(&mut s, 1, false).expect("a step");
+        assert_eq!(player.results.completed(), 1);
+        player.finish();
+        assert_eq!(Results::parse(&player.guide, &player.results.text()).outcomes, [Outcome::Missed, Outcome::Read]);
+        assert_eq!(next_lab(&player).map(|lab| lab.id), Some("total-order"));
+        player.reset(0);
+        player.enter(&mut s, 0, false).expect("a step");
+        player.submit(&mut s, right.to_vec(), false);
+        assert_eq!(player.results.outcomes[0], Outcome::Right);
+    }
+}
