@@ -12,9 +12,9 @@ use lightcone_core::tables::ClockLabels;
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::diagram::{
-    self, Axis, Index, Only, Orientation, Preset, View, figure, is_dense, lay_out, svg, usual,
+    self, Axis, Index, Only, Orientation, Preset, Script, View, figure, is_dense, lay_out, svg, usual,
 };
-use lightcone_core::views::export::picture::{add_caption, add_legend, caption_height, caption_words, tex, typst};
+use lightcone_core::views::export::picture::{caption_words, captioned, tex, typst};
 use lightcone_core::views::export::{Form, Source, chosen};
 use std::path::PathBuf;
 
@@ -70,7 +70,7 @@ pub(crate) struct Options {
     #[arg(long, value_name = "DIR", default_value = "right", help_heading = "Appearance")]
     #[arg(value_parser = one_of(["right", "down"], [Orientation::Right, Orientation::Down]))]
     orientation: Orientation,
-    /// Add a caption with the lab, title and seed
+    /// Add a caption with the lab, title, seed and steps
     #[arg(long, help_heading = "Appearance")]
     caption: bool,
     /// Animate an SVG or PNG for this many seconds
@@ -139,6 +139,9 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
     let axis = options.axis.unwrap_or(usual_axis);
     let mut view = match options.preset {
         Some(preset) => {
+            for problem in Script::of(run).problems {
+                warn(problem);
+            }
             let chosen = options.from_us.is_some() || options.to_us.is_some();
             let stretch = if chosen { Some(stretch(run, index, axis, options)?) } else { None };
             figure(run, index, axis, preset, stretch)
@@ -148,25 +151,16 @@ fn draw(run: &Run, index: &Index, options: &Options) -> Result<Scene, Failure> {
     if let Some(labels) = options.labels {
         view.labels = labels;
     }
-    let caption = options.caption.then(|| caption_words(run, None));
-    if let (Some(text), Some(Preset::Slide)) = (&caption, options.preset) {
-        // A slide has a fixed height.
-        view.height -= caption_height(view.width, text);
-    }
     if is_dense(run, index, &view) {
         warn(
             "there are too many events to draw, so the lanes show their density; use --from-ms and --to-ms to zoom in",
         );
     }
-    let mut scene = lay_out(run, index, &view, &run.frame());
-    if let Some(text) = caption {
-        // A slide has no room for a legend, and the speaker can explain it.
-        if options.preset != Some(Preset::Slide) {
-            add_legend(&mut scene, run);
-        }
-        add_caption(&mut scene, &text);
-    }
-    Ok(scene)
+    Ok(if options.caption {
+        captioned(run, index, view, &run.frame(), &caption_words(run, None))
+    } else {
+        lay_out(run, index, &view, &run.frame())
+    })
 }
 
 /// Parses `--story-of`: an event id (`333`), `request 12` or `key x`.

@@ -11,12 +11,14 @@ mod acts;
 pub mod console;
 pub mod http;
 mod setup;
+mod steps;
 mod suggest;
 
 pub use acts::{Cast, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_act};
 pub use setup::PROGRAM;
+pub use steps::Step;
 
-use lightcone_base::json::{Doc, InputError, JsonObject, list, millis_text, probability_text, quote};
+use lightcone_base::json::{Doc, InputError, JsonObject, millis_text, probability_text, quote};
 use lightcone_protocol::machine::Machine;
 use lightcone_protocol::{Lab, ProcessInfo};
 use lightcone_tables::{Builtin, LinkChange, LinkRule, Operation, Param, Setup, TIME_US_MAX};
@@ -43,6 +45,8 @@ pub struct Scenario {
     /// In file order.
     pub acts: Vec<PlannedAct>,
     pub until_us: u64,
+    /// Empty in a built-in scenario; see [`Scenario::effective_steps`].
+    pub steps: Vec<Step>,
 }
 
 impl std::fmt::Debug for Scenario {
@@ -62,10 +66,11 @@ impl Scenario {
             network: LinkRule::default(),
             acts: Vec::new(),
             until_us: UNTIL_US_DEFAULT,
+            steps: Vec::new(),
         }
     }
 
-    /// The lab's built-in scenarios, given this scenario's end time so that comparisons ignore it.
+    /// The lab's built-in scenarios, given this scenario's end time and steps so that comparisons ignore them.
     fn builtins(&self) -> impl Iterator<Item = (&'static Builtin, Scenario)> {
         self.lab.spec().scenarios.iter().filter_map(|builtin| {
             let mut found = Scenario::parse(&builtin.json(), &[self.lab]).ok()?;
@@ -74,7 +79,7 @@ impl Scenario {
             if let Some(field) = spec.shows {
                 found.setup.fields.set_or_leave(spec.setup, field, self.setup.fields.value(spec.setup, field));
             }
-            Some((builtin, Scenario { until_us: self.until_us, ..found }))
+            Some((builtin, Scenario { until_us: self.until_us, steps: self.steps.clone(), ..found }))
         })
     }
 
@@ -152,6 +157,13 @@ impl Scenario {
                 }
             }
         };
+        if let Some(doc) = object.take("steps") {
+            let steps = steps::read(&doc)?;
+            // A saved built-in scenario keeps its short link.
+            if scenario.builtin_steps().as_ref() != Some(&steps) {
+                scenario.steps = steps;
+            }
+        }
         object.finish()?;
         Ok(scenario)
     }
@@ -200,23 +212,24 @@ impl Scenario {
         found
     }
 
-    /// The file format, with one act per line.
+    /// The file format, with one act or step per line.
     pub fn to_json(&self) -> String {
-        let names = self.names();
-        let acts: Vec<String> = self.acts.iter().map(|a| act_json(a, &names)).collect();
-        let mut o = self.head();
-        if !acts.is_empty() {
-            o.raw("acts", &format!("[\n  {}\n]", acts.join(",\n  ")));
-        }
-        o.raw("until_ms", &millis_text(self.until_us)).end()
+        self.write(|items| format!("[\n  {}\n]", items.join(",\n  ")))
     }
 
     /// Single-line JSON, for links.
     pub fn to_json_line(&self) -> String {
+        self.write(|items| format!("[{}]", items.join(",")))
+    }
+
+    fn write(&self, list: fn(Vec<String>) -> String) -> String {
         let names = self.names();
         let mut o = self.head();
         if !self.acts.is_empty() {
-            o.raw("acts", &list(self.acts.iter().map(|a| act_json(a, &names))));
+            o.raw("acts", &list(self.acts.iter().map(|a| act_json(a, &names)).collect()));
+        }
+        if !self.steps.is_empty() {
+            o.raw("steps", &list(self.steps.iter().map(Step::json).collect()));
         }
         o.raw("until_ms", &millis_text(self.until_us)).end()
     }

@@ -12,8 +12,6 @@ pub struct Builtin {
     pub watch: &'static str,
     /// The time at which playback stops.
     pub stop_us: u64,
-    /// Start of the figure in µs, if the run does not fit and the automatic choice is wrong.
-    pub figure_us: Option<u64>,
     file: &'static str,
     /// Switches to set in `setup.broken`.
     broken: &'static [&'static str],
@@ -26,15 +24,11 @@ pub struct Builtin {
 impl Builtin {
     /// A scenario without overrides.
     pub const fn new(id: &'static str, stop_us: u64, file: &'static str, watch: &'static str) -> Builtin {
-        Builtin { id, watch, stop_us, figure_us: None, file, broken: &[], title: None, lesson: &[] }
+        Builtin { id, watch, stop_us, file, broken: &[], title: None, lesson: &[] }
     }
 
     pub const fn with_views(self, lesson: &'static [&'static str]) -> Builtin {
         Builtin { lesson, ..self }
-    }
-
-    pub const fn figured_from(self, us: u64) -> Builtin {
-        Builtin { figure_us: Some(us), ..self }
     }
 
     /// Sets switches that break the implementation on purpose.

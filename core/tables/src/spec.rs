@@ -157,9 +157,9 @@ pub struct Sample {
     pub of: u64,
 }
 
-/// One step in the walkthrough of a built-in scenario.
+/// A named time in a built-in scenario, such as a part of a figure in a paper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct Chapter {
     /// The scenario's id.
     pub scenario: &'static str,
     pub at_us: u64,
@@ -193,8 +193,11 @@ pub struct LabSpec {
     pub http: &'static [HttpForm],
     /// Whether received but undelivered messages survive a crash. Used to compute hold-back time.
     pub buffers_on_disk: bool,
-    /// Walkthrough steps of the scenarios, in order.
-    pub steps: &'static [Step],
+    /// Chapters of the scenarios, in order.
+    pub chapters: &'static [Chapter],
+    /// A JSON object with the `steps` of the built-in scenarios, by id. They are kept out of the scenarios, because they
+    /// would lengthen every link and become false when the user changes the run.
+    pub steps: &'static str,
     /// Message kinds. Their order assigns shapes and colours, which are thus the same in every run.
     pub sorts: &'static [&'static str],
     /// Message kinds whose first arrival is a key moment of a run.
@@ -231,7 +234,8 @@ impl LabSpec {
         own_clock: None,
         http: &[],
         buffers_on_disk: true,
-        steps: &[],
+        chapters: &[],
+        steps: "{}",
         diagram: DiagramStyle::PLAIN,
         sorts: &[],
         moments: &[],

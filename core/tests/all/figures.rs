@@ -1,5 +1,7 @@
 //! Figures for reports have the requested size and show the relevant part of the run.
 
+mod steps;
+
 use crate::common::{played, played_builtin};
 use lightcone_core::base::clock::Relation;
 use lightcone_core::labs::LABS;
@@ -68,39 +70,6 @@ fn every_scenario_is_a_figure_in_every_size() {
         }
     }
     assert!(marks > 4_000, "{marks} marks");
-}
-
-#[test]
-fn a_figure_shows_the_moment_that_its_scenario_is_about() {
-    let (mut all, mut missed) = (0, Vec::new());
-    for lab in LABS {
-        for builtin in lab.spec().scenarios {
-            let (run, index) = played(&builtin.json());
-            let Some(last) = run.trace().count_until(builtin.stop_us).checked_sub(1) else { continue };
-            // The figure of a run that violates a rule shows the violation instead.
-            if run.is_violated() {
-                continue;
-            }
-            let axis = usual(run.scenario()).axis;
-            // The figure shows the scenario's explicit start time, the fault it is named after, or its stop time.
-            let kinds = [Kind::Crash, Kind::Pause, Kind::Partition];
-            let named = |&id: &RecordId| {
-                let kind = run.trace().record(id).kind;
-                kinds.contains(&kind) && builtin.id.contains(kind.name())
-            };
-            let said = builtin.figure_us.map(|us| run.trace().count_until(us - 1));
-            let about = said.or_else(|| (0..run.trace().len()).find(named)).unwrap_or(last);
-            let at = index.units(axis, run.trace(), about);
-            for preset in [Preset::Page, Preset::Column] {
-                let view = figure(&run, &index, axis, preset, None);
-                all += 1;
-                if !(view.from..=view.to).contains(&at) {
-                    missed.push(format!("{}/{} {}", lab.spec().id, builtin.id, preset.name()));
-                }
-            }
-        }
-    }
-    assert!(all > 200 && missed.len() * 20 <= all, "{} of {all}: {missed:#?}", missed.len());
 }
 
 #[test]

@@ -20,8 +20,12 @@ pub mod theme;
 pub mod words;
 
 pub use axis::{Axis, LOGICAL_STEP};
-pub use choice::{Only, Preset, Usual, WHOLE, around, figure, first_moment, stretch, usual};
+pub use choice::{
+    Excerpt, KeyEvent, Only, Preset, Script, Usual, WHOLE, around, excerpt, figure, first_moment, highlights, stretch,
+    usual,
+};
 pub use index::{Arrow, Fold, Index, Moment, Phase};
+pub(crate) use layout::tear;
 pub use layout::{
     HistoryLook, HistoryMap, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap, is_dense, lay_out,
     lay_out_history, lay_out_log, shown_of_history, visible,
@@ -95,6 +99,9 @@ pub struct View {
     pub left_out: Vec<NodeId>,
     /// Printed width, if this is a figure for a report.
     pub millimetres: Option<f32>,
+    pub excerpt: Excerpt,
+    /// Fade the lanes on which nothing has happened in the visible range.
+    pub fade_idle: bool,
 }
 
 /// All `count` lanes in display order, starting with those in `first`.
@@ -134,6 +141,8 @@ impl View {
             cut: None,
             left_out: Vec::new(),
             millimetres: None,
+            excerpt: Excerpt::default(),
+            fade_idle: false,
         }
     }
 

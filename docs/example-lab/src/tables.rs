@@ -70,6 +70,7 @@ pub(crate) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &TIMERS,
     ..LabSpec::EMPTY
 };

@@ -58,7 +58,7 @@ pub(super) struct Played {
 impl Draft {
     /// Converts a scenario to a draft, looking up its anchor records in `run`.
     pub(super) fn of(scenario: &Scenario, run: &Run) -> Draft {
-        let base = Scenario { acts: Vec::new(), ..scenario.clone() };
+        let base = Scenario { acts: Vec::new(), steps: Vec::new(), ..scenario.clone() };
         let steps = scenario.acts.iter().filter_map(|planned| {
             let moment = match planned.when {
                 When::At(us) => Moment::At(us),

@@ -30,8 +30,7 @@ pub(super) static SCENARIOS: [Builtin; 15] = [
         include_str!("scenarios/concurrent.json"),
         "Both sides of a partition write x. Once it heals, the writes are marked as concurrent, and the same one wins \
          everywhere.",
-    )
-    .figured_from(75_000),
+    ),
     Builtin::new(
         "crash",
         215_000,

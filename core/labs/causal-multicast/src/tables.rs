@@ -105,6 +105,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &scenarios::SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &[],
     clocks: lightcone_tables::ClockLabels::Own,
     own_clock: Some("V"),

@@ -9,8 +9,7 @@ pub(super) static SCENARIOS: [Builtin; 29] = [
         include_str!("scenarios/all-states.json"),
         "C1 reads a line first (E), writes without using the bus (M), and shares it when C2 reads (S). C2's write \
          needs a BusUpgr; C3 also needs the data, so it issues a BusRdX.",
-    )
-    .figured_from(24_000),
+    ),
     Builtin::new(
         "what-e-saves",
         128_000,

@@ -198,6 +198,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &TIMERS,
     http: &HTTP,
     buffers_on_disk: false,

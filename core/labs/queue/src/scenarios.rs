@@ -17,8 +17,7 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         "w1 crashes while processing “tea”. The message stays invisible until its visibility timeout expires, and is \
          then redelivered to w2.",
     )
-    .with_views(&["Queues and lag"])
-    .figured_from(380_000),
+    .with_views(&["Queues and lag"]),
     Builtin::new(
         "consumer-crash-after",
         520_000,
@@ -55,16 +54,14 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         "A message that no consumer can process moves to the dead-letter queue after its third delivery. Meanwhile, \
          “tea” is processed normally.",
     )
-    .with_views(&["Queues and lag"])
-    .figured_from(440_000),
+    .with_views(&["Queues and lag"]),
     Builtin::new(
         "join",
         640_000,
         include_str!("scenarios/join.json"),
         "b4 joins. It copies the queues it will be responsible for, and only then becomes a member. The other brokers \
          delete the data they no longer own.",
-    )
-    .figured_from(495_000),
+    ),
     Builtin::new(
         "leave",
         640_000,

@@ -22,7 +22,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         480_000,
         include_str!("scenarios/leader-crash.json"),
         "The leader, S1, grants a lock and then crashes. The others elect a new leader, and client_A keeps its lock.",
-    ).with_views(&["Logs", "Votes"]).figured_from(612_000),
+    ).with_views(&["Logs", "Votes"]),
     Builtin::new(
         "minority-leader",
         900_000,
@@ -118,8 +118,7 @@ pub(super) static SCENARIOS: [Builtin; 48] = [
         2_700_000,
         include_str!("scenarios/cut-off-holder.json"),
         "client_A is isolated while holding lock a. Its lease expires on its own clock first, so it gives up the lock before the servers grant it to client_B.",
-    )
-    .figured_from(2_100_000),
+    ),
     Builtin::new(
         "load",
         1_200_000,

@@ -3,8 +3,8 @@
 use super::SERVERS_MAX;
 use super::scenarios::SCENARIOS;
 use lightcone_tables::{
-    DiagramStyle, ExerciseKind, Exercises, HttpForm, HttpKey, LabSpec, Operation, OwnExercise, Param, Performer,
-    Phases, Rule, Step, Switch, Takes, TimerSpec,
+    Chapter, DiagramStyle, ExerciseKind, Exercises, HttpForm, HttpKey, LabSpec, Operation, OwnExercise, Param,
+    Performer, Phases, Rule, Switch, Takes, TimerSpec,
 };
 
 /// Clients are named by letter.
@@ -432,43 +432,43 @@ static SWITCHES: [Switch; 20] = [
     ),
 ];
 
-const fn step(scenario: &'static str, at_us: u64, name: &'static str, says: &'static str) -> Step {
-    Step { scenario, at_us, name, says }
+const fn chapter(scenario: &'static str, at_us: u64, name: &'static str, says: &'static str) -> Chapter {
+    Chapter { scenario, at_us, name, says }
 }
 
 /// The steps of Figure 8. The first leader's term is 1 here and 2 in the paper.
-static STEPS: [Step; 6] = [
-    step(
+static CHAPTERS: [Chapter; 6] = [
+    chapter(
         "figure-8",
         65_000,
         "(a)",
         "S1 is the leader of term 1. Only two of the five servers, S1 and S2, have its entry.",
     ),
-    step(
+    chapter(
         "figure-8",
         130_000,
         "(b)",
         "S1 is down. S5 wins term 2 with votes from S3 and S4, and appends a different entry at the same index.",
     ),
-    step(
+    chapter(
         "figure-8",
         260_000,
         "(c)",
         "S5 is down. S1 wins term 3 and replicates its entry from term 1 to S3. A majority now has the entry, but it is still not committed.",
     ),
-    step(
+    chapter(
         "figure-8",
         385_000,
         "(d)",
         "S1 is down. S5 wins term 4 because its entry from term 2 makes its log more up-to-date. It overwrites the entry that a majority had.",
     ),
-    step(
+    chapter(
         "figure-8-e",
         260_000,
         "(c)",
         "S1 is the leader of term 3. It replicates its entry from term 1 to a majority, and one from term 3 to S2.",
     ),
-    step(
+    chapter(
         "figure-8-e",
         285_000,
         "(e)",
@@ -526,10 +526,11 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &TIMERS,
     http: &HTTP,
     buffers_on_disk: false,
-    steps: &STEPS,
+    chapters: &CHAPTERS,
     moments: &["vote"],
     phases: Some(Phases {
         word: "term",

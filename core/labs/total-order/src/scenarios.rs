@@ -71,8 +71,7 @@ pub(super) static SCENARIOS: [Builtin; 23] = [
         include_str!("scenarios/partition.json"),
         "A majority is not enough: while P3 is isolated, no process can deliver. Once the partition heals, they all \
          deliver in the same order.",
-    )
-    .figured_from(70_000),
+    ),
     Builtin::new(
         "lossy",
         260_000,

@@ -122,6 +122,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &scenarios::SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &[],
     clocks: lightcone_tables::ClockLabels::Own,
     moments: &["acknowledgement"],

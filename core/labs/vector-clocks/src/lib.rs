@@ -127,6 +127,7 @@ static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &scenarios::SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &[],
     clocks: lightcone_tables::ClockLabels::Vector,
     exercises: lightcone_tables::Exercises { size: &[("processes", [3, 4, 5])], ..lightcone_tables::Exercises::USUAL },

@@ -26,7 +26,7 @@ pub(super) static SCENARIOS: [Builtin; 35] = [
         2_450_000,
         include_str!("scenarios/sleeper.json"),
         "c1 is paused while holding the lock. Its session expires, and c2 increments the counter. When c1 resumes it writes anyway, but the file has seen a higher token and rejects the write.",
-    ).with_views(&["File access log", "Queue"]).figured_from(2_395_000),
+    ).with_views(&["File access log", "Queue"]),
     Builtin::new(
         "sleeper-local",
         2_450_000,
@@ -62,7 +62,7 @@ pub(super) static SCENARIOS: [Builtin; 35] = [
         1_800_000,
         include_str!("scenarios/herd.json"),
         "Eight clients all watch the whole queue. Every change wakes every waiting client, causing 52 notifications instead of 7.",
-    ).figured_from(995_000),
+    ),
     Builtin::new(
         "readers-writers",
         1_500_000,

@@ -383,6 +383,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     rules: &RULES,
     switches: &SWITCHES,
     scenarios: &SCENARIOS,
+    steps: include_str!("scenarios/steps.json"),
     timers: &TIMERS,
     buffers_on_disk: false,
     moments: &["vote", "broadcast"],

@@ -333,6 +333,22 @@ impl Index {
         self.story.routine().has(id)
     }
 
+    /// Whether a record is worth room in a figure: visible, not routine and not a process's start.
+    pub fn is_notable(&self, trace: &Trace, id: RecordId) -> bool {
+        let is_silent = matches!(trace.record(id).kind, Kind::Boot | Kind::Act | Kind::Network | Kind::Refused);
+        !is_silent && !self.is_routine(id) && !self.leaves_out(id)
+    }
+
+    /// The lanes without a notable event among `records`. Empty if that applies to all.
+    pub fn idle_lanes(&self, trace: &Trace, records: impl Iterator<Item = RecordId>) -> Vec<NodeId> {
+        let mut active = vec![false; trace.width()];
+        for id in records.filter(|&id| is_drawn(trace.record(id).kind) && self.is_notable(trace, id)) {
+            active[usize::from(trace.record(id).node)] = true;
+        }
+        let has_activity = active.contains(&true);
+        (0..active.len()).filter(|&i| has_activity && !active[i]).map(|i| i as NodeId).collect()
+    }
+
     pub fn is_routine_message(&self, message: MessageId) -> bool {
         self.story.routine().has_message(message)
     }

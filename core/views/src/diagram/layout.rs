@@ -19,6 +19,7 @@ mod tests;
 
 pub use history::{HistoryLook, HistoryMap, lay_out_history, shown_of_history};
 pub use log::{LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogLook, LogMap, lay_out_log};
+pub(crate) use ruler::skips::{SKIP_PX, tear};
 
 use super::index::Index;
 use super::labels::Room;
@@ -97,6 +98,8 @@ pub(super) struct Sheet<'a> {
     pub(super) r: f32,
     /// Lanes that are drawn as a thin line.
     thin: Vec<NodeId>,
+    /// Lanes that are faded because nothing happens on them.
+    idle: Vec<NodeId>,
     /// Routine messages to unfold because the selected events depend on them.
     brought_out: Vec<MessageId>,
     /// First visible record and the one after the last.
@@ -153,6 +156,7 @@ impl<'a> Sheet<'a> {
         self.draw_cones();
         self.draw_bands();
         self.draw_lanes();
+        self.draw_skips();
         // Drawn below events and labels, since the cursor is often right on one.
         self.draw_now();
         if self.is_dense() {
@@ -166,6 +170,7 @@ impl<'a> Sheet<'a> {
             self.draw_arrows();
             self.place_letters();
             self.draw_holds();
+            let tags = self.place_key_events();
             self.draw_path();
             self.draw_ballots();
             self.draw_status_labels();
@@ -176,6 +181,7 @@ impl<'a> Sheet<'a> {
             self.draw_counts();
             self.draw_clock_labels();
             self.draw_arrow_labels();
+            self.scene.items.extend(tags);
         }
         self.draw_cut();
         self.draw_names();
@@ -218,6 +224,11 @@ impl<'a> Sheet<'a> {
             down,
             r,
             thin,
+            idle: if view.fade_idle {
+                index.idle_lanes(trace, visible.0..visible.1.min(frame.position))
+            } else {
+                Vec::new()
+            },
             brought_out: rhythm::brought_out(trace, index, view),
             visible,
             stretch_us,
@@ -288,7 +299,15 @@ impl<'a> Sheet<'a> {
         self.thin.contains(&node)
     }
 
+    /// Whether a lane is faded.
+    pub(super) fn is_idle(&self, node: NodeId) -> bool {
+        self.idle.contains(&node)
+    }
+
     fn x(&self, units: f64) -> f32 {
+        if !self.view.excerpt.skips.is_empty() {
+            return self.x_between_skips(units);
+        }
         let share = (units - self.view.from) / (self.view.to - self.view.from);
         self.plot.x + (share * f64::from(self.plot.w)) as f32
     }

@@ -200,6 +200,8 @@ pub struct Scene {
     /// Printed width, if one was requested.
     pub millimetres: Option<f32>,
     pub folds: Vec<FoldPlace>,
+    /// Whether events are left out between two parts of the axis.
+    pub is_torn: bool,
     /// Visible non-routine messages: (labelled, total).
     pub named: (u32, u32),
     /// Number of clock labels that did not fit.

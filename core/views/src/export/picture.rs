@@ -12,7 +12,7 @@ mod tex_text;
 pub mod typst;
 
 pub(crate) use caption::broken;
-pub use caption::{add as add_caption, height as caption_height, words as caption_words};
+pub use caption::{add as add_caption, captioned, words as caption_words};
 pub use legend::add as add_legend;
 pub use tex_text::escape as tex_escape;
 

@@ -150,11 +150,11 @@ fn the_outlook_says_what_happens() {
 
 #[test]
 fn steps_of_a_scenario_are_moments_of_it_in_their_order() {
-    for step in SPEC.steps {
+    for step in SPEC.chapters {
         let builtin = SPEC.scenario(step.scenario).expect("a step is of a scenario");
         assert!(step.at_us < crate::parse(&builtin.json()).unwrap().until_us, "{}", step.name);
     }
-    assert!(SPEC.steps.chunk_by(|a, b| a.scenario == b.scenario).all(|of_one| of_one.is_sorted_by_key(|s| s.at_us)));
+    assert!(SPEC.chapters.chunk_by(|a, b| a.scenario == b.scenario).all(|of_one| of_one.is_sorted_by_key(|s| s.at_us)));
     // The captions of Figure 8's steps must match the servers' logs.
     let builtin = SPEC.scenario("figure-8").unwrap();
     let mut run = run_and_settle(crate::parse(&builtin.json()).unwrap());
@@ -170,7 +170,7 @@ fn steps_of_a_scenario_are_moments_of_it_in_their_order() {
         }
         last.into_iter().filter(|(_, t)| *t == term).map(|(node, _)| node).collect::<Vec<_>>()
     };
-    let at = |name: &str| SPEC.steps.iter().find(|s| s.name == name).unwrap().at_us;
+    let at = |name: &str| SPEC.chapters.iter().find(|s| s.name == name).unwrap().at_us;
     assert_eq!(with(at("(a)"), 1), ["S1", "S2"]);
     assert_eq!(with(at("(b)"), 2), ["S5"]);
     assert_eq!(with(at("(c)"), 1), ["S1", "S2", "S3"]);

@@ -3,13 +3,18 @@
 use super::super::{Axis, Index, LOGICAL_STEP};
 use lightcone_engine::Run;
 
-/// A time range in axis units. On the logical axis it includes the events at both ends.
+/// A time range in axis units. It includes the events at both ends.
 pub fn stretch(run: &Run, index: &Index, axis: Axis, from_us: u64, to_us: u64) -> (f64, f64) {
     let until_us = run.scenario().until_us;
     let place = |us: u64| index.units_at(axis, run.trace(), us as f64);
     match axis {
         Axis::Time => (from_us as f64, to_us as f64),
-        Axis::Story => (place(from_us), if to_us >= until_us { index.end(axis, to_us as f64) } else { place(to_us) }),
+        Axis::Story if to_us >= until_us => (place(from_us), index.end(axis, to_us as f64)),
+        Axis::Story => {
+            // The events of one instant are spread out.
+            let last = run.trace().count_until(to_us).saturating_sub(1);
+            (place(from_us), place(to_us).max(index.units(axis, run.trace(), last)))
+        }
         Axis::Logical => {
             let step = |us: u64| match run.trace().count_until(us) {
                 0 => 0.0,
@@ -39,10 +44,9 @@ mod tests {
                 let (from, to) = stretch(&run, &index, axis, from_us, to_us);
                 assert!(from < to, "{} {axis:?}: {from} {to}", lab.spec().id);
                 let ids: Vec<RecordId> = (trace.first_at(from_us)..trace.count_until(to_us)).collect();
-                // The story axis spreads out the events of the last instant, so some may lie past `to`.
                 let inside = |id: &&RecordId| {
                     let at = index.units(axis, trace, **id);
-                    at >= from && (at <= to || trace.record(**id).at_us == to_us)
+                    (from..=to).contains(&at)
                 };
                 assert_eq!(ids.iter().filter(inside).count(), ids.len(), "{} {axis:?}", lab.spec().id);
             }

@@ -19,6 +19,8 @@ const FAINT: f32 = 0.35;
 const LOST_BEFORE: f32 = 0.2;
 /// Opacity of an arrow with both ends outside the view.
 const PASSES: f32 = 0.3;
+/// Opacity of an arrow with a skipped end.
+const STUB: f32 = 0.5;
 
 /// A message's line, ready to be drawn.
 struct Line {
@@ -38,7 +40,7 @@ impl Sheet<'_> {
         let arrows = self.index.arrows_between(self.stretch_us.0, self.stretch_us.1);
         let seen = |f: &&FlightFrame| {
             let message = f.message.unwrap_or(NONE);
-            self.shows(f.link, message) && !self.is_folded_message(message) && !self.index.leaves_out(f.origin)
+            self.shows(f.link, message) && !self.is_folded_message(message) && !self.leaves_out(f.origin)
         };
         let flights: Vec<FlightFrame> = self.frame.in_flight.iter().filter(seen).cloned().collect();
         let mut lines: Vec<Line> = arrows.filter_map(|a| self.ended(a)).collect();
@@ -63,6 +65,7 @@ impl Sheet<'_> {
             || !self.shows(arrow.link, arrow.message)
             || self.index.leaves_out(arrow.origin)
             || self.index.leaves_out(arrow.end)
+            || self.is_skipped_arrow([arrow.origin, arrow.end])
             || (self.is_ahead(arrow.origin) && self.is_ahead(arrow.end) && self.shown_us().is_none())
         {
             return None;
@@ -112,7 +115,21 @@ impl Sheet<'_> {
         let taken_in = waited.then(|| (self.x_of(arrow.end), goal));
         let alpha = self.arrow_alpha(cone, ahead, send.node, receiver) * self.strength(arrow.message, cone);
         let alpha = if self.passes(from.0, to.0) { alpha * PASSES } else { alpha };
+        let alpha = if self.is_stub(&place) { alpha * STUB } else { alpha };
         Some(Line { from, to, sender: send.node, alpha, dash, lost, taken_in, place })
+    }
+
+    fn is_key_arrow(&self, arrow: &ArrowPlace) -> bool {
+        self.view.excerpt.events.iter().any(|event| {
+            let cause = self.trace.record(event.id).cause;
+            arrow.origin == event.id || arrow.end.is_some_and(|end| end == event.id || end == cause)
+        })
+    }
+
+    /// Whether an arrow has a skipped end and no part in a key event.
+    fn is_stub(&self, arrow: &ArrowPlace) -> bool {
+        (self.leaves_out(arrow.origin) || arrow.end.is_some_and(|end| self.leaves_out(end)))
+            && !self.is_key_arrow(arrow)
     }
 
     /// Whether a range extends past both edges of the view.

@@ -36,7 +36,7 @@ impl Sheet<'_> {
                 let to = changes.get(i + 1).map_or(end, |(next, _)| self.x_of(*next)).min(end);
                 let Some(band) = band.filter(|_| to - from >= SHORTEST) else { continue };
                 let (y, middle) = (self.lane(node), within(now, from, to));
-                for (a, b, alpha) in [(from, middle, 0.3), (middle, to, 0.09)] {
+                for (a, b, alpha) in [(from, middle, if self.is_idle(node) { 0.12 } else { 0.3 }), (middle, to, 0.09)] {
                     if b > a {
                         let rect = Rect { x: a, y: y - half, w: b - a, h: 2.0 * half };
                         self.put(Shape::Fill(rect), Ink::Band(band.tone % TONES), alpha);
@@ -66,7 +66,8 @@ impl Sheet<'_> {
                 let places = [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().flat_map(|share| sides.map(|y| (share, y)));
                 let places = places.map(|(share, y)| Rect { x: from + 1.0 + (room - 2.0) * share, y, w, h });
                 let Some(rect) = self.room.place(places) else { continue };
-                self.write(rect, text, LABEL, Self::word_ink(NodeId::from(band.tone)), 1.0);
+                let alpha = if self.is_idle(node) { 0.55 } else { 1.0 };
+                self.write(rect, text, LABEL, Self::word_ink(NodeId::from(band.tone)), alpha);
                 break;
             }
         }

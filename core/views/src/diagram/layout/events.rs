@@ -1,5 +1,7 @@
 //! Events and the clocks beside them.
 
+mod key;
+
 use super::super::index::is_drawn;
 use super::super::marks::{mark, reach};
 use super::super::scene::{EventPlace, Part, Point, Rect, Shape};
@@ -33,6 +35,7 @@ impl Sheet<'_> {
     fn is_band(&self, id: RecordId, record: &Record) -> bool {
         record.kind == Kind::State
             && !self.run.scenario().lab.spec().diagram.mark_states
+            && !self.view.excerpt.has(id)
             && self.ring(id) == 0.0
             && !self.view.chosen.contains(&Some(id))
     }

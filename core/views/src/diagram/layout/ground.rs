@@ -65,7 +65,7 @@ impl Sheet<'_> {
                 }
                 let thin = self.is_collapsed(node);
                 match s.status {
-                    Status::Up => self.lane_line(from, to, y, now, if thin { 0.8 } else { 1.6 }),
+                    Status::Up => self.lane_line(from, to, y, now, if thin || self.is_idle(node) { 0.8 } else { 1.6 }),
                     Status::Paused => {
                         let h = if thin { 5.0 } else { (self.gap * 0.3).clamp(6.0, 16.0) };
                         self.put_hatched(Rect { x: from, y: y - h / 2.0, w: to - from, h }, 0.9);

@@ -75,7 +75,7 @@ impl Sheet<'_> {
             (false, false) => 4.0,
         };
         let words = self.words(Rect { x, y: lane - h / 2.0, w, h }, text, face);
-        let faint = thin || self.frame.processes[index].status == Status::Crashed;
+        let faint = thin || self.is_idle(node) || self.frame.processes[index].status == Status::Crashed;
         // A lane that is thin only because it is idle cannot be expanded.
         if opens && (!thin || self.view.collapsed.contains(&node)) {
             self.put_fixed(self.fold_arrow(x - 8.5, lane, size / SIZE, thin), Self::ink_of(node), 1.0);

@@ -1,9 +1,10 @@
 //! Draws routine events as light ticks without arrows. Routine messages that matter are unfolded automatically.
 
-use super::super::index::{Index, is_drawn};
+use super::super::index::Index;
 use super::super::scene::{EventPlace, Part, Shape};
 use super::super::{LINK_LAYER, View, message_kind_of_record};
 use super::Sheet;
+use super::ruler::skips::is_skipped;
 use lightcone_engine::Run;
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, Record, RecordId, Trace};
 
@@ -21,28 +22,32 @@ pub(super) fn thin_lanes(run: &Run, index: &Index, view: &View, visible: (Record
     if !view.folded || (view.seen_us.is_some() && view.to > ends) {
         return thin;
     }
-    let mut told = vec![false; run.names().len()];
-    for id in visible.0..visible.1 {
-        let record = trace.record(id);
-        let told_of = is_drawn(record.kind) && record.kind != Kind::Boot && !index.is_routine(id);
-        if told_of && !index.leaves_out(id) {
-            told[usize::from(record.node)] = true;
-        }
-    }
-    if told.contains(&true) {
-        let silent = (0..told.len()).filter(|&i| !told[i]).map(|i| i as NodeId);
-        thin.extend(silent.filter(|node| !view.collapsed.contains(node) && !view.left_out.contains(node)));
-    }
+    let is_shown = |id: RecordId| (visible.0..visible.1).contains(&id) && !is_skipped(trace, index, view, id);
+    // An arrow that ends at a tear needs both of its lanes.
+    let receives = (visible.0..visible.1).filter(|&id| trace.record(id).kind == Kind::Receive);
+    let torn = receives.take_while(|_| !view.excerpt.skips.is_empty()).map(|id| [trace.record(id).cause, id]);
+    let torn = torn.filter(|&[send, receive]| send != NONE && is_shown(send) != is_shown(receive)).flatten();
+    let shown = (visible.0..visible.1).filter(|&id| is_shown(id)).chain(torn);
+    let has_key_event = |node| view.excerpt.events.iter().any(|event| event.concerns(run, node));
+    let idle = index.idle_lanes(trace, shown).into_iter().filter(|&node| !has_key_event(node));
+    thin.extend(idle.filter(|node| !view.collapsed.contains(node) && !view.left_out.contains(node)));
     thin
 }
 
-/// The routine messages that brought the selected events their latest knowledge of each other process.
+/// The routine messages that brought the selected events their latest knowledge of each other process, and those of
+/// key events and their causes.
 pub(super) fn brought_out(trace: &Trace, index: &Index, view: &View) -> Vec<MessageId> {
     if !view.folded {
         return Vec::new();
     }
     let chosen = view.chosen.into_iter().flatten().filter(|&id| id < trace.len());
     let mut all: Vec<MessageId> = chosen.flat_map(|id| news(trace, id)).collect();
+    let key = view.excerpt.events.iter().flat_map(|event| [event.id, trace.record(event.id).cause]);
+    let key = key.filter(|&id| id != NONE).map(|id| trace.record(id));
+    all.extend(
+        key.filter(|record| matches!(record.kind, Kind::Send | Kind::Receive | Kind::Drop))
+            .map(|record| record.message),
+    );
     all.retain(|&message| index.is_routine_message(message));
     all
 }
@@ -93,6 +98,7 @@ impl Sheet<'_> {
             && self.index.is_routine(id)
             && !is_link()
             && !pointed(id)
+            && !view.excerpt.has(id)
             && !view.lit.contains(&id)
             && !view.ringed.contains(&id)
             && !(record.message != NONE && self.stands_out(record.message))
@@ -100,7 +106,7 @@ impl Sheet<'_> {
 
     /// Whether a record gets a full mark.
     pub(super) fn stands(&self, id: RecordId, record: &Record) -> bool {
-        !self.is_folded(id, record) && !self.index.leaves_out(id)
+        !self.is_folded(id, record) && !self.leaves_out(id)
     }
 
     /// Draws the ticks of folded events.
@@ -117,7 +123,7 @@ impl Sheet<'_> {
             let Some(last) = last.get_mut(usize::from(record.node)).filter(|last| x >= **last + apart) else {
                 continue;
             };
-            if !self.is_on_open_lane(&record) || !self.is_folded(id, &record) || self.index.leaves_out(id) {
+            if !self.is_on_open_lane(&record) || !self.is_folded(id, &record) || self.leaves_out(id) {
                 continue;
             }
             *last = x;

@@ -1,6 +1,7 @@
 //! The ruler along the time axis: the cursor with its time, and ticks at round times.
 
 mod gaps;
+pub(super) mod skips;
 
 use super::super::scene::{Anchor, Rect, Shape};
 use super::super::theme::Ink;
@@ -48,7 +49,7 @@ impl Sheet<'_> {
             self.draw_not_to_scale();
         }
         let known_us = self.trace.last_us().max(self.shown_us().unwrap_or(0));
-        let gaps = self.index.gaps(self.view.from, self.view.to, known_us);
+        let gaps = self.with_skips(self.index.gaps(self.view.from, self.view.to, known_us));
         self.draw_gaps(&gaps, &mut taken);
         self.draw_ticks_between(&gaps, known_us, &mut taken);
     }

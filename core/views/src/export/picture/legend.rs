@@ -3,6 +3,7 @@
 use crate::diagram::font::text_width;
 use crate::diagram::marks::mark;
 use crate::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
+use crate::diagram::tear;
 use crate::diagram::theme::Ink;
 use lightcone_engine::Run;
 use lightcone_trace::frame::Ballot;
@@ -19,6 +20,7 @@ const BEHIND: f32 = 16.0;
 
 /// Entries that follow those in `KINDS`.
 const ROUTINE: &str = "routine messages";
+const TORN: &str = "events left out";
 const VOTE: &str = "vote granted";
 const REFUSED: &str = "vote refused";
 const BROKEN: &str = "violates the rule";
@@ -59,6 +61,7 @@ pub fn add(scene: &mut Scene, run: &Run) {
     };
     let others = [
         (scene.events.iter().any(|event| event.folded), stroke(), ROUTINE),
+        (scene.is_torn, tear(R, -5.0, 5.0).map(|edge| (edge, Some(Ink::Muted))).to_vec(), TORN),
         (votes(true), vote(true), VOTE),
         (votes(false), vote(false), REFUSED),
         (

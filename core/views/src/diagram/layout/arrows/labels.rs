@@ -43,8 +43,9 @@ impl Sheet<'_> {
         }
         let arrows = self.scene.arrows.clone();
         let mut said: BTreeSet<(RecordId, &str)> = BTreeSet::new();
+        let (key, other): (Vec<_>, Vec<_>) = arrows.iter().partition(|arrow| self.is_key_arrow(arrow));
         let wanted: Vec<(&ArrowPlace, String)> =
-            arrows.iter().filter_map(|arrow| Some((arrow, self.name_of(arrow)?))).collect();
+            key.into_iter().chain(other).filter_map(|arrow| Some((arrow, self.name_of(arrow)?))).collect();
         // One event may send several messages with different labels.
         let sends: Vec<RecordId> = wanted.iter().map(|(arrow, _)| self.trace.message(arrow.message).send).collect();
         let last = if wanted.len() > SEARCHED_MAX { 1 } else { WAYS.len() };
@@ -71,7 +72,8 @@ impl Sheet<'_> {
         let faint = self.is_collapsed(message.from) || self.is_collapsed(message.to);
         let middle = f32::midpoint(arrow.from.0, arrow.to.0);
         let in_sight = middle >= self.plot.x && middle <= self.plot.x + self.plot.w;
-        let stands = in_sight && !self.is_ahead(message.send) && cone != Cone::Outside && !faint;
+        let stands =
+            in_sight && !self.is_stub(arrow) && !self.is_ahead(message.send) && cone != Cone::Outside && !faint;
         let wanted = stands && !self.is_quiet(arrow.message, cone);
         wanted.then(|| self.run.message_label(arrow.message)).filter(|name| !name.is_empty())
     }

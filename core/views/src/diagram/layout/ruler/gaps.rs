@@ -37,7 +37,8 @@ impl Sheet<'_> {
         for (i, &(x, gap)) in gaps.iter().enumerate() {
             let off = if gap.open { 4.5 } else { 2.0 };
             let (top, bottom) = (self.plot.y - 9.0, self.plot.y + self.plot.h);
-            for x in [x - off, x + off] {
+            let is_torn = self.hides_events((gap.from, gap.to));
+            for x in [x - off, x + off].into_iter().filter(|_| !is_torn) {
                 let line = Shape::Line { from: (x, top), to: (x, bottom), width: 1.0, dash: Some((3.0, 3.0)) };
                 self.put(line, Ink::Muted, 0.35);
             }

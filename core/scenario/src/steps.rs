@@ -1,0 +1,86 @@
+//! The steps of a scenario: the events that its figure must contain and at which its presentation stops.
+
+use crate::Scenario;
+use lightcone_base::json::{Doc, InputError, JsonObject};
+
+/// Maximum number of steps in a scenario.
+const STEPS_MAX: usize = 200;
+/// Maximum length of a step's event and sentence, in characters. The sentence has to fit on a slide.
+const LINE_CHARS_MAX: usize = 500;
+const NOTES_CHARS_MAX: usize = 10_000;
+
+/// An event and its meaning. Steps never affect the run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step {
+    /// A reference as in guides, such as `receive P2 #1`. It is looked up when the run is shown.
+    pub event: String,
+    pub says: String,
+    /// Shown only to the speaker.
+    pub notes: String,
+    /// Whether figures must contain the event.
+    pub figure: bool,
+}
+
+impl Step {
+    fn read(doc: &Doc<'_>) -> Result<Step, InputError> {
+        let mut object = doc.object()?;
+        let step = Step {
+            event: line(&object.need("event")?)?,
+            says: line(&object.need("says")?)?,
+            notes: object.take("notes").map(|doc| text(&doc, NOTES_CHARS_MAX)).transpose()?.unwrap_or_default(),
+            figure: object.take("figure").map_or(Ok(true), |doc| doc.bool())?,
+        };
+        object.finish()?;
+        Ok(step)
+    }
+
+    pub(crate) fn json(&self) -> String {
+        let mut object = JsonObject::new();
+        object.text("event", &self.event).text("says", &self.says);
+        if !self.notes.is_empty() {
+            object.text("notes", &self.notes);
+        }
+        if !self.figure {
+            object.bool("figure", false);
+        }
+        object.end()
+    }
+}
+
+fn text(doc: &Doc<'_>, chars_max: usize) -> Result<String, InputError> {
+    let text = doc.string()?;
+    if text.chars().count() > chars_max {
+        return doc.error(format!("the text is longer than {chars_max} characters"));
+    }
+    Ok(text)
+}
+
+fn line(doc: &Doc<'_>) -> Result<String, InputError> {
+    let line = text(doc, LINE_CHARS_MAX)?;
+    if line.trim().is_empty() { doc.error("the text is empty") } else { Ok(line) }
+}
+
+pub(crate) fn read(doc: &Doc<'_>) -> Result<Vec<Step>, InputError> {
+    let items = doc.list()?;
+    if items.len() > STEPS_MAX {
+        return doc.error(format!("this scenario has {} steps; the limit is {STEPS_MAX}", items.len()));
+    }
+    items.iter().map(Step::read).collect()
+}
+
+impl Scenario {
+    /// The scenario's own steps, or else those of the built-in scenario that it equals.
+    pub fn effective_steps(&self) -> Vec<Step> {
+        if self.steps.is_empty() { self.builtin_steps().unwrap_or_default() } else { self.steps.clone() }
+    }
+
+    /// The file that a user saves. It includes a built-in scenario's steps, so that they can be edited.
+    pub fn to_editable_json(&self) -> String {
+        Scenario { steps: self.effective_steps(), ..self.clone() }.to_json()
+    }
+
+    pub(crate) fn builtin_steps(&self) -> Option<Vec<Step>> {
+        let id = self.builtin()?.id;
+        read(&Doc::parse(self.lab.spec().steps).ok()?.object().ok()?.take(id)?).ok()
+    }
+}

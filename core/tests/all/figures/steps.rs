@@ -1,0 +1,110 @@
+//! A figure contains the steps of its scenario.
+
+use crate::common::{parse, played, played_builtin};
+use lightcone_core::engine::Run;
+use lightcone_core::labs::{self, LABS};
+use lightcone_core::scenario::Scenario;
+use lightcone_core::trace::RecordId;
+use lightcone_core::views::diagram::theme::Theme;
+use lightcone_core::views::diagram::{Index, Preset, Script, figure, svg, usual};
+use lightcone_core::views::export::picture::{caption_words, captioned};
+use lightcone_core::views::guide::EventRef;
+
+fn picture(run: &Run, index: &Index, preset: Preset) -> String {
+    let view = figure(run, index, usual(run.scenario()).axis, preset, None);
+    let scene = captioned(run, index, view, &run.frame(), &caption_words(run, None));
+    assert!(preset != Preset::Slide || (scene.width / scene.height - 16.0 / 9.0).abs() < 0.01);
+    svg::write(&scene, run, index, Theme::Print, "", "")
+}
+
+/// Whether an event is drawn, and inside the clipped area.
+fn shows(svg: &str, id: RecordId) -> bool {
+    let number = |element: &str, before: &str| -> Option<f32> {
+        svg.split_once(element)?.1.split_once(before)?.1.split([' ', '"']).next()?.parse().ok()
+    };
+    let [left, width] = [" x=\"", " width=\""].map(|name| number("<clipPath", name).expect("the plot is clipped"));
+    number(&format!("data-event=\"{id}\""), "translate(").is_some_and(|x| left + 8.0 <= x && x <= left + width - 8.0)
+}
+
+#[test]
+fn every_figure_contains_the_steps_of_its_scenario() {
+    for lab in LABS {
+        for builtin in lab.spec().scenarios {
+            let name = format!("{}/{}", lab.spec().id, builtin.id);
+            let (run, index) = played(&builtin.json());
+            let script = Script::of(&run);
+            assert!(script.problems.is_empty(), "{name}: {:?}", script.problems);
+            assert!(script.events.len() >= 2, "{name} needs steps in steps.json");
+            let in_order: Vec<_> = script.events.iter().map(|event| event.step.clone()).collect();
+            assert_eq!(in_order, run.scenario().effective_steps(), "{name}");
+            assert_eq!(script.clone().with_violation(&run), script, "{name} does not explain its violation");
+            for preset in Preset::ALL {
+                let svg = picture(&run, &index, preset);
+                let names_rule = svg.contains("violated</text>") || svg.contains("violated in the end</text>");
+                assert!(names_rule || run.scenario().setup.broken.is_empty(), "{name} {preset:?} names no rule");
+                for event in script.events.iter().filter(|event| event.step.figure) {
+                    assert!(shows(&svg, event.id), "{name} {preset:?} lacks {}", event.step.event);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_figure_shows_the_outcome_that_its_title_promises() {
+    for (lab, id, events) in [
+        ("queue", "consumer-crash", ["crash w1", r#"reply w2 "tea""#]),
+        ("raft-lock", "leader-crash", ["crash S1", r#"state "leader" #2"#]),
+        ("raft-lock", "client-crash", ["crash client_A", r#"reply client_B "granted""#]),
+        ("zk-lock", "broken-watches", ["crash zk1", r#"state c3 "released""#]),
+    ] {
+        let (run, index) = played_builtin(lab, id);
+        let svg = picture(&run, &index, Preset::Page);
+        for event in events {
+            let record = EventRef::parse(event).and_then(|event| event.need(&run)).expect(id);
+            assert!(shows(&svg, record), "{id} lacks {event}");
+        }
+        assert_eq!(svg.contains("rule “stuck” violated in the end"), id == "broken-watches");
+    }
+}
+
+#[test]
+fn a_changed_run_drops_the_built_in_steps_and_still_shows_its_violation() {
+    let (run, _) = played_builtin("zk-lock", "broken-fencing");
+    let (run, index) = played(&Scenario { title: String::new(), ..run.scenario().clone() }.to_json());
+    assert_eq!(Script::of(&run), Script::default());
+    let (svg, violation) = (picture(&run, &index, Preset::Column), &run.violations()[0]);
+    assert!(shows(&svg, violation.id) && svg.contains(&format!(">{} violated<", violation.rule)));
+}
+
+fn with_steps(steps: &str) -> String {
+    let acts = r#"[{"at_ms":5,"act":{"crash":{"node":"P1"}}},{"at_ms":9,"act":{"restart":{"node":"P1"}}}]"#;
+    format!(r#"{{"format":"lightcone/1","lab":"vector-clocks","acts":{acts},"steps":[{steps}]}}"#)
+}
+
+#[test]
+fn own_steps_are_saved_and_drawn_but_not_hashed() {
+    let (run, index) = played(&with_steps(
+        r#"{"event":"restart","says":"Back again","figure":false}, {"event":"crash P2","says":"Never"},
+           {"event":"crash P1","says":"<b>Down</b>","notes":"Ask why"}"#,
+    ));
+    assert_eq!(run.hash(), played(&with_steps("")).0.hash());
+    assert_eq!(parse(&run.scenario().to_json_line()), *run.scenario());
+    assert_eq!(Script::of(&run).problems, ["Step 2 is skipped: there is no event “crash P2” in this run."]);
+    let svg = picture(&run, &index, Preset::Page);
+    assert!(svg.contains("&lt;b&gt;Down") && !svg.contains("Back again") && !svg.contains("Never"));
+}
+
+#[test]
+fn an_invalid_step_is_rejected_with_its_path() {
+    for step in [r#"{"event":"crash"}"#, r#"{"event":" ","says":"x"}"#, r#"{"event":"crash","says":"x","note":""}"#] {
+        let error = labs::parse(&with_steps(step)).expect_err(step).to_string();
+        assert!(error.contains("steps[0]"), "{error}");
+    }
+}
+
+#[test]
+fn built_in_steps_are_in_a_saved_file_but_not_in_its_link() {
+    let saved = parse(&LABS[0].spec().scenarios[0].json()).to_editable_json();
+    assert!(saved.contains("\"steps\"") && !parse(&saved).to_json_line().contains("\"steps\""));
+}

@@ -1,0 +1,94 @@
+//! The stretches of the axis that a figure skips. One that hides events is drawn as a tear.
+
+use super::Sheet;
+use crate::diagram::scene::{Point, Rect, Shape};
+use crate::diagram::theme::Ink;
+use crate::diagram::{Fold, Index, View};
+use lightcone_trace::{RecordId, Trace};
+
+/// Length of a skip in pixels, including room for the marks at its ends.
+pub(crate) const SKIP_PX: f32 = 28.0;
+/// Half the width of a tear, and the width and height of its teeth, in pixels.
+const TEAR: f32 = 2.5;
+const TOOTH: Point = (1.5, 5.0);
+
+/// The two jagged edges of a tear.
+pub(crate) fn tear(x: f32, top: f32, bottom: f32) -> [Shape; 2] {
+    [x - TEAR, x + TEAR].map(|x| {
+        let corner = |i: u32| (x + if i.is_multiple_of(2) { -TOOTH.0 } else { TOOTH.0 }, top + i as f32 * TOOTH.1);
+        Shape::Path { points: (0..=((bottom - top) / TOOTH.1) as u32).map(corner).collect(), width: 0.8 }
+    })
+}
+
+pub(in crate::diagram::layout) fn is_skipped(trace: &Trace, index: &Index, view: &View, id: RecordId) -> bool {
+    !view.excerpt.skips.is_empty() && view.excerpt.skip_at(index.units(view.axis, trace, id)).is_some()
+}
+
+impl Sheet<'_> {
+    /// Whether a record is filtered out or skipped.
+    pub(in crate::diagram::layout) fn leaves_out(&self, id: RecordId) -> bool {
+        self.index.leaves_out(id) || is_skipped(self.trace, self.index, self.view, id)
+    }
+
+    /// The x coordinate of a position. Everything inside a skip is at its centre.
+    pub(in crate::diagram::layout) fn x_between_skips(&self, units: f64) -> f32 {
+        let View { from, to, excerpt, .. } = self.view;
+        let count = excerpt.skips.len() as f32;
+        let skip_px = SKIP_PX.min(self.plot.w * 0.7 / count);
+        let scale = f64::from(self.plot.w - count * skip_px) / (to - from - excerpt.skipped()).max(1.0);
+        let (mut shown, mut x) = (units - from, self.plot.x);
+        for &(start, end) in excerpt.skips.iter().take_while(|(start, _)| *start < units) {
+            shown -= end.min(units) - start;
+            x += if units < end { skip_px / 2.0 } else { skip_px };
+        }
+        x + (shown * scale) as f32
+    }
+
+    /// Whether an arrow has a skipped end and no visible one. With a visible end, it is drawn to the tear.
+    pub(in crate::diagram::layout) fn is_skipped_arrow(&self, ends: [RecordId; 2]) -> bool {
+        let is_skipped = |id: &RecordId| is_skipped(self.trace, self.index, self.view, *id);
+        let is_in_range = |id: &RecordId| (self.plot.x..=self.plot.x + self.plot.w).contains(&self.x_of(*id));
+        ends.iter().any(is_skipped) && ends.iter().all(|id| is_skipped(id) || !is_in_range(id))
+    }
+
+    /// Whether a stretch is a skip that contains more than routine events.
+    pub(super) fn hides_events(&self, (from, to): (f64, f64)) -> bool {
+        let bound = |units: f64| self.index.bound_at(self.view.axis, self.trace, units);
+        self.view.excerpt.skips.contains(&(from, to))
+            && (bound(from)..bound(to.next_down())).any(|id| self.index.is_notable(self.trace, id))
+    }
+
+    /// Replaces the gaps inside each skip with one for the whole skip.
+    pub(super) fn with_skips(&self, mut gaps: Vec<Fold>) -> Vec<Fold> {
+        let time = |units: f64| self.index.us_at(self.view.axis, self.trace, units).round() as u64;
+        for &(from, to) in &self.view.excerpt.skips {
+            gaps.retain(|gap| gap.to <= from || to <= gap.from);
+            let skip = Fold { from_us: time(from), to_us: time(to), from, to, open: false };
+            if skip.from_us < skip.to_us {
+                gaps.insert(gaps.partition_point(|gap| gap.from < from), skip);
+            }
+        }
+        if self.view.millimetres.is_some() {
+            // A gap that only reaches into the margin separates nothing.
+            let margin = self.plot.x + SKIP_PX;
+            gaps.retain(|gap| gap.from >= self.view.from || self.x(gap.to) > margin);
+        }
+        gaps
+    }
+
+    /// Tears the lanes apart where events are left out.
+    pub(in crate::diagram::layout) fn draw_skips(&mut self) {
+        for &(from, to) in &self.view.excerpt.skips {
+            if !self.hides_events((from, to)) {
+                continue;
+            }
+            let (x, top, bottom) = (self.x(from.midpoint(to)), self.plot.y - 9.0, self.plot.y + self.plot.h);
+            let strip = Rect { x: x - TEAR, y: top, w: 2.0 * TEAR, h: bottom - top };
+            self.put(Shape::Fill(strip), Ink::Paper, 1.0);
+            for edge in tear(x, top, bottom) {
+                self.put(edge, Ink::Muted, 0.5);
+            }
+            self.scene.is_torn = true;
+        }
+    }
+}
