@@ -255,9 +255,10 @@ test('a printout has a figure, caption and legend', async ({ page }, info) => {
   await page.emulateMedia({ media: 'print' });
   await expect(paper.locator('svg')).toBeVisible();
   await expect(paper.locator('svg text').first()).toBeVisible();
-  await expect(paper.locator('figcaption')).toHaveText(/^Vector clocks\. .* Seed \d+\. .*#lab=vector-clocks&scenario=textbook$/);
-  await expect(paper.locator('dl')).toContainText('receive');
-  await expect(paper.locator('dl')).not.toContainText('restart');
+  const texts = await paper.locator('text').allTextContents();
+  expect(texts.join(' ')).toMatch(/Vector clocks\. .* Seed \d+\. .*#lab=vector-clocks&scenario=textbook/);
+  expect(texts).toContain('receive');
+  expect(texts).not.toContain('restart');
   await expect(page.locator('.page')).toBeHidden();
   await page.emulateMedia({ media: 'screen' });
   await page.evaluate(() => window.dispatchEvent(new Event('afterprint')));

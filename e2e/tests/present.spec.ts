@@ -11,7 +11,7 @@ for (const link of ['raft-lock&scenario=split-vote', 'zk-lock', 'mesi']) {
     await start(page, `?present#lab=${link}`);
     await expect(page).toHaveURL(/&t=0(&|$)/);
     const stops = [await position(page)];
-    for (let i = 0; i < 6; i++) {
+    for (let i = 0; i < 2; i++) {
       await page.keyboard.press('Space');
       await expect.poll(() => position(page)).not.toBe(stops.at(-1));
       stops.push(await position(page));
@@ -26,6 +26,55 @@ for (const link of ['raft-lock&scenario=split-vote', 'zk-lock', 'mesi']) {
     await expect.poll(() => position(page)).toBe(stops[0]);
   });
 }
+
+test('the speaker view shows notes, the next step and the time, and controls the presentation', async ({ page }) => {
+  await start(page, '?present');
+  const acts = [{ at_ms: 5, act: { crash: { node: 'P1' } } }, { at_ms: 9, act: { restart: { node: 'P1' } } }];
+  const steps = [{ event: 'crash', says: 'P1 is down.', notes: 'Ask <b>why</b>.' }, { event: 'restart', says: 'P1 is back.' }];
+  await page.evaluate((text) => window.lightcone.load(text), JSON.stringify({ format: 'lightcone/1', lab: 'vector-clocks', acts, steps }));
+  await page.keyboard.press('Home');
+  const [speaker] = await Promise.all([page.waitForEvent('popup'), page.keyboard.press('s')]);
+  const next = speaker.getByRole('region', { name: 'Next step' });
+  await expect(next).toContainText('P1 is down.');
+  await speaker.keyboard.press('Space');
+  await expect(page.getByRole('heading', { name: 'P1 is down.' })).toBeVisible();
+  await expect(speaker.getByRole('region', { name: 'Notes' })).toContainText('Ask <b>why</b>.');
+  await expect(page.getByText('Ask <b>why')).toHaveCount(0);
+  await expect(next).toContainText('P1 is back.');
+  await expect(speaker.getByRole('timer', { name: 'Elapsed time' })).not.toHaveText('0:00');
+  await page.keyboard.press('Escape');
+  await expect(speaker.getByRole('status')).toContainText('No presentation is running');
+});
+
+/** Pixels of text that are scrolled out of sight. */
+const overflow = (page: Page) => page.locator('.guide').evaluate((e) => e.scrollHeight - e.clientHeight);
+
+test('a question and its answer fit on every projector', async ({ page }) => {
+  await start(page, '?present#guide=raft-lock.2');
+  for (const state of ['.ask', '.ask.over']) {
+    await expect(page.locator(state)).toBeVisible();
+    for (const [width, height] of [[1920, 1080], [1280, 720], [1024, 768]] as const) {
+      await page.setViewportSize({ width, height });
+      await expect.poll(() => overflow(page)).toBe(0);
+    }
+    await page.keyboard.press('Space');
+  }
+});
+
+test('Space shows the rest of a long question before its answer', async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 300 });
+  await start(page, '?present#guide=raft-lock.2');
+  const choice = page.getByRole('button', { name: 'S5', exact: true });
+  await expect(choice).toBeEnabled();
+  await expect(choice).not.toBeInViewport();
+  while ((await page.locator('.guide').evaluate((e) => e.scrollTop)) < (await overflow(page)) - 1) {
+    await page.keyboard.press('Space');
+    await expect(choice).toBeEnabled();
+  }
+  await expect(choice).toBeInViewport();
+  await page.keyboard.press('Space');
+  await expect(choice).toBeDisabled();
+});
 
 test('in a guide, ← hides the answer again and Home goes to the first step', async ({ page }) => {
   await start(page, '?present#guide=raft-lock.2');

@@ -21,6 +21,7 @@ mod window;
 pub(crate) use acts::{ActRow, read_millis};
 pub(crate) use branching::History;
 pub(crate) use kept::Kept;
+pub(crate) use moments::Talk;
 
 use crate::model::branches::{BranchId, Compare, Tree};
 use crate::model::load::Load;
@@ -443,6 +444,8 @@ impl Session {
             veil: self.selection.veil,
             left_out: Vec::new(),
             millimetres: None,
+            excerpt: diagram::Excerpt::default(),
+            fade_idle: false,
         };
         if let Some(finder) = &self.look.finder {
             let (first, end) = diagram::visible(self.run.trace(), &self.index, &view);

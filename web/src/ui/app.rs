@@ -209,6 +209,7 @@ impl Component for App {
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
+        self.fit_presentation();
         let drawn = (self.store.read().compare().is_some(), self.alone, self.log.read().open, self.presented_px());
         if self.canvases.rendered(drawn) {
             // The diagrams were resized.
@@ -415,7 +416,7 @@ impl App {
         }
         let session = &*self.store.read();
         let zoom = self.mode.zoom();
-        let view = session.view((w / zoom) as f32, (h / zoom) as f32);
+        let view = self.for_audience(session.view((w / zoom) as f32, (h / zoom) as f32));
         let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
         self.paint_other(session, &mut scene, &view);
         paint(&ctx, &scene, self.theme, scale * zoom);

@@ -18,7 +18,7 @@ pub(crate) use branch_menu::BranchMenu;
 pub(crate) use drop::{Drop, close, close_when_left};
 pub(crate) use exercise::Exercises;
 pub(crate) use header::Header;
-pub(crate) use help::{Help, MARKS};
+pub(crate) use help::Help;
 pub(crate) use leaving::{ExportDialog, use_modal};
 pub(crate) use moments::MomentsMenu;
 pub(crate) use save_view::SaveView;

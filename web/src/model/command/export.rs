@@ -9,8 +9,10 @@ use lightcone_core::views::export::{Form, Source};
 pub(crate) enum What {
     /// The visible part.
     Seen,
-    /// The events leading to a violation or to the scenario's key moment.
+    /// The scenario's steps and its violation, with as much context as fits.
     Telling,
+    /// The same, between edges that the user has moved.
+    Trimmed,
     /// Everything simulated so far.
     Whole,
     /// A time range, inclusive.
@@ -24,14 +26,14 @@ pub(crate) enum What {
 pub(crate) struct Choice {
     pub form: Form,
     pub what: What,
-    /// The range for [`What::Stretch`].
+    /// The range for [`What::Stretch`] and [`What::Trimmed`].
     pub stretch_us: (u64, u64),
     /// `None` uses the size on screen.
     pub size: Option<Preset>,
     pub theme: Theme,
     /// PNG pixels per picture unit, from 1 to 4.
     pub scale: u8,
-    /// Adds lab, title and seed below the picture.
+    /// Adds the legend, title, seed and steps below the picture.
     pub caption: bool,
     /// Adds the run's link to the caption.
     pub link: bool,
@@ -59,6 +61,24 @@ impl Choice {
     pub(crate) fn figure() -> Choice {
         let first = Choice::first(Theme::Print);
         Choice { form: Form::Png, what: What::Telling, size: Some(Preset::Page), caption: true, ..first }
+    }
+
+    pub(crate) fn is_highlights(&self) -> bool {
+        matches!(self.what, What::Telling | What::Trimmed)
+    }
+
+    /// Whether [`Self::stretch_us`] applies.
+    pub(crate) fn has_edges(&self) -> bool {
+        matches!(self.what, What::Stretch | What::Trimmed)
+    }
+
+    pub(crate) fn is_backwards(&self) -> bool {
+        self.has_edges() && self.stretch_us.0 >= self.stretch_us.1
+    }
+
+    /// The options after the user has moved an edge.
+    pub(crate) fn with_edges(self, stretch_us: (u64, u64)) -> Choice {
+        Choice { what: if self.is_highlights() { What::Trimmed } else { What::Stretch }, stretch_us, ..self }
     }
 
     pub(crate) fn is_picture(&self) -> bool {

@@ -30,6 +30,8 @@ pub(crate) enum GuideCommand {
     },
     /// Moves through a presentation.
     Slide(Slide),
+    /// Opens the speaker view in a second window.
+    SpeakerView,
 }
 
 /// Where a key leads in a presentation.

@@ -31,11 +31,6 @@ impl Goal {
         Goal { at_us: run.trace().record(id).at_us, position: Some(id + 1), choose: [None, None] }
     }
 
-    pub(crate) fn cursor(session: &Session) -> Goal {
-        let (run, at_us) = (session.run(), session.view_us() as u64);
-        Goal { at_us, position: Some(run.position()), choose: [None, None] }
-    }
-
     /// Jumps to the goal.
     pub(crate) fn reach(self, session: &mut Session) {
         session.pause();

@@ -1,10 +1,12 @@
-//! Key moments of a run: a scenario's scripted steps, or else events such as a crash, a timeout or a new leader.
+//! Key moments of a run: a scenario's scripted chapters, or else events such as a crash, a timeout or a new leader.
 
 mod present;
 
+pub(crate) use present::Talk;
+
 use super::Session;
 use lightcone_core::labs::former_moments;
-use lightcone_core::tables::Step;
+use lightcone_core::tables::Chapter;
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{ProcessFrame, Sign};
 use lightcone_core::views::diagram::Moment;
@@ -15,10 +17,10 @@ const ASKED_MAX: usize = 40;
 const KNOWN_MAX: u32 = 50_000;
 
 impl Session {
-    /// The built-in scenario's scripted steps, if any.
-    pub(crate) fn moments(&self) -> Vec<&'static Step> {
+    /// The built-in scenario's scripted chapters, if any.
+    pub(crate) fn moments(&self) -> Vec<&'static Chapter> {
         let Some(builtin) = self.builtin() else { return Vec::new() };
-        self.lab().spec().steps.iter().filter(|step| step.scenario == builtin.id).collect()
+        self.lab().spec().chapters.iter().filter(|chapter| chapter.scenario == builtin.id).collect()
     }
 
     /// The key moments known so far, in time order.

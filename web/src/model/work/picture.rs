@@ -8,9 +8,11 @@ use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::trace::RecordId;
 use lightcone_core::views::diagram::scene::Scene;
-use lightcone_core::views::diagram::{Axis, Index, Only, Orientation, Preset, View, figure, lay_out, stretch, svg};
+use lightcone_core::views::diagram::{
+    Index, Only, Orientation, Preset, View, excerpt, figure, highlights, lay_out, stretch, svg,
+};
 use lightcone_core::views::export::Form;
-use lightcone_core::views::export::picture::{add_caption, add_legend, caption_height, caption_words, tex, typst};
+use lightcone_core::views::export::picture::{caption_words, captioned, tex, typst};
 
 /// Four lines at column width.
 pub(crate) const CAPTION_LINK_CHARS: usize = 240;
@@ -19,42 +21,60 @@ const PLAY_SECONDS: f32 = 10.0;
 /// Margin at each end of a screen-sized picture, as a fraction of the range.
 const MARGIN: f64 = 0.02;
 
+/// The share of a screen-sized picture that highlights fill, which leaves room for names and labels.
+const SCREEN_FILL: f32 = 0.65;
+
 pub(crate) struct Picture {
     pub scene: Scene,
-    /// A separate index, if the picture has only part of the run.
-    own: Option<Index>,
+    /// The times at its edges.
+    pub edges_us: (u64, u64),
+    source: Source,
+}
+
+/// The run and index to export, where they differ from the session's.
+pub(crate) struct Source {
+    run: Option<Run>,
+    index: Option<Index>,
+}
+
+impl Source {
+    pub(crate) fn of(s: &Session, what: What) -> Source {
+        let run = match what {
+            What::Seen => None,
+            // These must not depend on how far the user has played.
+            What::Telling | What::Trimmed | What::Stretch => Some(s.completed_run()),
+            What::Whole | What::Past => s.in_the_past().then(|| s.known_run()),
+        };
+        let shown = run.as_ref().unwrap_or(s.run());
+        let index = if what == What::Past {
+            Some(Index::only_of(shown, Only::past_of(shown, &chosen(s))))
+        } else {
+            (shown.trace().len() > s.run().trace().len()).then(|| Index::of(shown))
+        };
+        Source { run, index }
+    }
+
+    pub(crate) fn get<'a>(&'a self, s: &'a Session) -> (&'a Run, &'a Index) {
+        (self.run.as_ref().unwrap_or(s.run()), self.index.as_ref().unwrap_or(s.index()))
+    }
 }
 
 /// Lays out a picture. `seen` is the diagram's size on screen in pixels; `link` is for the caption.
 pub(crate) fn picture(s: &Session, choice: &Choice, seen: (f32, f32), link: Option<&str>) -> Picture {
-    // Only `What::Seen` depends on the cursor. The others show everything simulated so far.
-    let whole = (choice.what != What::Seen && s.in_the_past()).then(|| {
-        let mut run = s.run().fork();
-        run.seek(run.trace().len());
-        run
-    });
-    let run = whole.as_ref().unwrap_or(s.run());
-    let frame = if whole.is_some() { &run.frame() } else { s.frame() };
-    let own = (choice.what == What::Past).then(|| Index::only_of(run, Only::past_of(run, &chosen(s))));
-    let index = own.as_ref().unwrap_or_else(|| s.index());
-    let mut view = match choice.size {
+    let source = Source::of(s, choice.what);
+    let (run, index) = source.get(s);
+    let view = match choice.size {
         Some(preset) => for_paper(s, run, index, choice, preset),
         None => for_screen(s, run, index, choice, seen),
     };
-    let caption = choice.caption.then(|| caption_words(s.run(), link.filter(|_| choice.link)));
-    if let (Some(text), Some(Preset::Slide)) = (&caption, choice.size) {
-        // A slide has a fixed height.
-        view.height -= caption_height(view.width, text);
-    }
-    let mut scene = lay_out(run, index, &view, frame);
-    if let Some(text) = caption {
-        // A slide has no room for a legend.
-        if choice.size != Some(Preset::Slide) {
-            add_legend(&mut scene, s.run());
-        }
-        add_caption(&mut scene, &text);
-    }
-    Picture { scene, own }
+    let time = |units: f64| index.us_at(view.axis, run.trace(), units).clamp(0.0, s.end_us()) as u64;
+    let edges_us = if choice.has_edges() { choice.stretch_us } else { (time(view.from), time(view.to)) };
+    let scene = if choice.caption {
+        captioned(run, index, view, &run.frame(), &caption_words(run, link.filter(|_| choice.link)))
+    } else {
+        lay_out(run, index, &view, &run.frame())
+    };
+    Picture { scene, edges_us, source }
 }
 
 impl Picture {
@@ -63,10 +83,10 @@ impl Picture {
         let (scene, theme, title) = (&self.scene, choice.theme, s.title());
         match choice.form {
             Form::Svg => {
-                let index = self.own.as_ref().unwrap_or_else(|| s.index());
+                let (run, index) = self.source.get(s);
                 Some(match choice.plays {
-                    true => svg::write_playing(scene, s.run(), index, theme, &title, PLAY_SECONDS),
-                    false => svg::write(scene, s.run(), index, theme, &title, &s.scenario().to_json()),
+                    true => svg::write_playing(scene, run, index, theme, &title, PLAY_SECONDS),
+                    false => svg::write(scene, run, index, theme, &title, &s.scenario().to_json()),
                 })
             }
             Form::Tex => Some(tex::write(scene, theme, &title)),
@@ -84,18 +104,20 @@ fn chosen(s: &Session) -> Vec<RecordId> {
 }
 
 /// The range to show, in axis units; `None` if the included records determine it.
-fn units(s: &Session, index: &Index, choice: &Choice, axis: Axis) -> Option<(f64, f64)> {
+fn units(s: &Session, run: &Run, index: &Index, choice: &Choice) -> Option<(f64, f64)> {
     let (from_us, to_us) = choice.stretch_us;
     match choice.what {
         What::Seen => Some(s.window()),
         What::Whole => Some((0.0, s.end_units())),
-        What::Stretch => Some(stretch(s.run(), index, axis, from_us, to_us)),
+        What::Stretch | What::Trimmed => Some(stretch(run, index, s.axis(), from_us, to_us)),
         What::Past | What::Telling => None,
     }
 }
 
 fn for_paper(s: &Session, run: &Run, index: &Index, choice: &Choice, preset: Preset) -> View {
-    let mut view = figure(run, index, s.axis(), preset, units(s, index, choice, s.axis()));
+    let choose = if choice.is_highlights() { highlights } else { figure };
+    let mut view = choose(run, index, s.axis(), preset, units(s, run, index, choice));
+    view.excerpt.events.retain(|event| event.id < run.position());
     (view.labels, view.folded) = (s.labels(), s.folds());
     view.hidden = s.hidden().to_vec();
     view
@@ -126,12 +148,14 @@ fn for_screen(s: &Session, run: &Run, index: &Index, choice: &Choice, size: (f32
         let place = |id| index.units(s.axis(), s.run().trace(), id);
         (place(first), place(last))
     });
-    let telling = (choice.what == What::Telling).then(|| {
-        let view = figure(run, index, s.axis(), Preset::Page, None);
-        (view.from, view.to)
-    });
-    let (from, to) = ends.or(telling).or_else(|| units(s, index, choice, s.axis())).unwrap_or_else(|| s.window());
-    let margin = ((to - from) * MARGIN).max(1.0);
+    let mut range = ends.or_else(|| units(s, run, index, choice));
+    if choice.is_highlights() {
+        let length = if view.orientation == Orientation::Down { view.height } else { view.width };
+        let (found, excerpt) = excerpt(run, index, s.axis(), f64::from(length * SCREEN_FILL), range);
+        (range, view.excerpt, view.lit) = (Some(found), excerpt, run.blamed());
+    }
+    let (from, to) = range.unwrap_or_else(|| s.window());
+    let margin = ((to - from - view.excerpt.skipped()) * MARGIN).max(1.0);
     (view.from, view.to) = (from - margin, to + margin);
     view.left_out = only.map(Only::lanes_left_out).unwrap_or_default();
     // The cut and search hits refer to the whole run.
@@ -143,7 +167,9 @@ fn for_screen(s: &Session, run: &Run, index: &Index, choice: &Choice, size: (f32
 
 /// The records for a text export.
 pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
-    let (trace, everything) = (s.run().trace(), Vec::new());
+    let source = Source::of(s, choice.what);
+    let (run, index) = source.get(s);
+    let (trace, everything) = (run.trace(), Vec::new());
     let (from_us, to_us) = choice.stretch_us;
     match choice.what {
         What::Seen => {
@@ -155,18 +181,25 @@ pub(crate) fn records(s: &Session, choice: &Choice) -> Chosen {
             Chosen { first, end: bound(to).max(first), hidden, past_of: Vec::new() }
         }
         What::Telling => {
-            let view = figure(s.run(), s.index(), s.axis(), Preset::Page, None);
-            let bound = |units: f64| s.index().bound_at(s.axis(), trace, units);
+            let view = figure(run, index, s.axis(), Preset::Page, None);
+            let bound = |units: f64| index.bound_at(s.axis(), trace, units);
             let first = bound(view.from);
             Chosen { first, end: bound(view.to).max(first), hidden: everything, past_of: Vec::new() }
         }
         What::Whole => Chosen { first: 0, end: trace.len(), hidden: everything, past_of: Vec::new() },
-        What::Stretch => {
+        What::Stretch | What::Trimmed => {
             let first = trace.first_at(from_us);
             Chosen { first, end: trace.count_until(to_us).max(first), hidden: everything, past_of: Vec::new() }
         }
         What::Past => Chosen { first: 0, end: trace.len(), hidden: everything, past_of: chosen(s) },
     }
+}
+
+/// The text of a format that lists records.
+pub(crate) fn records_text(s: &Session, choice: &Choice) -> String {
+    let source = Source::of(s, choice.what);
+    let (run, _) = source.get(s);
+    choice.form.of_records(run, &records(s, choice).ids(run)).unwrap_or_default()
 }
 
 /// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.

@@ -32,7 +32,11 @@ impl App {
         let name = s.builtin_id().unwrap_or(s.lab().spec().id);
         let text = s.scenario().to_json();
         match form {
-            Form::Scenario => platform::save_text(&text, &format!("{name}.lightcone.json"), "application/json"),
+            Form::Scenario => platform::save_text(
+                &s.scenario().to_editable_json(),
+                &format!("{name}.lightcone.json"),
+                "application/json",
+            ),
             Form::Metrics => {
                 let end_us = s.end_us() as u64;
                 let text = series::csv(&series::charts(s.run(), end_us), end_us);

@@ -43,8 +43,7 @@ pub(super) struct Guidance {
     pub player: Option<PlayerRef>,
     /// Where the current animation stops.
     pub goal: Option<Goal>,
-    /// The cursor before each step of a presentation.
-    presented: Vec<Goal>,
+    presentation: present::Presentation,
 }
 
 impl Guidance {
@@ -56,7 +55,6 @@ impl Guidance {
 
     pub(super) fn forget_run(&mut self) {
         self.goal = None;
-        self.presented.clear();
     }
 
     /// Jumps to the goal. Returns whether there was one.
@@ -139,16 +137,18 @@ impl App {
                 Ok(())
             }
             GuideCommand::Present { enabled: true } => {
-                self.mode = Mode::Present;
+                self.start_presentation();
                 self.show_tab(Tab::Lab);
                 Ok(())
             }
             GuideCommand::Present { enabled: false } => {
                 self.mode = Mode::Usual;
+                self.store.change(Session::restore_stops);
                 platform::forget_query();
                 Ok(())
             }
             GuideCommand::Slide(slide) => self.go_to_slide(slide),
+            GuideCommand::SpeakerView => return self.open_speaker_view(),
         };
         self.pacing.restart_clock();
         if let Err(what) = done {
@@ -203,7 +203,7 @@ impl App {
         // The user may have switched labs meanwhile.
         let lab = self.with_player(|player, _| player.lab_of(step)).flatten();
         self.go_to_lab(lab)?;
-        let goal = self.move_by_player(|player, s| player.enter(s, step, may_move()));
+        let goal = self.move_by_player(|player, s| player.enter(s, step, self.may_animate()));
         self.guidance.goal = goal.transpose()?.flatten();
         let first = self.with_player(|player, _| player.points.first().copied()).flatten();
         if let Some(tab) = first.and_then(Self::tab_of) {
@@ -276,7 +276,7 @@ impl App {
             Some(player) => {
                 html! { <GuidePanel model={model.clone()} player={player.clone()} {present} on={on.clone()} /> }
             }
-            None if present => html! { <Presented model={model.clone()} /> },
+            None if present => html! { <Presented model={model.clone()} talk={self.talk()} /> },
             None => html! {},
         }
     }

@@ -2,7 +2,6 @@
 
 use super::{App, Msg};
 use crate::model::command::{Command, Tab};
-use crate::model::guide::GuideCommand;
 use crate::model::layout::{Layout, Slot, Stage};
 use crate::model::session::{Session, read_millis};
 use crate::model::work::Told;
@@ -158,8 +157,7 @@ impl App {
             return html! { <button class="alone-end" onclick={on.reform(|_| Command::Alone)}>{ "Show all panels" }</button> };
         }
         if self.mode == Mode::Present {
-            let onclick = on.reform(|_: MouseEvent| Command::Guide(GuideCommand::Present { enabled: false }));
-            return html! { <button class="present-end" {onclick} aria-label="Exit presentation">{ "×" }</button> };
+            return self.speaker_controls(on);
         }
         if !self.mode.is_embedded() {
             return html! {};

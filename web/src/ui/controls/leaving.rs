@@ -1,12 +1,15 @@
 //! The export dialog.
 
+mod edges;
+
 use super::{Typed, is_checked, segmented};
 use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::command::export::{Choice, ExportCommand, What};
 use crate::model::session::{Session, read_millis};
-use crate::model::work::picture::{CAPTION_LINK_CHARS, caption_link, picture, records};
+use crate::model::work::picture::{CAPTION_LINK_CHARS, caption_link, picture, records, records_text};
 use crate::platform::{self, paint};
+use edges::Edges;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::views::diagram::Preset;
@@ -81,14 +84,16 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
     // The browser can also close it, for example with a phone's Back button.
     let onclose = props.on.reform(|_: Event| Command::Leave(ExportCommand::Close));
     html! {
-        <dialog class="dialog leaving" aria-label="Export" ref={place} {onclose}>
+        <dialog class="dialog leaving export" aria-label="Export" ref={place} {onclose}>
             <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
-            <h2>{ "Export" }</h2>
-            { picks(PICTURES, "Image formats") }{ picks(TEXTS, "Text formats") }
-            <p class="says">{ says(now.form) }</p>
-            { whats(&s, now, &update) }
-            if now.is_picture() { { looks(&s, now, &update) } }
-            <Preview model={props.model.clone()} choice={now} seen={props.seen} />
+            <div>
+                <h2>{ "Export" }</h2>
+                { picks(PICTURES, "Image formats") }{ picks(TEXTS, "Text formats") }
+                <p class="says">{ says(now.form) }</p>
+                { whats(&s, now, &update) }
+                if now.is_picture() { { looks(&s, now, &update) } }
+            </div>
+            <Preview model={props.model.clone()} choice={now} seen={props.seen} {update} />
             { buttons(&s, now, &props.on) }
         </dialog>
     }
@@ -137,8 +142,8 @@ fn whats(s: &Session, now: Choice, update: &Callback<Choice>) -> Html {
         }
     };
     html! { <>
-        <div class="row"><span>{ "Range" }</span>{ segmented("Range", &whats, now.what, update.reform(move |what| Choice { what, ..now })) }</div>
-        if now.what == What::Stretch {
+        <div class="row"><span>{ "Range" }</span>{ segmented("Range", &whats, if now.is_highlights() { What::Telling } else { now.what }, update.reform(move |what| Choice { what, ..now })) }</div>
+        if now.has_edges() {
             <div class="pair">
                 { edge("From", now.stretch_us.0, |c, us| Choice { stretch_us: (us, c.stretch_us.1), ..c }) }
                 { edge("to", now.stretch_us.1, |c, us| Choice { stretch_us: (c.stretch_us.0, us), ..c }) }
@@ -180,7 +185,7 @@ fn buttons(s: &Session, now: Choice, on: &Callback<Command>) -> Html {
         let onclick = on.reform(move |_: MouseEvent| Command::Leave(command));
         html! { <button {class} {onclick} disabled={why_not.is_some()} title={why_not}>{ text }</button> }
     };
-    let backwards = now.what == What::Stretch && now.stretch_us.0 >= now.stretch_us.1;
+    let backwards = now.is_backwards();
     let why_not = backwards.then_some("The range must end after it starts.");
     let long = !now.is_picture() && records(s, &now).len() > TEXT_RECORDS_MAX;
     let no_text = why_not.or_else(|| long.then_some("This text is too long for the clipboard. Save it as a file."));
@@ -199,6 +204,7 @@ struct PreviewProps {
     model: Model,
     choice: Choice,
     seen: (f32, f32),
+    update: Callback<Choice>,
 }
 
 #[component]
@@ -206,11 +212,14 @@ fn Preview(props: &PreviewProps) -> Html {
     let canvas = use_node_ref();
     let s = props.model.get();
     let choice = props.choice;
-    let backwards = choice.what == What::Stretch && choice.stretch_us.0 >= choice.stretch_us.1;
-    let scene = (choice.is_picture() && !backwards).then(|| {
-        let link = caption_link(&s, &platform::base());
-        picture(&s, &choice, props.seen, link.as_deref()).scene
-    });
+    let backwards = choice.is_backwards();
+    let (scene, edges_us) = (choice.is_picture() && !backwards)
+        .then(|| {
+            let link = caption_link(&s, &platform::base());
+            let made = picture(&s, &choice, props.seen, link.as_deref());
+            (made.scene, made.edges_us)
+        })
+        .unzip();
     let size = scene.as_ref().map(|scene| size_words(scene, &choice));
     let wide = scene.as_ref().map_or(0.0, shown_px);
     {
@@ -228,6 +237,9 @@ fn Preview(props: &PreviewProps) -> Html {
         return html! {
             <figure class="preview">
                 <canvas ref={canvas} style={format!("width:{wide}px")} role="img" aria-label="Export preview"></canvas>
+                if let Some(edges_us) = edges_us.filter(|_| choice.what != What::Past) {
+                    <Edges model={props.model.clone()} {edges_us} on={props.update.reform(move |edges| choice.with_edges(edges))} />
+                }
                 <figcaption>{ size }</figcaption>
             </figure>
         };
@@ -237,7 +249,7 @@ fn Preview(props: &PreviewProps) -> Html {
     if chosen.len() > TEXT_RECORDS_MAX {
         return html! { <p class="says">{ format!("The range has {count} events, so the file will be written in the background.") }</p> };
     }
-    let text = choice.form.of_records(s.run(), &chosen.ids(s.run())).unwrap_or_default();
+    let text = records_text(&s, &choice);
     let lines: Vec<&str> = text.lines().take(TEXT_LINES).collect();
     let more = text.lines().count() - lines.len();
     html! {

@@ -5,7 +5,7 @@ use crate::model::session::Session;
 use crate::ui::controls::Props;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::protocol::How;
-use lightcone_core::tables::Step;
+use lightcone_core::tables::Chapter;
 use yew::prelude::*;
 
 /// The first nine situations have number keys.
@@ -46,9 +46,9 @@ pub(crate) fn Situations(props: &Props) -> Html {
 }
 
 /// One button per step, and the description of the last one reached.
-fn steps(moments: &[&'static Step], view_us: f64, on: &Callback<Command>) -> Html {
+fn steps(moments: &[&'static Chapter], view_us: f64, on: &Callback<Command>) -> Html {
     let reached = moments.iter().rposition(|m| m.at_us as f64 <= view_us);
-    let button = |(place, moment): (usize, &&'static Step)| {
+    let button = |(place, moment): (usize, &&'static Chapter)| {
         let at_us = moment.at_us as f64;
         let onclick = on.reform(move |_: MouseEvent| Command::Visit(at_us));
         html! { <button {onclick} title={moment.says} aria-pressed={(reached == Some(place)).to_string()}>{ moment.name }</button> }
@@ -56,7 +56,7 @@ fn steps(moments: &[&'static Step], view_us: f64, on: &Callback<Command>) -> Htm
     let says = reached.map_or_else(
         || "Press Page Down to go to the next step.".into(),
         |place| {
-            let Step { at_us, says, .. } = moments[place];
+            let Chapter { at_us, says, .. } = moments[place];
             // The description may no longer hold, so give its time.
             if view_us > *at_us as f64 + 1.0 {
                 format!("At {} ms: {says}", millis_text(*at_us))

@@ -34,6 +34,7 @@ fn rebase(own: Scenario, base: &Scenario, new: &Scenario) -> Scenario {
         setup: pick(own.setup, &base.setup, &new.setup),
         network: pick(own.network, &base.network, &new.network),
         until_us: pick(own.until_us, &base.until_us, &new.until_us),
+        steps: own.steps,
         acts: if new.acts == base.acts { own.acts } else { merged },
     }
 }

@@ -100,6 +100,14 @@ fn a_caption_says_where_the_run_is_and_a_slide_stays_as_high_as_it_is() {
 }
 
 #[test]
+fn highlights_do_not_depend_on_how_far_the_run_has_played() {
+    let (fresh, figure) = (Session::new(first_scenario()), Choice::figure());
+    assert_eq!(picture(&fresh, &figure, SEEN, None).scene, picture(&played(), &figure, SEEN, None).scene);
+    let table = Choice { form: Form::Csv, ..figure };
+    assert_eq!(records_text(&fresh, &table), records_text(&played(), &table));
+}
+
+#[test]
 fn a_run_by_hand_has_a_link_of_its_own() {
     let mut s = played();
     assert!(!short_link(&s).contains("z="));

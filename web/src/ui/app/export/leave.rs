@@ -1,11 +1,11 @@
 //! Executes the commands of the export dialog.
 
 use super::{App, TRACE_AT_ONCE};
-use crate::model::command::export::{Choice, ExportCommand, Line};
+use crate::model::command::export::{Choice, ExportCommand, Line, What};
 use crate::model::session::Session;
 use crate::model::work::Job;
 use crate::model::work::embed::html;
-use crate::model::work::picture::{Picture, caption_link, picture, records};
+use crate::model::work::picture::{Picture, caption_link, picture, records, records_text};
 use crate::platform::{self, paint};
 use crate::ui::app::address::Kept;
 use crate::ui::app::{Msg, SAVE_FILE};
@@ -31,6 +31,9 @@ impl App {
                 let mut choice = self.dialogs.last_export.unwrap_or_else(|| Choice::first(self.theme));
                 let axis_us = |units| s.index().us_at(s.axis(), s.run().trace(), units).clamp(0.0, s.end_us()) as u64;
                 choice.stretch_us = (axis_us(s.window().0), axis_us(s.window().1));
+                if choice.what == What::Trimmed {
+                    choice.what = What::Telling;
+                }
                 Some(choice)
             }
             _ => None,
@@ -97,12 +100,15 @@ impl App {
             (records(&s, choice), s.scenario(), s.run().trace().len())
         };
         if chosen.len() > TRACE_AT_ONCE {
-            self.start_work(ctx, &Job::Records { scenario, known, form, chosen }, name, form.mime());
+            self.start_work(
+                ctx,
+                &Job::Records { scenario, known: known.max(chosen.end), form, chosen },
+                name,
+                form.mime(),
+            );
             return;
         }
-        let s = self.store.read();
-        let text = form.of_records(s.run(), &chosen.ids(s.run())).unwrap_or_default();
-        platform::save_text(&text, &name, form.mime());
+        platform::save_text(&records_text(&self.store.read(), choice), &name, form.mime());
     }
 
     /// Downloads a PNG, or reports that it is too large.
@@ -171,8 +177,7 @@ impl App {
         let text = if choice.is_picture() {
             self.picture(choice).text(&self.store.read(), choice)
         } else {
-            let s = self.store.read();
-            choice.form.of_records(s.run(), &records(&s, choice).ids(s.run()))
+            Some(records_text(&self.store.read(), choice))
         };
         let link = ctx.link().clone();
         platform::copy(&text.unwrap_or_default(), move |worked| link.send_message(copied("text", worked)));

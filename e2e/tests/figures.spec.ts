@@ -1,0 +1,35 @@
+// Figures in the export dialog and on paper.
+import { readFileSync } from 'node:fs';
+import { expect, test } from '../fixtures.ts';
+import { start } from '../helpers.ts';
+
+test('highlights reach beyond the cursor, and their edges can be moved', async ({ page }) => {
+  await start(page, '#lab=raft-lock&scenario=leader-crash&t=0');
+  const dialog = page.getByRole('dialog', { name: 'Export' });
+  const open = async () => {
+    await page.getByText('File', { exact: true }).click();
+    await page.getByRole('button', { name: 'Export…' }).click();
+  };
+  const save = async () => {
+    const [file] = await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save file' }).click()]);
+    return readFileSync(await file.path(), 'utf8');
+  };
+  await open();
+  for (const name of ['Highlights', 'Page, 170 mm']) await dialog.getByRole('button', { name }).click();
+  const before = await save();
+  expect(before).toContain('S1 crashes');
+  expect(before).not.toContain('S1 starts');
+  await open();
+  await dialog.getByRole('slider', { name: 'Left edge' }).press('Home');
+  await expect(dialog.getByLabel('From')).toHaveValue('0');
+  const after = await save();
+  expect(after).toContain('S1 crashes');
+  expect(after).toContain('S1 starts');
+});
+
+test('a run with many lanes prints on one page', async ({ page }) => {
+  await start(page, '#lab=zk-lock&scenario=herd&t=0');
+  for (const paper of [{ format: 'A4' }, { format: 'Letter', landscape: true }]) {
+    expect((await page.pdf(paper)).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1);
+  }
+});
