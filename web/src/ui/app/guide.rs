@@ -54,8 +54,7 @@ pub(super) struct Guidance {
     stored: Option<Results>,
     /// Where the current animation stops.
     pub goal: Option<Goal>,
-    /// The cursor before each step of a presentation.
-    presented: Vec<Goal>,
+    presentation: present::Presentation,
 }
 
 impl Guidance {
@@ -67,7 +66,6 @@ impl Guidance {
 
     pub(super) fn forget_run(&mut self) {
         self.goal = None;
-        self.presented.clear();
     }
 
     /// Jumps to the goal. Returns whether there was one.
@@ -147,16 +145,18 @@ impl App {
                 Ok(())
             }
             GuideCommand::Present { enabled: true } => {
-                self.mode = Mode::Present;
+                self.start_presentation();
                 self.show_tab(Tab::Lab);
                 Ok(())
             }
             GuideCommand::Present { enabled: false } => {
                 self.mode = Mode::Usual;
+                self.store.change(Session::restore_stops);
                 platform::forget_query();
                 Ok(())
             }
             GuideCommand::Slide(slide) => self.go_to_slide(slide),
+            GuideCommand::SpeakerView => return self.open_speaker_view(),
         };
         self.pacing.restart_clock();
         if let Err(what) = done {
@@ -202,7 +202,7 @@ impl App {
         // The user may have switched labs meanwhile.
         let lab = self.with_player(|player, _| player.lab_of(step)).flatten();
         self.go_to_lab(lab)?;
-        let goal = self.move_by_player(|player, s| player.enter(s, step, may_move()));
+        let goal = self.move_by_player(|player, s| player.enter(s, step, self.may_animate()));
         self.guidance.goal = goal.transpose()?.flatten();
         self.show_what_the_step_mentions();
         Ok(())
@@ -263,7 +263,7 @@ impl App {
             Some(player) => {
                 html! { <GuidePanel model={model.clone()} player={player.clone()} {present} on={on.clone()} /> }
             }
-            None if present => html! { <Presented model={model.clone()} /> },
+            None if present => html! { <Presented model={model.clone()} talk={self.talk()} /> },
             None => html! {},
         }
     }

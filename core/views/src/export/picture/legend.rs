@@ -3,6 +3,7 @@
 use crate::diagram::font::text_width;
 use crate::diagram::marks::mark;
 use crate::diagram::scene::{Anchor, Item, Point, Rect, Scene, Shape};
+use crate::diagram::tear;
 use crate::diagram::theme::Ink;
 use lightcone_engine::Run;
 use lightcone_trace::frame::Ballot;
@@ -22,12 +23,14 @@ const BEHIND: f32 = 16.0;
 pub enum Symbol {
     Event(Kind),
     Routine,
+    /// A figure skips events here.
+    Tear,
     Vote { granted: bool },
     Violation,
 }
 
 /// All symbols in legend order.
-const SYMBOLS: [(Symbol, &str); 18] = [
+const SYMBOLS: [(Symbol, &str); 19] = [
     (Symbol::Event(Kind::Request), "request"),
     (Symbol::Event(Kind::Reply), "reply"),
     (Symbol::Event(Kind::Local), "local event"),
@@ -43,6 +46,7 @@ const SYMBOLS: [(Symbol, &str); 18] = [
     (Symbol::Event(Kind::Resume), "resume"),
     (Symbol::Event(Kind::Drop), "lost"),
     (Symbol::Routine, "routine messages"),
+    (Symbol::Tear, "events left out"),
     (Symbol::Vote { granted: true }, "vote granted"),
     (Symbol::Vote { granted: false }, "vote refused"),
     (Symbol::Violation, "violates the rule"),
@@ -64,7 +68,7 @@ impl Symbol {
         let losses = ends.map(|end| record(end).kind).filter(|kind| *kind == Kind::Drop).map(Symbol::Event);
         let votes = scene.ballots.iter().filter_map(|(_, id)| Symbol::of_vote(run, *id));
         let seen: Vec<Symbol> =
-            events.chain(losses).chain(votes).chain(has_rings(scene).then_some(Symbol::Violation)).collect();
+            events.chain(losses).chain(votes).chain(scene.is_torn.then_some(Symbol::Tear)).chain(has_rings(scene).then_some(Symbol::Violation)).collect();
         SYMBOLS.into_iter().filter(|(symbol, _)| seen.contains(symbol)).collect()
     }
 
@@ -78,6 +82,7 @@ impl Symbol {
         match self {
             Symbol::Event(own) => own == kind && (!folded || kind == Kind::Drop),
             Symbol::Routine => folded,
+Symbol::Tear => false,
             Symbol::Vote { .. } => kind == Kind::Receive && Symbol::of_vote(run, id) == Some(self),
             Symbol::Violation => kind == Kind::Violation,
         }
@@ -99,6 +104,7 @@ impl Symbol {
             Symbol::Event(kind @ (Kind::Request | Kind::Reply)) => mark(kind, (R, R * 2.0), R),
             Symbol::Event(kind) => mark(kind, (R, 0.0), R),
             Symbol::Routine => stroke(),
+Symbol::Tear => tear(R, -5.0, 5.0).map(|edge| (edge, Some(Ink::Muted))).to_vec(),
             Symbol::Vote { granted } => vote(granted),
             Symbol::Violation => vec![(Shape::Ring { at: (R, 0.0), r: R, width: 2.0, filled: false }, Some(Ink::Bad))],
         }

@@ -120,6 +120,7 @@ impl App {
         }
         self.guidance.stored = may_store.then(|| player.results.clone());
         self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
+        self.show_what_the_step_mentions();
         if restored { Ok(()) } else { self.enter(step) }
     }
 
