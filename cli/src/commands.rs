@@ -9,3 +9,4 @@ pub(crate) mod manual;
 pub(crate) mod memory_trace;
 pub(crate) mod render;
 pub(crate) mod run;
+pub(crate) mod sheet;

@@ -12,7 +12,7 @@ mod usage;
 mod values;
 
 use clap::{CommandFactory, FromArgMatches, Parser};
-use commands::{exercise, explore, history, import, labs, manual, memory_trace, render, run};
+use commands::{exercise, explore, history, import, labs, manual, memory_trace, render, run, sheet};
 use std::process::ExitCode;
 use terminal::{Failure, unusable};
 
@@ -30,6 +30,8 @@ enum Command {
     Render(render::Options),
     /// Generate an exercise sheet and its answers
     Exercise(exercise::Options),
+    /// Make sheets with several tasks for a class, and their key
+    Sheet(sheet::Options),
     /// Read a program's log and work out the order of its events
     Import(import::Options),
     /// Check whether a history of operations is linearizable
@@ -45,7 +47,7 @@ enum Command {
 /// The commands by task, as `--help` lists them.
 const GROUPS: &[usage::Group] = &[
     ("Simulate", &["labs", "run", "explore"]),
-    ("Make figures and exercises", &["render", "exercise"]),
+    ("Make figures and exercises", &["render", "exercise", "sheet"]),
     ("Check your own programs", &["import", "history", "memory-trace"]),
     ("Set up your shell", &["completions", "man"]),
 ];
@@ -68,6 +70,7 @@ fn dispatch() -> Result<(), Failure> {
         Command::Explore(options) => explore::command(&options),
         Command::Render(options) => render::command(&options),
         Command::Exercise(options) => exercise::command(&options),
+        Command::Sheet(options) => sheet::command(&options),
         Command::Import(options) => import::command(&options),
         Command::History(options) => history::command(&options),
         Command::MemoryTrace(options) => memory_trace::command(&options),

@@ -4,14 +4,16 @@ use crate::output::{is_stdout, write_file};
 use crate::terminal::{Failure, unusable, warn};
 use crate::values::one_of;
 use lightcone_core::views::diagram::scene::Scene;
+use lightcone_core::views::diagram::svg::write_plain;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::pdf::{self, Faces};
 use lightcone_core::views::export::picture::{tex, typst};
 use resvg::{tiny_skia, usvg};
+use std::collections::BTreeSet;
 use std::io::IsTerminal;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, OnceLock};
 
 const PICTURES: [Form; 5] = [Form::Svg, Form::Png, Form::Pdf, Form::Tex, Form::Typst];
 /// PNG pixels per picture unit.
@@ -21,7 +23,7 @@ static REGULAR: &[u8] = include_bytes!("../../static/fonts/lightcone-sans-400.tt
 static SEMIBOLD: &[u8] = include_bytes!("../../static/fonts/lightcone-sans-600.ttf");
 
 /// The fonts to embed in a PDF.
-pub(crate) const FACES: Faces = Faces { regular: REGULAR, semibold: SEMIBOLD };
+pub(crate) const FACES: Faces = Faces { regular: REGULAR, semibold: SEMIBOLD, rasterise };
 
 /// The largest width or height that common viewers can open.
 const SIDE_PX_MAX: f32 = 16_384.0;
@@ -35,14 +37,34 @@ pub(crate) fn unwritable(why: &dyn std::fmt::Display) -> Failure {
     unusable(format!("cannot write the figure: {why}"))
 }
 
-/// Writes a PDF, with a warning if the font lacks a character.
+/// Writes a one-page PDF.
 pub(crate) fn pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
-    if let Some(letter) = pdf::lacks(scene, REGULAR) {
-        warn(format!(
-            "characters missing from the PDF font, such as {letter:?}, appear as boxes; use .svg or .png instead"
-        ));
-    }
     pdf::write(scene, theme, title, FACES)
+}
+
+/// Paints a line of a PDF with the system's fonts, and warns if they lack a character too.
+fn rasterise(scene: &Scene, scale: f32) -> Option<Vec<u8>> {
+    static FONTS: OnceLock<Arc<usvg::fontdb::Database>> = OnceLock::new();
+    static WARNED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    let (fonts, svg) = (FONTS.get_or_init(|| fonts(scene)), write_plain(scene, Theme::Print, ""));
+    for node in tree(&svg, fonts).ok()?.root().children() {
+        if let usvg::Node::Text(text) = node
+            && text.layouted().iter().flat_map(|span| &span.positioned_glyphs).any(|glyph| glyph.id.0 == 0)
+            && let line = text.chunks().iter().map(usvg::TextChunk::text).collect::<String>()
+            && WARNED.lock().ok()?.insert(line.clone())
+        {
+            warn(format!(
+                "the installed fonts cannot draw all of \"{line}\", so the PDF shows boxes; install a font for this script"
+            ));
+        }
+    }
+    paint(&svg, fonts, scale).ok().map(tiny_skia::Pixmap::take)
+}
+
+fn tree(svg: &str, fonts: &Arc<usvg::fontdb::Database>) -> Result<usvg::Tree, Failure> {
+    let options =
+        usvg::Options { fontdb: Arc::clone(fonts), font_family: "Lightcone Sans".into(), ..usvg::Options::default() };
+    usvg::Tree::from_str(svg, &options).map_err(|e| unusable(format!("cannot render the figure: {e}")))
 }
 
 /// The bundled font, plus the system's fonts if the scene needs characters that it lacks.
@@ -51,24 +73,23 @@ pub(crate) fn fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
     fonts.load_font_data(REGULAR.to_vec());
     fonts.load_font_data(SEMIBOLD.to_vec());
     if pdf::lacks(scene, REGULAR).is_some() {
-        let own: Vec<usvg::fontdb::ID> = fonts.faces().map(|face| face.id).collect();
-        fonts.load_system_fonts();
-        // Fallback takes the first face that has the character, whatever its style, so keep only regular faces.
+        let mut system = usvg::fontdb::Database::new();
+        system.load_system_fonts();
+        // Fallback takes the first face that has the character, whatever its style, so keep only regular faces, sans-serif
+        // ones first.
         let is_plain = |face: &usvg::fontdb::FaceInfo| {
             face.style == usvg::fontdb::Style::Normal && face.weight == usvg::fontdb::Weight::NORMAL
         };
-        let odd = fonts.faces().filter(|face| !own.contains(&face.id) && !is_plain(face));
-        let odd: Vec<usvg::fontdb::ID> = odd.map(|face| face.id).collect();
-        odd.into_iter().for_each(|id| fonts.remove_face(id));
+        let mut faces: Vec<_> = system.faces().filter(|face| is_plain(face)).cloned().collect();
+        faces.sort_by_key(|face| (!face.post_script_name.contains("Sans"), face.monospaced));
+        faces.into_iter().for_each(|face| _ = fonts.push_face_info(face));
     }
     Arc::new(fonts)
 }
 
 /// Rasterises an SVG.
 pub(crate) fn paint(svg: &str, fonts: &Arc<usvg::fontdb::Database>, scale: f32) -> Result<tiny_skia::Pixmap, Failure> {
-    let options =
-        usvg::Options { fontdb: Arc::clone(fonts), font_family: "Lightcone Sans".into(), ..usvg::Options::default() };
-    let tree = usvg::Tree::from_str(svg, &options).map_err(|e| unusable(format!("cannot render the figure: {e}")))?;
+    let tree = tree(svg, fonts)?;
     let (w, h) = (tree.size().width() * scale, tree.size().height() * scale);
     if w > SIDE_PX_MAX || h > SIDE_PX_MAX {
         return Err(unusable(format!("the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side")));

@@ -90,3 +90,26 @@ fn a_class_gets_a_page_for_each_in_one_file() {
     let refused = lightcone(&["exercise", "vector-clocks", "--sheets", "30", "-o", "class.svg"]);
     assert!(complaint(&refused).contains("only a PDF can hold several sheets"), "{}", complaint(&refused));
 }
+
+#[test]
+fn a_sheet_file_gives_a_class_its_sheets_and_one_key() {
+    let plan = |task: &str| file("plan.json", &format!(r#"{{"format":"lightcone-sheet/1","tasks":[{{{task}}}]}}"#));
+    let names = file("names.csv", "\u{feff}Name;Seed\r\nZoë Dvořák;5\r\nИван;6\r\n");
+    let [pdf, key] = ["handout.pdf", "key.csv"].map(|name| file(name, ""));
+    let make = |task: &str| lightcone(&["sheet", &plan(task), "--names", &names, "-o", &pdf, "--answers", &key]);
+    let output = make(r#""lab":"mesi","kind":"states","points":10"#);
+    assert!(output.status.success(), "{}", complaint(&output));
+    for (task, words) in [
+        (r#""lab":"mesi","kind":"hold-back""#, "task 1: the mesi lab has no exercises of kind hold-back"),
+        (r#""lab":"paxos","kind":"cut""#, "task 1: there is no lab"),
+        (r#""lab":"mesi","kind":"cut","level":4"#, "$.tasks[0].level"),
+        (r#""kind":"cut""#, "$.tasks[0]: a task needs either"),
+    ] {
+        let output = make(task);
+        assert!(output.status.code() == Some(2) && complaint(&output).contains(words), "{}", complaint(&output));
+    }
+    let [pdf, key] = [pdf, key].map(|path| String::from_utf8_lossy(&std::fs::read(path).expect("a file")).into_owned());
+    // Only the Cyrillic name needs the system's fonts, in the heading and in the footer.
+    assert!(pdf.contains("/Count 2") && pdf.matches("/ImageMask true").count() == 2);
+    assert!(key.contains("Points,Q1,Q2,Q3,Q4,Q5\nZoë Dvořák,5,1,10,") && key.contains("\nИван,6,1,10,"), "{key}");
+}

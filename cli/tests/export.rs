@@ -12,6 +12,7 @@ use std::process::Command;
 
 const FACES: Faces = Faces {
     regular: include_bytes!("../../static/fonts/lightcone-sans-400.ttf"),
+    rasterise: |_, _| None,
     semibold: include_bytes!("../../static/fonts/lightcone-sans-600.ttf"),
 };
 

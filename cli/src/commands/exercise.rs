@@ -10,7 +10,8 @@ use lightcone_core::labs::{self, find};
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::diagram::svg;
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::exercise::{Exercise, Level};
+use lightcone_core::views::document::Page;
+use lightcone_core::views::exercise::{Edition, Exercise, Level, Recipe};
 use lightcone_core::views::export::Form;
 use lightcone_core::views::export::picture::pdf;
 use std::path::{Path, PathBuf};
@@ -19,7 +20,7 @@ use std::path::{Path, PathBuf};
 const SHEETS_MAX: u64 = 1_000;
 
 #[derive(clap::Args)]
-#[command(after_help = "Example:\n  lightcone exercise vector-clocks --kind cut -o sheet.pdf --answers key.pdf")]
+#[command(after_help = "Example:\n  lightcone exercise vector-clocks --edition 2 -o sheet.pdf --answers key.pdf")]
 pub(crate) struct Options {
     /// Base the questions on a random run of this lab or Python program
     lab: Option<String>,
@@ -35,6 +36,9 @@ pub(crate) struct Options {
     /// Random seed; the same seed gives the same exercise
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = number(0, u64::MAX))]
     seed: u64,
+    /// 2 spreads the answers evenly and has no idle processes; 1 matches existing answer keys
+    #[arg(long, default_value = "1", value_parser = one_of(["1", "2"], [Edition::First, Edition::Second]), hide_possible_values = true)]
+    edition: Edition,
     /// Put N sheets with consecutive seeds into one PDF
     #[arg(long = "sheets", value_name = "N", default_value_t = 1, value_parser = number(1, SHEETS_MAX))]
     count: u64,
@@ -82,10 +86,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 fn draw(exercises: &[Exercise], with_answers: bool, out: &Path, options: &Options) -> Result<(), Failure> {
     let (form, theme) = (options.format.of(out)?, options.theme);
     let title = exercises.first().map_or("", Exercise::title);
-    let scenes: Vec<_> = exercises.iter().map(|exercise| exercise.sheet(with_answers)).collect();
-    match scenes.as_slice() {
-        [scene] => picture::save(out, form, scene, theme, title, || svg::write_plain(scene, theme, title)),
-        scenes => write_file(out, &pdf::write_pages(scenes, theme, title, picture::FACES)),
+    let pages: Vec<Page> = exercises.iter().map(|exercise| exercise.sheet(with_answers).into()).collect();
+    match pages.as_slice() {
+        [Page { scene, .. }] => picture::save(out, form, scene, theme, title, || svg::write_plain(scene, theme, title)),
+        pages => write_file(out, &pdf::write_pages(pages, theme, title, picture::FACES)),
     }
 }
 
@@ -102,15 +106,15 @@ fn make(options: &Options, seed: u64) -> Result<Exercise, Failure> {
         })
     });
     let lab = lab.transpose()?;
-    let Options { kind, level, .. } = *options;
+    let recipe = Recipe { kind: options.kind, level: options.level, seed, edition: options.edition };
     let Some(file) = options.file.as_deref() else {
         let lab = lab.ok_or_else(|| unusable("exercise needs a lab, or --run SCENARIO"))?;
-        return Exercise::random(lab, kind, level, seed).map_err(unusable);
+        return Exercise::random(lab, recipe).map_err(unusable);
     };
     let scenario = scenario(file)?;
     if let Some(lab) = lab.filter(|lab| lab.spec().id != scenario.lab.spec().id) {
         let (found, asked) = (scenario.lab.spec().id, lab.spec().id);
         return Err(unusable(format!("--run: {file} is a scenario for {found}, not {asked}")));
     }
-    Exercise::of(&run(scenario), kind, level, seed).map_err(|what| unusable(format!("{file}: {what}")))
+    Exercise::of(&run(scenario), recipe).map_err(|what| unusable(format!("{file}: {what}")))
 }

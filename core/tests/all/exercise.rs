@@ -1,5 +1,7 @@
 //! Solves exercises independently, using only the information given to the student.
 
+mod sheets;
+
 use crate::common::{all_cases, cases};
 use lightcone_core::engine::run;
 use lightcone_core::labs::{LABS, parse};
@@ -7,7 +9,7 @@ use lightcone_core::protocol::Lab;
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::diagram::font::text_width;
 use lightcone_core::views::diagram::scene::{Anchor, Rect, Shape};
-use lightcone_core::views::exercise::{Exercise, Level, Question};
+use lightcone_core::views::exercise::{Edition, Exercise, Level, Question, Recipe};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +20,10 @@ fn all_kinds() -> impl Iterator<Item = (&'static dyn Lab, ExerciseKind, Level)> 
         lab.spec().exercises.all().flat_map(move |kind| Level::ALL.map(|level| (lab, kind, level)))
     };
     LABS.iter().flat_map(kinds)
+}
+
+fn recipe(kind: ExerciseKind, level: Level, seed: u64) -> Recipe {
+    Recipe { kind, level, seed, edition: Edition::First }
 }
 
 type Clocks = BTreeMap<String, Vec<u32>>;
@@ -292,7 +298,8 @@ fn who_reads_only_what_is_given_of_random_runs_comes_to_the_same_answers() {
             for seed in 0..cases(if all_cases() { 10_000 } else { 320 }).div_ceil(labs) {
                 // Neighbouring labs have different seeds.
                 let seed = seed * 1_000 + number;
-                let exercise = Exercise::random(*lab, kind, level, seed).expect("a random run has something to ask");
+                let exercise =
+                    Exercise::random(*lab, recipe(kind, level, seed)).expect("a random run has something to ask");
                 said.entry(kind.name()).or_default().extend(hold(&exercise));
                 *made.entry((kind.name(), u8::from(level))).or_default() += 1;
             }
@@ -310,8 +317,12 @@ fn the_same_holds_of_the_beginning_of_every_scenario() {
         for builtin in lab.spec().scenarios {
             let run = run(parse(&builtin.json()).expect("a scenario"));
             for (kind, level) in lab.spec().exercises.all().flat_map(|k| Level::ALL.map(|l| (k, l))) {
-                let Ok(exercise) = Exercise::of(&run, kind, level, 1) else { continue };
+                let Ok(exercise) = Exercise::of(&run, recipe(kind, level, 1)) else { continue };
                 hold(&exercise);
+                hold(
+                    &Exercise::of(&run, Recipe { edition: Edition::Second, ..recipe(kind, level, 1) })
+                        .expect("the same run"),
+                );
                 made += 1;
             }
         }
@@ -324,7 +335,7 @@ fn another_seed_is_another_exercise_and_the_same_one_the_same() {
     for lab in LABS {
         let mut seen = BTreeSet::new();
         for seed in 0..20 {
-            let make = || Exercise::random(*lab, ExerciseKind::Clocks, Level::Two, seed).expect("an exercise");
+            let make = || Exercise::random(*lab, recipe(ExerciseKind::Clocks, Level::Two, seed)).expect("an exercise");
             let (exercise, again) = (make(), make());
             assert_eq!(exercise.json(), again.json());
             let Exercise { lanes, messages, questions, .. } = exercise;
@@ -336,10 +347,10 @@ fn another_seed_is_another_exercise_and_the_same_one_the_same() {
 #[test]
 fn the_run_in_the_data_is_the_one_that_it_is_about() {
     let lab = LABS[0];
-    let exercise = Exercise::random(lab, ExerciseKind::Cut, Level::Three, 7).expect("an exercise");
+    let exercise = Exercise::random(lab, recipe(ExerciseKind::Cut, Level::Three, 7)).expect("an exercise");
     let data: Value = serde_json::from_str(&exercise.json().expect("it is written")).expect("JSON");
     let run = run(parse(&data["scenario"].to_string()).expect("a scenario"));
-    assert_eq!(Exercise::of(&run, ExerciseKind::Cut, Level::Three, 7), Ok(exercise));
+    assert_eq!(Exercise::of(&run, recipe(ExerciseKind::Cut, Level::Three, 7)), Ok(exercise));
     assert!(data["messages"].as_array().expect("messages").len() > 3);
 }
 
@@ -383,7 +394,7 @@ fn ground(shape: &Shape) -> Option<(Rect, &str)> {
 fn on_a_sheet_no_text_lies_on_another_and_all_of_it_is_on_the_page() {
     for (lab, kind, level) in all_kinds() {
         for seed in 0..cases(6) {
-            let exercise = Exercise::random(lab, kind, level, seed).expect("an exercise");
+            let exercise = Exercise::random(lab, recipe(kind, level, seed)).expect("an exercise");
             for with_answers in [false, true] {
                 let sheet = exercise.sheet(with_answers);
                 let texts: Vec<(Rect, &str)> = sheet.items.iter().filter_map(|item| ground(&item.shape)).collect();
@@ -405,7 +416,7 @@ fn on_a_sheet_no_text_lies_on_another_and_all_of_it_is_on_the_page() {
 #[test]
 fn a_right_answer_is_right_in_every_notation() {
     use ExerciseKind::{Clocks, HoldBack, Order, Relation, States};
-    let cases: [(ExerciseKind, &str, &[&str], &[&str]); 6] = [
+    let cases: [(ExerciseKind, &str, &[&str], &[&str]); 8] = [
         (Clocks, "(3,0,1)", &["3 0 1", "[3, 0, 1]", "<3,0,1>", "(3,0,1)."], &["3 0", "301", "(3,1,0)"]),
         (
             Order,
@@ -416,15 +427,39 @@ fn a_right_answer_is_right_in_every_notation() {
         (HoldBack, "a, b", &["b and a", "{a, b}", "a b."], &["a", "ab", "a, c"]),
         (States, "M, I", &["MI", "m/i", "M and I"], &["IM", "M", "M, S"]),
         (States, "candidate 1", &["candidate, term 1", "Candidate term 1"], &["candidate 2", "candidate1"]),
-        (Relation, "→", &["→"], &["", "←", "∥"]),
+        (Relation, "→", &["→", "->", " --> ", "a.1->b.2", "B.2 <- A.1"], &["", "←", "∥", "<-", "<->", "B.2 -> A.1"]),
+        (Relation, "←", &["<-", "B.2 → A.1"], &["->", "||", "A.1 <- B.3"]),
+        (Relation, "∥", &["||", "Concurrent", "B.2||A.1"], &["", "|", "->"]),
     ];
     for (kind, right, same, other) in cases {
-        let question = Question { id: "q1".into(), about: Vec::new(), text: String::new(), accept: vec![right.into()] };
+        let question =
+            Question { about: vec!["A.1".into(), "B.2".into()], accept: vec![right.into()], ..Question::default() };
         for given in same {
             assert!(question.accepts(given, kind), "{given} is {right}");
         }
         for given in other {
             assert!(!question.accepts(given, kind), "{given} is not {right}");
         }
+    }
+}
+
+#[test]
+fn a_wrong_answer_is_explained_by_its_own_mistake() {
+    use ExerciseKind::{Clocks, Cut, Order, Relation};
+    let run = run(parse(&LABS[0].spec().scenarios[0].json()).expect("the textbook example"));
+    for (kind, about, right, given, reason) in [
+        (Clocks, "P3.2", "(2, 3, 2)", "3 3 2", "The latest news from P1 to get here was sent at its event number 2."),
+        (Clocks, "P3.2", "(2, 3, 2)", "2 3 1", "P3 has had 2 events, counting this one."),
+        (Clocks, "P3.2", "(2, 3, 2)", "2 3", "The clock needs one number each for P1, P2 and P3."),
+        (Relation, "P2.2 P1.1", "←", "||", "P1.1 happened before P2.2: follow the path P1.1 → P1.2 → P2.1 → P2.2."),
+        (Relation, "P1.3 P3.2", "∥", "->", "No path along lanes and arrows leads from P1.3 to P3.2 or back"),
+        (Order, "P1.1 P2.3 P3.2", "P1.1, P2.3, P3.2", "P1.1 P3.2 P2.3", "P2.3 happened before P3.2"),
+        (Cut, "P1.1 P2.3 P3.0", "m1", "consistent", "m1 is received inside the cut, at P2.1, but sent outside"),
+        (Cut, "P1.1 P2.3 P3.0", "m1", "m2", "m2 is sent inside the cut and not received inside it."),
+    ] {
+        let exercise = Exercise::of(&run, recipe(kind, Level::Two, 1)).expect("an exercise");
+        let about = about.split(' ').map(String::from).collect();
+        let text = exercise.explain(&Question { about, accept: vec![right.into()], ..Question::default() }, given);
+        assert!(text.starts_with(reason), "{given}: {text}");
     }
 }

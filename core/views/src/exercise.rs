@@ -4,9 +4,12 @@
 //! timestamps.
 
 mod ask;
+mod explain;
 mod given;
 mod paper;
 mod plan;
+mod select;
+pub mod sheet;
 
 use given::Given;
 use lightcone_base::random::{Dice, Purpose, draw};
@@ -18,16 +21,47 @@ use lightcone_trace::Kind;
 use serde::ser::Error;
 use serde::{Serialize, Serializer};
 use serde_json::value::RawValue;
-use std::collections::BTreeMap;
 use strum::VariantArray;
 
 /// Maximum number of questions per exercise.
 pub const QUESTIONS: usize = 6;
+/// The answers to a question about a relation: before, after and concurrent.
+pub const RELATIONS: [&str; 3] = ["→", "←", "∥"];
 /// Number of events in an ordering question.
 const ORDERED: usize = 4;
 /// Random runs to try until one fits the level. Protocol-specific exercises need more.
 const ATTEMPTS: u64 = 30;
 const ATTEMPTS_OWN: u64 = 200;
+/// The same in edition 2, which is more demanding.
+const ATTEMPTS_EVEN: u64 = 1_500;
+/// An exercise uses only the start of a run, so simulating more records than this is pointless.
+const RECORDS_MAX: u32 = 4_000;
+
+/// The version of the generator. Within an edition, a seed always gives the same questions and answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(into = "u8")]
+pub enum Edition {
+    /// For links and commands that name no edition.
+    First = 1,
+    /// Spreads the answers evenly, avoids obvious questions and has no processes without events.
+    Second = 2,
+}
+
+impl From<Edition> for u8 {
+    fn from(edition: Edition) -> u8 {
+        edition as u8
+    }
+}
+
+/// Determines an exercise, together with a lab or a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Recipe {
+    pub kind: ExerciseKind,
+    pub level: Level,
+    /// Selects the questions, and the run if it is random.
+    pub seed: u64,
+    pub edition: Edition,
+}
 
 /// Difficulty: the number of events and processes, and how the network behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, VariantArray)]
@@ -129,7 +163,7 @@ pub struct Message {
 }
 
 /// A question with all its correct answers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Default, Serialize)]
 pub struct Question {
     /// `q1`, `q2` and so on.
     pub id: String,
@@ -146,31 +180,77 @@ pub struct Question {
     /// - hold-back: the letters of the waiting multicasts, or `none`
     /// - states: `candidate 2`, or the comma-separated states of all processes
     pub accept: Vec<String>,
+    /// The reason for the answer, if it takes the protocol to find it. See [`Exercise::explain`].
+    #[serde(skip)]
+    pub reason: String,
 }
 
 impl Question {
+    /// For a relation: the options to tick, and the index of the correct one.
+    fn relation_choices(&self) -> ([String; 3], usize) {
+        let (a, b) = (&self.about[0], &self.about[1]);
+        let correct = RELATIONS.iter().take_while(|sign| **sign != self.accept[0]).count();
+        ([format!("{a} → {b}"), format!("{b} → {a}"), "concurrent".into()], correct)
+    }
+
     /// Whether an answer is correct. Ignores case, punctuation, filler words and the order of held-back messages.
     pub fn accepts(&self, given: &str, kind: ExerciseKind) -> bool {
-        // In a relation, the arrow is the answer, not a separator.
-        let between = if kind == ExerciseKind::Relation { ",;()" } else { ",;()[]{}<>|/→≺" };
-        let plain = |text: &str| {
-            let text = text.to_lowercase().replace("->", " ");
-            let parts = text.split(|c: char| c.is_whitespace() || between.contains(c));
-            let parts =
-                parts.map(|part| part.trim_end_matches('.')).filter(|part| !["", "and", "then", "term"].contains(part));
-            let mut parts: Vec<String> = parts.map(str::to_string).collect();
-            if kind == ExerciseKind::HoldBack {
-                parts.sort_unstable();
+        let mut given = words(given, kind);
+        // A relation may be written out, in either direction: `P2.1 <- P1.3`.
+        if let (ExerciseKind::Relation, [a, b], [first, sign, second]) = (kind, &self.about[..], &given[..]) {
+            let names = [a.to_lowercase(), b.to_lowercase()];
+            if names == [first.as_str(), second] {
+                given = vec![sign.clone()];
+            } else if names == [second.as_str(), first] {
+                given = vec![if sign == "→" { "←".into() } else { sign.replace('←', "→") }];
             }
-            parts
-        };
-        let given = plain(given);
-        self.accept.iter().map(|right| plain(right)).any(|right| {
+        }
+        self.accept.iter().map(|right| words(right, kind)).any(|right| {
             // One-letter states, as in MESI, need no separators.
             let letters = right.iter().all(|part| part.len() == 1 && part.chars().all(char::is_alphabetic));
             right == given || letters && kind == ExerciseKind::States && right.concat() == given.concat()
         })
     }
+}
+
+/// Splits an answer into words in a normal form.
+fn words(answer: &str, kind: ExerciseKind) -> Vec<String> {
+    // Phones turn two hyphens into a dash.
+    let text = answer.to_lowercase().replace(['–', '—'], "-").replace("--", "-").replace("->", "→");
+    let text = text.replace("<-", "←").replace("||", "∥");
+    let text = RELATIONS.iter().fold(text, |text, sign| text.replace(sign, &format!(" {sign} ")));
+    // In a relation, the arrow is the answer, not a separator.
+    let between = if kind == ExerciseKind::Relation { ",;()" } else { ",;()[]{}<>|∥/→≺" };
+    let parts = text.split(|c: char| c.is_whitespace() || between.contains(c)).map(|part| part.trim_end_matches('.'));
+    let parts = parts.filter(|part| !["", "and", "then", "term"].contains(part)).map(|part| match part {
+        "‖" | "concurrent" => "∥",
+        "yes" => "consistent",
+        part => part,
+    });
+    let mut parts: Vec<String> = parts.map(str::to_string).collect();
+    if kind == ExerciseKind::HoldBack {
+        parts.sort_unstable();
+    }
+    parts
+}
+
+/// The process and the number in an event's id.
+fn split_id(event: &str) -> (&str, usize) {
+    event.rsplit_once('.').map_or((event, 0), |(process, number)| (process, number.parse().unwrap_or(0)))
+}
+
+/// Whether an event is inside the cut that ends at the events in `cut`.
+fn is_inside(event: &str, cut: &[String]) -> bool {
+    let (process, number) = split_id(event);
+    cut.iter().map(|last| split_id(last)).any(|last| last.0 == process && number <= last.1)
+}
+
+/// Simulates as much of a scenario as an exercise needs.
+pub fn start_of(scenario: Scenario) -> Run {
+    let until_us = scenario.until_us;
+    let mut run = Run::new(scenario);
+    run.seek_time(until_us, RECORDS_MAX);
+    run
 }
 
 /// An exercise with its answers.
@@ -180,6 +260,7 @@ pub struct Exercise {
     pub level: Level,
     /// Selects the questions, and the run if it is random.
     pub seed: u64,
+    pub edition: Edition,
     #[serde(serialize_with = "as_file")]
     pub scenario: Scenario,
     pub lanes: Vec<Lane>,
@@ -197,7 +278,7 @@ impl Exercise {
     ///
     /// # Errors
     /// If the lab has no exercises of this kind, or the run is unsuitable.
-    pub fn of(run: &Run, kind: ExerciseKind, level: Level, seed: u64) -> Result<Exercise, String> {
+    pub fn of(run: &Run, Recipe { kind, level, seed, edition }: Recipe) -> Result<Exercise, String> {
         let spec = run.scenario().lab.spec();
         has(spec, kind)?;
         let own = spec.exercises.own(kind);
@@ -213,38 +294,68 @@ impl Exercise {
             let kind = kind.name();
             return Err(format!("the start of this run is not suitable for questions of kind {kind}"));
         }
-        // Turns form a table, so keep all of them in order.
-        let mut questions = if by_turns { asked } else { pick(asked, kind, &mut dice) };
+        let Given { lanes, messages, ids, .. } = given;
+        let mut exercise = Exercise { kind, level, seed, edition, scenario, lanes, messages, questions: Vec::new() };
+        exercise.questions = match edition {
+            // Turns form a table, so keep all of them in order.
+            _ if by_turns => asked,
+            Edition::First => select::pick(asked, kind, &mut dice),
+            Edition::Second => exercise.pick_evenly(asked, &mut dice),
+        };
+        let record = |question: &Question| ids.iter().find(|(_, id)| **id == question.about[0]).map(|(id, _)| *id);
         if matches!(kind, ExerciseKind::Clocks | ExerciseKind::HoldBack | ExerciseKind::States) {
-            questions.sort_by_key(|question| given.place(&question.about[0]));
+            exercise.questions.sort_by_key(record);
         }
-        for (i, question) in questions.iter_mut().enumerate() {
+        for (i, question) in exercise.questions.iter_mut().enumerate() {
             question.id = format!("q{}", i + 1);
+            question.reason = match (kind, record(question)) {
+                (ExerciseKind::HoldBack, Some(event)) => explain::why_held(run, event, &question.accept[0]),
+                (ExerciseKind::States, Some(event)) if !by_turns => explain::why_role(run, event).unwrap_or_default(),
+                _ => String::new(),
+            };
         }
-        let Given { lanes, messages, .. } = given;
-        Ok(Exercise { kind, level, seed, scenario, lanes, messages, questions })
+        // A protocol's rules count idle processes too, for example towards a majority.
+        if edition == Edition::Second && own.is_none() {
+            exercise.remove_idle_lanes();
+        }
+        Ok(exercise)
     }
 
     /// An exercise about the first random run that fits the level, or else the best one tried. Deterministic.
     ///
     /// # Errors
     /// If the lab has no exercises of this kind, or no run yields a question.
-    pub fn random(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, seed: u64) -> Result<Exercise, String> {
+    pub fn random(lab: &'static dyn Lab, recipe: Recipe) -> Result<Exercise, String> {
+        let Recipe { kind, level, seed, edition } = recipe;
         has(lab.spec(), kind)?;
-        let mut best: Result<Exercise, String> = Err(String::new());
-        let attempts = if lab.spec().exercises.own(kind).is_some() { ATTEMPTS_OWN } else { ATTEMPTS };
+        let attempts = match (edition, lab.spec().exercises.own(kind)) {
+            // Programs are too slow for many attempts.
+            (Edition::Second, _) if lab.spec().program.is_none() => ATTEMPTS_EVEN,
+            (_, Some(_)) => ATTEMPTS_OWN,
+            (_, None) => ATTEMPTS,
+        };
+        let mut best = (0, Err(String::new()));
         for attempt in 0..attempts {
             // 32 bits are short enough to type, and exact in every JSON parser.
             let run_seed = draw(seed, Purpose::Explore, kind as u32, u8::from(level).into(), attempt) >> 32;
-            let exercise = Exercise::of(&run(plan::scenario(lab, kind, level, run_seed)), kind, level, seed);
-            if exercise.as_ref().is_ok_and(Exercise::fits) {
+            let mut scenario = plan::scenario(lab, kind, level, run_seed);
+            if edition == Edition::Second {
+                plan::vary_delays(&mut scenario, kind, attempt);
+            }
+            let exercise = Exercise::of(&run(scenario), recipe);
+            let score = exercise.as_ref().map_or(0, |exercise| match edition {
+                Edition::First if exercise.fits() => usize::MAX,
+                Edition::First => exercise.worth(),
+                Edition::Second => usize::MAX - exercise.shortfall(attempt),
+            });
+            if score == usize::MAX {
                 return exercise;
             }
-            if best.as_ref().map_or(0, Exercise::worth) <= exercise.as_ref().map_or(0, Exercise::worth) {
-                best = exercise;
+            if score >= best.0 {
+                best = (score, exercise);
             }
         }
-        best
+        best.1
     }
 
     /// The exercise as one line of JSON.
@@ -252,36 +363,19 @@ impl Exercise {
         serde_json::to_string(self).map_err(|e| e.to_string())
     }
 
-    /// Whether it has enough questions, distinct answers, events and receipts for its level.
-    fn fits(&self) -> bool {
-        let own = self.scenario.lab.spec().exercises.own(self.kind);
-        let given = self.level.given(own);
-        if own.is_some_and(|own| !own.turns.is_empty()) {
-            return self.questions.len() == given && self.answers() > given / 2;
-        }
-        let full = self.questions.len() == QUESTIONS && self.answers() >= 2;
-        let events: usize = self.lanes.iter().map(|lane| lane.events.len()).sum();
-        let received = self.messages.iter().filter(|message| !message.received.is_empty()).count();
-        full && events == given && received * 4 >= events && self.idle() <= QUESTIONS / 2
+    /// All events, lane by lane.
+    fn events(&self) -> impl Iterator<Item = &Event> {
+        self.lanes.iter().flat_map(|lane| &lane.events)
     }
 
-    /// A score for choosing among exercises that do not fit.
-    fn worth(&self) -> usize {
-        let received = self.messages.iter().filter(|message| !message.received.is_empty()).count();
-        1 + (self.questions.len() - self.idle()) * 8 + self.answers() * 6 + received
+    /// The lab's settings, if the exercise is about its protocol.
+    fn own(&self) -> Option<&'static OwnExercise> {
+        self.scenario.lab.spec().exercises.own(self.kind)
     }
 
-    /// Number of trivial hold-back questions, whose answer is `none`.
-    fn idle(&self) -> usize {
-        self.questions.iter().filter(|question| question.accept[0] == "none").count()
-    }
-
-    /// Number of distinct answers.
-    fn answers(&self) -> usize {
-        let mut all: Vec<&String> = self.questions.iter().filter_map(|question| question.accept.first()).collect();
-        all.sort_unstable();
-        all.dedup();
-        all.len()
+    /// Whether the states of all processes are asked for after each request.
+    fn is_by_turns(&self) -> bool {
+        self.own().is_some_and(|own| !own.turns.is_empty())
     }
 }
 
@@ -329,31 +423,4 @@ fn has(spec: &LabSpec, kind: ExerciseKind) -> Result<(), String> {
         return Ok(());
     }
     Err(format!("the {} lab has no exercises of kind {}; expected one of {}", spec.id, kind.name(), kinds.join(", ")))
-}
-
-/// Picks and shuffles questions, balancing the different kinds of answer.
-fn pick(asked: Vec<Question>, kind: ExerciseKind, dice: &mut Dice) -> Vec<Question> {
-    let sort = |question: &Question| match (kind, question.accept[0].as_str()) {
-        (ExerciseKind::Relation, answer) => answer.to_string(),
-        (ExerciseKind::Cut, answer) => (answer == "consistent").to_string(),
-        (ExerciseKind::HoldBack, answer) => (answer == "none").to_string(),
-        (ExerciseKind::States, answer) => answer.to_string(),
-        (ExerciseKind::Clocks | ExerciseKind::Order, _) => String::new(),
-    };
-    let mut sorts: BTreeMap<String, Vec<Question>> = BTreeMap::new();
-    for question in asked {
-        sorts.entry(sort(&question)).or_default().push(question);
-    }
-    let mut picked = Vec::new();
-    while picked.len() < QUESTIONS && sorts.values().any(|left| !left.is_empty()) {
-        for left in sorts.values_mut().filter(|left| !left.is_empty()) {
-            picked.push(left.swap_remove(ask::below(dice, left.len())));
-        }
-    }
-    picked.truncate(QUESTIONS);
-    let mut shuffled = Vec::new();
-    while !picked.is_empty() {
-        shuffled.push(picked.swap_remove(ask::below(dice, picked.len())));
-    }
-    shuffled
 }

@@ -6,8 +6,10 @@
 //! It depends on no particular lab: labs declare what to show in their tables and frames.
 
 pub mod diagram;
+pub mod document;
 pub mod exercise;
 pub mod export;
 pub mod glossary;
 pub mod guide;
+pub mod report;
 pub mod series;

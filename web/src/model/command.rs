@@ -195,6 +195,9 @@ pub(crate) enum Command {
     /// A command of the export dialog.
     Leave(export::ExportCommand),
     Exercise(exercise::ExerciseCommand),
+    Report {
+        open: bool,
+    },
     CopyLink,
     /// Toggles showing only the diagram.
     Alone,

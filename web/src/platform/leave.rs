@@ -1,5 +1,9 @@
 //! Binary data: downloads, pictures on the clipboard and fetched files.
 
+mod pdf;
+
+pub(crate) use pdf::save_pdf;
+
 use super::window::{clipboard, save_blob, window};
 use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;

@@ -1,8 +1,8 @@
 //! Small components and form helpers.
 
 mod branch_menu;
+mod documents;
 mod drop;
-mod exercise;
 mod header;
 mod help;
 mod leaving;
@@ -15,8 +15,8 @@ mod typed;
 mod undo;
 
 pub(crate) use branch_menu::BranchMenu;
+pub(crate) use documents::{Exercises, ReportDialog, SheetDialog};
 pub(crate) use drop::{Drop, close, close_when_left};
-pub(crate) use exercise::Exercises;
 pub(crate) use header::Header;
 pub(crate) use help::{Help, MARKS};
 pub(crate) use leaving::{ExportDialog, use_modal};

@@ -15,7 +15,7 @@ const ORDERS_MAX: usize = 8;
 const DRAWN: usize = 40;
 
 fn question(about: Vec<String>, text: String, accept: Vec<String>) -> Question {
-    Question { id: String::new(), about, text, accept }
+    Question { about, text, accept, ..Question::default() }
 }
 
 /// A random number in `0..count`. `count` must be positive.
@@ -155,22 +155,27 @@ pub(super) fn cuts(trace: &Trace, given: &Given, dice: &mut Dice) -> Vec<Questio
         breaking.dedup();
         let accept =
             if breaking.is_empty() { vec!["consistent".into()] } else { breaking.into_iter().map(called).collect() };
-        // Event 0 means that the cut contains no event of that process.
-        let (none, some): (Vec<String>, Vec<String>) = about.iter().cloned().partition(|event| event.ends_with(".0"));
-        let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
-        let none = if none.is_empty() { String::new() } else { format!(" (with no events from {})", listed(&none)) };
-        let text = format!(
-            "Is the cut that ends at {}{none} consistent? If not, name a message that makes it inconsistent.",
-            listed(&some)
-        );
+        let text = cut_text(&about);
         asked.push(question(about, text, accept));
     }
     asked
 }
 
+/// The question about the cut that ends at these events.
+pub(super) fn cut_text(about: &[String]) -> String {
+    // Event 0 means that the cut contains no event of that process.
+    let (none, some): (Vec<String>, Vec<String>) = about.iter().cloned().partition(|event| event.ends_with(".0"));
+    let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
+    let none = if none.is_empty() { String::new() } else { format!(" (with no events from {})", listed(&none)) };
+    format!(
+        "Is the cut that ends at {}{none} consistent? If not, name a message that makes it inconsistent.",
+        listed(&some)
+    )
+}
+
 /// The process's next event, or the end of the run. `None` if the next event is at the same instant, which would make
 /// "right after" ambiguous.
-fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
+pub(super) fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
     let own = trace.record(event);
     let next = (event + 1..trace.len()).find(|&id| {
         let record = trace.record(id);
@@ -257,7 +262,7 @@ pub(super) fn states_by_turns(run: &Run, given: &Given, nodes: &[NodeId]) -> Vec
 }
 
 /// `a, b and c`.
-fn listed(names: &[String]) -> String {
+pub(super) fn listed(names: &[String]) -> String {
     match names {
         [] => String::new(),
         [one] => one.clone(),

@@ -52,12 +52,6 @@ impl Given {
         self.lanes.retain(|_| node.next().is_some_and(|node| nodes.contains(&node)));
     }
 
-    /// An event's position among all given events.
-    pub(super) fn place(&self, event: &str) -> Option<usize> {
-        let mut all = self.lanes.iter().flat_map(|lane| &lane.events);
-        all.find(|other| other.id == event).map(|event| event.place)
-    }
-
     /// How many events of a process are given.
     pub(super) fn count(&self, lane: usize) -> usize {
         self.lanes[lane].events.len()

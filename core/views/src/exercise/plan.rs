@@ -89,6 +89,35 @@ pub(super) fn scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, 
     scenario
 }
 
+/// Edition 2: changes the delays in most attempts, where the level's own rarely give varied answers.
+pub(super) fn vary_delays(scenario: &mut Scenario, kind: ExerciseKind, attempt: u64) {
+    match kind {
+        _ if attempt % 4 == 3 => {}
+        // Without requests, only timers change states. Slow messages make them compete.
+        ExerciseKind::States if scenario.acts.is_empty() => {
+            scenario.network.delay = Delay::Uniform { min_us: 5_000, max_us: 200_000 };
+            scenario.until_us = 2 * UNTIL_US;
+        }
+        ExerciseKind::States => {}
+        _ if kind == ExerciseKind::HoldBack || attempt >= super::ATTEMPTS => skew_links(scenario),
+        _ => {}
+    }
+}
+
+/// Makes each link either fast or slow, so that whole chains of messages overtake a single one.
+fn skew_links(scenario: &mut Scenario) {
+    let (processes, mut dice) = (scenario.processes(), Dice::new(!scenario.seed));
+    scenario.network.delay = Delay::Uniform { min_us: 2_000, max_us: 12_000 };
+    for (from, to) in processes.iter().flat_map(|from| processes.iter().map(move |to| (from, to))) {
+        if from.name != to.name && dice.percent(35) {
+            let (from, to) = (quote(&from.name), quote(&to.name));
+            let act = scenario
+                .read_act(&format!(r#"{{"link":{{"from":{from},"to":{to},"delay_ms":{{"uniform":[50,130]}}}}}}"#));
+            scenario.acts.extend(act.map(|act| PlannedAct { when: When::At(0), act }));
+        }
+    }
+}
+
 /// Adds requests that do not overlap.
 fn by_turns(mut scenario: Scenario, own: &OwnExercise, level: Level, seed: u64) -> Scenario {
     let delay = Delay::Uniform { min_us: 500, max_us: 1_500 };

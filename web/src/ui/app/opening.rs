@@ -100,6 +100,7 @@ impl App {
             Command::Explore(command) => self.explore(ctx, command),
             Command::Leave(command) => self.leave(ctx, command),
             Command::Exercise(command) => self.ask_exercise(ctx, command),
+            Command::Report { open } => self.show_report(open),
             Command::Alone => self.stand_alone(),
             _ => unreachable!("the other commands apply to the current session"),
         }

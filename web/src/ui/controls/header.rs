@@ -160,14 +160,17 @@ fn ExportMenu(props: &MenuProps) -> Html {
         close(&e);
         Command::Leave(ExportCommand::Open)
     });
-    let exercise = props.on.reform(|e: MouseEvent| {
-        close(&e);
-        Command::Exercise(ExerciseCommand::Open)
-    });
+    let opens = |command: Command| {
+        props.on.reform(move |e: MouseEvent| {
+            close(&e);
+            command.clone()
+        })
+    };
     html! {
         <Drop text="File">
                 <button onclick={leave}><b>{ "Export…" }</b><span>{ "save or copy as PDF, LaTeX, Typst, Mermaid, CSV and more, with a choice of range, size and colours" }</span></button>
-                <button onclick={exercise}><b>{ "Exercise…" }</b><span>{ "questions about a run to answer here, print, save or share" }</span></button>
+                <button onclick={opens(Command::Report { open: true })}><b>{ "Report…" }</b><span>{ "your figure, clocks and answers to hand in, as PDF or Markdown" }</span></button>
+                <button onclick={opens(Command::Exercise(ExerciseCommand::Open))}><b>{ "Exercise…" }</b><span>{ "questions about a run to answer here or share, and sheets for a class" }</span></button>
                 { item(Form::Figure, "Figure", "the run's highlights at page width, with a legend, for a report") }
                 { item(Form::Svg, "SVG", "the visible diagram; can be reopened here") }
                 { item(Form::PrintSvg, "SVG for print", "black on white") }

@@ -1,290 +1,271 @@
 //! The picture of an exercise: lanes, events and messages, without the answers.
 
-use super::Pen;
-use super::place::Ground;
+use super::route;
 use crate::diagram::font::text_width;
 use crate::diagram::marks::{head, short_of};
-use crate::diagram::scene::{Anchor, Point, Rect, Shape};
+use crate::diagram::scene::{Anchor, Point, Rect, Scene, Shape};
 use crate::diagram::theme::{Ink, TONES};
-use crate::exercise::{Event, Exercise, Message};
+use crate::document::place::{Ground, around, distance_to_path, length};
+use crate::document::{LEADING, Pen, SMALL, WIDTH, wrap};
+use crate::exercise::ask::listed;
+use crate::exercise::{Event, Exercise, Lane, Message};
+use lightcone_base::random::Dice;
 use lightcone_tables::ExerciseKind;
-use std::collections::{BTreeMap, BTreeSet};
 
-/// Radius of an event, and font sizes.
+/// Radius of an event, and the font size of a lane's name.
 const MARK: f32 = 4.2;
-const LETTERS: f32 = 10.5;
 const NAME: f32 = 13.0;
-/// Dash pattern of messages other than multicasts.
-const DASH: (f32, f32) = (4.0, 3.0);
-/// Half the size of a circled number's bounding box.
-const NUMBER: f32 = 9.5;
-/// An unfinished arrow slopes as if it took `OPEN_STEPS` steps, and covers `OPEN_PART` of the lane spacing.
-const OPEN_STEPS: f32 = 2.2;
-const OPEN_PART: f32 = 0.42;
-/// Minimum distance between an event and unrelated arrows.
-const CLEAR: f32 = 10.0;
-/// Shifts to try, in steps. All are below half a step, so events keep their order.
-const MOVES: [f32; 7] = [0.0, 0.12, -0.12, 0.24, -0.24, 0.36, -0.36];
-/// Number of passes in `clear`.
-const ROUNDS: usize = 4;
+/// Margin at the sides.
+const EDGE: f32 = 6.0;
+/// Distance between lanes: the minimum, and what each event adds, since long arrows need height to stay apart.
+const LANE: f32 = 44.0;
+const LANE_PER_EVENT: f32 = 4.4;
+/// The most that the lanes may span if the questions are to fit on the page.
+const HEIGHT: f32 = 430.0;
+/// Stroke width of an arrow, and the length of a dash with its gap.
+const STROKE: f32 = 1.1;
+const DASH: f32 = 7.0;
+/// Size of a circled number's bounding box.
+const NUMBER: f32 = 19.0;
+/// Every other arrow is at least this much further from a label than its own.
+const UNAMBIGUOUS: f32 = 5.0;
+/// Layouts to try, each with slightly different positions of the events.
+const LAYOUTS: u64 = 60;
 
-/// Letters that abbreviate message labels, which would not fit beside the arrows.
-pub(super) fn legend(exercise: &Exercise) -> Vec<(char, String)> {
-    let mut all: Vec<(char, String)> = Vec::new();
-    if exercise.kind != ExerciseKind::States {
-        return all;
-    }
-    let arrived = exercise.messages.iter().filter(|message| !message.received.is_empty());
-    for says in arrived.filter_map(|message| message.says.as_ref()) {
-        if all.iter().all(|(_, known)| known != says) {
-            let letter = ('a'..='z').nth(all.len()).unwrap_or('*');
-            all.push((letter, says.clone()));
+/// Draws the picture and its legend.
+pub(super) fn draw(exercise: &Exercise) -> Scene {
+    let mut best = Figure::new(exercise, 0);
+    for attempt in 1..LAYOUTS {
+        if best.flaws() == 0 {
+            break;
         }
+        best = std::cmp::min_by_key(best, Figure::new(exercise, attempt), Figure::flaws);
     }
-    all
+    let Figure { mut pen, mut height, .. } = best;
+    for line in wrap(&notes(exercise), SMALL, WIDTH) {
+        height += SMALL * LEADING;
+        pen.text((EDGE, height), SMALL, false, Anchor::Start, line);
+    }
+    Scene { width: WIDTH + 2.0 * EDGE, height: height + EDGE, items: pen.items, ..Scene::default() }
 }
 
-/// Whether this is a hold-back exercise and the message is not a multicast.
-fn is_aside(exercise: &Exercise, message: &Message) -> bool {
-    exercise.kind == ExerciseKind::HoldBack && message.says.is_none()
+/// Letters that abbreviate message labels, which would not fit beside the arrows.
+fn legend(exercise: &Exercise) -> Vec<(char, &String)> {
+    let mut all: Vec<&String> = Vec::new();
+    let arrived = exercise.messages.iter().filter(|message| !message.received.is_empty());
+    for says in arrived.filter_map(|message| message.says.as_ref()) {
+        if exercise.kind == ExerciseKind::States && !all.contains(&says) {
+            all.push(says);
+        }
+    }
+    ('a'..='z').zip(all).collect()
+}
+
+/// Explains letters, unfinished arrows and omitted lanes.
+fn notes(exercise: &Exercise) -> String {
+    let letters: Vec<String> = legend(exercise).iter().map(|(letter, says)| format!("{letter}: {says}")).collect();
+    let mut notes = letters.join(" · ") + "\n";
+    let has_stub = |lost: bool| exercise.messages.iter().any(|m| m.received.is_empty() && m.lost == lost);
+    if has_stub(true) {
+        notes += "An arrow that ends in a cross is a lost message. ";
+    }
+    if has_stub(false) {
+        notes += "An arrow that stops short is a message still in transit at the end of the figure. ";
+    }
+    let idle = exercise.lanes.iter().filter(|lane| lane.events.is_empty());
+    match idle.map(|lane| lane.process.clone()).collect::<Vec<_>>().as_slice() {
+        [] => notes,
+        [one] => format!("{notes}{one} has no events and is not drawn."),
+        several => format!("{notes}{} have no events and are not drawn.", listed(several)),
+    }
+}
+
+struct Arrow<'a> {
+    message: &'a Message,
+    path: Vec<Point>,
 }
 
 struct Figure<'a> {
     exercise: &'a Exercise,
-    pen: &'a mut Pen,
+    pen: Pen,
     ground: Ground,
-    places: BTreeMap<&'a str, Point>,
-    lanes: BTreeMap<&'a str, f32>,
-    /// Distance between events; `gap` is the distance between lanes.
-    step: f32,
-    gap: f32,
+    height: f32,
+    /// The events, lane by lane, and where they are.
+    events: Vec<&'a Event>,
+    places: Vec<Point>,
+    /// Arrows that pass too close to an event.
+    near_misses: usize,
 }
 
-/// Distance from a point to a line segment.
-fn distance(p: Point, a: Point, b: Point) -> f32 {
-    let (dx, dy) = (b.0 - a.0, b.1 - a.1);
-    let part = (((p.0 - a.0) * dx + (p.1 - a.1) * dy) / (dx * dx + dy * dy).max(1.0)).clamp(0.0, 1.0);
-    (p.0 - a.0 - part * dx).hypot(p.1 - a.1 - part * dy)
-}
-
-/// Shifts events along their lanes so that no unrelated arrow runs through them.
-fn clear(exercise: &Exercise, places: &mut BTreeMap<&str, Point>, step: f32) {
-    let names: Vec<&str> = places.keys().copied().collect();
-    let number = |name: &str| names.iter().position(|known| *known == name);
-    let lines: Vec<(usize, usize)> = exercise
-        .messages
-        .iter()
-        .flat_map(|message| message.received.iter().map(|receive| (number(&message.sent), number(receive))))
-        .filter_map(|(from, to)| Some((from?, to?)))
-        .collect();
-    let home: Vec<Point> = places.values().copied().collect();
-    let mut points = home.clone();
-    let met = |points: &[Point]| -> usize {
-        let meets = |&(a, b): &(usize, usize)| {
-            let others = points.iter().enumerate().filter(|(i, _)| *i != a && *i != b);
-            others.filter(|(_, p)| distance(**p, points[a], points[b]) < CLEAR).count()
-        };
-        lines.iter().map(meets).sum()
-    };
-    for _ in 0..ROUNDS {
-        for i in 0..points.len() {
-            if met(&points) == 0 {
-                break;
-            }
-            let moved = |by: &f32| (home[i].0 + by * step, home[i].1);
-            let cost = |(n, by): &(usize, &f32)| {
-                let mut tried = points.clone();
-                tried[i] = moved(by);
-                (met(&tried), *n)
-            };
-            if let Some((_, by)) = MOVES.iter().enumerate().min_by_key(cost) {
-                points[i] = moved(by);
+impl<'a> Figure<'a> {
+    fn new(exercise: &'a Exercise, attempt: u64) -> Figure<'a> {
+        let lanes: Vec<&Lane> = exercise.lanes.iter().filter(|lane| !lane.events.is_empty()).collect();
+        let wanted =
+            if exercise.messages.is_empty() { 60.0 } else { LANE + LANE_PER_EVENT * exercise.events().count() as f32 };
+        let gap = wanted.min(HEIGHT / (lanes.len() as f32 - 1.0)).max(LANE);
+        let padding = if exercise.messages.is_empty() { 30.0 } else { 38.0 };
+        let height = gap * (lanes.len() as f32 - 1.0) + 2.0 * padding;
+        let (mut pen, mut ground) = (Pen::default(), Ground::new(Rect { x: EDGE, y: 0.0, w: WIDTH, h: height }));
+        let left = lanes.iter().map(|lane| text_width(&lane.process, NAME, true)).fold(0.0, f32::max) + EDGE + 10.0;
+        let events: Vec<&Event> = exercise.events().collect();
+        let step = (WIDTH - left - 24.0) / events.len() as f32;
+        let (mut places, mut dice) = (Vec::new(), Dice::new(attempt));
+        for (i, lane) in lanes.iter().enumerate() {
+            let y = padding + gap * i as f32;
+            pen.text((EDGE, y + NAME * 0.35), NAME, true, Anchor::Start, &lane.process);
+            pen.line((left, y), (EDGE + WIDTH, y), 1.2, Ink::Lane);
+            ground.take(Rect { x: EDGE, y: y - 1.0, w: WIDTH, h: 2.0 });
+            ground.take(Rect { x: EDGE, y: y - NAME / 2.0, w: left - EDGE, h: NAME });
+            for event in &lane.events {
+                let jitter = if attempt == 0 { 0.0 } else { dice.range(0, 30) as f32 / 100.0 - 0.15 };
+                places.push((left + step * (event.place as f32 - 0.4 + jitter), y));
             }
         }
-    }
-    places.values_mut().zip(points).for_each(|(place, point)| *place = point);
-}
-
-pub(super) fn draw(exercise: &Exercise, pen: &mut Pen, ground: &Rect, legend: &[(char, String)]) {
-    let widest = exercise.lanes.iter().map(|lane| text_width(&lane.process, NAME, true)).fold(0.0, f32::max);
-    let left = ground.x + widest + 14.0;
-    let all = || exercise.lanes.iter().flat_map(|lane| &lane.events);
-    let count = all().map(|event| event.place).max().unwrap_or(1);
-    let step = (ground.x + ground.w - left - 12.0) / (count as f32 + 0.8);
-    let gap = ground.h / exercise.lanes.len().max(1) as f32;
-    let (mut places, mut lanes) = (BTreeMap::new(), BTreeMap::new());
-    for (i, lane) in exercise.lanes.iter().enumerate() {
-        let y = ground.y + gap * (i as f32 + 0.5);
-        lanes.insert(lane.process.as_str(), y);
-        places.extend(lane.events.iter().map(|e| (e.id.as_str(), (left + step * (e.place as f32 - 0.3), y))));
-    }
-    clear(exercise, &mut places, step);
-    let free = Ground::new(ground.x, ground.x + ground.w);
-    let mut figure = Figure { exercise, pen, ground: free, places, lanes, step, gap };
-    figure.draw_lanes(ground.x, left, ground.x + ground.w);
-    let ends: Vec<(usize, Point, Point)> = figure.draw_arrows();
-    figure.draw_marks();
-    figure.draw_numbers();
-    figure.name_events();
-    figure.name_messages(&ends, legend);
-}
-
-impl Figure<'_> {
-    fn draw_lanes(&mut self, x: f32, left: f32, right: f32) {
-        for lane in &self.exercise.lanes {
-            let y = self.lanes[lane.process.as_str()];
-            self.pen.text((x, y + NAME * 0.35), NAME, true, Anchor::Start, lane.process.clone());
-            self.pen.line((left - 4.0, y), (right, y), 1.2, Ink::Lane);
-            self.ground.take_line((left, y), (right, y));
-            self.ground.take(Rect { x, y: y - NAME / 2.0, w: left - 6.0 - x, h: NAME });
+        let mut figure = Figure { exercise, pen, ground, height, events, places, near_misses: 0 };
+        let arrows = figure.route(step);
+        arrows.iter().for_each(|arrow| figure.draw_arrow(arrow));
+        figure.draw_marks(&lanes);
+        // Whichever labels come first get the better places, so try both orders.
+        if attempt.is_multiple_of(2) {
+            figure.label_events();
+            figure.label_arrows(&arrows);
+        } else {
+            figure.label_arrows(&arrows);
+            figure.label_events();
         }
+        figure
     }
 
-    /// Draws the messages. Returns each arrow's message index, start and end.
-    fn draw_arrows(&mut self) -> Vec<(usize, Point, Point)> {
-        let (exercise, mut drawn, mut open) = (self.exercise, Vec::new(), BTreeSet::new());
-        for (i, message) in exercise.messages.iter().enumerate() {
-            let Some(&from) = self.places.get(message.sent.as_str()) else { continue };
-            for receive in &message.received {
-                let Some(&to) = self.places.get(receive.as_str()) else { continue };
-                self.draw_arrow(message, from, to);
-                drawn.push((i, from, to));
-            }
+    fn flaws(&self) -> usize {
+        8 * self.near_misses + self.ground.misplaced()
+    }
+
+    /// Settles the events' positions and finds a path for each arrow.
+    fn route(&mut self, step: f32) -> Vec<Arrow<'a>> {
+        let exercise = self.exercise;
+        let index = |id: &str| self.events.iter().position(|event| event.id == id);
+        let receipts =
+            exercise.messages.iter().flat_map(|message| message.received.iter().map(move |id| (message, id)));
+        let (messages, ends): (Vec<&Message>, Vec<(usize, usize)>) =
+            receipts.filter_map(|(message, id)| Some((message, (index(&message.sent)?, index(id)?)))).unzip();
+        route::shift_events(&mut self.places, &ends, step);
+        let paths = ends.iter().map(|&(from, to)| route::between(self.places[from], self.places[to], &self.places));
+        let mut arrows: Vec<Arrow> =
+            messages.into_iter().zip(paths).map(|(message, path)| Arrow { message, path }).collect();
+        let mut stubs = Vec::new();
+        for message in exercise.messages.iter().filter(|message| message.received.is_empty()) {
+            let Some(from) = index(&message.sent) else { continue };
+            let lane = |process: &str| exercise.lanes.iter().take_while(|lane| lane.process != process).count();
+            let side = if lane(&message.to) < lane(&message.from) { -1.0 } else { 1.0 };
             // Draw only one unfinished arrow per side, since they would look alike.
-            let side = self.lanes.get(message.to.as_str()).map(|lane| (*lane < from.1, message.lost));
-            let is_shown = message.received.is_empty() && open.insert((message.sent.as_str(), side));
-            if let (true, Some(&lane)) = (is_shown, self.lanes.get(message.to.as_str())) {
-                // Stop before the next lane, or the arrow would seem to end at an event there.
-                let across = lane - from.1;
-                let part = OPEN_PART * self.gap / across.abs().max(self.gap);
-                let to = (from.0 + self.step * OPEN_STEPS * part, from.1 + across * part);
-                self.draw_open(message, from, to);
-                drawn.push((i, from, to));
+            if !stubs.contains(&(from, side, message.lost)) {
+                stubs.push((from, side, message.lost));
+                let others: Vec<&[Point]> = arrows.iter().map(|arrow| arrow.path.as_slice()).collect();
+                let path = route::stub(self.places[from], side, &self.places, &others);
+                arrows.push(Arrow { message, path });
             }
         }
-        drawn
+        arrows
     }
 
-    fn draw_arrow(&mut self, message: &Message, from: Point, to: Point) {
-        let dash = is_aside(self.exercise, message).then_some(DASH);
-        if from.1 == to.1 {
-            // A message to the sender itself is an arc above the lane.
-            let high = |part: f32| from.1 - 22.0 * 4.0 * part * (1.0 - part);
-            let points = (0..=8).map(|i| i as f32 / 8.0).map(|part| (from.0 + (to.0 - from.0) * part, high(part)));
-            let points: Vec<Point> = points.collect();
-            self.pen.put(head(points[7], short_of(points[7], to, MARK), 7.0), Ink::Text);
-            self.pen.put(Shape::Path { points, width: 1.1 }, Ink::Text);
-            return;
+    fn draw_arrow(&mut self, Arrow { message, path }: &Arrow) {
+        self.near_misses += usize::from(route::clearance(path, &self.places) < route::CLEAR);
+        path.windows(2).for_each(|pair| self.ground.take_line(pair[0], pair[1]));
+        let end = path[path.len() - 1];
+        // The last piece is straight, so that the head lines up with it.
+        let kept = path.iter().rposition(|point| length(*point, end) > MARK + 8.0).unwrap_or(0);
+        let tip = if message.received.is_empty() { end } else { short_of(path[kept], end, MARK + 0.5) };
+        let points = [&path[..=kept], &[short_of(path[kept], tip, if message.lost { 0.0 } else { 2.0 })]].concat();
+        self.ground.take(around(short_of(path[kept], tip, 3.0), 7.0, 7.0));
+        if self.exercise.kind == ExerciseKind::HoldBack && message.says.is_none() {
+            for pair in points.windows(2) {
+                // A whole number of dashes, so that the pattern continues in the next segment.
+                let period = length(pair[0], pair[1]) / (length(pair[0], pair[1]) / DASH).round().max(1.0);
+                let dash = Some((0.57 * period, 0.43 * period));
+                self.pen.put(Shape::Line { from: pair[0], to: pair[1], width: STROKE, dash }, Ink::Text);
+            }
+        } else {
+            self.pen.put(Shape::Path { points, width: STROKE }, Ink::Text);
         }
-        let tip = short_of(from, to, MARK + 0.5);
-        self.pen.put(Shape::Line { from, to: short_of(from, tip, 5.0), width: 1.1, dash }, Ink::Text);
-        self.pen.put(head(from, tip, 8.0), Ink::Text);
-        self.ground.take_line(from, to);
-    }
-
-    /// A message that does not arrive in the picture.
-    fn draw_open(&mut self, message: &Message, from: Point, to: Point) {
-        let dash = is_aside(self.exercise, message).then_some(DASH);
-        self.pen.put(Shape::Line { from, to, width: 1.1, dash }, Ink::Text);
-        self.ground.take_line(from, to);
-        let ((x, y), d) = (to, 3.6);
         if message.lost {
+            let ((x, y), d) = (end, 3.6);
             self.pen.line((x - d, y - d), (x + d, y + d), 1.6, Ink::Text);
             self.pen.line((x - d, y + d), (x + d, y - d), 1.6, Ink::Text);
-            self.ground.take(Rect { x: x - d, y: y - d, w: 2.0 * d, h: 2.0 * d });
         } else {
-            let on = |part: f32| (x + (x - from.0) * part, y + (y - from.1) * part);
-            self.pen.line(on(0.1), on(0.2), 1.1, Ink::Text);
-            self.pen.line(on(0.32), on(0.42), 1.1, Ink::Text);
+            self.pen.put(head(path[kept], tip, if message.received.is_empty() { 5.5 } else { 8.0 }), Ink::Text);
         }
     }
 
-    fn draw_marks(&mut self) {
-        for (i, lane) in self.exercise.lanes.iter().enumerate() {
-            for event in &lane.events {
-                let at = self.places[event.id.as_str()];
-                self.pen.put(Shape::Disc { at, r: MARK }, Ink::Process((i % usize::from(TONES)) as u8));
-                self.ground.take(Rect { x: at.0 - MARK, y: at.1 - MARK, w: 2.0 * MARK, h: 2.0 * MARK });
+    fn draw_marks(&mut self, lanes: &[&Lane]) {
+        let tones = lanes.iter().zip((0..TONES).cycle()).flat_map(|(lane, tone)| lane.events.iter().map(move |_| tone));
+        for (&at, tone) in self.places.iter().zip(tones) {
+            self.pen.put(Shape::Disc { at, r: MARK }, Ink::Process(tone));
+            self.ground.take_mark(at, MARK);
+        }
+    }
+
+    /// Gives each event its question's number, and its extra detail or, if questions refer to ids, its id.
+    fn label_events(&mut self) {
+        let questions = &self.exercise.questions;
+        let by_id = questions.iter().any(|question| question.about.len() > 1);
+        for (event, &at) in self.events.iter().zip(&self.places) {
+            if let Some(i) = questions.iter().position(|question| question.about == [event.id.as_str()]) {
+                let rect = self.ground.beside_mark(at, NUMBER, NUMBER);
+                self.pen.number((rect.x + NUMBER / 2.0, rect.y + NUMBER / 2.0), i + 1);
+            }
+        }
+        for (event, &at) in self.events.iter().zip(&self.places) {
+            if let Some(text) = event.says.as_ref().or(by_id.then_some(&event.id)) {
+                let rect = self.ground.beside_mark(at, text_width(text, SMALL, false) + 3.0, SMALL);
+                self.pen.label(rect, false, text.clone());
             }
         }
     }
 
-    /// Marks each event that has its own question with that question's number.
-    fn draw_numbers(&mut self) {
-        for (i, question) in self.exercise.questions.iter().enumerate() {
-            let ([event], Some(number)) = (question.about.as_slice(), i.checked_add(1)) else { continue };
-            let Some(&(x, y)) = self.places.get(event.as_str()) else { continue };
-            let around = [(0.0, -1.0), (0.0, 1.0), (0.75, -0.9), (-0.75, -0.9), (0.75, 0.9), (-0.75, 0.9)];
-            let rects = [15.0, 21.0].into_iter().flat_map(|far| around.map(|(dx, dy)| (x + far * dx, y + far * dy)));
-            let rects = rects.map(|(x, y)| Rect { x: x - NUMBER, y: y - NUMBER, w: 2.0 * NUMBER, h: 2.0 * NUMBER });
-            if let Some(rect) = self.ground.best(rects) {
-                self.pen.number((rect.x + NUMBER, rect.y + NUMBER), number);
+    fn label_of(&self, message: &Message) -> Option<String> {
+        match self.exercise.kind {
+            ExerciseKind::HoldBack => message.says.clone(),
+            // A message that does not arrive affects neither cuts nor terms.
+            _ if message.received.is_empty() => None,
+            ExerciseKind::Cut => Some(message.id.clone()),
+            _ => {
+                let entry = legend(self.exercise).into_iter().find(|(_, says)| Some(*says) == message.says.as_ref());
+                entry.map(|(letter, _)| letter.to_string())
             }
         }
     }
 
-    /// An event's label: its extra detail, or its id if questions refer to ids.
-    fn name_of(&self, event: &Event) -> Option<String> {
-        let by_name = |exercise: &Exercise| exercise.questions.iter().any(|question| question.about.len() > 1);
-        event.says.clone().or_else(|| by_name(self.exercise).then(|| event.id.clone()))
-    }
-
-    fn name_events(&mut self) {
-        let exercise = self.exercise;
-        for event in exercise.lanes.iter().flat_map(|lane| &lane.events) {
-            let Some(text) = self.name_of(event) else { continue };
-            let (x, y) = self.places[event.id.as_str()];
-            let (w, h) = (text_width(&text, LETTERS, false) + 4.0, LETTERS);
-            let sides = [(0.5, 1.0), (0.5, -1.0), (0.0, 1.0), (1.0, 1.0), (0.0, -1.0), (1.0, -1.0)];
-            let rects = [MARK + 3.0, MARK + 12.0].into_iter().flat_map(|far| {
-                sides.map(|(part, side)| {
-                    let top = if side > 0.0 { y + far } else { y - far - h };
-                    Rect { x: x - w * part, y: top, w, h }
-                })
-            });
-            let place = self.ground.best(rects);
-            self.write(place, text);
+    /// Labels every arrow that arrives. A multicast that arrives nowhere gets one label for all its short arrows.
+    fn label_arrows(&mut self, arrows: &[Arrow]) {
+        // Short arrows come last and have the fewest places for a label.
+        for (own, Arrow { message, .. }) in arrows.iter().enumerate().rev() {
+            let is_sibling = |i: usize| message.received.is_empty() && arrows[i].message.sent == message.sent;
+            let group: Vec<usize> = (0..arrows.len()).filter(|&i| i == own || is_sibling(i)).collect();
+            let Some(text) = self.label_of(message).filter(|_| group[0] == own) else { continue };
+            let width = text_width(&text, SMALL, true) + 1.0;
+            let places: Vec<(Rect, usize)> = group.iter().flat_map(|&i| label_places(arrows, i, width)).collect();
+            self.pen.label(self.ground.best(&places), true, text);
         }
     }
+}
 
-    fn name_messages(&mut self, ends: &[(usize, Point, Point)], legend: &[(char, String)]) {
-        let exercise = self.exercise;
-        for &(i, from, to) in ends {
-            let message = &exercise.messages[i];
-            let text = match (self.exercise.kind, &message.says) {
-                // A message that does not arrive affects neither cuts nor terms.
-                (ExerciseKind::Cut | ExerciseKind::States, _) if message.received.is_empty() => continue,
-                (ExerciseKind::Cut, _) => message.id.clone(),
-                (ExerciseKind::HoldBack, Some(letter)) => letter.clone(),
-                (ExerciseKind::States, Some(says)) => legend
-                    .iter()
-                    .find(|(_, known)| known == says)
-                    .map(|(letter, _)| letter.to_string())
-                    .unwrap_or_default(),
-                _ => continue,
-            };
-            let (w, h) = (text_width(&text, LETTERS, true), LETTERS);
-            let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-            let length = (dx * dx + dy * dy).sqrt().max(1.0);
-            let (nx, ny) = (dy / length, -dx / length);
-            let off = (w * nx.abs() + h * ny.abs()) / 2.0 + 2.0;
-            // From the middle outwards.
-            let parts = (0..17).map(|i| 0.5 + 0.048 * ((i + 1) / 2) as f32 * if i % 2 == 0 { 1.0 } else { -1.0 });
-            let rects = parts.flat_map(|part| {
-                [1.0, -1.0].map(|side| {
-                    let (x, y) = (from.0 + dx * part + nx * off * side, from.1 + dy * part + ny * off * side);
-                    Rect { x: x - w / 2.0, y: y - h / 2.0, w, h }
-                })
-            });
-            let place = self.ground.best(rects);
-            self.write(place, text);
+/// Places beside or on an arrow for a label of width `w`. They cost more the closer another arrow is.
+fn label_places(arrows: &[Arrow], own: usize, w: f32) -> Vec<(Rect, usize)> {
+    let path = &arrows[own].path;
+    let mut candidates = Vec::new();
+    for step in 1..=24_usize {
+        let along = step as f32 / 24.0 * (path.len() - 1) as f32;
+        let segment = (along as usize).min(path.len() - 2);
+        let (a, b, part) = (path[segment], path[segment + 1], along - segment as f32);
+        let (nx, ny) = ((b.1 - a.1) / length(a, b), (a.0 - b.0) / length(a, b));
+        let beside = (w * nx.abs() + SMALL * ny.abs()) / 2.0 + 1.0;
+        for off in [beside, -beside, 0.0] {
+            let at = (a.0 + (b.0 - a.0) * part + nx * off, a.1 + (b.1 - a.1) * part + ny * off);
+            let others = arrows.iter().enumerate().filter(|(i, _)| *i != own);
+            let lead = others.map(|(_, other)| distance_to_path(at, &other.path)).fold(99.0, f32::min) - off.abs();
+            let doubt = if lead < UNAMBIGUOUS { 3 * Ground::MISPLACED } else { 0 } + (48.0 - 3.0 * lead) as usize;
+            candidates.push((around(at, w, SMALL), doubt + step.abs_diff(12)));
         }
     }
-
-    fn write(&mut self, place: Option<Rect>, text: String) {
-        let Some(rect) = place else { return };
-        let at = (rect.x + rect.w / 2.0, rect.y + rect.h * 0.86);
-        let (size, anchor) = (LETTERS, Anchor::Middle);
-        self.pen.put(Shape::Text { at, size, bold: false, anchor, text, halo: true, along: None }, Ink::Text);
-    }
+    candidates
 }

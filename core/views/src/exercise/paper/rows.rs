@@ -1,20 +1,25 @@
 //! The questions of a sheet, with blanks or checkboxes.
 
-use super::{LEADING, MARGIN, PAGE, Pen, SMALL, TEXT, wide};
+use crate::diagram::font::text_width;
 use crate::diagram::scene::{Anchor, Point, Shape};
 use crate::diagram::theme::Ink;
+use crate::document::{LEADING, MARGIN, Pen, SMALL, TEXT, WIDTH};
 use crate::exercise::{Exercise, Question};
 use crate::export::picture::broken;
 use lightcone_tables::ExerciseKind;
 
 /// Height of a question: room for handwriting.
-const ROW: f32 = 40.0;
+const ROW: f32 = 34.0;
 /// Gaps between a question's number and its text, between columns, and between fields.
 const NUMBER: f32 = 26.0;
 const COLUMNS: f32 = 26.0;
 const APART: f32 = 6.0;
 /// Size of a checkbox.
 const BOX: f32 = 11.0;
+
+fn wide(text: &str, bold: bool) -> f32 {
+    text_width(text, TEXT, bold)
+}
 
 /// A part of an answer.
 enum Field {
@@ -81,10 +86,8 @@ fn row(exercise: &Exercise, question: &Question) -> Row {
             Row { head: question.about.join(", "), fields, also: others() }
         }
         ExerciseKind::Relation => {
-            let (a, b) = (&question.about[0], &question.about[1]);
-            let tick = |sign: &str, text: String| Field::Tick(answer == sign, text);
-            let fields =
-                vec![tick("→", format!("{a} → {b}")), tick("←", format!("{b} → {a}")), tick("∥", "concurrent".into())];
+            let (choices, correct) = question.relation_choices();
+            let fields = choices.into_iter().enumerate().map(|(i, text)| Field::Tick(i == correct, text)).collect();
             Row { head: String::new(), fields, also: String::new() }
         }
         ExerciseKind::Cut => {
@@ -126,18 +129,17 @@ struct Plan {
 }
 
 fn plan(rows: &[Row]) -> Plan {
-    let all = PAGE.0 - 2.0 * MARGIN;
-    let half = (all - COLUMNS) / 2.0;
+    let half = (WIDTH - COLUMNS) / 2.0;
     let head = rows.iter().map(|row| wide(&row.head, true)).fold(0.0, f32::max);
     let fields = rows.iter().map(Row::fields_width).fold(0.0, f32::max);
     let indent = if head > 0.0 { head + 2.0 * APART } else { APART };
     let beside = NUMBER + indent + fields;
     if beside <= half {
         Plan { columns: 2, width: half, indent, below: false }
-    } else if beside <= all {
-        Plan { columns: 1, width: all, indent, below: false }
+    } else if beside <= WIDTH {
+        Plan { columns: 1, width: WIDTH, indent, below: false }
     } else {
-        Plan { columns: 1, width: all, indent: 0.0, below: true }
+        Plan { columns: 1, width: WIDTH, indent: 0.0, below: true }
     }
 }
 
@@ -164,8 +166,8 @@ pub(super) fn height(rows: &[Row], with_answers: bool) -> f32 {
     heights(rows, &plan(rows), with_answers).iter().sum()
 }
 
-/// Draws all questions and returns the bottom edge.
-pub(super) fn draw(rows: &[Row], pen: &mut Pen, top: f32, with_answers: bool) -> f32 {
+/// Draws all questions.
+pub(super) fn draw(rows: &[Row], pen: &mut Pen, top: f32, with_answers: bool) {
     let plan = plan(rows);
     let heights = heights(rows, &plan, with_answers);
     for (i, row) in rows.iter().enumerate() {
@@ -187,7 +189,6 @@ pub(super) fn draw(rows: &[Row], pen: &mut Pen, top: f32, with_answers: bool) ->
             pen.text(at, SMALL, false, Anchor::Start, text);
         }
     }
-    top + heights.iter().sum::<f32>()
 }
 
 fn draw_field(pen: &mut Pen, field: &Field, (x, y): Point, with_answers: bool) {

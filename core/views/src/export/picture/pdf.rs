@@ -2,15 +2,24 @@
 //!
 //! The caller supplies the font files.
 
+mod stencil;
+
+pub use stencil::Rasterise;
+
 use super::{HALO, HATCH_WIDTH, hatch, scale, share_before};
 use crate::diagram::font;
 use crate::diagram::scene::{Item, Point, Rect, Scene, Shape};
 use crate::diagram::theme::{Ink, Theme};
+use crate::document::Page;
+use flate2::{Compression, write::ZlibEncoder};
 use pdf_writer::types::{
-    CidFontType, FontFlags, LineCapStyle, LineJoinStyle, SystemInfo, TextRenderingMode, UnicodeCmap,
+    ActionType, AnnotationType, CidFontType, FontFlags, LineCapStyle, LineJoinStyle, SystemInfo, TextRenderingMode,
+    UnicodeCmap,
 };
 use pdf_writer::{Content, Filter, Finish, Name, Pdf, Ref, Str, TextStr};
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
+use stencil::Stencil;
 
 /// The files of the typeface.
 #[derive(Clone, Copy, Debug)]
@@ -19,12 +28,15 @@ pub struct Faces<'a> {
     pub regular: &'a [u8],
     /// Weight 600, as TrueType.
     pub semibold: &'a [u8],
+    /// Draws the lines with characters that the typeface lacks.
+    pub rasterise: Rasterise,
 }
 
 /// Handle length for approximating a circle with four Bézier curves, as a fraction of the radius.
 const HANDLE: f32 = 0.552_285;
 /// PDF objects per face: font, CID font, descriptor, font file, Unicode map and glyph map.
 const OBJECTS_A_FACE: i32 = 6;
+const PAGE_TREE: Ref = Ref::new(2);
 
 /// A font face with its used characters, numbered from 1.
 struct Face<'a> {
@@ -50,43 +62,87 @@ impl Face<'_> {
 
 /// Writes a one-page document.
 pub fn write(scene: &Scene, theme: Theme, title: &str, faces: Faces) -> Vec<u8> {
-    write_pages(std::slice::from_ref(scene), theme, title, faces)
+    write_pages(&[scene.clone().into()], theme, title, faces)
 }
 
-/// Writes one page per scene.
-pub fn write_pages(scenes: &[Scene], theme: Theme, title: &str, faces: Faces) -> Vec<u8> {
-    let (catalog, pages, info, first) = (Ref::new(1), Ref::new(2), Ref::new(3), 4);
+/// Writes a document.
+pub fn write_pages(pages: &[Page], theme: Theme, title: &str, files: Faces) -> Vec<u8> {
+    let (catalog, info, first) = (Ref::new(1), Ref::new(3), 4);
     let faces: Vec<(Face, i32)> =
-        used(scenes, faces).into_iter().zip((first..).step_by(OBJECTS_A_FACE as usize)).collect();
-    // Each page takes two ids: its own and its content's.
-    let first = first + OBJECTS_A_FACE * faces.len() as i32;
-    let page_ids = (first..).step_by(2).take(scenes.len()).map(Ref::new);
+        used(pages, files).into_iter().zip((first..).step_by(OBJECTS_A_FACE as usize)).collect();
+    let mut next = Ref::new(first + OBJECTS_A_FACE * faces.len() as i32);
     let mut pdf = Pdf::new();
-    pdf.catalog(catalog).pages(pages);
-    pdf.pages(pages).kids(page_ids.clone()).count(scenes.len() as i32);
+    pdf.catalog(catalog).pages(PAGE_TREE);
     pdf.document_info(info).title(TextStr(title)).creator(TextStr("Lightcone"));
-    for (scene, id) in scenes.iter().zip(page_ids) {
-        write_page(&mut pdf, (scene, theme), (pages, id), &faces);
+    let regular = ttf_parser::Face::parse(files.regular, 0).ok();
+    let (mut stencils, mut ids) = (Stencils::new(), Vec::new());
+    for page in pages {
+        for Item { shape, .. } in &page.scene.items {
+            let is_foreign = regular.as_ref().is_some_and(|face| missing(shape, face).is_some());
+            if is_foreign && stencil_of(&stencils, shape).is_none() {
+                stencils.extend(appearance(shape).zip(Stencil::write(&mut pdf, &mut next, shape, files)));
+            }
+        }
+        let pen = Pen { content: Content::new(), theme, faces: &faces, stencils: &stencils, alpha: 100 };
+        ids.push(write_page(&mut pdf, &mut next, page, pen));
     }
+    pdf.pages(PAGE_TREE).kids(ids).count(pages.len() as i32);
     for (face, first) in &faces {
         embed(&mut pdf, face, *first);
     }
     pdf.finish()
 }
 
-fn write_page(pdf: &mut Pdf, (scene, theme): (&Scene, Theme), (pages, id): (Ref, Ref), faces: &[(Face, i32)]) {
-    let (by, content_id) = (scale(scene), Ref::new(id.get() + 1));
+/// A text with its size, weight and anchor. Texts that look the same share a stencil.
+type Appearance<'a> = (&'a str, u32, bool, u8);
+type Stencils<'a> = Vec<(Appearance<'a>, Stencil)>;
+
+fn appearance(shape: &Shape) -> Option<Appearance<'_>> {
+    let Shape::Text { text, size, bold, anchor, .. } = shape else { return None };
+    Some((text, size.to_bits(), *bold, *anchor as u8))
+}
+
+fn stencil_of<'a>(stencils: &'a Stencils, shape: &Shape) -> Option<&'a Stencil> {
+    let wanted = appearance(shape).filter(|(text, ..)| !text.is_ascii())?;
+    stencils.iter().find(|(known, _)| *known == wanted).map(|(_, stencil)| stencil)
+}
+
+fn deflate(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = ZlibEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("writing to memory cannot fail")
+}
+
+fn write_link(pdf: &mut Pdf, id: Ref, scene: &Scene, (area, address): &(Rect, String)) -> Ref {
+    let (by, top) = (scale(scene), scene.height - area.y);
+    let mut link = pdf.annotation(id);
+    link.subtype(AnnotationType::Link).border(0.0, 0.0, 0.0, None);
+    link.rect(pdf_writer::Rect::new(area.x * by, (top - area.h) * by, (area.x + area.w) * by, top * by));
+    link.action().action_type(ActionType::Uri).uri(Str(address.as_bytes()));
+    id
+}
+
+fn write_page(pdf: &mut Pdf, next: &mut Ref, Page { scene, links }: &Page, pen: Pen) -> Ref {
+    let (by, id, content_id) = (scale(scene), next.bump(), next.bump());
+    let links: Vec<Ref> = links.iter().map(|link| write_link(pdf, next.bump(), scene, link)).collect();
     let mut page = pdf.page(id);
     // Round to hundredths of a point, as the other formats do, so that a slide is exactly 960 × 540.
     let points = |units: f32| (units * by * 100.0).round() / 100.0;
     page.media_box(pdf_writer::Rect::new(0.0, 0.0, points(scene.width), points(scene.height)));
-    page.parent(pages).contents(content_id);
+    page.parent(PAGE_TREE).contents(content_id).annotations(links);
     let mut resources = page.resources();
     let mut fonts = resources.fonts();
-    for (face, first) in faces {
+    for (face, first) in pen.faces {
         fonts.pair(face.name(), Ref::new(*first));
     }
     fonts.finish();
+    let (mut images, mut listed) = (resources.x_objects(), Vec::new());
+    for stencil in scene.items.iter().filter_map(|item| stencil_of(pen.stencils, &item.shape)) {
+        if !listed.contains(&stencil.id) {
+            listed.push(stencil.id);
+            images.pair(Name(stencil.name().as_bytes()), stencil.id);
+        }
+    }
+    images.finish();
     let mut states = resources.ext_g_states();
     let alphas: BTreeSet<u8> = scene.items.iter().map(|item| hundredths(item.alpha)).collect();
     for alpha in alphas {
@@ -97,14 +153,15 @@ fn write_page(pdf: &mut Pdf, (scene, theme): (&Scene, Theme), (pages, id): (Ref,
     states.finish();
     resources.finish();
     page.finish();
-    pdf.stream(content_id, &draw(scene, theme, by, faces));
+    pdf.stream(content_id, &deflate(&draw(scene, by, pen))).filter(Filter::FlateDecode);
+    id
 }
 
 /// The faces that pictures use, with their characters.
-fn used<'a>(scenes: &[Scene], faces: Faces<'a>) -> Vec<Face<'a>> {
+fn used<'a>(pages: &[Page], faces: Faces<'a>) -> Vec<Face<'a>> {
     let mut found = Vec::new();
     for (bold, file) in [(false, faces.regular), (true, faces.semibold)] {
-        let texts = scenes.iter().flat_map(|scene| &scene.items).filter_map(|item| match &item.shape {
+        let texts = pages.iter().flat_map(|page| &page.scene.items).filter_map(|item| match &item.shape {
             Shape::Text { text, bold: b, .. } if *b == bold => Some(text),
             _ => None,
         });
@@ -116,17 +173,17 @@ fn used<'a>(scenes: &[Scene], faces: Faces<'a>) -> Vec<Face<'a>> {
     found
 }
 
-/// The first character in a scene that the face lacks, and that would be drawn as a box.
+/// The first character in a scene that the face lacks.
 pub fn lacks(scene: &Scene, face: &[u8]) -> Option<char> {
     let face = ttf_parser::Face::parse(face, 0).ok()?;
-    let texts = scene.items.iter().filter_map(|item| match &item.shape {
-        Shape::Text { text, .. } => Some(text),
-        _ => None,
-    });
-    texts.flat_map(|text| text.chars()).find(|&c| !c.is_control() && face.glyph_index(c).is_none())
+    scene.items.iter().find_map(|item| missing(&item.shape, &face))
 }
 
-/// Embeds a face. Missing characters are drawn as boxes but remain searchable.
+fn missing(shape: &Shape, face: &ttf_parser::Face) -> Option<char> {
+    appearance(shape)?.0.chars().find(|&c| !c.is_ascii() && !c.is_control() && face.glyph_index(c).is_none())
+}
+
+/// Embeds a face. Missing characters remain searchable.
 fn embed(pdf: &mut Pdf, face: &Face, first: i32) {
     let [font_id, cid_id, descriptor_id, file_id, cmap_id, map_id] = [0, 1, 2, 3, 4, 5].map(|i| Ref::new(first + i));
     let system = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
@@ -158,9 +215,7 @@ fn embed(pdf: &mut Pdf, face: &Face, first: i32) {
     let glyph = |c: char| read.as_ref().and_then(|read| read.glyph_index(c)).map_or(0, |glyph| glyph.0);
     let map: Vec<u8> =
         std::iter::once(0).chain(face.codes.keys().map(|&c| glyph(c))).flat_map(u16::to_be_bytes).collect();
-    // Hex-encoded, so that the fonts are the only binary data in the file.
-    let hex: String = map.iter().map(|byte| format!("{byte:02x}")).collect::<String>() + ">";
-    pdf.stream(map_id, hex.as_bytes()).filter(Filter::AsciiHexDecode);
+    pdf.stream(map_id, &map);
 }
 
 fn hundredths(alpha: f32) -> u8 {
@@ -172,11 +227,10 @@ fn state_name(alpha: u8) -> String {
 }
 
 /// The page's content: in units of the scene, from its top left.
-fn draw(scene: &Scene, theme: Theme, by: f32, faces: &[(Face, i32)]) -> Vec<u8> {
-    let mut content = Content::new();
-    content.transform([by, 0.0, 0.0, -by, 0.0, scene.height * by]);
-    content.set_line_join(LineJoinStyle::RoundJoin);
-    let (mut pen, mut clipped) = (Pen { content, theme, faces, alpha: 100 }, false);
+fn draw(scene: &Scene, by: f32, mut pen: Pen) -> Vec<u8> {
+    pen.content.transform([by, 0.0, 0.0, -by, 0.0, scene.height * by]);
+    pen.content.set_line_join(LineJoinStyle::RoundJoin);
+    let mut clipped = false;
     pen.fill(Ink::Paper);
     pen.content.rect(0.0, 0.0, scene.width, scene.height).fill_nonzero();
     for item in &scene.items {
@@ -200,6 +254,7 @@ struct Pen<'a> {
     content: Content,
     theme: Theme,
     faces: &'a [(Face<'a>, i32)],
+    stencils: &'a Stencils<'a>,
     /// The current opacity, in hundredths.
     alpha: u8,
 }
@@ -326,6 +381,15 @@ impl Pen<'_> {
         let back = font::text_width(text, *size, *bold) * share_before(*anchor);
         // The page's y axis points down here, but the glyphs' points up.
         let matrix = [dx, dy, dy, -dx, at.0 - back * dx, at.1 - back * dy];
+        if let Some(stencil) = stencil_of(self.stencils, &item.shape) {
+            let Rect { x, y, w, h } = stencil.area;
+            self.fill(item.ink);
+            self.content.save_state().begin_text().set_font(face.name(), *size).set_text_matrix(matrix);
+            self.content.set_text_rendering_mode(TextRenderingMode::Invisible).show(Str(&codes)).end_text();
+            self.content.transform([dx, dy, -dy, dx, at.0, at.1]).transform([w, 0.0, 0.0, -h, x, y + h]);
+            self.content.x_object(Name(stencil.name().as_bytes())).restore_state();
+            return;
+        }
         if *halo {
             // Exclude the halo from search and copy.
             let mut mark = self.content.begin_marked_content_with_properties(Name(b"Span"));

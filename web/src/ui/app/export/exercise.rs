@@ -1,31 +1,56 @@
-//! Opens, saves, prints and shares exercises.
+//! Opens, saves, prints and shares exercises, and opens the sheet and report dialogs.
 
 use super::App;
 use super::leave::copied;
 use crate::model::command::Command;
 use crate::model::command::exercise::{Choice, ExerciseCommand};
 use crate::model::link::{self, Link};
+use crate::model::session::Session;
 use crate::model::work::exercise::{first, make};
 use crate::platform;
-use crate::ui::controls::Exercises;
+use crate::ui::controls::{Exercises, ReportDialog, SheetDialog};
 use lightcone_core::views::diagram::svg;
 use lightcone_core::views::diagram::theme::Theme;
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The state of the exercise dialog.
+/// The state of the exercise, sheet and report dialogs.
 #[derive(Default)]
 pub(in crate::ui::app) struct Asked {
     pub(in crate::ui::app) choice: Option<Choice>,
     /// Whether a link opened it.
     linked: bool,
+    sheets_open: bool,
+    report_open: bool,
     /// The sheet to print instead of the figure.
     pub(in crate::ui::app) paper: Rc<RefCell<Option<String>>>,
 }
 
+impl Asked {
+    /// The command that closes the open dialog.
+    pub(in crate::ui::app) fn close(&self) -> Option<Command> {
+        let sheets = self.sheets_open.then_some(ExerciseCommand::Sheets { open: false });
+        let exercise = sheets.or(self.choice.map(|_| ExerciseCommand::Close)).map(Command::Exercise);
+        exercise.or(self.report_open.then_some(Command::Report { open: false }))
+    }
+}
+
 impl App {
+    pub(in crate::ui::app) fn show_report(&mut self, open: bool) {
+        self.store.change(Session::pause);
+        self.dialogs.exercise.report_open = open;
+    }
+
     pub(in crate::ui::app) fn exercise_view(&self, on: &Callback<Command>) -> Html {
+        if self.dialogs.exercise.report_open {
+            // The key starts a new report if a link or a dropped file replaces the run.
+            let key = self.store.read().scenario_mark().0;
+            return html! { <ReportDialog {key} model={self.store.model()} on={on.clone()} /> };
+        }
+        if self.dialogs.exercise.sheets_open {
+            return html! { <SheetDialog model={self.store.model()} on={on.clone()} /> };
+        }
         let Some(choice) = self.dialogs.exercise.choice else { return html! {} };
         let (model, theme, linked) = (self.store.model(), self.theme, self.dialogs.exercise.linked);
         html! { <Exercises {model} {choice} {linked} {theme} on={on.clone()} /> }
@@ -44,6 +69,10 @@ impl App {
             }
             ExerciseCommand::Take(choice) => self.dialogs.exercise.choice = Some(choice),
             ExerciseCommand::Close => self.dialogs.exercise.choice = None,
+            ExerciseCommand::Sheets { open } => {
+                self.store.change(Session::pause);
+                (self.dialogs.exercise.sheets_open, self.dialogs.exercise.choice) = (open, None);
+            }
             ExerciseCommand::Save { choice, with_answers } => {
                 let Ok(exercise) = make(choice, &self.store.read()) else { return };
                 let answers = if with_answers { "-answers" } else { "" };

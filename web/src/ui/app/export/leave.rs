@@ -12,11 +12,8 @@ use crate::ui::app::{Msg, SAVE_FILE};
 use lightcone_core::views::diagram::scene::Scene;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::export::Form;
-use lightcone_core::views::export::picture::pdf::{self, Faces};
 use yew::prelude::*;
 
-/// The fonts embedded in a PDF.
-const FONTS: [&str; 2] = ["fonts/lightcone-sans-400.ttf", "fonts/lightcone-sans-600.ttf"];
 /// The longest PNG side that common browsers and viewers support.
 const SIDE_PX_MAX: f64 = 16_384.0;
 /// Short, so that the notice is gone before the user takes a screenshot.
@@ -134,17 +131,8 @@ impl App {
         (theme, title): (Theme, String),
         name: String,
     ) {
-        let link = ctx.link().clone();
-        platform::fetch_files(FONTS, move |files| match files {
-            Some([regular, semibold]) => {
-                let faces = Faces { regular: &regular, semibold: &semibold };
-                platform::save_bytes(&pdf::write(&scene, theme, &title, faces), &name, Form::Pdf.mime());
-            }
-            None => {
-                let text = "The PDF could not be created: its fonts failed to load.";
-                link.send_message(Msg::Notice { text: text.into(), is_error: true });
-            }
-        });
+        let failed = ctx.link().callback(|text| Msg::Notice { text, is_error: true });
+        platform::save_pdf(vec![scene.into()], theme, title, name, failed);
     }
 
     fn copy_picture(&self, ctx: &Context<Self>, choice: &Choice) {

@@ -1,6 +1,5 @@
 //! The dialogs and menus that are open.
 
-use crate::model::command::exercise::ExerciseCommand;
 use crate::model::command::export::{Choice, ExportCommand};
 use crate::model::command::program::ProgramCommand;
 use crate::model::command::{Command, Menu};
@@ -25,7 +24,7 @@ impl Dialogs {
     pub(crate) fn close_form(&self) -> Option<Command> {
         let export = self.export_dialog.map(|_| Command::Leave(ExportCommand::Close));
         let gallery = self.gallery.as_ref().map(|_| Command::Program(ProgramCommand::Gallery { open: false }));
-        export.or(gallery).or(self.exercise.choice.map(|_| Command::Exercise(ExerciseCommand::Close)))
+        export.or(gallery).or(self.exercise.close())
     }
 
     /// The command that closes the help or the context menu, if one is open.

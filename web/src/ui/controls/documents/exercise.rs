@@ -1,22 +1,21 @@
 //! The exercise dialog, which asks questions and marks the answers.
 
-use super::leaving::{paint_small, use_modal};
-use super::{input_value, is_checked, segmented};
 use crate::model::Model;
 use crate::model::command::Command;
 use crate::model::command::exercise::{Choice, ExerciseCommand};
 use crate::model::work::exercise::make;
+use crate::ui::controls::leaving::{paint_small, use_modal};
+use crate::ui::controls::{input_value, is_checked, segmented};
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::exercise::{Exercise, Level, Question};
+use lightcone_core::views::exercise::{Edition, Exercise, Level, Question, RELATIONS};
 use std::rc::Rc;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 const LEVELS: [(Level, &str); 3] = [(Level::One, "1"), (Level::Two, "2"), (Level::Three, "3")];
-/// Question numbers as drawn in the picture.
-const CIRCLED: &str = "①②③④⑤⑥⑦⑧⑨⑩⑪⑫⑬⑭⑮⑯⑰⑱⑲⑳";
-const RELATIONS: [&str; 3] = ["→", "←", "∥"];
+const EDITIONS: [(Edition, &str); 2] =
+    [(Edition::Second, "2, with even answers"), (Edition::First, "1, for older keys")];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -83,6 +82,12 @@ fn chooser(props: &Props) -> Html {
             <label class="switch"><input type="checkbox" checked={now.own}
                 onchange={take.reform(move |e: Event| Choice { own: is_checked(&e), ..now })} />{ "Use the current run" }</label>
         </div></div>
+        <div class="row"><span>{ "Edition" }</span><div class="ticks">
+            { segmented("Edition", &EDITIONS, now.edition, take.reform(move |edition| Choice { edition, ..now })) }
+            if !props.linked {
+                <button onclick={props.on.reform(|_| Command::Exercise(ExerciseCommand::Sheets { open: true }))}>{ "Make sheets for a class…" }</button>
+            }
+        </div></div>
     </> }
 }
 
@@ -104,13 +109,8 @@ fn Sketch(props: &SketchProps) -> Html {
             }
         });
     }
-    // The text alternative for screen readers.
-    let says = props.exercise.lanes.iter().flat_map(|lane| &lane.events).map(|event| {
-        let says = event.says.as_deref().unwrap_or_default();
-        format!("{} {} {} {says}. ", event.id, event.does, event.messages.join(", "))
-    });
     html! {
-        <div class="scroll sketch" tabindex="0"><canvas ref={canvas} role="img" aria-label={says.collect::<String>()}></canvas></div>
+        <div class="scroll sketch" tabindex="0"><canvas ref={canvas} role="img" aria-label={props.exercise.description()}></canvas></div>
     }
 }
 
@@ -156,9 +156,10 @@ fn Questions(props: &QuestionsProps) -> Html {
         let fits = is_right((question, text));
         html! {
             <li>
-                { field(exercise, question, &asked(question, i), text, answer(i)) }
+                { field(exercise, question, text, answer(i)) }
                 if given.marked { <b class={if fits { "tick" } else { "cross" }}>{ if fits { "correct" } else { "incorrect" } }</b> }
                 if given.shown && !fits { { " " }<span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span> }
+                if !fits && (given.shown || given.marked && !text.trim().is_empty()) { <p>{ exercise.explain(question, text) }</p> }
             </li>
         }
     });
@@ -172,24 +173,18 @@ fn Questions(props: &QuestionsProps) -> Html {
     }
 }
 
-/// A question's text. A single event is named by the number that marks it in the figure.
-fn asked(question: &Question, place: usize) -> String {
-    match (question.about.as_slice(), CIRCLED.chars().nth(place)) {
-        ([event], Some(sign)) => question.text.replacen(event, &sign.to_string(), 1),
-        _ => question.text.clone(),
-    }
-}
-
-/// A question with its answer field.
-fn field(exercise: &Exercise, question: &Question, asked: &str, text: &str, on: Callback<String>) -> Html {
-    if exercise.kind == ExerciseKind::Relation {
-        let button = |sign: &'static str| {
-            let onclick = on.reform(move |_: MouseEvent| sign.to_string());
-            html! { <button type="button" aria-pressed={(text == sign).to_string()} {onclick}>{ sign }</button> }
-        };
-        let name = question.text.clone();
-        return html! { <><span>{ &question.text }</span><span class="choices" role="group" aria-label={name}>{ for RELATIONS.map(button) }</span></> };
-    }
+/// A question with its answer field. A relation can also be entered with buttons.
+fn field(exercise: &Exercise, question: &Question, text: &str, on: Callback<String>) -> Html {
     let oninput = on.reform(|e: InputEvent| input_value(&e));
-    html! { <label><span>{ asked }</span><input type="text" autocomplete="off" placeholder={exercise.hint()} value={text.to_string()} {oninput} /></label> }
+    let typed = html! {
+        <label><span>{ exercise.prompt(question) }</span><input type="text" autocomplete="off" placeholder={exercise.hint()} value={text.to_string()} {oninput} /></label>
+    };
+    if exercise.kind != ExerciseKind::Relation {
+        return typed;
+    }
+    let button = |sign: &'static str| {
+        let onclick = on.reform(move |_: MouseEvent| sign.to_string());
+        html! { <button type="button" aria-pressed={(text == sign).to_string()} {onclick}>{ sign }</button> }
+    };
+    html! { <div class="relation-answer">{ typed }<span class="choices" role="group" aria-label={question.text.clone()}>{ for RELATIONS.map(button) }</span></div> }
 }

@@ -1,0 +1,75 @@
+//! `lightcone sheet`.
+
+use crate::input::{text, warn_about};
+use crate::output::{check_outputs, write_file};
+use crate::picture::FACES;
+use crate::terminal::{Failure, unusable, wrong};
+use lightcone_core::base::json::repair;
+use lightcone_core::labs;
+use lightcone_core::views::diagram::theme::Theme;
+use lightcone_core::views::exercise::sheet::{Handout, Plan, students};
+use lightcone_core::views::export::picture::pdf::write_pages;
+use std::path::{Path, PathBuf};
+
+type Writer = fn(&Handout) -> Vec<u8>;
+
+/// The formats of the sheets and of the key, by file extension.
+const SHEETS: &[(&str, Writer)] = &[
+    ("pdf", |handout| write_pages(&handout.pages(), Theme::Print, handout.title(), FACES)),
+    ("xml", |handout| handout.moodle().into_bytes()),
+    ("zip", Handout::qti),
+];
+const KEYS: &[(&str, Writer)] = &[
+    ("pdf", |handout| write_pages(&handout.key_pages(), Theme::Print, handout.title(), FACES)),
+    ("csv", |handout| handout.key().csv().into_bytes()),
+];
+
+#[derive(clap::Args)]
+#[command(after_help = r#"Example:
+  lightcone sheet week3.json --names class.csv -o sheets.pdf --answers key.pdf
+
+A sheet file:
+  {"format": "lightcone-sheet/1", "title": "Week 3", "text": "Due on Friday.",
+   "tasks": [{"lab": "LAB", "kind": "cut", "level": 2, "points": 6}]}"#)]
+pub(crate) struct Options {
+    /// A sheet file with the heading and the tasks, or - for standard input
+    file: PathBuf,
+    /// Use this list of students: a name per line, optionally followed by a seed
+    #[arg(long, value_name = "FILE")]
+    names: Option<PathBuf>,
+    /// Write the sheets as .pdf, .xml (Moodle) or .zip (QTI 2.1); can be repeated
+    #[arg(short, long, value_name = "FILE")]
+    output: Vec<PathBuf>,
+    /// Write the answer key as .pdf or .csv; can be repeated
+    #[arg(long, value_name = "FILE")]
+    answers: Vec<PathBuf>,
+}
+
+pub(crate) fn command(Options { file, names, output, answers }: &Options) -> Result<(), Failure> {
+    let paths: Vec<Option<&PathBuf>> = output.iter().chain(answers).map(Some).collect();
+    if paths.is_empty() {
+        return Err(unusable("sheet needs -o FILE for the sheets, or --answers FILE for the key"));
+    }
+    check_outputs(names.iter().chain([file]), &paths)?;
+    let writers = output.iter().map(|path| writer(path, SHEETS)).chain(answers.iter().map(|path| writer(path, KEYS)));
+    let writers = writers.collect::<Result<Vec<_>, _>>()?;
+    let repaired = repair(&text(file)?).map_err(|what| wrong(file, what))?;
+    let mut plan = Plan::parse(&repaired.text).map_err(|what| wrong(file, what))?;
+    warn_about(&file.to_string_lossy(), repaired.notes);
+    if let Some(path) = names {
+        plan.names = text(path)?;
+        if students(&plan.names).map_err(|what| wrong(path, what))?.is_empty() {
+            return Err(wrong(path, "this file contains no names"));
+        }
+    }
+    let mut handout = Handout::new(plan, &labs::all().collect::<Vec<_>>()).map_err(|what| wrong(file, what))?;
+    while handout.generate_next().map_err(|what| wrong(file, what))? {}
+    paths.iter().flatten().zip(writers).try_for_each(|(path, write)| write_file(path, &write(&handout)))
+}
+
+fn writer(path: &Path, formats: &[(&str, Writer)]) -> Result<Writer, Failure> {
+    let found = formats.iter().find(|(ending, _)| path.extension().is_some_and(|own| own.eq_ignore_ascii_case(ending)));
+    let endings: Vec<&str> = formats.iter().map(|(ending, _)| *ending).collect();
+    let refuse = || wrong(path, format!("the file extension must be one of .{}", endings.join(" .")));
+    found.map(|(_, writer)| *writer).ok_or_else(refuse)
+}

@@ -1,0 +1,172 @@
+//! Measures sheets in their SVG, using nothing but what is drawn.
+
+use super::{all_kinds, hold, recipe};
+use crate::common::{all_cases, cases};
+use lightcone_core::tables::ExerciseKind;
+use lightcone_core::views::diagram::svg::write_plain;
+use lightcone_core::views::diagram::theme::Theme;
+use lightcone_core::views::exercise::{Edition, Exercise, Message, Recipe};
+
+type Point = (f64, f64);
+
+/// Radius of an event's mark.
+const RADIUS: f64 = 4.2;
+
+#[derive(Default)]
+struct Drawing {
+    lanes: Vec<f64>,
+    events: Vec<Point>,
+    arrows: Vec<Vec<Point>>,
+    /// The centre and text of each arrow's label.
+    letters: Vec<(Point, String)>,
+    /// All other text.
+    text: String,
+}
+
+fn read(svg: &str) -> Drawing {
+    let mut drawing = Drawing::default();
+    for line in svg.lines() {
+        let value = |name: &str| line.split_once(&format!(" {name}=\""))?.1.split('"').next();
+        let number = |text: &str| text.parse::<f64>().expect("a number");
+        let point = |x: &str, y: &str| (number(value(x).expect("x")), number(value(y).expect("y")));
+        let content = || line.split(['>', '<']).nth(2).expect("text");
+        match (line.split(' ').next().unwrap_or(""), value("stroke-width")) {
+            ("<circle", None) => drawing.events.push(point("cx", "cy")),
+            ("<line", Some("1.2")) => drawing.lanes.push(point("x1", "y1").1),
+            ("<line", Some("1.1")) => match drawing.arrows.last_mut() {
+                Some(arrow) if arrow.last() == Some(&point("x1", "y1")) => arrow.push(point("x2", "y2")),
+                _ => drawing.arrows.push(vec![point("x1", "y1"), point("x2", "y2")]),
+            },
+            ("<polyline", Some("1.1")) => {
+                let pairs = value("points").expect("points").split(' ').filter_map(|pair| pair.split_once(','));
+                drawing.arrows.push(pairs.map(|(x, y)| (number(x), number(y))).collect());
+            }
+            ("<text", Some(_)) if value("font-weight").is_some() => {
+                let (x, baseline) = point("x", "y");
+                drawing.letters.push(((x, baseline - 3.3), content().into()));
+            }
+            ("<text", _) => drawing.text += &format!("{} ", content()),
+            _ => {}
+        }
+    }
+    drawing.events.sort_by(|a, b| a.1.total_cmp(&b.1).then(a.0.total_cmp(&b.0)));
+    drawing
+}
+
+fn apart(a: Point, b: Point) -> f64 {
+    (a.0 - b.0).hypot(a.1 - b.1)
+}
+
+fn distance(p: Point, arrow: &[Point]) -> f64 {
+    let to_segment = |pair: &[Point]| {
+        let (a, b) = (pair[0], pair[1]);
+        let is_past = |a: Point, b: Point| (p.0 - b.0) * (b.0 - a.0) + (p.1 - b.1) * (b.1 - a.1) >= 0.0;
+        if is_past(a, b) || is_past(b, a) {
+            return apart(p, a).min(apart(p, b));
+        }
+        ((b.0 - a.0) * (p.1 - a.1) - (b.1 - a.1) * (p.0 - a.0)).abs() / apart(a, b)
+    };
+    arrow.windows(2).map(to_segment).fold(f64::MAX, f64::min)
+}
+
+/// Everything that is wrong with an exercise's picture.
+fn measure(exercise: &Exercise) -> Vec<String> {
+    let Drawing { lanes, events, arrows, letters, text } = read(&write_plain(&exercise.sheet(false), Theme::Print, ""));
+    let ids: Vec<&String> = exercise.lanes.iter().flat_map(|lane| &lane.events).map(|event| &event.id).collect();
+    assert_eq!(ids.len(), events.len());
+    assert!(!lanes.is_empty() && lanes.iter().all(|y| events.iter().any(|event| event.1 == *y)), "an empty lane");
+    let event_at = |p: Point| events.iter().position(|event| apart(*event, p) < RADIUS + 3.0).map(|i| ids[i]);
+    let (mut faults, mut receipts, mut attached) = (Vec::new(), 0, 0);
+    for (i, arrow) in arrows.iter().enumerate() {
+        let (from, to) = (event_at(arrow[0]), event_at(arrow[arrow.len() - 1]));
+        let is_it =
+            |m: &&Message| Some(&m.sent) == from && to.map_or(m.received.is_empty(), |to| m.received.contains(to));
+        let message = exercise.messages.iter().find(is_it).expect("every arrow is a message");
+        receipts += usize::from(to.is_some());
+        for (event, id) in events.iter().zip(&ids).filter(|(_, id)| ![from, to].contains(&Some(**id))) {
+            if distance(*event, arrow) - RADIUS < 6.0 {
+                faults.push(format!("{} passes {id} at {:.1} px", message.id, distance(*event, arrow) - RADIUS));
+            }
+        }
+        // A reader takes a letter to belong to the arrow that is clearly the nearest.
+        let belongs = |(at, _): &&(Point, String)| {
+            let own = distance(*at, arrow);
+            own < 15.0 && arrows.iter().enumerate().all(|(j, other)| i == j || distance(*at, other) > own + 3.0)
+        };
+        let found: Vec<&String> = letters.iter().filter(belongs).map(|(_, letter)| letter).collect();
+        attached += found.len();
+        let is_right = match (exercise.kind, &message.says, to) {
+            (ExerciseKind::HoldBack, Some(letter), None) if found.is_empty() => {
+                letters.iter().any(|(_, other)| other == letter)
+            }
+            (ExerciseKind::HoldBack, Some(letter), _) => found == [letter],
+            (ExerciseKind::Cut, _, Some(_)) => found == [&message.id],
+            (ExerciseKind::States, Some(says), Some(_)) => {
+                found.len() == 1 && text.contains(&format!("{}: {says} ", found[0]))
+            }
+            _ => found.is_empty(),
+        };
+        faults.extend((!is_right).then(|| format!("{} is labelled {found:?}", message.id)));
+    }
+    assert_eq!(receipts, exercise.messages.iter().map(|message| message.received.len()).sum::<usize>());
+    faults.extend((attached != letters.len()).then(|| "a letter is between two arrows".into()));
+    faults
+}
+
+/// Whether no answer is right for more than a third of the questions, or half of them if there are only two.
+fn is_even(kind: ExerciseKind, answers: &[String]) -> bool {
+    let count = |answer: &str| answers.iter().filter(|other| *other == answer).count();
+    match kind {
+        ExerciseKind::Cut => 2 * count("consistent") == answers.len(),
+        _ => answers.iter().all(|answer| count(answer) <= answers.len().div_ceil(3)),
+    }
+}
+
+/// Checks sheets of every lab, kind and level: 1,000 of each in the full suite.
+fn check(edition: Edition) {
+    let mut faults = Vec::new();
+    for (lab, kind, level) in all_kinds() {
+        let (what, mut all) = (format!("{} {} {level:?} {edition:?}", lab.spec().id, kind.name()), Vec::new());
+        for seed in 0..cases(if all_cases() { 1_000 } else { 20 }) {
+            let exercise = Exercise::random(lab, Recipe { edition, ..recipe(kind, level, seed) }).expect("an exercise");
+            let (answers, mut found) = (hold(&exercise), measure(&exercise));
+            assert!(exercise.questions.iter().all(|question| exercise.explain(question, "").ends_with('.')), "{what}");
+            if edition == Edition::Second {
+                found.extend((answers.len() < 5 || !is_even(kind, &answers)).then(|| format!("uneven: {answers:?}")));
+                let idle = exercise.lanes.iter().filter(|lane| lane.events.is_empty());
+                found.extend(idle.map(|lane| format!("{} is idle", lane.process)));
+            }
+            faults.extend(found.iter().map(|fault| format!("{what} {seed}: {fault}")));
+            all.extend(answers);
+        }
+        if kind == ExerciseKind::HoldBack {
+            println!("{what}: {} of {} answers are none", all.iter().filter(|a| *a == "none").count(), all.len());
+        }
+    }
+    assert!(faults.is_empty(), "{} faults:\n{}", faults.len(), faults.join("\n"));
+}
+
+#[test]
+fn sheets_of_edition_1_are_correct_and_legible() {
+    check(Edition::First);
+}
+
+#[test]
+fn sheets_of_edition_2_are_correct_legible_and_even() {
+    check(Edition::Second);
+}
+
+/// Lecturers hold printed keys. If this fails, restore the old behaviour and add an edition; do not change the sums.
+#[test]
+fn an_edition_keeps_its_questions_and_answers() {
+    let checksum = |edition: Edition| {
+        let mut sum = 0_u32;
+        for (lab, kind, level) in all_kinds() {
+            let exercise = Exercise::random(lab, Recipe { edition, ..recipe(kind, level, 7) }).expect("an exercise");
+            let texts = exercise.questions.iter().flat_map(|question| question.about.iter().chain(&question.accept));
+            sum = texts.flat_map(|text| text.bytes()).fold(sum, |sum, byte| sum.wrapping_mul(31) ^ u32::from(byte));
+        }
+        sum
+    };
+    assert_eq!([Edition::First, Edition::Second].map(checksum), [1_119_810_167, 4_055_473_433]);
+}

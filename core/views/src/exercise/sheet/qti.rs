@@ -1,0 +1,106 @@
+//! A QTI 2.1 content package: an item per variant, and a test that draws one variant of each task.
+
+use super::Handout;
+use super::quiz::{Gap, XML};
+use crate::diagram::svg::{escape, format_number};
+use crate::document::archive::zip;
+use crate::exercise::{Exercise, Question};
+
+const QTI: &str = r#"xmlns="http://www.imsglobal.org/xsd/imsqti_v2p1""#;
+
+impl Handout {
+    /// The package as a ZIP archive.
+    pub fn qti(&self) -> Vec<u8> {
+        let (mut files, [mut sections, mut resources, mut dependencies]) = (Vec::new(), [const { String::new() }; 3]);
+        for task in 0..self.plan.tasks.len() {
+            let (number, title) = (task + 1, escape(&self.heading(task)));
+            sections += &format!(r#"<assessmentSection identifier="task{number}" title="{title}" visible="true">"#);
+            sections += r#"<selection select="1"/>"#;
+            for (seed, variant) in self.variants_of(task) {
+                let id = format!("task{number}-seed{seed}");
+                sections += &format!(r#"<assessmentItemRef identifier="{id}" href="{id}.xml"/>"#);
+                dependencies += &format!(r#"<dependency identifierref="{id}"/>"#);
+                resources += &resource(&id, "item", &format!(r#"<file href="{id}.svg"/>"#));
+                files.push((format!("{id}.xml"), self.item(task, &id, &variant.exercise)));
+                files.push((format!("{id}.svg"), variant.svg()));
+            }
+            sections += "</assessmentSection>\n";
+        }
+        let (title, outcomes) = (escape(self.title()), outcomes(self.plan.tasks.iter().map(|task| task.points).sum()));
+        let test = format!(
+            r#"{XML}<assessmentTest {QTI} identifier="test" title="{title}">{outcomes}
+<testPart identifier="sheet" navigationMode="nonlinear" submissionMode="individual">{sections}</testPart>
+<outcomeProcessing><setOutcomeValue identifier="SCORE"><sum><testVariables variableIdentifier="SCORE"/></sum>
+</setOutcomeValue></outcomeProcessing></assessmentTest>"#
+        );
+        resources += &resource("test", "test", &dependencies);
+        let manifest = format!(
+            r#"{XML}<manifest xmlns="http://www.imsglobal.org/xsd/imscp_v1p1" identifier="lightcone-sheet">
+<metadata><schema>QTIv2.1 Package</schema><schemaversion>1.0.0</schemaversion></metadata>
+<organizations/><resources>{resources}</resources></manifest>"#
+        );
+        files.extend([("test.xml".into(), test), ("imsmanifest.xml".into(), manifest)]);
+        zip(&files)
+    }
+
+    fn item(&self, task: usize, id: &str, exercise: &Exercise) -> String {
+        let (points, count) = (self.plan.tasks[task].points, exercise.questions.len() as u64);
+        let (mut responses, mut scores) = (String::new(), String::new());
+        for (question, i) in exercise.questions.iter().zip(0..) {
+            // Shares in hundredths that add up to the task's points exactly.
+            let share = format_number(((100 * points + i) / count) as f32 / 100.0);
+            responses += &response(exercise, question, &share);
+            scores += &format!(r#"<mapResponse identifier="{}"/>"#, question.id);
+        }
+        let body = self.body(task, exercise, &format!("{id}.svg"), &|question| interaction(exercise, question));
+        let (title, outcomes) = (escape(&self.heading(task)), outcomes(points));
+        format!(
+            r#"{XML}<assessmentItem {QTI} identifier="{id}" title="{title}" adaptive="false" timeDependent="false">
+{responses}{outcomes}
+<itemBody>{body}</itemBody>
+<responseProcessing><setOutcomeValue identifier="SCORE"><sum>{scores}</sum></setOutcomeValue></responseProcessing>
+</assessmentItem>"#
+        )
+    }
+}
+
+fn resource(id: &str, kind: &str, more: &str) -> String {
+    format!(
+        r#"<resource identifier="{id}" type="imsqti_{kind}_xmlv2p1" href="{id}.xml">
+<file href="{id}.xml"/>{more}</resource>"#
+    )
+}
+
+fn outcomes(points: u64) -> String {
+    let declare = |(name, value): (&str, u64)| {
+        format!(
+            r#"<outcomeDeclaration identifier="{name}" cardinality="single" baseType="float">
+<defaultValue><value>{value}</value></defaultValue></outcomeDeclaration>"#
+        )
+    };
+    [("SCORE", 0), ("MAXSCORE", points)].map(declare).concat()
+}
+
+fn response(exercise: &Exercise, question: &Question, points: &str) -> String {
+    let (kind, accepted) = match Gap::of(exercise, question) {
+        Gap::Choice(_, correct) => ("identifier", vec![format!("{}-{correct}", question.id)]),
+        Gap::Text(spellings) => ("string", spellings.iter().map(|text| escape(text)).collect()),
+    };
+    let entry = |key: &String| format!(r#"<mapEntry mapKey="{key}" mappedValue="{points}" caseSensitive="false"/>"#);
+    let (id, correct, entries) = (&question.id, &accepted[0], accepted.iter().map(entry).collect::<String>());
+    format!(
+        r#"<responseDeclaration identifier="{id}" cardinality="single" baseType="{kind}">
+<correctResponse><value>{correct}</value></correctResponse>
+<mapping defaultValue="0">{entries}</mapping></responseDeclaration>"#
+    )
+}
+
+fn interaction(exercise: &Exercise, question: &Question) -> String {
+    let id = &question.id;
+    let Gap::Choice(options, _) = Gap::of(exercise, question) else {
+        return format!(r#"<textEntryInteraction responseIdentifier="{id}" expectedLength="24"/>"#);
+    };
+    let choice = |i: usize| format!(r#"<inlineChoice identifier="{id}-{i}">{}</inlineChoice>"#, escape(&options[i]));
+    let choices: String = (0..options.len()).map(choice).collect();
+    format!(r#"<inlineChoiceInteraction responseIdentifier="{id}" shuffle="false">{choices}</inlineChoiceInteraction>"#)
+}

@@ -1,0 +1,76 @@
+// Reports, sheets for a class, and explanations in exercises.
+import type { Page } from '@playwright/test';
+import { expect, test } from '../fixtures.ts';
+import { atEnd, place, ready, records, start, text } from '../helpers.ts';
+
+async function fileMenu(page: Page, name: RegExp): Promise<void> {
+  await page.getByText('File', { exact: true }).click();
+  await page.getByRole('button', { name }).click();
+}
+
+async function saved(page: Page, name: string): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
+  return text(download);
+}
+
+test('a report answers questions, survives a reload and is saved with its link', async ({ page }) => {
+  await atEnd(page);
+  const receipts = await records(page, 'receive');
+  for (const receipt of receipts.slice(-2)) {
+    const { x, y } = await place(page, receipt.id);
+    await page.mouse.click(x, y);
+  }
+  await fileMenu(page, /^Report…/);
+  const dialog = page.getByRole('dialog', { name: 'Report' });
+  await dialog.getByRole('button', { name: /^Add the selected pair/ }).click();
+  await dialog.getByRole('button', { name: 'Add question' }).click();
+  await dialog.getByRole('textbox', { name: 'Your name' }).fill('Zoë 李 <b>');
+  await page.keyboard.press('Escape');
+  await expect(dialog).toHaveCount(0);
+  await page.reload();
+  await ready(page);
+  await fileMenu(page, /^Report…/);
+  await expect(dialog.getByRole('listitem')).toContainText(['No, they are concurrent', 'Is P1.1 → P1.2? Yes.']);
+  const preview = dialog.getByRole('region', { name: 'Preview' });
+  await expect(preview).toContainText('Zoë 李 <b>');
+  // Once in the figure and once in the table.
+  await expect(preview.getByText('P3.4', { exact: true })).toHaveCount(2);
+  const pdf = await saved(page, 'Save PDF');
+  expect(pdf).toMatch(/\/URI \(http.*#lab=vector-clocks/);
+  expect(pdf).toContain('/ImageMask true');
+  expect(await saved(page, 'Save Markdown')).toMatch(/^PK.*report\.md.*figure-1\.svg/s);
+});
+
+test('a class gets a sheet each and one key, and a wrong file loses nothing', async ({ page }) => {
+  await start(page, '#lab=vector-clocks');
+  await fileMenu(page, /^Exercise…/);
+  await page.getByRole('button', { name: 'Make sheets for a class…' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Sheets for a class' });
+  await dialog.getByRole('button', { name: 'Add task' }).click();
+  const task = dialog.getByRole('group', { name: 'Task 2' });
+  await task.getByRole('combobox', { name: 'Run' }).selectOption('The current run');
+  await task.getByRole('spinbutton', { name: 'Points' }).fill('10');
+  const names = dialog.getByRole('textbox', { name: 'Names' });
+  await names.fill('Ada\nAda');
+  await expect(dialog.getByRole('alert')).toContainText('line 2: Ada is listed twice');
+  const file = { name: 'class.csv', mimeType: 'text/csv', buffer: Buffer.from('\ufeffAda\t1\r\nZoë\t2', 'utf16le') };
+  await dialog.getByLabel('Load names…').setInputFiles(file);
+  await expect(dialog.getByRole('region', { name: 'Preview' })).toContainText('Seed 1 · 16 points in total');
+  await dialog.getByLabel('Open sheet file…').setInputFiles(file);
+  await expect(dialog.getByRole('alert')).toContainText('class.csv: ');
+  expect(await saved(page, 'Key (CSV)')).toMatch(/\nAda,1,1,6,.*\nZoë,2,2,10,/s);
+  expect((await saved(page, 'Moodle XML')).match(/type="cloze"/g)).toHaveLength(4);
+  expect(await saved(page, 'Save sheets (PDF)')).toMatch(/^%PDF/);
+});
+
+test('typed arrows are accepted, and wrong answers are explained', async ({ page }) => {
+  await start(page, '#lab=vector-clocks&x=relation.2.7.e2');
+  const dialog = page.getByRole('dialog', { name: 'Exercise' });
+  await expect(dialog.getByRole('textbox')).toHaveCount(6);
+  for (const sign of ['->', '<-', '||']) {
+    for (const field of await dialog.getByRole('textbox').all()) await field.fill(sign);
+    await dialog.getByRole('button', { name: 'Check' }).click();
+    await expect(dialog.getByRole('status')).toHaveText('2 of 6 correct.');
+    await expect(dialog.getByText(/follow the path|No path along/)).toHaveCount(4);
+  }
+});

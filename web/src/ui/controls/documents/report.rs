@@ -1,0 +1,191 @@
+//! The report dialog.
+
+use super::{Editor, NOT_KEPT, PREVIEW_AFTER_MS, ZIP, button, file_name, line_field, preview, select, text_field};
+use crate::model::command::Command;
+use crate::model::link::WRITTEN_CHARS_MAX;
+use crate::model::session::Session;
+use crate::model::work::picture::short_link;
+use crate::platform;
+use crate::ui::controls::Props;
+use gloo_timers::callback::Timeout;
+use lightcone_core::base::words::shorten;
+use lightcone_core::engine::Run;
+use lightcone_core::views::diagram::theme::Theme;
+use lightcone_core::views::diagram::words;
+use lightcone_core::views::report::{Draft, Drawing, Report, answer, event_name};
+use yew::prelude::*;
+
+/// The user's name, which a new report starts with.
+const STORED_NAME: &str = "lightcone.report-name";
+/// Records to simulate beyond those already played, so that a short run is complete.
+const RECORDS_AHEAD: u32 = 20_000;
+
+pub(crate) enum Msg {
+    Title(String),
+    Name(String),
+    Caption(String),
+    VisibleOnly(bool),
+    /// Selects event a (0) or b (1) of the next question.
+    Pick(usize, usize),
+    Add([String; 2]),
+    Remove(usize),
+    Preview,
+    SavePdf,
+    SaveMarkdown,
+    Failed(String),
+}
+
+pub(crate) struct ReportDialog {
+    run: Run,
+    link: Option<String>,
+    /// The storage key of this run's draft.
+    key: String,
+    draft: Draft,
+    visible_only: bool,
+    drawing: Drawing,
+    /// The pair selected in the diagram, and the one in the lists as indices into the drawing's events.
+    selected: Option<[String; 2]>,
+    picked: [usize; 2],
+    preview: Html,
+    timer: Option<Timeout>,
+    error: Option<String>,
+}
+
+impl ReportDialog {
+    fn report(&self) -> Report<'_> {
+        Report { run: &self.run, drawing: &self.drawing, draft: &self.draft, link: self.link.as_deref() }
+    }
+}
+
+impl Component for ReportDialog {
+    type Message = Msg;
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let s = ctx.props().model.get();
+        let mut run = s.run().fork();
+        run.seek(run.trace().len());
+        if run.now_us() <= run.scenario().until_us {
+            run.seek_time(run.scenario().until_us, RECORDS_AHEAD);
+        }
+        run.extend(run.now_us());
+        let key = format!("lightcone.report.{}.{}", s.lab().spec().id, s.title());
+        let draft = platform::kept(&key).iter().find_map(|text| serde_json::from_str(text).ok());
+        let [a, b] = s.chosen().map(|id| event_name(&run, id?));
+        let fragment = Some(short_link(&s)).filter(|fragment| fragment.len() <= WRITTEN_CHARS_MAX);
+        ctx.link().send_message(Msg::Preview);
+        ReportDialog {
+            link: fragment.map(|fragment| format!("{}#{fragment}", platform::base())),
+            key,
+            draft: draft
+                .unwrap_or(Draft { name: platform::stored(STORED_NAME).unwrap_or_default(), ..Draft::default() }),
+            visible_only: false,
+            drawing: draw(&s, &run, false),
+            selected: a.zip(b).map(Into::into),
+            picked: [0, 1],
+            preview: Html::default(),
+            timer: None,
+            error: None,
+            run,
+        }
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        let before = (self.draft.clone(), self.visible_only);
+        let title = self.report().title().to_string();
+        match msg {
+            Msg::Title(title) => self.draft.title = title,
+            Msg::Name(name) => {
+                platform::store(STORED_NAME, &name);
+                self.draft.name = name;
+            }
+            Msg::Caption(caption) => self.draft.caption = caption,
+            Msg::VisibleOnly(only) => {
+                (self.visible_only, self.picked) = (only, [0, 1]);
+                self.drawing = draw(&ctx.props().model.get(), &self.run, only);
+            }
+            Msg::Pick(side, event) => self.picked[side] = event,
+            Msg::Add(pair) if self.draft.questions.contains(&pair) => {}
+            Msg::Add(pair) => self.draft.questions.push(pair),
+            Msg::Remove(i) => drop(self.draft.questions.remove(i)),
+            Msg::Preview => self.preview = preview(&self.report().pages(), Theme::Light),
+            Msg::SavePdf => {
+                let name = file_name(&title, ".pdf");
+                self.error = None;
+                platform::save_pdf(self.report().pages(), Theme::Light, title, name, ctx.link().callback(Msg::Failed));
+            }
+            Msg::SaveMarkdown => {
+                platform::save_bytes(&self.report().markdown_archive(), &file_name(&title, ".zip"), ZIP)
+            }
+            Msg::Failed(error) => self.error = Some(error),
+        }
+        if before.0 != self.draft || before.1 != self.visible_only {
+            let is_kept = serde_json::to_string(&self.draft).is_ok_and(|json| platform::keep(&self.key, &json));
+            self.error = (!is_kept).then(|| NOT_KEPT.into());
+            let link = ctx.link().clone();
+            self.timer = Some(Timeout::new(PREVIEW_AFTER_MS, move || link.send_message(Msg::Preview)));
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let on = ctx.link().callback(|msg: Msg| msg);
+        let buttons = html! { <>
+            { button("Save PDF", true, on.reform(|_| Msg::SavePdf)) }
+            { button("Save Markdown (ZIP)", false, on.reform(|_| Msg::SaveMarkdown)) }
+        </> };
+        let ranges = ["Whole run, or its highlights if it is long", "Part visible in the diagram"].map(String::from);
+        let close = ctx.props().on.reform(|()| Command::Report { open: false });
+        html! {
+            <Editor name="Report" preview={self.preview.clone()} error={self.error.clone()} {buttons} {close}>
+                { line_field("Title", &self.draft.title, self.run.scenario().name(), &on.reform(Msg::Title)) }
+                { line_field("Your name", &self.draft.name, "", &on.reform(Msg::Name)) }
+                { text_field("Caption", &self.draft.caption, "What the figure shows", &on.reform(Msg::Caption)) }
+                { select("Figure", &ranges, self.visible_only.into(), &on.reform(|i| Msg::VisibleOnly(i == 1))) }
+                { questions(self, &on) }
+            </Editor>
+        }
+    }
+}
+
+fn draw(s: &Session, run: &Run, visible_only: bool) -> Drawing {
+    let bound = |units: f64| s.index().bound_at(s.axis(), s.run().trace(), units);
+    // Include records exactly on the left edge.
+    Drawing::of(run, s.axis(), visible_only.then(|| bound(s.window().0 - 1.0)..bound(s.window().1)))
+}
+
+/// The controls for adding a question, and the questions so far with their answers.
+fn questions(ReportDialog { run, draft, drawing, selected, picked, .. }: &ReportDialog, on: &Callback<Msg>) -> Html {
+    let names: Vec<String> = drawing.events.iter().filter_map(|id| event_name(run, *id)).collect();
+    let option = |(name, id): (&String, &u32)| format!("{name} · {}", shorten(&words::event(run, *id), 48));
+    let options: Vec<String> = names.iter().zip(&drawing.events).map(option).collect();
+    let add = |text: &str, pair: [String; 2]| button(text, false, on.reform(move |_| Msg::Add(pair.clone())));
+    let item = |(i, pair): (usize, &[String; 2])| {
+        let question = format!("Is {} → {}?", pair[0], pair[1]);
+        let answer = answer(run, pair).unwrap_or("Left out: the run no longer has one of these events.".into());
+        html! {
+            <li>
+                <p><b>{ &question }</b>{ " " }{ answer }</p>
+                <button class="plain" aria-label={format!("Remove: {question}")} onclick={on.reform(move |_| Msg::Remove(i))}>{ "×" }</button>
+            </li>
+        }
+    };
+    html! {
+        <fieldset>
+            <legend>{ "Questions: is a → b?" }</legend>
+            if let Some(pair) = selected.as_ref().filter(|pair| !draft.questions.contains(pair)) {
+                { add(&format!("Add the selected pair: is {} → {}?", pair[0], pair[1]), pair.clone()) }
+            }
+            if names.len() < 2 {
+                <p>{ "A question needs two events in the figure." }</p>
+            } else {
+                <div class="document-row">
+                    { select("Event a", &options, picked[0], &on.reform(|event| Msg::Pick(0, event))) }
+                    { select("Event b", &options, picked[1], &on.reform(|event| Msg::Pick(1, event))) }
+                </div>
+                { add("Add question", picked.map(|i| names[i].clone())) }
+            }
+            <ul aria-live="polite">{ for draft.questions.iter().enumerate().map(item) }</ul>
+        </fieldset>
+    }
+}

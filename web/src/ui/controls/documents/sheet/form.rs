@@ -1,0 +1,131 @@
+//! The form for a sheet's heading, tasks and names.
+
+use super::super::{button, line_field, select, text_field};
+use super::{Change, Msg, open_plan};
+use crate::model::Model;
+use crate::model::link::lab_in;
+use crate::model::session::Session;
+use crate::ui::controls::{Typed, files_of, is_checked};
+use lightcone_core::base::words::counted;
+use lightcone_core::labs::LABS;
+use lightcone_core::tables::{ExerciseKind, Exercises};
+use lightcone_core::views::exercise::Level;
+use lightcone_core::views::exercise::sheet::{POINTS_MAX, Plan, Source, TASKS_MAX, Task, students};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// A task from the open lab. Successive tasks get different kinds.
+pub(super) fn new_task(s: &Session, index: usize) -> Task {
+    let source = match s.program() {
+        Some(_) => Source::Run(s.scenario().to_json_line()),
+        None => Source::Lab(s.lab().spec().id.into()),
+    };
+    let kinds = kinds(&source);
+    Task::new(source, kinds[index % kinds.len()], Level::One)
+}
+
+fn kinds(source: &Source) -> Vec<ExerciseKind> {
+    let id = match source {
+        Source::Lab(id) => Some(id.as_str()),
+        Source::Run(json) => lab_in(json),
+    };
+    let lab = LABS.iter().find(|lab| Some(lab.spec().id) == id);
+    lab.map_or(Exercises::USUAL, |lab| lab.spec().exercises).all().collect()
+}
+
+/// A callback that changes the plan with a field's value.
+fn edit<T: 'static>(on: &Callback<Msg>, change: impl Fn(&mut Plan, T) + 'static) -> Callback<T> {
+    let change = Rc::new(change);
+    on.reform(move |value| {
+        let change = Rc::clone(&change);
+        Msg::Edit(Box::new(move |plan| change(plan, value)))
+    })
+}
+
+pub(super) fn view(plan: &Plan, model: &Model, on: &Callback<Msg>) -> Html {
+    let session = model.clone();
+    let add = edit(on, move |plan, _| plan.tasks.push(new_task(&session.get(), plan.tasks.len())));
+    let count = students(&plan.names).map(|all| counted(all.len().max(1) as u64, "sheet.", "sheets."));
+    let duplex = edit(on, |plan, duplex| plan.duplex = duplex).reform(|e: Event| is_checked(&e));
+    html! { <>
+        { line_field("Heading", &plan.title, "Exercise sheet", &edit(on, |plan, title| plan.title = title)) }
+        { text_field("Introduction", &plan.text, "Course, due date, instructions", &edit(on, |plan, text| plan.text = text)) }
+        { for (0..plan.tasks.len()).map(|i| task(plan, i, model, on)) }
+        if plan.tasks.len() < TASKS_MAX { { button("Add task", false, add) } }
+        { text_field("Names", &plan.names, "Ada Lovelace\nAlan Turing, 1912", &edit(on, |plan, names| plan.names = names)) }
+        <p>{ "One student per line, with an optional seed after a comma. " }{ count.unwrap_or_default() }</p>
+        <div class="document-row">
+            { picker("Load names…", |plan, names| students(&names).map(|_| plan.names = names), on) }
+            { button("Generate other exercises", false, replace(plan, on, |plan| plan.seed = plan.seed.wrapping_add(1))) }
+        </div>
+        <label class="switch"><input type="checkbox" checked={plan.duplex} onchange={duplex} />{ "Add blank pages for double-sided printing" }</label>
+        <div class="document-row">
+            { picker("Open sheet file…", open_plan, on) }
+            { button("Save sheet file", false, on.reform(|_| Msg::SavePlan)) }
+        </div>
+    </> }
+}
+
+/// A click handler for a change that can be undone.
+fn replace(plan: &Plan, on: &Callback<Msg>, change: impl FnOnce(&mut Plan)) -> Callback<MouseEvent> {
+    let mut plan = plan.clone();
+    change(&mut plan);
+    on.reform(move |_| Msg::Replace(plan.clone()))
+}
+
+fn picker(text: &'static str, change: Change, on: &Callback<Msg>) -> Html {
+    let onchange = on.reform(move |e: Event| Msg::Read(files_of(&e), change));
+    html! { <label class="document-file">{ text }<input type="file" {onchange} /></label> }
+}
+
+fn task(plan: &Plan, i: usize, model: &Model, on: &Callback<Msg>) -> Html {
+    let task = &plan.tasks[i];
+    let kinds = kinds(&task.source);
+    let names: Vec<String> = kinds.iter().map(|kind| kind.name().into()).collect();
+    let kind = kinds.iter().position(|kind| *kind == task.kind).unwrap_or(0);
+    let levels = Level::ALL.map(|level| u8::from(level).to_string());
+    let points = on.reform(move |text: String| match text.parse() {
+        Ok(points @ 0..=POINTS_MAX) => Msg::Edit(Box::new(move |plan| plan.tasks[i].points = points)),
+        _ => Msg::Failed(format!("The points for task {} must be a whole number from 0 to {POINTS_MAX}.", i + 1)),
+    });
+    html! {
+        <fieldset>
+            <legend>{ format!("Task {}", i + 1) }</legend>
+            { source(&task.source, i, model.clone(), on) }
+            <div class="document-row">
+                { select("Question type", &names, kind, &edit(on, move |plan, n: usize| plan.tasks[i].kind = kinds[n])) }
+                { select("Level", &levels, task.level as usize, &edit(on, move |plan, n: usize| plan.tasks[i].level = Level::ALL[n])) }
+                <label>{ "Points" }<Typed name="Points" kind="number" value={task.points.to_string()} on={points} /></label>
+            </div>
+            { line_field("Your text", &task.text, "", &edit(on, move |plan, text| plan.tasks[i].text = text)) }
+            if plan.tasks.len() > 1 {
+                <div class="document-row">
+                    if i > 0 { { button("Move up", false, edit(on, move |plan, _| plan.tasks.swap(i - 1, i))) } }
+                    { button("Remove task", false, replace(plan, on, |plan| drop(plan.tasks.remove(i)))) }
+                </div>
+            }
+        </fieldset>
+    }
+}
+
+/// The list of labs, followed by the current run and the run that the task already has.
+fn source(now: &Source, i: usize, model: Model, on: &Callback<Msg>) -> Html {
+    let mut options: Vec<String> = LABS.iter().map(|lab| format!("Random: {}", lab.spec().title)).collect();
+    options.push("The current run".into());
+    let selected = LABS.iter().position(|lab| *now == Source::Lab(lab.spec().id.into())).unwrap_or_else(|| {
+        options.push("The run saved with this task".into());
+        options.len() - 1
+    });
+    let change = edit(on, move |plan, n: usize| {
+        let task = &mut plan.tasks[i];
+        task.source = match LABS.get(n) {
+            Some(lab) => Source::Lab(lab.spec().id.into()),
+            None => Source::Run(model.get().scenario().to_json_line()),
+        };
+        let kinds = kinds(&task.source);
+        if !kinds.contains(&task.kind) {
+            task.kind = kinds[0];
+        }
+    });
+    select("Run", &options, selected, &change)
+}
