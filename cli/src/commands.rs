@@ -11,3 +11,4 @@ pub(crate) mod manual;
 pub(crate) mod memory_trace;
 pub(crate) mod render;
 pub(crate) mod run;
+pub(crate) mod sheet;

@@ -12,7 +12,7 @@ mod usage;
 mod values;
 
 use clap::{CommandFactory, FromArgMatches, Parser};
-use commands::{exercise, explore, grade, guide, history, import, labs, manual, memory_trace, render, run};
+use commands::{exercise, explore, grade, guide, history, import, labs, manual, memory_trace, render, run, sheet};
 use std::process::ExitCode;
 use terminal::{Failure, unusable};
 
@@ -34,6 +34,8 @@ enum Command {
     Guide(guide::Options),
     /// Replay students' answers to an assignment and list the results
     Grade(grade::Options),
+    /// Make sheets with several tasks for a class, and their key
+    Sheet(sheet::Options),
     /// Read a program's log and work out the order of its events
     Import(import::Options),
     /// Check whether a history of operations is linearizable
@@ -49,8 +51,7 @@ enum Command {
 /// The commands by task, as `--help` lists them.
 const GROUPS: &[usage::Group] = &[
     ("Simulate", &["labs", "run", "explore"]),
-    ("Make figures and exercises", &["render", "exercise"]),
-    ("Use guides and assignments", &["guide", "grade"]),
+    ("Make figures and teach", &["render", "exercise", "sheet", "guide", "grade"]),
     ("Check your own programs", &["import", "history", "memory-trace"]),
     ("Set up your shell", &["completions", "man"]),
 ];
@@ -75,6 +76,7 @@ fn dispatch() -> Result<(), Failure> {
         Command::Exercise(options) => exercise::command(&options),
         Command::Guide(options) => guide::command(&options),
         Command::Grade(options) => grade::command(&options),
+        Command::Sheet(options) => sheet::command(&options),
         Command::Import(options) => import::command(&options),
         Command::History(options) => history::command(&options),
         Command::MemoryTrace(options) => memory_trace::command(&options),

@@ -6,9 +6,11 @@
 //! It depends on no particular lab: labs declare what to show in their tables and frames.
 
 pub mod diagram;
+pub mod document;
 pub mod exercise;
 pub mod export;
 pub mod failure;
 pub mod glossary;
 pub mod guide;
+pub mod report;
 pub mod series;
