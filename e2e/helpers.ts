@@ -65,10 +65,12 @@ export function isSmall(page: Page): boolean {
   return (page.viewportSize()?.width ?? 0) <= 900;
 }
 
-/** Opens the page and waits for the simulator. */
+/** Opens a link, or else the start screen's run, and waits for the simulator. */
 export async function start(page: Page, hash = ''): Promise<void> {
   await page.goto(`./${hash}`);
   await ready(page);
+  if (hash === '') await page.getByRole('button', { name: 'Open this run' }).dispatchEvent('click');
+  await expect(page.locator('.page.start')).toHaveCount(0);
 }
 
 export async function ready(page: Page): Promise<void> {
@@ -131,18 +133,28 @@ export async function frames(page: Page): Promise<void> {
   );
 }
 
-export type Panel = 'act' | 'network' | 'rules' | 'lab' | 'inspect' | 'events' | 'metrics' | 'branches' | 'acts' | 'explore' | 'memory';
+export type Panel = 'act' | 'network' | 'rules' | 'setup' | 'lab' | 'inspect' | 'events' | 'metrics' | 'branches' | 'acts' | 'explore' | 'memory';
 
-/** The visible tab of a panel. Wide screens have two sets of tabs. */
+/** The tab of a panel. For `lab`, that of the lab's first view. */
 export function tabOf(page: Page, name: Panel): Locator {
-  return page.locator(`.tab[data-tab="${name}"], .side-tab[data-side="${name}"]`).filter({ visible: true });
+  return page.locator(`.tab[data-tab="${name}"]`).first();
 }
 
 /** Brings a panel to the front, if it has a tab. */
 export async function tab(page: Page, name: Panel): Promise<void> {
   const button = tabOf(page, name);
-  if ((await button.count()) === 0) return;
+  if ((await button.count()) > 0) await select(page, button);
+}
+
+/** Brings one of the lab's views to the front, or the cluster. */
+export async function view(page: Page, title: string): Promise<void> {
+  await select(page, page.getByRole('tablist', { name: 'Views' }).getByRole('tab', { name: title, exact: true }));
+}
+
+async function select(page: Page, button: Locator): Promise<void> {
   await button.click();
+  // The diagram may have a new height.
+  await frames(page);
   if (!isSmall(page)) return;
   // Small screens scroll down to the panel. Wait for that and scroll back, since most tests use the diagram next.
   const isUp = () => {

@@ -77,6 +77,11 @@ impl ScenarioOptions {
             unusable(format!("{option}: {name} has no {what} {id:?} (available: {})", known.join(", ")))
         };
         if let Some(id) = &self.scenario_id {
+            if spec.program.is_none() {
+                return Err(unusable(format!(
+                    "--scenario: {name} is not a program; name a built-in scenario as LAB/ID"
+                )));
+            }
             let builtin = spec.scenario(&id.replace('_', "-"));
             let ids = spec.scenarios.iter().map(|builtin| builtin.id).collect();
             let builtin = builtin.ok_or_else(|| unknown("--scenario", "scenario", id, ids))?;

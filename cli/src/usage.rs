@@ -32,7 +32,7 @@ pub(crate) fn configure(parser: Command, groups: &[Group]) -> Command {
 /// clap has headings for options but not for commands.
 fn help_template(parser: &Command, groups: &[Group]) -> String {
     let heading = parser.get_styles().get_header();
-    let mut template = String::from("{about}\n\n{usage-heading} {usage} [OPTIONS]\n");
+    let mut template = String::from("{about}\n{usage-heading} {usage} [OPTIONS]");
     for (title, names) in groups {
         template += &format!("\n{heading}{title}:{heading:#}");
         for command in names.iter().filter_map(|name| parser.find_subcommand(name)) {

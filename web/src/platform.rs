@@ -22,7 +22,7 @@ pub(crate) use editor::Editor;
 pub(crate) use entries::{EntryId, entry_id, forget_query, identify_entry, push_entry, set_hash};
 pub(crate) use files::{hold, name_and_size, read_piece, read_texts, release};
 pub(crate) use focus::{is_button, keep_focus, leave_button};
-pub(crate) use leave::{copy_picture, save_bytes, save_pdf, save_picture};
+pub(crate) use leave::{copy_picture, fetch_files, save_bytes, save_pdf, save_picture};
 pub(crate) use matcher::Matcher;
 pub(crate) use paint::paint;
 pub(crate) use python::{install_python, is_python_loaded, load_python};

@@ -5,7 +5,7 @@ mod thumbnail;
 pub(crate) use thumbnail::Thumbnail;
 
 use crate::model::command::Command;
-use crate::model::guide::TOUR;
+use crate::model::guide::{Results, Source, TOUR};
 use crate::platform;
 use crate::ui::controls::{GALLERY, NEW_RUN, logo, theme_button};
 use lightcone_core::labs::LABS;
@@ -73,15 +73,15 @@ fn card(spec: &LabSpec, steps: Option<usize>, theme: Theme) -> Html {
 }
 
 fn guide_link(spec: &LabSpec, steps: usize) -> Html {
-    let done =
-        platform::stored(&format!("lightcone.guide.{}", spec.id)).and_then(|text| text.parse().ok()).unwrap_or(0);
-    let (text, next) = match done {
-        0 => (format!("Start the guide: {steps} steps"), 1),
-        done if done < steps => (format!("Continue the guide: {done} of {steps} done"), done + 1),
-        _ => (format!("Guide completed: {steps} steps"), 1),
+    let stored = platform::stored(&Results::key(&Source::Builtin(spec.id)));
+    let (done, next) = Results::progress(&stored.unwrap_or_default());
+    let text = match done {
+        0 => format!("Start the guide: {steps} steps"),
+        done if done < steps => format!("Continue the guide: {done} of {steps} done"),
+        _ => format!("Guide completed: {steps} steps"),
     };
     html! { <>
-        <a href={format!("#guide={}.{next}", spec.id)}>{ text }<span class="sr">{ format!(", {}", spec.title) }</span></a>
+        <a href={format!("#guide={}.{}", spec.id, next + 1)}>{ text }<span class="sr">{ format!(", {}", spec.title) }</span></a>
         if done > 0 { <progress max={steps.to_string()} value={done.to_string()} aria-hidden="true" /> }
     </> }
 }

@@ -1,5 +1,6 @@
 //! How the user did in a guide. Unlike the answers on screen, this is kept between visits.
 
+use super::Source;
 use lightcone_guides::Guide;
 use lightcone_guides::submission::Submission;
 
@@ -58,9 +59,15 @@ impl Results {
         format!("{codes}\n{}", self.submission.as_ref().map(Submission::json).unwrap_or_default())
     }
 
-    /// The number of steps that the user has completed.
-    pub(crate) fn completed(&self) -> usize {
-        self.outcomes.iter().filter(|outcome| **outcome != Outcome::Unseen).count()
+    /// The storage key of a guide's results.
+    pub(crate) fn key(source: &Source) -> String {
+        format!("lightcone.results.{}", source.key())
+    }
+
+    /// From the stored form: the number of completed steps, and the index of the first step that is not.
+    pub(crate) fn progress(stored: &str) -> (usize, usize) {
+        let unseen = || stored.lines().take(1).flat_map(str::bytes).map(|code| code == Outcome::Unseen as u8);
+        (unseen().filter(|unseen| !unseen).count(), unseen().position(|unseen| unseen).unwrap_or(0))
     }
 }
 
@@ -109,7 +116,7 @@ mod tests {
         player.submit(&mut s, Vec::new(), false);
         player.submit(&mut s, right.to_vec(), false);
         player.enter(&mut s, 1, false).expect("a step");
-        assert_eq!(player.results.completed(), 1);
+        assert_eq!(Results::progress(&player.results.text()).0, 1);
         player.finish();
         assert_eq!(Results::parse(&player.guide, &player.results.text()).outcomes, [Outcome::Missed, Outcome::Read]);
         assert_eq!(next_lab(&player).map(|lab| lab.id), Some("total-order"));

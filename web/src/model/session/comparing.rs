@@ -7,6 +7,9 @@ use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::views::diagram::{Axis, around};
 
+/// Message delays that fit into half a diagram.
+const DELAYS_SHOWN: f64 = 28.0;
+
 impl Session {
     /// `None` ends the comparison.
     pub(crate) fn compare_with(&mut self, other: Option<BranchId>) {
@@ -75,7 +78,7 @@ impl Session {
     /// Shows what follows a difference on the time axis, the only axis that two runs have in common.
     fn show_to_scale(&mut self, first_us: f64) {
         let end_us = self.own_end_us();
-        let span = end_us.min(self.lab().spec().diagram.span_us as f64).max(SPAN_MIN);
+        let span = end_us.min(DELAYS_SHOWN * self.index.story_unit()).max(SPAN_MIN);
         let from = (first_us - span * 0.2).min(end_us - span).max(0.0);
         self.pause();
         self.set_axis(Axis::Time);

@@ -154,78 +154,52 @@ fn ExportMenu(props: &MenuProps) -> Html {
             }
         })
     };
-    let item = |form: Form, name: &'static str, note: &'static str| {
-        let onclick = props.on.reform(move |e: MouseEvent| {
-            close(&e);
-            Command::Export(form)
-        });
-        html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
-    };
-    // Items that wide screens show outside the menu.
-    let beside = |command: Command, name: &'static str, note: &'static str| {
+    let entry = |class: Option<&'static str>, command: Command, name: &'static str, note: &'static str| {
         let onclick = props.on.reform(move |e: MouseEvent| {
             close(&e);
             command.clone()
         });
-        html! { <button class="small-only" {onclick}><b>{ name }</b><span>{ note }</span></button> }
+        html! { <button {class} {onclick}><b>{ name }</b><span>{ note }</span></button> }
     };
+    let item = |command, name, note| entry(None, command, name, note);
+    let save = |form, name, note| item(Command::Export(form), name, note);
+    let embed = |line, name, note| item(Command::Leave(ExportCommand::CopyLine(line)), name, note);
+    // Items that wide screens show outside the menu.
+    let beside = |command, name, note| entry(Some("small-only"), command, name, note);
     let theme = if props.dark { "Light theme" } else { "Dark theme" };
     let has_table = !props.model.get().lab().spec().sheet.is_empty();
-    let leave = props.on.reform(|e: MouseEvent| {
-        close(&e);
-        Command::Leave(ExportCommand::Open)
-    });
-    let opens = |command: Command| {
-        props.on.reform(move |e: MouseEvent| {
-            close(&e);
-            command.clone()
-        })
-    };
     html! {
         <Drop text="File">
-                { beside(NEW_RUN, "New run", "start with an empty diagram") }
-                { beside(Command::Tree(BranchCommand::Undo), "Undo", "take back the last change") }
-                { beside(Command::CopyLink, "Share", "copy a link to this run") }
-                <button onclick={leave}><b>{ "Export…" }</b><span>{ "save or copy as PDF, LaTeX, Typst, Mermaid, CSV and more, with a choice of range, size and colours" }</span></button>
-                <button onclick={opens(Command::Report { open: true })}><b>{ "Report…" }</b><span>{ "your figure, clocks and answers to hand in, as PDF or Markdown" }</span></button>
-                <button onclick={opens(Command::Exercise(ExerciseCommand::Open))}><b>{ "Exercise…" }</b><span>{ "questions about a run to answer here or share, and sheets for a class" }</span></button>
-                { item(Form::Figure, "Figure", "the run's highlights at page width, with a legend, for a report") }
-                { item(Form::Svg, "SVG", "the visible diagram; can be reopened here") }
-                { item(Form::PrintSvg, "SVG for print", "black on white") }
-                { item(Form::Png, "PNG", "the visible diagram at double resolution") }
-                { item(Form::Scenario, "Scenario", "the whole run as a file") }
-                { item(Form::Trace, "Trace", "every event so far, one JSON object per line") }
-                { item(Form::Metrics, "Metrics", "the chart data as CSV") }
-                if has_table { { item(Form::Table, "Table", "every access so far, as CSV") } }
-                { embeds(&props.on) }
-                <label class="file">
-                    <b>{ "Open…" }</b><span>{ "a Python program, a log or history from your own program, a scenario, an exported SVG or a memory trace" }</span>
-                    <input type="file" multiple=true onchange={on_file} />
-                </label>
-                <a class="file" href="guides/logs.html" target="_blank" rel="noopener">
-                    <b>{ "Log your own program" }</b><span>{ "snippets for five languages" }</span>
-                </a>
-                { beside(GALLERY, "Gallery", "browse algorithms and labs") }
-                { beside(Command::Theme, theme, "change the page's colours") }
-                { beside(Command::Help { open: true }, "Help", "quick start, shortcuts and glossary") }
-                { beside(Command::Reset, "Reset", "reset this scenario to its start") }
+            { beside(NEW_RUN, "New run", "start with an empty diagram") }
+            { beside(Command::Tree(BranchCommand::Undo), "Undo", "take back the last change") }
+            { beside(Command::CopyLink, "Share", "copy a link to this run") }
+            <label class="file">
+                <b>{ "Open…" }</b><span>{ "a scenario, exported SVG, guide, assignment, Python program, log, history or memory trace" }</span>
+                <input type="file" multiple=true onchange={on_file} />
+            </label>
+            { item(Command::Report { open: true }, "Report…", "your figure, clocks and answers to hand in, as PDF or Markdown") }
+            { item(Command::Leave(ExportCommand::Open), "Export…", "save or copy as PDF, LaTeX, Typst, Mermaid, CSV and more, with a choice of range, size and colours") }
+            { item(Command::Exercise(ExerciseCommand::Open), "Exercise…", "questions about a run to answer here or share, and sheets for a class") }
+            { item(Command::Guide(GuideCommand::Present { enabled: true }), "Present", "show this run step by step on a projector") }
+            { save(Form::Figure, "Figure", "the run's highlights at page width, with a legend") }
+            { save(Form::Svg, "SVG", "the visible diagram; can be reopened here") }
+            { save(Form::PrintSvg, "SVG for print", "black on white") }
+            { save(Form::Png, "PNG", "the visible diagram at double resolution") }
+            { save(Form::Scenario, "Scenario", "the whole run as a file") }
+            { save(Form::Trace, "Trace", "every event so far, one JSON object per line") }
+            { save(Form::Metrics, "Metrics", "the chart data as CSV") }
+            if has_table { { save(Form::Table, "Table", "every access so far, as CSV") } }
+            { embed(Line::Frame, "<iframe>", "copy the HTML to embed this run in your page") }
+            { embed(Line::Element, "<lightcone-run>", "embed it as a custom element that sends events") }
+            <a class="file" href="guides/logs.html" target="_blank" rel="noopener">
+                <b>{ "Log your own program" }</b><span>{ "snippets for five languages" }</span>
+            </a>
+            { beside(GALLERY, "Gallery", "browse algorithms and labs") }
+            { beside(Command::Theme, theme, "change the page's colours") }
+            { beside(Command::Help { open: true }, "Help", "quick start, shortcuts and glossary") }
+            { beside(Command::Reset, "Reset", "reset this scenario to its start") }
         </Drop>
     }
-}
-
-/// Menu items that copy embed code.
-fn embeds(on: &Callback<Command>) -> Html {
-    let item = |line: Line, name: &'static str, note: &'static str| {
-        let onclick = on.reform(move |e: MouseEvent| {
-            close(&e);
-            Command::Leave(ExportCommand::CopyLine(line))
-        });
-        html! { <button {onclick}><b>{ name }</b><span>{ note }</span></button> }
-    };
-    html! { <>
-        { item(Line::Frame, "<iframe>", "copy the HTML to embed this run in your page") }
-        { item(Line::Element, "<lightcone-run>", "embed it as a custom element that sends events to your page") }
-    </> }
 }
 
 fn panels_menu(layout: &Layout, on: &Callback<Command>) -> Html {

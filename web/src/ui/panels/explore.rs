@@ -16,6 +16,7 @@ use crate::model::work::explore::{ExploreCommand, Explorer, Source};
 use crate::ui::controls::{choice, value_of};
 use challenge::Cards;
 use lightcone_core::base::words::grouped;
+use lightcone_core::base::words::spaced;
 use lightcone_core::engine::explore::{Condition, Fault};
 use result::Result;
 use yew::prelude::*;
@@ -71,7 +72,7 @@ fn press(on: &Callback<ExploreCommand>, command: ExploreCommand) -> Callback<Mou
 fn check(name: &'static str, says: &'static str, on: bool, still: bool, command: Callback<Event>) -> Html {
     html! {
         <label class="switch" title={says}>
-            <input type="checkbox" checked={on} disabled={still} onchange={command} /><span>{ name }</span>
+            <input type="checkbox" checked={on} disabled={still} onchange={command} /><span>{ spaced(name) }</span>
         </label>
     }
 }

@@ -86,6 +86,9 @@ fn panel(panel: &Panel, things: &Things) -> Html {
                 </>
             }) }
         },
+        Panel::Graph { title, says, nodes, .. } if nodes.is_empty() => html! {
+            <div class="panel half"><h2>{ title }</h2><p class="empty">{ says }</p></div>
+        },
         Panel::Graph { title, says, nodes, edges } => html! {
             <div class="panel half">{ head(title, says) }<SaveView title={title.clone()} />{ graph(title, nodes, edges, &things.on) }</div>
         },

@@ -6,12 +6,14 @@ use gloo_timers::callback::Timeout;
 use lightcone_core::labs;
 use lightcone_core::tables::ClockLabels;
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::diagram::{View, lay_out};
+use lightcone_core::views::diagram::{View, around, lay_out};
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 /// The size at which a picture is laid out. It is shown at about half of that.
 const PICTURE_PX: (f32, f32) = (480.0, 240.0);
+/// Only the start of a longer run is shown, measured in message delays.
+const DELAYS_MAX: f64 = 14.0;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct Props {
@@ -46,7 +48,9 @@ fn draw(lab: &str, canvas: &HtmlCanvasElement, theme: Theme) -> Option<u32> {
     session.seek_time(session.end_us());
     session.fit();
     let (width, height) = PICTURE_PX;
-    let view = View { labels: ClockLabels::None, now_us: None, ..session.view(width, height) };
+    let whole = session.view(width, height);
+    let to = whole.to.min(DELAYS_MAX * session.index().story_unit());
+    let view = View { labels: ClockLabels::None, now_us: None, from: around(to).0, to, ..whole };
     let (context, scale) = platform::size_canvas(canvas, width.into(), height.into())?;
     platform::paint(&context, &lay_out(session.run(), session.index(), &view, session.frame()), theme, scale);
     Some(session.run().trace().message_count())

@@ -25,7 +25,9 @@ pub enum Symbol {
     Routine,
     /// A figure skips events here.
     Tear,
-    Vote { granted: bool },
+    Vote {
+        granted: bool,
+    },
     Violation,
 }
 
@@ -67,8 +69,12 @@ impl Symbol {
         let ends = scene.arrows.iter().filter(|arrow| inside(arrow.to)).filter_map(|arrow| arrow.end);
         let losses = ends.map(|end| record(end).kind).filter(|kind| *kind == Kind::Drop).map(Symbol::Event);
         let votes = scene.ballots.iter().filter_map(|(_, id)| Symbol::of_vote(run, *id));
-        let seen: Vec<Symbol> =
-            events.chain(losses).chain(votes).chain(scene.is_torn.then_some(Symbol::Tear)).chain(has_rings(scene).then_some(Symbol::Violation)).collect();
+        let seen: Vec<Symbol> = events
+            .chain(losses)
+            .chain(votes)
+            .chain(scene.is_torn.then_some(Symbol::Tear))
+            .chain(has_rings(scene).then_some(Symbol::Violation))
+            .collect();
         SYMBOLS.into_iter().filter(|(symbol, _)| seen.contains(symbol)).collect()
     }
 
@@ -82,7 +88,7 @@ impl Symbol {
         match self {
             Symbol::Event(own) => own == kind && (!folded || kind == Kind::Drop),
             Symbol::Routine => folded,
-Symbol::Tear => false,
+            Symbol::Tear => false,
             Symbol::Vote { .. } => kind == Kind::Receive && Symbol::of_vote(run, id) == Some(self),
             Symbol::Violation => kind == Kind::Violation,
         }
@@ -104,7 +110,7 @@ Symbol::Tear => false,
             Symbol::Event(kind @ (Kind::Request | Kind::Reply)) => mark(kind, (R, R * 2.0), R),
             Symbol::Event(kind) => mark(kind, (R, 0.0), R),
             Symbol::Routine => stroke(),
-Symbol::Tear => tear(R, -5.0, 5.0).map(|edge| (edge, Some(Ink::Muted))).to_vec(),
+            Symbol::Tear => tear(R, -5.0, 5.0).map(|edge| (edge, Some(Ink::Muted))).to_vec(),
             Symbol::Vote { granted } => vote(granted),
             Symbol::Violation => vec![(Shape::Ring { at: (R, 0.0), r: R, width: 2.0, filled: false }, Some(Ink::Bad))],
         }

@@ -20,18 +20,8 @@ const ERRORS_MAX: usize = 4;
 /// Errors stay while the author fixes them in another window.
 const ERRORS_MS: u32 = 600_000;
 
-fn results_key(source: &Source) -> String {
-    format!("lightcone.results.{}", source.key())
-}
-
-/// Stores the user's results, and the progress that the start screen shows.
 pub(super) fn store_results(player: &Player) {
-    platform::store(&results_key(&player.source), &player.results.text());
-    if let Source::Builtin(name) = player.source {
-        let key = format!("lightcone.guide.{name}");
-        let before = platform::stored(&key).and_then(|text| text.parse().ok()).unwrap_or(0);
-        platform::store(&key, &player.results.completed().max(before).to_string());
-    }
+    platform::store(&Results::key(&player.source), &player.results.text());
 }
 
 /// Gets a guide's text and opens it.
@@ -107,7 +97,7 @@ impl App {
         if may_store && matches!(source, Source::Stored(_)) {
             platform::keep(STORED_TEXT, public);
         }
-        let stored = platform::stored(&results_key(&source));
+        let stored = platform::stored(&Results::key(&source));
         let mut results = Results::parse(&guide, stored.as_deref().unwrap_or_default());
         // An answer opens as it was handed in. Only a reload keeps the changes made since.
         if let Some(answer) = answer.filter(|_| !restored || stored.is_none()) {

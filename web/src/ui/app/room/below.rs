@@ -108,17 +108,14 @@ struct PaneProps {
 #[component]
 fn Pane(props: &PaneProps) -> Html {
     let pane = use_node_ref();
-    let is_playing = props.model.get().is_playing();
-    let keep_height = |pane: &HtmlElement, px: i32| drop(pane.style().set_property("--tallest", &format!("{px}px")));
-    use_effect_with((props.subject.clone(), pane.clone()), move |(_, pane)| {
-        if let Some(pane) = pane.cast::<HtmlElement>() {
+    let (is_playing, shown) = (props.model.get().is_playing(), use_mut_ref(String::new));
+    use_effect_with((props.subject.clone(), props.model.clone(), pane.clone()), move |(subject, _, pane)| {
+        let Some(pane) = pane.cast::<HtmlElement>() else { return };
+        if shown.replace(subject.clone()) != *subject {
             pane.set_scroll_top(0);
-            keep_height(&pane, 0);
-        }
-    });
-    use_effect_with((props.model.clone(), pane.clone()), move |(_, pane)| {
-        if let Some(pane) = pane.cast::<HtmlElement>().filter(|_| is_playing) {
-            keep_height(&pane, pane.offset_height());
+            let _ = pane.style().remove_property("--tallest");
+        } else if is_playing {
+            let _ = pane.style().set_property("--tallest", &format!("{}px", pane.offset_height()));
         }
     });
     html! {

@@ -6,6 +6,7 @@ use crate::model::work::explore::{ExploreCommand, Explorer, Found, Going, Outcom
 use crate::model::work::{Bad, Step};
 use crate::ui::words::explained;
 use lightcone_core::base::json::millis_text;
+use lightcone_core::base::words::spaced;
 use lightcone_core::base::words::{counted, grouped};
 use lightcone_core::engine::explore::CONDITION;
 use lightcone_core::trace::why::Explanation;
@@ -98,7 +99,7 @@ fn broke(bad: &Bad) -> Html {
     html! {
         <div class="broke">
             if bad.rule != CONDITION {
-                <p><b>{ format!("✕ {} is violated", bad.rule) }</b>{ if bad.settle { " once all faults have ended" } else { "" } }</p>
+                <p><b>{ format!("✕ The rule “{}” is violated", spaced(&bad.rule)) }</b>{ if bad.settle { " once all faults have ended" } else { "" } }</p>
             }
             if bad.steps.is_empty() { <p>{ explained(bad.explain.clone()) }</p> }
         </div>

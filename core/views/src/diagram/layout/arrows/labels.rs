@@ -72,7 +72,8 @@ impl Sheet<'_> {
         let faint = self.is_collapsed(message.from) || self.is_collapsed(message.to);
         let middle = f32::midpoint(arrow.from.0, arrow.to.0);
         let in_sight = middle >= self.plot.x && middle <= self.plot.x + self.plot.w;
-        let stands = in_sight && !self.is_stub(arrow) && !self.is_ahead(message.send) && cone != Cone::Outside && !faint;
+        let stands =
+            in_sight && !self.is_stub(arrow) && !self.is_ahead(message.send) && cone != Cone::Outside && !faint;
         let wanted = stands && !self.is_quiet(arrow.message, cone) && !self.shows_only_evidence()
             || in_sight && self.is_evidence(arrow.message, arrow.origin);
         wanted.then(|| self.run.message_label(arrow.message)).filter(|name| !name.is_empty())

@@ -1,0 +1,68 @@
+// Runs that the user makes: drawn by hand, or typed and compared under two settings.
+import type { Page } from '@playwright/test';
+import { expect, test } from '../fixtures.ts';
+import { drag, frames, header, isSmall, place, records, start, type Point } from '../helpers.ts';
+
+/** The point on a lane at a fraction of the diagram's width. */
+async function on(page: Page, lane: number, share: number): Promise<Point> {
+  await frames(page);
+  const box = (await page.locator('#diagram').boundingBox())!;
+  return { x: box.x + box.width * share, y: (await place(page, lane)).y };
+}
+
+async function press(page: Page, { x, y }: Point): Promise<void> {
+  await (isSmall(page) ? page.touchscreen.tap(x, y) : page.mouse.click(x, y));
+}
+
+const arrows = async (page: Page) => (await records(page, 'receive')).map((r) => `${r.label} ${r.peer}→${r.node}`);
+
+test('a textbook figure is drawn, renamed, moved and trimmed', { tag: '@phone' }, async ({ page }) => {
+  await start(page);
+  await (await header(page, 'New run')).click();
+  const dialog = page.getByRole('dialog', { name: 'New run' });
+  await dialog.getByLabel('title').fill('Exercise <3>');
+  await dialog.getByLabel('processes').fill('99');
+  await dialog.getByRole('button', { name: 'Create run' }).click();
+  await expect(dialog.getByRole('alert')).toContainText('26');
+  await dialog.getByLabel('processes').fill('4');
+  await dialog.getByRole('button', { name: 'Create run' }).click();
+  await expect(page).toHaveTitle('Exercise <3> · Lightcone');
+
+  await drag(page, await on(page, 3, 0.6), await on(page, 1, 0.8));
+  // From the arrowhead to the tail.
+  const [head, tail] = [await on(page, 1, 0.5), await on(page, 0, 0.3)];
+  await drag(page, head, tail);
+  await press(page, await on(page, 2, 0.25));
+  await expect.poll(() => arrows(page)).toEqual(['m2 P1→P2', 'm1 P4→P2']);
+  await expect.poll(async () => (await records(page, 'local')).map((r) => r.node)).toEqual(['P3']);
+
+  await frames(page);
+  await press(page, { x: (head.x + tail.x) / 2, y: (head.y + tail.y) / 2 });
+  await expect(page.getByLabel('Message text')).toBeFocused();
+  await page.keyboard.type('ping\n');
+  await drag(page, head, await on(page, 1, 0.92));
+  await expect.poll(() => arrows(page)).toEqual(['m1 P4→P2', 'ping P1→P2']);
+  expect((await records(page, 'receive'))[1]!.vector).toEqual({ P1: 1, P2: 2, P4: 1 });
+
+  await press(page, await on(page, 3, 0.6));
+  await (isSmall(page) ? page.getByRole('button', { name: 'Delete', exact: true }).tap() : page.keyboard.press('Delete'));
+  await expect.poll(() => arrows(page)).toEqual(['ping P1→P2']);
+  await page.keyboard.press('Control+z');
+  await expect.poll(() => arrows(page)).toHaveLength(2);
+});
+
+test('a typed sequence is compared under MESI and MOESI', { tag: '@phone' }, async ({ page }) => {
+  await start(page, '#lab=mesi');
+  await page.getByRole('button', { name: 'compare…' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('protocol', { exact: true }).selectOption('moesi');
+  await dialog.getByLabel('sequence').fill('C1 W A, C2 X A');
+  await page.keyboard.press('Enter');
+  await expect(dialog.getByRole('alert')).toContainText('Step 2, “C2 X A”');
+  await dialog.getByLabel('sequence').fill('C1 W A, C2 R A');
+  await page.keyboard.press('Enter');
+  const marked = (protocol: string) => page.getByRole('region', { name: `Caches, protocol: ${protocol}` }).locator('mark').first();
+  await expect(marked('mesi')).toHaveText('S · 1');
+  await expect(marked('moesi')).toHaveText('O · 1');
+  await expect(page).toHaveURL(/&a=time/);
+});

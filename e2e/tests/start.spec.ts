@@ -1,0 +1,41 @@
+// The start screen: labs, progress and the last run.
+import { clean } from '../axe.ts';
+import { expect, test } from '../fixtures.ts';
+import { hash, ready, toEnd } from '../helpers.ts';
+import { readGuide } from '../trace.ts';
+
+test('a lab opens from its card, and the last run is one click away', { tag: '@phone' }, async ({ page }) => {
+  await page.goto('./');
+  await expect(page.getByRole('list', { name: 'Labs' }).getByRole('link', { name: /^Start the guide/ })).toHaveCount(8);
+  await expect(page.getByRole('link', { name: /^Continue/ })).toHaveCount(0);
+  await clean(page, 'the start screen');
+  await page.getByRole('heading', { name: /MESI/ }).click();
+  await expect(page.getByLabel('Lab', { exact: true })).toHaveValue('mesi');
+  await page.evaluate(() => window.lightcone.act({ crash: { node: 'C3' } }));
+  await toEnd(page);
+  const before = await hash(page);
+  await page.getByRole('button', { name: 'Lightcone' }).click();
+  await expect(page.getByRole('link', { name: /^Continue/ })).toBeVisible();
+  await page.reload();
+  await page.getByRole('link', { name: 'Continue: A walk through all states' }).click();
+  await expect.poll(() => hash(page)).toBe(before);
+  await page.goBack();
+  await expect(page.getByRole('list', { name: 'Labs' })).toBeVisible();
+});
+
+test('a guide continues where the user left it', async ({ page }) => {
+  const { steps } = readGuide('vector-clocks');
+  await page.goto('./');
+  await page.getByRole('link', { name: /^Start the guide.*Vector clocks/ }).click();
+  await page.getByRole('button', { name: 'Next', exact: true }).click();
+  await page.getByRole('button', { name: 'Lightcone' }).click();
+  await page.getByRole('link', { name: `Continue the guide: 1 of ${steps.length} done` }).click();
+  await expect(page.locator('.guide > .step')).toHaveText(steps[1]!.title);
+});
+
+test('a script that loads a scenario gets the workbench', async ({ page }) => {
+  await page.goto('./');
+  await ready(page);
+  await page.evaluate(() => window.lightcone.load({ format: 'lightcone/1', lab: 'queue' }));
+  await expect(page.getByLabel('Lab', { exact: true })).toHaveValue('queue');
+});
