@@ -42,7 +42,7 @@ test('a textbook figure is drawn, renamed, moved and trimmed', { tag: '@phone' }
   await page.keyboard.type('ping\n');
   await drag(page, head, await on(page, 1, 0.92));
   await expect.poll(() => arrows(page)).toEqual(['m1 P4→P2', 'ping P1→P2']);
-  expect((await records(page, 'receive'))[1]!.vector).toEqual({ P1: 1, P2: 2, P4: 1 });
+  expect((await records(page, 'receive'))[1]!.vector).toEqual({ P1: 1, P2: 2, P3: 0, P4: 1 });
 
   await press(page, await on(page, 3, 0.6));
   await (isSmall(page) ? page.getByRole('button', { name: 'Delete', exact: true }).tap() : page.keyboard.press('Delete'));

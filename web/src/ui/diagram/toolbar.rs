@@ -32,7 +32,7 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
             if props.about { <About model={props.model.clone()} {on} /> }
             if s.lab().capabilities().drawing {
                 <button class="toggle" aria-pressed={s.is_drawing().to_string()} disabled={!s.can_draw()} onclick={on.reform(|_| Command::Draw(DrawCommand::Toggle))}
-                    title={if s.can_draw() { "Add, move and delete events and messages" } else { "Runs with faults or generated load cannot be edited here. Use the action list or start a new run." }}>{ "edit diagram" }</button>
+                    title={if s.can_draw() { "Add, move and delete events and messages" } else { "Runs with faults or generated load cannot be edited here. Use the action list or start a new run." }}>{ "edit" }</button>
             }
             <button class="toggle" aria-pressed={cutting.to_string()} onclick={on.reform(|_| Command::Cut)}
                 title="Draw a cut across the lanes to see whether it is consistent and which messages cross it (c)">{ "draw a cut" }</button>
