@@ -9,7 +9,8 @@ import { readGuide } from '../trace.ts';
 const GUIDES = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
   .filter((name) => name.endsWith('.md') && name !== 'glossary.md')
   .map((name) => name.slice(0, -3));
-const SIZES = [{ width: 1366, height: 768 }, { width: 1024, height: 768 }, { width: 1280, height: 720 }];
+// The first is 1920×1080 at 200 % zoom.
+const SIZES = [{ width: 960, height: 540 }, { width: 1366, height: 768 }, { width: 1024, height: 768 }, { width: 1280, height: 720 }];
 /** What must be visible of each part that a step can point at. */
 const PARTS: Record<string, string> = {
   act: '.card.act .go',

@@ -117,7 +117,7 @@ impl Submission {
     /// Replays the solutions against a checked assignment. Gives each task's points, or why it earns none.
     pub fn grade(&self, assignment: &Guide) -> Vec<Result<u32, String>> {
         let grades = assignment.tasks().enumerate().map(|(task, (_, step, check))| {
-            let solution = self.solutions.get(task).and_then(Option::as_ref).ok_or("Not solved.")?;
+            let solution = self.solutions.get(task).and_then(Option::as_ref).ok_or("No solution was handed in.")?;
             let start = step.start.as_ref().ok_or("The task has no scenario.")?;
             solution.replay(check, start).map(|()| check.points)
         });

@@ -61,6 +61,7 @@ export function createEditor(parent, text, onEdit, onLine) {
       cm.pythonLanguage, cm.syntaxHighlighting(cm.classHighlighter),
       cm.keymap.of([...cm.defaultKeymap, ...cm.historyKeymap, ...cm.searchKeymap, cm.indentWithTab]),
       cm.EditorView.contentAttributes.of({ 'aria-label': 'Python code. To leave, press Escape and then Tab.', tabindex: '0' }),
+      cm.EditorView.lineWrapping,
       cm.EditorView.updateListener.of(changed),
       // The page opens dropped files.
       cm.EditorView.domEventHandlers({ blur: () => queueMicrotask(flush), drop: (event) => event.dataTransfer.files.length > 0 }),

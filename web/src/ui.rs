@@ -15,7 +15,6 @@ mod log;
 mod memory;
 mod panels;
 mod program;
-mod sight;
 mod start;
 mod words;
 

@@ -208,7 +208,9 @@ impl Scenario {
         let acts = console::parse_sequence(text, &Cast::of(&*self.machine()))?;
         // The lab's first scenario has delays that suit its timers.
         let network = self.builtins().next().map_or(self.network, |(_, first)| first.network);
-        let gap_us = SEQUENCE_DELAYS * network.delay.mean_us();
+        // Where a request is a single message, close steps give slanted arrows.
+        let delays = if self.lab.capabilities().drawing { 2 } else { SEQUENCE_DELAYS };
+        let gap_us = delays * network.delay.mean_us();
         let planned = |(step, act): (u64, Act)| PlannedAct { when: When::At(step * gap_us + gap_us / 4), act };
         let until_us = if acts.is_empty() { UNTIL_US_DEFAULT } else { acts.len() as u64 * gap_us + gap_us / 4 };
         let acts = (0..).zip(acts).map(planned).collect();

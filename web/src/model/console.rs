@@ -2,7 +2,7 @@
 
 use crate::model::session::Session;
 use lightcone_core::base::json::Doc;
-use lightcone_core::trace::{Kind, RecordId};
+use lightcone_core::trace::{Kind, NodeId, RecordId};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -18,8 +18,8 @@ const ENTRIES_MAX: usize = 12;
 pub(crate) enum Came {
     /// A syntax error: 1-based column and message.
     Wrong(usize, String),
-    /// The first record it caused, with its time and kind for [`is_there`].
-    Done(RecordId, (u64, Kind)),
+    /// The first record it caused, with its time, kind and process for [`is_there`].
+    Done(RecordId, (u64, Kind, NodeId)),
     /// It succeeded without a record.
     Quiet,
     Refused(String),
@@ -113,15 +113,15 @@ fn done(session: &mut Session, line: &str) -> Came {
         return Came::Refused(session.run().label(id));
     }
     match new.clone().next() {
-        Some(id) => Came::Done(id, (trace.record(id).at_us, trace.record(id).kind)),
+        Some(id) => Came::Done(id, (trace.record(id).at_us, trace.record(id).kind, trace.record(id).node)),
         None => Came::Quiet,
     }
 }
 
 /// Whether a record is still the one that a line caused. An action in the past may have replaced it.
-pub(crate) fn is_there(session: &Session, id: RecordId, known: (u64, Kind)) -> bool {
+pub(crate) fn is_there(session: &Session, id: RecordId, known: (u64, Kind, NodeId)) -> bool {
     let trace = session.run().trace();
-    id < trace.len() && (trace.record(id).at_us, trace.record(id).kind) == known
+    id < trace.len() && (trace.record(id).at_us, trace.record(id).kind, trace.record(id).node) == known
 }
 
 /// The reply to a request, if it is before the cursor.

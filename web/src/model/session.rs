@@ -427,6 +427,8 @@ impl Session {
     /// The diagram's settings for a canvas of this size.
     pub(crate) fn view(&self, width: f32, height: f32) -> View {
         let lit = self.run.blamed();
+        // The light cone of one violating event would fade the event that it contradicts.
+        let focus = self.selection.focus().filter(|id| self.hover().is_some() || !lit.contains(id));
         let mut view = View {
             width,
             height,
@@ -439,7 +441,7 @@ impl Session {
             to: self.viewport.window.1,
             axis: self.viewport.axis,
             labels: self.detail.labels,
-            focus: self.selection.focus(),
+            focus,
             chosen: self.selection.chosen,
             now_us: Some(self.playback.view_us as u64),
             seen_us: Some(self.playback.view_us as u64),

@@ -17,6 +17,7 @@ mod room;
 mod state;
 mod working;
 
+use crate::model::branches::{Beside, BranchCommand};
 use crate::model::command::{Command, Form, Tab};
 use crate::model::console::LogRef;
 use crate::model::layout::{Edge, Layout};
@@ -416,6 +417,9 @@ impl App {
         if let Some(v) = newest {
             self.notices.error(format!("Stopped: the rule “{}” is violated. {}", spaced(&v.rule), v.explain));
             self.show_tab(Tab::Rules);
+            if !self.store.read().run().scenario().setup.broken.is_empty() && self.mode == Mode::Usual {
+                self.notices.offer(("Show correct run", Command::Tree(BranchCommand::Beside(Beside::Sound))));
+            }
         } else if let Some(came) = came {
             self.notices.info(came);
             self.offer_old_future();

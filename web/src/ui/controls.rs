@@ -9,6 +9,7 @@ mod leaving;
 mod moments;
 mod save_view;
 mod scrubber;
+pub(super) mod sight;
 mod splitter;
 mod transport;
 mod typed;

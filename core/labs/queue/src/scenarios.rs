@@ -9,7 +9,8 @@ pub(super) static SCENARIOS: [Builtin; 32] = [
         include_str!("scenarios/happy-path.json"),
         "The owner and a replica write a message to disk before the producer gets a reply. A consumer then receives, \
          processes and acknowledges it.",
-    ),
+    )
+    .with_views(&["Queue orders", "Queues and lag"]),
     Builtin::new(
         "consumer-crash",
         480_000,

@@ -112,6 +112,7 @@ impl Exercise {
         } else {
             name_line(&mut document);
         }
+        document.write(&self.origin(), SMALL, false);
         self.write(&mut document, &self.picture(), with_answers);
         document.take_page().scene
     }
@@ -121,7 +122,7 @@ impl Exercise {
         figure::draw(self)
     }
 
-    /// What it takes to generate this exercise again.
+    /// What it takes to generate this exercise again, and so its answers. Sheets for a class leave it out.
     fn origin(&self) -> String {
         let edition = if self.edition == Edition::First { "" } else { " · edition 2" };
         format!("{} · level {} · sheet {}{edition}", self.scenario.lab.spec().title, u8::from(self.level), self.seed)
@@ -129,7 +130,6 @@ impl Exercise {
 
     /// Writes the instructions, the picture and the questions.
     pub(super) fn write(&self, document: &mut Document, picture: &Scene, with_answers: bool) {
-        document.write(&self.origin(), SMALL, false);
         document.write(&self.task(), TEXT, false);
         document.figure(picture);
         let rows = rows::rows(self);
@@ -139,7 +139,7 @@ impl Exercise {
 
     /// The room that [`Exercise::write`] needs with blanks.
     pub(super) fn height(&self, document: &Document, picture: &Scene) -> f32 {
-        let text = document.height_of(&self.origin(), SMALL) + document.height_of(&self.task(), TEXT);
+        let text = document.height_of(&self.task(), TEXT);
         text + picture.height + SMALL + rows::height(&rows::rows(self), false)
     }
 }

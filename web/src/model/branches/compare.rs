@@ -4,8 +4,8 @@ use super::{Beside, BranchId};
 use lightcone_core::engine::Run;
 use lightcone_core::trace::frame::Frame;
 use lightcone_core::trace::{NO_NODE, RecordId};
-use lightcone_core::views::diagram::Index;
-use std::collections::BTreeSet;
+use lightcone_core::views::diagram::{Index, words};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Records compared after the first difference: far more than a diagram shows individually.
 const COMPARED_MAX: u32 = 20_000;
@@ -65,9 +65,13 @@ impl Compare {
         whole.seek_time(until_us, u32::MAX);
         run.seek_time(until_us, u32::MAX);
         let first = first_difference(&whole, &run);
-        let alone = first.map_or_else(Default::default, |d| {
-            [only_in(&whole, &run, d.record).collect(), only_in(&run, &whole, d.record).collect()]
-        });
+        // Other settings shift the times of nearly all events, so there only the events themselves count.
+        let is_variant = whole.scenario().setup != run.scenario().setup;
+        let unique = |ours, theirs, from| {
+            if is_variant { unmatched(ours, theirs, from) } else { only_in(ours, theirs, from).collect() }
+        };
+        let alone =
+            first.map_or_else(Default::default, |d| [unique(&whole, &run, d.record), unique(&run, &whole, d.record)]);
         let index = Index::of(&run);
         Compare {
             other,
@@ -134,6 +138,16 @@ pub(crate) fn first_difference(a: &Run, b: &Run) -> Option<Difference> {
     let times = [at(a, len_a), at(b, len_b)];
     let at_us = times.into_iter().flatten().min().unwrap_or(0);
     Some(Difference { record, at_us, there: times.map(|t| t.is_some()) })
+}
+
+/// The records of `run`, starting at `from`, that have no counterpart in `other` at any time.
+fn unmatched(run: &Run, other: &Run, from: RecordId) -> BTreeSet<RecordId> {
+    let compared = |run: &Run| from..run.trace().len().min(from.saturating_add(COMPARED_MAX));
+    let mut counterparts = BTreeMap::<String, i32>::new();
+    compared(other).for_each(|id| *counterparts.entry(words::event(other, id)).or_default() += 1);
+    let lacks_one =
+        |id: &RecordId| *counterparts.entry(words::event(run, *id)).and_modify(|left| *left -= 1).or_insert(-1) < 0;
+    compared(run).filter(lacks_one).collect()
 }
 
 /// Lazily yields the records of `run`, starting at `from`, that `other` does not have at the same time.

@@ -105,7 +105,7 @@ mod tests {
             assert_eq!(player.judge(&s), lightcone_guides::task::Judgement::Solved);
         }
         player.reset(1);
-        assert_eq!(grades(&player), [Ok(3), Err("Not solved.".into()), Ok(2)]);
+        assert_eq!(grades(&player), [Ok(3), Err("No solution was handed in.".into()), Ok(2)]);
     }
 
     #[test]

@@ -173,6 +173,13 @@ impl Session {
         self.arrive(self.playback.view_us, None);
     }
 
+    /// Goes back to the start with nothing simulated. The diagram would otherwise show what is to come.
+    pub(crate) fn forget_future(&mut self) {
+        self.run = Run::new(self.scenario());
+        self.runs += 1;
+        self.arrive(0.0, None);
+    }
+
     /// Replaces the session, as an undoable step.
     pub(crate) fn replace(&mut self, mut next: Session, what: String) {
         self.remember(what);

@@ -8,7 +8,7 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::views::diagram::{Axis, around};
 
 /// Message delays that fit into half a diagram.
-const DELAYS_SHOWN: f64 = 28.0;
+const DELAYS_SHOWN: f64 = 18.0;
 
 impl Session {
     /// `None` ends the comparison.
@@ -67,19 +67,25 @@ impl Session {
         self.tree.keep(self.run.scenario(), self.run.trace().len());
         let id = self.tree.beside(&name, scenario);
         self.compare_with(Some(id));
-        if let (Some(compare), Beside::Setting(..) | Beside::Switch(_)) = (&mut self.compare, &beside) {
+        let violation = self.index.violations().first().filter(|_| beside == Beside::Sound);
+        let violation_us = violation.map(|id| self.run.trace().record(*id).at_us);
+        if let Some(compare) = self.compare.as_mut().filter(|_| !matches!(beside, Beside::Builtin(_))) {
             compare.variant = Some(beside);
             let first_us = compare.first.map_or(0, |first| first.at_us);
-            self.show_to_scale(first_us as f64);
+            // What matters comes before a violation, and after a first difference.
+            let (at_us, place) = violation_us.map_or((first_us, 0.2), |at_us| (at_us, 0.75));
+            self.show_to_scale(at_us as f64, place);
         }
         Ok(())
     }
 
-    /// Shows what follows a difference on the time axis, the only axis that two runs have in common.
-    fn show_to_scale(&mut self, first_us: f64) {
+    /// Shows a moment at a fraction of the window's width. Time is the only axis that two runs have in common.
+    fn show_to_scale(&mut self, at_us: f64, place: f64) {
         let end_us = self.own_end_us();
-        let span = end_us.min(DELAYS_SHOWN * self.index.story_unit()).max(SPAN_MIN);
-        let from = (first_us - span * 0.2).min(end_us - span).max(0.0);
+        let readable = DELAYS_SHOWN * self.index.story_unit();
+        // A short sequence is better seen whole.
+        let span = if end_us <= 3.0 * readable { end_us } else { readable }.max(SPAN_MIN);
+        let from = (at_us - span * place).min(end_us - span).max(0.0);
         self.pause();
         self.set_axis(Axis::Time);
         self.seek_time(from + span);

@@ -102,6 +102,8 @@ impl App {
         let (width, height) = (w as f32, h as f32);
         let lit = compare.run.blamed();
         let mut below = View { width, height, focus: compare.hover, chosen: [None, None], lit, ..view.clone() };
+        // These are ids in the current run.
+        (below.evidence, below.ringed, below.hits) = Default::default();
         let now_us = compare.now_us(session.view_us());
         if view.axis == Axis::Story || compare.own_us.is_some() {
             // The runs' axes or times differ, so align their cursors.

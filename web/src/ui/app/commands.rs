@@ -7,6 +7,7 @@ use crate::model::command::{Command, DrawnArrow, Menu, Target};
 use crate::model::session::Session;
 use crate::model::{ask, look};
 use crate::platform;
+use crate::ui::controls::sight;
 use crate::ui::diagram::cut_at_pointer;
 use lightcone_core::trace::NodeId;
 use lightcone_core::views::diagram::theme::Theme;
@@ -54,7 +55,10 @@ impl App {
             None => self.dialogs.menu = None,
             Some(command) => self.carry_out_outside(ctx, command),
         }
-        self.tabs.inspecting |= chosen.is_some_and(|before| before != self.store.read().chosen());
+        if chosen.is_some_and(|before| before != self.store.read().chosen()) {
+            self.tabs.inspecting = self.store.read().chosen()[0].is_some();
+            sight::rewind_side();
+        }
         self.at_start &= keeps_start;
     }
 

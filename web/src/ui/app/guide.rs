@@ -12,8 +12,8 @@ use crate::model::link::Link;
 use crate::model::session::Session;
 use crate::model::{Model, Store};
 use crate::platform;
+use crate::ui::controls::sight;
 use crate::ui::guide::{GuidePanel, Presented};
-use crate::ui::sight;
 use lightcone_core::labs;
 use lightcone_core::protocol::Lab;
 use lightcone_core::tables::LabSpec;
@@ -101,7 +101,7 @@ impl App {
     }
 
     /// The lab views that the current step names.
-    pub(super) fn guided_views(&self) -> Rc<[String]> {
+    fn guided_views(&self) -> Rc<[String]> {
         self.with_player(|player, _| Rc::clone(&player.views)).unwrap_or_default()
     }
 
@@ -210,7 +210,9 @@ impl App {
 
     fn show_what_the_step_mentions(&mut self) {
         let points = self.with_player(|player, _| player.points.clone()).unwrap_or_default();
-        self.tabs = Tabs { side: None, views: self.guided_views().to_vec(), ..Tabs::new() };
+        let has_task = self.with_player(|player, _| player.guide.steps[player.at].check.is_some()) == Some(true);
+        let side = (has_task && points.is_empty()).then_some(Tab::Act);
+        self.tabs = Tabs { side, views: self.guided_views().to_vec(), ..Tabs::new() };
         // Of two tabs in one area, the first one named ends up in front.
         points.iter().rev().filter_map(|part| Self::tab_of(part)).for_each(|tab| self.show_tab(tab));
         // On a small screen, scrolling would hide the text.

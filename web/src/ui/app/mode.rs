@@ -128,7 +128,7 @@ impl App {
             Mode::Usual => {}
             Mode::Present => {
                 class.push("present");
-                let views = self.guided_views();
+                let views = self.shown_views();
                 class.push(views.iter().any(|title| title == CLUSTER).then_some("with-cluster"));
                 class.push(views.iter().any(|title| PICTURES.contains(&title.as_str())).then_some("with-picture"));
             }

@@ -9,7 +9,7 @@ use crate::model::command::{Command, Tab};
 use crate::model::layout::{Edge, Layout, Slot, Stage};
 use crate::platform;
 use crate::ui::controls::Splitter;
-use crate::ui::sight;
+use crate::ui::controls::sight;
 use yew::prelude::*;
 
 /// Storage key prefix; the lab id follows.
@@ -24,6 +24,9 @@ impl App {
     /// Brings a panel to the front, on small screens and on wide ones.
     pub(super) fn show_tab(&mut self, tab: Tab) {
         self.tabs.show(tab);
+        if tab.is_beside() {
+            sight::rewind_side();
+        }
         self.keep_panels();
     }
 

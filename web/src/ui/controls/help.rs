@@ -3,7 +3,7 @@
 use super::scrubber::key;
 use crate::model::command::Command;
 use crate::platform;
-use crate::ui::sight;
+use crate::ui::controls::sight;
 use crate::ui::words::Glossed;
 use lightcone_core::trace::Kind;
 use lightcone_core::views::glossary::Entry;

@@ -53,7 +53,7 @@ pub(crate) fn mark_difference(
         let (l, r, t, b) = (at.0 - SQUARE_PX, at.0 + SQUARE_PX, at.1 - SQUARE_PX, at.1 + SQUARE_PX);
         Shape::Path { points: vec![(l, t), (r, t), (r, b), (l, b), (l, t)], width: 1.5 }
     };
-    let own = scene.events.iter().filter(|e| alone.contains(&e.id));
+    let own = scene.events.iter().filter(|e| !e.folded && alone.contains(&e.id));
     let squares: Vec<Item> = own.map(|e| put(square(e.at), 0.9)).collect();
     scene.items.extend(squares);
 }

@@ -35,7 +35,8 @@ pub(crate) fn Tip(props: &Props) -> Html {
     let (Some(place), Some(canvas)) = (place, props.canvas.cast::<HtmlCanvasElement>()) else { return html! {} };
     let record = run.trace().record(place.id);
     let (x, y) = place.at;
-    let left = if x + OFF + WIDTH > scene.width { (x - OFF - WIDTH).max(4.0) } else { x + OFF };
+    let is_before = x + OFF + WIDTH > scene.width;
+    let left = if is_before { (x - OFF).max(WIDTH + 4.0) } else { x + OFF };
     let side = if y > scene.height * 0.55 { "above" } else { "below" };
     let corner = |element: &web_sys::Element| {
         let rect = element.get_bounding_client_rect();
@@ -47,7 +48,7 @@ pub(crate) fn Tip(props: &Props) -> Html {
     let left = left + off.0 as f32;
     let top = off.1 as f32 + if side == "above" { y - OFF } else { y + OFF };
     html! {
-        <div class={classes!("tip", side)} style={format!("left:{}px;top:{}px", left as i32, top as i32)} aria-hidden="true">
+        <div class={classes!("tip", side, is_before.then_some("before"))} style={format!("left:{}px;top:{}px", left as i32, top as i32)} aria-hidden="true">
             <b>{ words_in(run, place.id) }</b>
             <span>{ when(run, place.id) }</span>
             if let Some(band) = index.band(record.node, place.id) { <span class="band">{ band_label(run, band) }</span> }

@@ -28,6 +28,7 @@ pub(super) fn task(s: &Session, player: &Player, check: &Check, on: &Callback<Gu
                     <p>{ format!("Actions used: {} of {limit}", player.actions_used(s)) }</p>
                 }
                 if !check.allowed.is_empty() { <p>{ format!("Allowed actions: {}", check.allowed.join(", ")) }</p> }
+                if player.actions_used(s) > 0 && !s.is_playing() && !s.at_end() { <p>{ "Press Play to see what your actions lead to." }</p> }
                 <div class="group wrap">
                     if !check.show.is_empty() { <button onclick={on.reform(|_| GuideCommand::ShowMe)}>{ "Show me" }</button> }
                     <button onclick={on.reform(|_| GuideCommand::Restore)}>{ "Restart this step" }</button>

@@ -95,6 +95,7 @@ fn event(s: &Session, id: RecordId, on: &Callback<Command>) -> Html {
     html! {
         <>
             <div class="first">{ first }</div>
+            if s.chosen() == [Some(id), None] { <p class="next-step">{ "Select a second event to see which happened first." }</p> }
             <h3 class="what">{ words(s, id) }</h3>
             <p class="facts">
                 { format!("{} ms · event {id} · {}", millis_text(record.at_us), record.kind.name()) }

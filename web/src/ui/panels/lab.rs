@@ -30,8 +30,8 @@ const LISTS_NARROW: usize = 3;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
-    /// In a presentation, the titles of the views to show. If empty, the scenario's defaults apply.
-    pub lesson: Option<Rc<[String]>>,
+    /// The titles of the views to show.
+    pub views: Vec<String>,
     pub on: Callback<Command>,
 }
 
@@ -40,21 +40,8 @@ pub(crate) fn LabPanels(props: &Props) -> Html {
     let s = props.model.get();
     let pointed = use_state(String::new);
     let things = Things { field: s.lab().spec().shows, pointed, on: props.on.clone() };
-    let usual = s.builtin().map_or(&[][..], |builtin| builtin.lesson);
-    let lesson: Option<Vec<&str>> = props.lesson.as_ref().map(|titles| match &**titles {
-        [] => usual.to_vec(),
-        titles => titles.iter().map(String::as_str).collect(),
-    });
-    // A presentation uses the lesson's order.
-    let rank = |panel: &Panel| lesson.as_ref()?.iter().position(|title| *title == panel.title());
-    let wanted = |(place, panel): &(usize, &Panel)| match lesson.as_deref() {
-        None => true,
-        Some([]) => *place == 0,
-        Some(_) => rank(panel).is_some(),
-    };
-    let mut shown: Vec<&Panel> = s.panels().iter().enumerate().filter(wanted).map(|(_, panel)| panel).collect();
-    shown.sort_by_key(|panel| rank(panel));
-    html! { <>{ for shown.into_iter().map(|p| panel(p, &things)) }</> }
+    let shown = props.views.iter().filter_map(|title| s.panels().iter().find(|panel| panel.title() == title));
+    html! { <>{ for shown.map(|p| panel(p, &things)) }</> }
 }
 
 fn panel(panel: &Panel, things: &Things) -> Html {

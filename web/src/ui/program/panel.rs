@@ -8,6 +8,7 @@ use crate::model::Model;
 use crate::model::command::program::ProgramCommand;
 use crate::model::session::Session;
 use crate::platform::{self, Editor};
+use lightcone_core::base::words::spaced;
 use lightcone_core::labs::program::{NO_ERRORS, error_in, examples, guide, text};
 use lightcone_core::tables::ProgramError;
 use lightcone_core::trace::Kind;
@@ -74,7 +75,7 @@ pub(crate) fn ProgramPanel(Props { model, rejected, on }: &Props) -> Html {
                         <span class="sr">{ format!(": {}", error.message) }</span>
                         if rejected.is_some() { { ". The diagram shows the last working version." } }
                     } else if let Some(violation) = violations.first() {
-                        <b class="violated">{ format!("The rule {} is violated.", violation.rule) }</b>
+                        <b class="violated">{ format!("The rule “{}” is violated.", spaced(&violation.rule)) }</b>
                     } else {
                         { status(&session) }
                     }

@@ -29,11 +29,15 @@ pub(super) struct Presentation {
 impl App {
     /// Presents the guide's current step, or else the run from its start.
     pub(super) fn start_presentation(&mut self) {
+        if self.with_player(|player, s| player.has_other_title(s)) == Some(true) {
+            self.leave_guide();
+        }
         self.mode = Mode::Present;
         self.guidance.presentation = Presentation::default();
         self.guidance.skip_animation(&self.store);
         self.store.change(Session::pause);
         if self.guidance.player.is_none() {
+            self.store.change(Session::forget_future);
             self.move_in_run(Slide::First);
         }
     }

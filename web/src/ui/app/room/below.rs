@@ -14,15 +14,19 @@ use crate::ui::panels::{Acts, Branches, ComparedView, EventTable, Explore, LabPa
 use lightcone_core::trace::frame::Panel;
 use lightcone_core::views::diagram::theme::Theme;
 use lightcone_core::views::guide::CLUSTER;
-use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 impl App {
+    /// The titles of the lab's views that are in front.
+    pub(in crate::ui::app) fn shown_views(&self) -> Vec<String> {
+        // An audience cannot change tabs, so it gets all views that the scenario is about.
+        self.tabs.shown_views(&self.store.read(), self.mode == Mode::Present)
+    }
+
     pub(in crate::ui::app) fn middle_view(&self, model: &Model, on: &Callback<Command>) -> Html {
         let (s, tab) = (model.get(), self.tabs.middle);
-        let views: Rc<[String]> =
-            if self.mode == Mode::Present { self.guided_views() } else { self.tabs.shown_views(&s).into() };
+        let views = self.shown_views();
         let hidden = !self.is_selected(tab);
         let has_cluster = tab == Tab::Lab && !hidden && views.iter().any(|title| title == CLUSTER);
         let compared = views.first().filter(|_| s.compare().is_some() && !has_cluster).cloned();
@@ -36,7 +40,7 @@ impl App {
                         if let Some(title) = compared {
                             <ComparedView model={model.clone()} {title} />
                         } else {
-                            <LabPanels model={model.clone()} lesson={Some(views)} {on} />
+                            <LabPanels model={model.clone()} views={views.clone()} {on} />
                         }
                     </div>
                     if tab != Tab::Lab { <div class="tabbed" data-for={tab.id()}>{ self.tool(model.clone(), on) }</div> }

@@ -36,14 +36,16 @@ impl Tabs {
     }
 
     /// The lab's views to show: the chosen ones, else those that the scenario is about, else the first.
-    pub(crate) fn shown_views(&self, s: &Session) -> Vec<String> {
+    pub(crate) fn shown_views(&self, s: &Session, whole_lesson: bool) -> Vec<String> {
         let exists = |title: &&str| *title == CLUSTER || s.panels().iter().any(|panel| panel.title() == *title);
         let (lesson, watch) = s.builtin().map_or((&[][..], ""), |builtin| (builtin.lesson, builtin.watch));
         let mentioned = mentions(watch, s.panels()).first().map(|(_, title)| *title);
-        let first = lesson.iter().copied().find(exists).or(mentioned).or(s.panels().first().map(Panel::title));
-        let chosen: Vec<String> =
-            self.views.iter().filter(|title| exists(&title.as_str())).take(VIEWS_MAX).cloned().collect();
-        if chosen.is_empty() { vec![first.unwrap_or(CLUSTER).into()] } else { chosen }
+        let candidates: [Vec<&str>; 3] = [
+            self.views.iter().map(String::as_str).filter(exists).take(VIEWS_MAX).collect(),
+            lesson.iter().copied().filter(exists).take(if whole_lesson { VIEWS_MAX } else { 1 }).collect(),
+            vec![mentioned.or(s.panels().first().map(Panel::title)).unwrap_or(CLUSTER)],
+        ];
+        candidates.into_iter().find(|views| !views.is_empty()).into_iter().flatten().map(String::from).collect()
     }
 
     /// The ids to store. Showing them in this order restores the selection.

@@ -78,9 +78,9 @@ fn about(t: &Taken) -> Html {
         <>
             if let Some((rule, acts)) = &t.broke {
                 <p class="done" role="status">{ if t.holds {
-                    format!("Your run passes with the rule but violates {rule} without it, so the rule is needed.")
+                    format!("Your run passes with the rule but violates “{}” without it, so the rule is needed.", spaced(rule))
                 } else {
-                    format!("You violated {rule} with {}.", counted(*acts as u64, "action", "actions"))
+                    format!("You violated “{}” with {}.", spaced(rule), counted(*acts as u64, "action", "actions"))
                 } }</p>
             } else if t.holds {
                 <p class="open">{ "The rule is in force in this run. Add actions that would cause a violation without it." }</p>

@@ -46,3 +46,12 @@ pub(crate) fn raise_tabs() {
     };
     Timeout::new(DRAWN_MS, raise).forget();
 }
+
+/// Scrolls the right column back to its top, or the inspector where it lies over a small screen.
+pub(crate) fn rewind_side() {
+    for selector in [".side", "[data-slot=inspect]"] {
+        if let Ok(Some(part)) = document().query_selector(selector) {
+            part.set_scroll_top(0);
+        }
+    }
+}
