@@ -9,8 +9,9 @@ import { readGuide } from '../trace.ts';
 const GUIDES = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
   .filter((name) => name.endsWith('.md') && name !== 'glossary.md')
   .map((name) => name.slice(0, -3));
-// The first is 1920×1080 at 200 % zoom.
-const SIZES = [{ width: 960, height: 540 }, { width: 1366, height: 768 }, { width: 1024, height: 768 }, { width: 1280, height: 720 }];
+/** 1920×1080 at 200 % zoom. It has room for a step's text, but not always for its whole table as well. */
+const ZOOMED = { width: 960, height: 540 };
+const SIZES = [{ width: 1366, height: 768 }, { width: 1024, height: 768 }, { width: 1280, height: 720 }];
 /** What must be visible of each part that a step can point at. */
 const PARTS: Record<string, string> = {
   act: '.card.act .go',
@@ -54,11 +55,12 @@ for (const name of GUIDES) {
         step.do.filter((line) => line.startsWith(`${command} `)).flatMap((line) => line.slice(command.length + 1).split(separator));
       for (const title of named('view', ', ')) await expect(page.getByRole('tab', { name: title, exact: true, selected: true })).toBeVisible();
       const parts = named('point', ' ').flatMap((part) => PARTS[part] ?? []);
-      const wanted = ['#diagram', '.guide > .step', '.guide-foot', ...parts, ...(named('view', ', ').length > 0 ? [CONTENT] : [])];
-      for (const size of SIZES) {
+      const text = ['#diagram', '.guide > .step', '.guide-foot'];
+      const wanted = [...text, ...parts, ...(named('view', ', ').length > 0 ? [CONTENT] : [])];
+      for (const size of [ZOOMED, ...SIZES]) {
         await page.setViewportSize(size);
         await frames(page);
-        expect.soft(await offScreen(page, wanted), `step ${n + 1} at ${size.width}`).toEqual([]);
+        expect.soft(await offScreen(page, size === ZOOMED ? text : wanted), `step ${n + 1} at ${size.width}`).toEqual([]);
       }
       await page.screenshot({ path: info.outputPath(`${name}-${n + 1}.png`) });
     }
@@ -70,7 +72,7 @@ test("each lab opens with its description, its view and its actions on the scree
     await start(page, `#lab=${lab}`);
     await expect(page.getByLabel('Lab', { exact: true })).toHaveValue(lab);
     await page.keyboard.press('End');
-    for (const size of SIZES) {
+    for (const size of [ZOOMED, ...SIZES]) {
       await page.setViewportSize(size);
       await frames(page);
       expect.soft(await offScreen(page, ['#diagram', '.watch', PARTS['act']!, CONTENT]), `${lab} at ${size.width}`).toEqual([]);

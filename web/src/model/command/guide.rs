@@ -18,6 +18,8 @@ pub(crate) enum GuideCommand {
         step: usize,
         restored: bool,
     },
+    /// Why a guide's text did not arrive.
+    NotLoaded(String),
     /// Goes to a step.
     To(usize),
     /// Resets the current step after the user has deviated from it.

@@ -163,7 +163,7 @@ impl App {
 
     /// Writes the URL and stores the session for a reload.
     pub(super) fn write_address(&self) -> Kept {
-        if self.address.is_outdated() || self.at_start {
+        if self.address.is_outdated() || self.guidance.is_loading || self.at_start {
             // Do not overwrite a URL that the user has just entered, or the last run with the start screen's.
             return Kept::InLink;
         }

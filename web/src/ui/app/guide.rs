@@ -21,9 +21,6 @@ use lightcone_core::views::guide::{EventRef, PANELS, whole};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The panel in the right column that the guide highlights.
-const POINTED_CONTROLS: &str = ".slot.pointed:not([hidden])";
-
 /// Whether the user allows animations.
 pub(super) fn may_move() -> bool {
     !platform::prefers("(prefers-reduced-motion: reduce)")
@@ -52,6 +49,8 @@ pub(super) struct Guidance {
     pub player: Option<PlayerRef>,
     /// The player's results as last stored; `None` if this page stores nothing.
     stored: Option<Results>,
+    /// The URL names a guide whose text has not arrived yet.
+    pub is_loading: bool,
     /// Where the current animation stops.
     pub goal: Option<Goal>,
     presentation: present::Presentation,
@@ -96,6 +95,7 @@ impl App {
         if let Some((source, step)) = linked(&platform::hash()) {
             // Keep the URL's run if it has one; otherwise the guide opens its own.
             let restored = !platform::hash().starts_with("guide=");
+            self.guidance.is_loading = true;
             open::fetch(ctx, source, step, restored);
         }
     }
@@ -116,6 +116,10 @@ impl App {
             GuideCommand::Name(name) => return self.change_player(|player| player.results.sign(name)),
             GuideCommand::Finish => return self.change_player(Player::finish),
             GuideCommand::Loaded { source, text, step, restored } => self.begin(source, &text, step, restored),
+            GuideCommand::NotLoaded(what) => {
+                self.guidance.is_loading = false;
+                return self.notices.error(format!("The guide could not be loaded: {what}."));
+            }
             GuideCommand::Retry(step) => {
                 self.change_player(|player| player.reset(step));
                 self.enter(step)
@@ -141,7 +145,6 @@ impl App {
             }
             GuideCommand::Panel(panel) => {
                 self.point_at(&panel);
-                sight::bring(POINTED_CONTROLS);
                 Ok(())
             }
             GuideCommand::Present { enabled: true } => {
@@ -215,14 +218,11 @@ impl App {
         self.tabs = Tabs { side, views: self.guided_views().to_vec(), ..Tabs::new() };
         // Of two tabs in one area, the first one named ends up in front.
         points.iter().rev().filter_map(|part| Self::tab_of(part)).for_each(|tab| self.show_tab(tab));
-        // On a small screen, scrolling would hide the text.
-        if !platform::is_small() {
-            sight::bring(POINTED_CONTROLS);
-        }
     }
 
     pub(super) fn leave_guide(&mut self) {
         self.guidance.player = None;
+        self.guidance.is_loading = false;
         self.guidance.goal = None;
         self.store.change(|s| s.point_at(Vec::new(), None));
     }

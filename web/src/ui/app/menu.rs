@@ -51,6 +51,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     if !is_there(&s, props.menu.target) {
         return html! {};
     }
+    // The menu starts under the pointer, or the second half of a double click would close it.
     let (x, y) = props.menu.at;
     let (title, entries) = match props.menu.target {
         Target::Node(node) => node_entries(&s, node, props.menu),
@@ -62,7 +63,8 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     let is_node = matches!(props.menu.target, Target::Node(_));
     let now = is_node.then(|| format!("now, at {} ms", millis_text(s.view_us() as u64)));
     let px = if entries.is_empty() { LINK_PX } else { ENTRY_PX * (entries.len() + 1) };
-    let style = format!("left:max(6px, min({x}px, 100vw - 246px));top:max(6px, min({y}px, 100vh - {px}px))");
+    let style =
+        format!("left:max(6px, min({x}px - 5px, 100vw - 246px));top:max(6px, min({y}px - 5px, 100vh - {px}px))");
     let item = |entry: Entry| {
         let (why, command) = (entry.why_not, entry.command);
         let (on, pressed) = (props.on.clone(), pressed.clone());

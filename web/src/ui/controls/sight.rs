@@ -27,8 +27,7 @@ fn bring_to(selector: &'static str, block: ScrollLogicalPosition) {
             part.scroll_into_view_with_scroll_into_view_options(&options);
         }
     };
-    // Yew renders in a microtask, so before any timer.
-    Timeout::new(0, bring).forget();
+    Timeout::new(2 * DRAWN_MS, bring).forget();
 }
 
 /// On a small screen, scrolls the tabs up so that the selected panel is visible.

@@ -37,7 +37,7 @@ pub(crate) fn Toolbar(props: &Props) -> Html {
             <button class="toggle" aria-pressed={cutting.to_string()} onclick={on.reform(|_| Command::Cut)}
                 title="Draw a cut across the lanes to see whether it is consistent and which messages cross it (c)">{ "draw a cut" }</button>
             <button class="to-compare" onclick={on.reform(|_| Command::RunDialog(Some(RunDialog::Compare)))}
-                title="Show the same run with another setting beside this one">{ "compare…" }</button>
+                title="Show the same run with another setting beside this one">{ "compare runs" }</button>
             <SearchField model={props.model.clone()} on={on.clone()} />
             { view_menu(&s, on) }
             { routine(&s, on) }
@@ -80,7 +80,9 @@ fn view_menu(s: &Session, on: &Callback<Command>) -> Html {
     // The link layer is hidden by default, so it does not count.
     let hidden = |kind: &&&str| **kind != LINK_LAYER && s.hidden().contains(kind);
     let left_out = s.index().kinds().iter().filter(hidden).count() + s.look().collapsed.len();
-    let text = if left_out == 0 { "view".into() } else { format!("view ({left_out} hidden)") };
+    // On a small screen, a longer label would wrap the toolbar and move the diagram.
+    let text =
+        if left_out == 0 || crate::platform::is_small() { "view".into() } else { format!("view ({left_out} hidden)") };
     let kinds = s.index().kinds();
     let kind =
         |&kind: &&'static str| switch(kind, !s.hidden().contains(&kind), on.reform(move |_| Command::Hide(kind)));

@@ -6,6 +6,7 @@ use crate::model::command::Command;
 use crate::model::session::{ActRow, read_millis};
 use crate::ui::controls::{UndoButtons, input_value};
 use lightcone_core::base::json::millis_text;
+use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::When;
 use yew::prelude::*;
 
@@ -61,7 +62,10 @@ fn time_trouble(text: &str) -> Option<String> {
 }
 
 fn act_trouble(model: &Model, text: &str) -> Option<String> {
-    model.get().run().scenario().read_line(text).err().map(|e| e.to_string())
+    let s = model.get();
+    // Errors in JSON have a path instead of a column.
+    let read = if text.starts_with('{') { Scenario::read_act } else { Scenario::read_line };
+    read(s.run().scenario(), text).err().map(|e| e.to_string())
 }
 
 /// An action's JSON as a console line, or the other way round.

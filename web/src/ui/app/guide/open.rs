@@ -30,7 +30,7 @@ pub(super) fn fetch(ctx: &Context<App>, source: Source, step: usize, restored: b
     let then = move |text: Result<String, String>| {
         link.send_message(match text {
             Ok(text) => Msg::Do(Command::Guide(GuideCommand::Loaded { source: from, text, step, restored })),
-            Err(what) => Msg::Notice { text: format!("The guide could not be loaded: {what}."), is_error: true },
+            Err(what) => Msg::Do(Command::Guide(GuideCommand::NotLoaded(what))),
         });
     };
     match &source {
@@ -83,6 +83,7 @@ impl App {
         step: usize,
         restored: bool,
     ) -> Result<(), String> {
+        self.guidance.is_loading = false;
         let (guide, answer) = match read(source.as_ref(), text) {
             Ok(read) => read,
             Err(errors) => {

@@ -30,7 +30,7 @@ impl App {
         let hidden = !self.is_selected(tab);
         let has_cluster = tab == Tab::Lab && !hidden && views.iter().any(|title| title == CLUSTER);
         let compared = views.first().filter(|_| s.compare().is_some() && !has_cluster).cloned();
-        let subject = format!("{} {} {views:?} {compared:?}", s.title(), tab.id());
+        let subject = format!("{} {} {views:?} {compared:?} {}", s.title(), tab.id(), self.layout.text());
         html! {
             <div class="views" hidden={self.is_closed(tab) && self.mode != Mode::Present}>
                 { self.view_tabs(&views, on) }
@@ -99,7 +99,7 @@ impl App {
 
 #[derive(Properties, PartialEq)]
 struct PaneProps {
-    /// Changes when the pane shows something else.
+    /// Changes when the pane shows something else, or in another layout.
     subject: String,
     /// The content adapts to the pane, rather than the pane to the content.
     tall: bool,

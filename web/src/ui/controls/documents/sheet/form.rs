@@ -56,7 +56,7 @@ pub(super) fn view(plan: &Plan, model: &Model, on: &Callback<Msg>) -> Html {
         <p>{ "One student per line, with an optional seed after a comma. " }{ count.unwrap_or_default() }</p>
         <div class="document-row">
             { picker("Load names…", |plan, names| students(&names).map(|_| plan.names = names), on) }
-            { button("Generate other exercises", false, replace(plan, on, |plan| plan.seed = plan.seed.wrapping_add(1))) }
+            { button("Generate other exercises", false, replace(plan, on, |plan| plan.seed = secret_seed())) }
         </div>
         <label class="switch"><input type="checkbox" checked={plan.duplex} onchange={duplex} />{ "Add blank pages for double-sided printing" }</label>
         <div class="document-row">
@@ -64,6 +64,11 @@ pub(super) fn view(plan: &Plan, model: &Model, on: &Callback<Msg>) -> Html {
             { button("Save sheet file", false, on.reform(|_| Msg::SavePlan)) }
         </div>
     </> }
+}
+
+/// Students who could guess the seed could generate the key.
+fn secret_seed() -> u64 {
+    (js_sys::Math::random() * js_sys::Number::MAX_SAFE_INTEGER) as u64
 }
 
 /// A click handler for a change that can be undone.
