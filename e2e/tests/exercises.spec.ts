@@ -45,7 +45,8 @@ test('an exercise opens from a link, checks answers and saves its sheet', async 
 
 test('initial clocks can be set, and impossible ones are rejected', async ({ page }) => {
   await empty(page);
-  await tab(page, 'network');
+  await tab(page, 'setup');
+  await page.getByTitle('Initial clocks').getByText('edit as JSON').click();
   const clocks = page.locator('.card.setup').getByLabel('clocks', { exact: true });
   await clocks.fill('{"P1": [4, 0, 2], "P3": [0, 0, 2]}');
   await clocks.press('Enter');

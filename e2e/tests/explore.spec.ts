@@ -26,7 +26,7 @@ test('a search finds a failing run, minimises it and opens it', async ({ page })
   page.on('request', (r) => fetched.push(r.url()));
   const explore = await panel(page, '#lab=total-order&scenario=concurrent');
   expect(fetched.filter((u) => u.includes('worker'))).toEqual([]);
-  await explore.getByRole('checkbox', { name: 'no-acks' }).check();
+  await explore.getByRole('checkbox', { name: 'no acks' }).check();
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
   const result = explore.getByRole('region', { name: 'Search' });
   await expect(result.locator('.came')).toHaveText(/Run [\d,]+ violates a rule\./);
@@ -34,13 +34,13 @@ test('a search finds a failing run, minimises it and opens it', async ({ page })
   const cells = result.locator('.sizes tr', { hasText: 'events until violation' }).locator('td');
   const [before, after] = (await cells.allTextContents()).map((text) => text.replace(',', ''));
   expect(Number(after)).toBeLessThan(Number(before));
-  const rule = /✕ (\S+) is violated/.exec((await result.locator('.broke b').textContent())!)![1];
+  const rule = /✕ The rule “(.+)” is violated/.exec((await result.locator('.broke b').textContent())!)![1];
   await expect.poll(() => page.evaluate(() => location.hash)).toContain('&t=');
   const open = await packed(page);
   await result.getByRole('button', { name: 'Open the minimal example' }).click();
-  await expect(page.getByRole('alert')).toContainText(`${rule} is violated.`);
+  await expect(page.getByRole('alert')).toContainText(`“${rule}” is violated.`);
   const shown = await broken(page);
-  expect(shown.rule).toBe(rule);
+  expect(String(shown.rule).replaceAll('-', ' ')).toBe(rule);
   // The run continues until its arrows are complete.
   expect(shown.event).toBeGreaterThanOrEqual(shown.id);
   expect(shown.id + 1).toBe(Number(after));
@@ -56,7 +56,7 @@ test('a search finds a failing run, minimises it and opens it', async ({ page })
 
 test('a search needs a rule and finds nothing in a correct protocol', async ({ page }) => {
   const explore = await panel(page, '#lab=vector-clocks&scenario=textbook');
-  const rule = explore.getByRole('checkbox', { name: 'clock-matches-causality' });
+  const rule = explore.getByRole('checkbox', { name: 'clock matches causality' });
   await rule.uncheck();
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
   await expect(page.getByRole('alert')).toContainText('Select at least one rule');
@@ -95,9 +95,9 @@ test('a search can try all message orders or look for a condition', async ({ pag
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
   await expect(result.locator('.came')).toHaveText('None of the selected rules is violated.');
   await expect(result).toContainText(/All orders were explored: [\d,]+ states\./);
-  await explore.getByRole('checkbox', { name: 'no-buffer' }).check();
+  await explore.getByRole('checkbox', { name: 'no buffer' }).check();
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(result.locator('.broke b')).toHaveText('✕ causal-order is violated');
+  await expect(result.locator('.broke b')).toHaveText('✕ The rule “causal order” is violated');
   await explore.getByRole('combobox', { name: /^Try/ }).selectOption({ label: 'random requests and faults' });
   await explore.getByLabel('Add a preset condition').selectOption('2 down');
   await expect(explore.getByLabel('or a condition')).toHaveValue('2 down');
@@ -109,20 +109,20 @@ test('a search can try all message orders or look for a condition', async ({ pag
 
 test('a challenge gives hints, can be solved and stays solved', async ({ page }) => {
   const explore = await panel(page, '#lab=vector-clocks&scenario=textbook');
-  const card = explore.locator('.task-card', { hasText: 'no-tick-on-receive' });
+  const card = explore.locator('.task-card', { hasText: 'no tick on receive' });
   await card.getByRole('button', { name: 'Try it' }).click();
-  await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no-tick-on-receive');
+  await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no tick on receive');
   await card.getByRole('button', { name: 'Show hint' }).click();
-  await expect(card.locator('.clue')).toContainText('The rule to violate is clock-matches-causality.');
+  await expect(card.locator('.clue')).toContainText('The rule to violate is “clock matches causality”.');
   await card.getByRole('button', { name: 'Next hint' }).click();
   await card.getByRole('button', { name: 'Next hint' }).click();
   await expect(card.locator('.clue li')).not.toHaveCount(0);
   await page.evaluate(() => window.lightcone.act({ request: { node: 'P1', op: 'send', args: { to: 'P2', message: 'hi' } } }));
   await page.getByRole('button', { name: 'Go to end' }).click();
-  await expect(card.locator('.done')).toHaveText('You violated clock-matches-causality with 1 action.');
+  await expect(card.locator('.done')).toHaveText('You violated “clock matches causality” with 1 action.');
   await expect(card).toHaveClass(/solved/);
   await card.getByRole('button', { name: 'Open the computer’s solution' }).click();
-  await expect(page.getByRole('alert')).toContainText('clock-matches-causality is violated.');
+  await expect(page.getByRole('alert')).toContainText('“clock matches causality” is violated.');
   await page.reload();
   await page.waitForFunction(() => window.lightcone && document.querySelector('.page'));
   await tab(page, 'explore');
@@ -136,5 +136,5 @@ test('a challenge gives hints, can be solved and stays solved', async ({ page })
   await page.getByRole('button', { name: 'Go to end' }).click();
   await without.click();
   await expect(card.locator('.done')).toContainText('so the rule is needed');
-  await expect(page.getByRole('alert')).toContainText('clock-matches-causality is violated.');
+  await expect(page.getByRole('alert')).toContainText('“clock matches causality” is violated.');
 });

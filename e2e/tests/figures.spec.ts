@@ -16,6 +16,8 @@ test('highlights reach beyond the cursor, and their edges can be moved', async (
   };
   await open();
   for (const name of ['Highlights', 'Page, 170 mm']) await dialog.getByRole('button', { name }).click();
+  const [title, button] = await Promise.all([dialog.getByRole('heading').boundingBox(), dialog.getByRole('button', { name: 'Save file' }).boundingBox()]);
+  expect(title!.y, 'the form comes before its buttons').toBeLessThan(button!.y);
   const before = await save();
   expect(before).toContain('S1 crashes');
   expect(before).not.toContain('S1 starts');

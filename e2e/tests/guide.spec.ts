@@ -26,6 +26,12 @@ async function open(page: Page, lab = 'vector-clocks', step = 1): Promise<Guide>
   return read;
 }
 
+/** Reads the stored results: one character per step, which is a dot until the step is done. */
+async function stepsDone(page: Page, lab = 'vector-clocks'): Promise<number | undefined> {
+  const stored = await page.evaluate((key) => localStorage.getItem(key), `lightcone.results.${lab}`);
+  return stored?.trim().replaceAll('.', '').length;
+}
+
 /** A second page for computing answers without disturbing the first. */
 async function helper(page: Page): Promise<Page> {
   const other = await page.context().newPage();
@@ -83,7 +89,7 @@ for (const lab of LABS) {
     }
     await expect(heading(page)).toHaveText('Your results');
     const index = (await (await page.request.get('guides/index.json')).json()) as Record<string, number>;
-    expect(await page.evaluate((key) => localStorage.getItem(key), `lightcone.guide.${lab}`)).toBe(String(index[lab]));
+    expect(await stepsDone(page, lab)).toBe(index[lab]);
     await button(page, 'Close').click();
     await expect(guide(page)).toHaveCount(0);
   });
@@ -98,13 +104,12 @@ async function nothingCovered(page: Page) {
 }
 
 test('the ending lists right answers and steps to read again, also after a reload', async ({ page }) => {
-  const progress = () => page.evaluate(() => localStorage.getItem('lightcone.guide.vector-clocks'));
   await open(page, 'vector-clocks', 3);
   await give(page, ['2', '1', '0'], false);
   await button(page, 'Next').click();
   await give(page, ['3', '3', '3'], false);
   await give(page, ['4', '3', '3'], false);
-  expect(await progress()).toBe('2');
+  expect(await stepsDone(page)).toBe(2);
   await open(page, 'vector-clocks', 9);
   await page.reload();
   await button(page, 'Finish').click();
@@ -116,7 +121,7 @@ test('the ending lists right answers and steps to read again, also after a reloa
   await open(page, 'vector-clocks', 9);
   await button(page, 'Finish').click();
   await expect(guide(page)).toContainText('You got 2 of 6 right.');
-  expect(await progress()).toBe('3');
+  expect(await stepsDone(page)).toBe(3);
   await button(page, 'Next lab: Totally ordered multicast').click();
   await expect(heading(page)).toHaveText('Two updates, two results');
 });
@@ -146,7 +151,6 @@ test('a clock is hidden until the question is answered, and wrong answers are ex
   await frames(page);
   // The event table must not reveal the answer.
   await tab(page, 'events');
-  if (!isSmall(page)) await page.locator('.tab[data-tab="events"]').click();
   const text = `(${right.join(',')})`;
   await expect(page.locator('.events')).toBeVisible();
   await expect(page.locator('.events')).not.toContainText(text);
@@ -263,7 +267,7 @@ test('a presentation advances with a single key', { tag: '@phone' }, async ({ pa
   const read = await open(page, 'vector-clocks', 2);
   await button(page, 'Present').click();
   await expect(page.locator('.page.present')).toBeVisible();
-  for (const hidden of ['.choosers', '.transport', '.toolbar', '.left']) await expect(page.locator(hidden).first()).toBeHidden();
+  for (const hidden of ['.choosers', '.transport', '.toolbar', '.views-head', '.side-tabs']) await expect(page.locator(hidden).first()).toBeHidden();
   await expect(page.locator('#diagram')).toBeVisible();
   expect(await heading(page).evaluate((e) => Number.parseFloat(getComputedStyle(e).fontSize))).toBeGreaterThan(20);
   await page.keyboard.press('Space');

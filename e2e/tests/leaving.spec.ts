@@ -222,7 +222,7 @@ test('the dialog traps focus, shows a preview and keeps the selection when close
 test('d shows only the diagram, and d or Escape restores the panels', async ({ page }) => {
   await atEnd(page);
   const canvas = page.locator('#diagram');
-  const others = page.locator('.top, .toolbar, .transport, .left, .right, .views, .overview, #overview').filter({ visible: true });
+  const others = page.locator('.top, .toolbar, .transport, .right, .views, .overview, #overview').filter({ visible: true });
   const before = await canvas.boundingBox();
   const hand = page.locator('.hand').first();
   const ring = await hand.boundingBox();

@@ -64,7 +64,7 @@ test('a question and its answer fit on every projector', async ({ page }) => {
 test('Space shows the rest of a long question before its answer', async ({ page }) => {
   await page.setViewportSize({ width: 640, height: 300 });
   await start(page, '?present#guide=raft-lock.2');
-  const choice = page.getByRole('button', { name: 'S5', exact: true });
+  const choice = page.getByRole('button', { name: 'S3', exact: true });
   await expect(choice).toBeEnabled();
   await expect(choice).not.toBeInViewport();
   while ((await page.locator('.guide').evaluate((e) => e.scrollTop)) < (await overflow(page)) - 1) {
@@ -79,7 +79,7 @@ test('Space shows the rest of a long question before its answer', async ({ page 
 test('in a guide, ← hides the answer again and Home goes to the first step', async ({ page }) => {
   await start(page, '?present#guide=raft-lock.2');
   const choices = page.getByRole('group', { name: 'Choices' }).getByRole('button');
-  await expect(choices).toHaveText(['S1', 'S2', 'S3', 'S4', 'S5']);
+  await expect(choices).toHaveText(['S2', 'S3']);
   const badges = await page.evaluate(() => JSON.stringify(window.lightcone.frame().processes));
   expect(/half/.test(await page.locator('.guide').innerText()), 'the text explains only what is shown').toBe(badges.includes('"coming"'));
   await page.keyboard.press('Space');

@@ -5,8 +5,8 @@ import { LIGHT, atEnd, clock, frames, inkIn, place, records, start, tab } from '
 test.use({ colorScheme: 'light' });
 
 for (const [scenario, name] of [
-  ['broken-no-merge', 'no-merge'],
-  ['broken-no-tick', 'no-tick-on-receive'],
+  ['broken-no-merge', 'no merge'],
+  ['broken-no-tick', 'no tick on receive'],
 ] as const) {
   test(`${scenario} stops at its first violation and explains it`, async ({ page }) => {
     await start(page, `#lab=vector-clocks&scenario=${scenario}`);
@@ -17,13 +17,13 @@ for (const [scenario, name] of [
     const first = violations[0]!;
     expect(await page.evaluate(() => window.lightcone.frame().event)).toBe(first.id);
     await expect(clock(page)).toHaveText(`${(first.at_us / 1000).toFixed(3)} ms`);
-    await expect(page.getByRole('alert')).toContainText('Stopped: clock-matches-causality is violated.');
+    await expect(page.getByRole('alert')).toContainText('Stopped: the rule “clock matches causality” is violated.');
     await expect(page.getByRole('alert')).toContainText(String(first.data['explain']));
     await expect(page.locator('.watch .broken')).toHaveText(`Broken on purpose: ${name}`);
-    await tab(page, 'inspect');
+    await tab(page, 'rules');
     const rules = page.locator('.rules');
     await expect(rules.locator('h2')).toHaveText('A rule is violated');
-    await expect(rules.locator('li.violated')).toContainText('clock-matches-causality violated');
+    await expect(rules.locator('li.violated')).toContainText('clock matches causality violated');
     await expect(rules.getByRole('list', { name: 'How it happens' }).getByRole('button').last()).toHaveText(String(first.data['explain']));
     // The offending event is selected. Deselect it to see its red ring.
     const bad = (first.data['events'] as number[]).at(-1)!;
@@ -49,41 +49,38 @@ test('playback can continue after a violation', async ({ page }) => {
 
 test('all rules hold in a correct protocol', async ({ page }) => {
   await atEnd(page);
-  await tab(page, 'inspect');
+  await tab(page, 'rules');
   await expect(page.locator('.rules h2')).toHaveText('All rules hold');
-  await expect(page.locator('.rules li.holds')).toContainText('clock-matches-causality holds');
+  await expect(page.locator('.rules li.holds')).toContainText('clock matches causality holds');
   await expect(page.locator('.watch .broken')).toHaveCount(0);
 });
 
 test('a switch shows a warning and causes a violation until it is turned off', async ({ page }) => {
   await atEnd(page);
   await tab(page, 'rules');
-  const box = page.getByRole('checkbox', { name: 'no-merge' });
+  const box = page.getByRole('checkbox', { name: 'no merge' });
   await box.check();
-  await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no-merge');
+  await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no merge');
   await expect(box).toBeChecked();
   await page.getByRole('button', { name: 'Go to end' }).click();
-  await tab(page, 'inspect');
   await expect(page.locator('.rules h2')).toHaveText('A rule is violated');
-  await tab(page, 'rules');
   await box.uncheck();
   await expect(page.locator('.watch .broken')).toHaveCount(0);
   await page.getByRole('button', { name: 'Go to end' }).click();
-  await tab(page, 'inspect');
   await expect(page.locator('.rules h2')).toHaveText('All rules hold');
 });
 
 test('a switch links to an example scenario', async ({ page }) => {
   await start(page);
   await tab(page, 'rules');
-  await page.getByRole('button', { name: 'Show an example of no-tick-on-receive' }).click();
+  await page.getByRole('button', { name: 'Show an example of no tick on receive' }).click();
   await expect(page.getByLabel('Scenario', { exact: true })).toHaveValue('broken-no-tick');
-  await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no-tick-on-receive');
+  await expect(page.locator('.watch .broken')).toHaveText('Broken on purpose: no tick on receive');
 });
 
 test('the number of processes can be changed', async ({ page }) => {
   await atEnd(page);
-  await tab(page, 'network');
+  await tab(page, 'setup');
   const field = page.getByLabel('processes', { exact: true });
   await field.fill('5');
   await field.press('Enter');

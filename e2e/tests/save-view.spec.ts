@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '../fixtures.ts';
-import { frames, start, tab, text, toEnd } from '../helpers.ts';
+import { start, text, toEnd, view } from '../helpers.ts';
 
 async function saved(page: Page, panel: string, form: 'SVG' | 'PNG') {
   const place = page.locator('.panel', { has: page.getByRole('heading', { name: panel, exact: true }) });
@@ -44,8 +44,7 @@ for (const [lab, scenario, panel, words] of [
   test(`the ${panel} panel of ${lab} can be saved as SVG and PNG`, async ({ page }) => {
     await start(page, `#lab=${lab}${scenario && `&scenario=${scenario}`}`);
     await toEnd(page);
-    await tab(page, 'lab');
-    await frames(page);
+    await view(page, panel);
     const svg = await text(await saved(page, panel, 'SVG'));
     const seen = await shown(page, svg);
     expect(seen.error).toBeNull();

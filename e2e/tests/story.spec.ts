@@ -1,7 +1,7 @@
 // The story axis, comparisons, first-visit hints and presentation font sizes.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { frames, halt, isSmall, picture, start, tab, trace } from '../helpers.ts';
+import { frames, halt, isSmall, picture, start, tab, trace, view } from '../helpers.ts';
 
 const at = (page: Page, hash: string, ms: number) =>
   start(page, hash).then(async () => {
@@ -60,9 +60,12 @@ test('a broken run can be compared with the correct protocol or another scenario
   }
   await page.locator('.compare').getByRole('button', { name: 'Close', exact: true }).click();
   await expect(page.locator('#other')).toHaveCount(0);
-  await tab(page, 'branches');
-  await page.getByRole('combobox', { name: 'Compare with another run' }).selectOption('scenario false-sharing-cured');
+  await page.getByRole('button', { name: 'compare…' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Compare side by side' });
+  await dialog.getByRole('combobox', { name: 'what differs' }).selectOption('False sharing, fixed');
+  await dialog.getByRole('button', { name: 'Compare' }).click();
   await expect(page.locator('.other-name')).toHaveText('False sharing, fixed');
+  await tab(page, 'branches');
   await expect(page.locator('.tree li')).toHaveCount(3);
   await page.keyboard.press('Control+z');
   await expect(page.locator('.tree li')).toHaveCount(2);
@@ -79,13 +82,12 @@ test('first-visit hints appear one at a time and only once', { tag: '@phone' }, 
   await expect(hint).toHaveClass(/at-message/);
   await expect(hint).toBeVisible();
   await expect(hint).toContainText('Message in transit.');
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   await page.locator('#cluster .token').first().focus();
   await page.keyboard.press('Enter');
   await page.getByRole('menuitem', { name: /^drop/ }).click();
   await expect(hint).toHaveClass(/at-lane/);
   await tab(page, 'network');
-  if (!isSmall(page)) await tab(page, 'act');
   await page.getByRole('button', { name: 'crash P1', exact: true }).click();
   await expect(hint).toHaveClass(/at-time/);
   await page.getByRole('button', { name: 'One event back' }).click();
