@@ -73,7 +73,7 @@ test('Space shows the rest of a long question before its answer', async ({ page 
   }
   await expect(choice).toBeInViewport();
   await page.keyboard.press('Space');
-  await expect(choice).toBeDisabled();
+  await expect(page.locator('.ask.over')).toContainText('The answer is S2');
 });
 
 test('in a guide, ← hides the answer again and Home goes to the first step', async ({ page }) => {
@@ -83,7 +83,7 @@ test('in a guide, ← hides the answer again and Home goes to the first step', a
   const badges = await page.evaluate(() => JSON.stringify(window.lightcone.frame().processes));
   expect(/half/.test(await page.locator('.guide').innerText()), 'the text explains only what is shown').toBe(badges.includes('"coming"'));
   await page.keyboard.press('Space');
-  await expect(choices.first()).toBeDisabled();
+  await expect(page.locator('.ask.over')).toContainText('The answer is S2');
   await page.keyboard.press('ArrowLeft');
   await expect(choices.first()).toBeEnabled();
   await page.keyboard.press('Home');

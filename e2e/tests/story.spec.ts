@@ -64,7 +64,7 @@ test('a broken run can be compared with the correct protocol or another scenario
   const dialog = page.getByRole('dialog', { name: 'Compare side by side' });
   await dialog.getByRole('combobox', { name: 'what differs' }).selectOption('False sharing, fixed');
   await dialog.getByRole('button', { name: 'Compare' }).click();
-  await expect(page.locator('.other-name')).toHaveText('False sharing, fixed');
+  await expect(page.locator('.other-name')).toContainText('False sharing, fixed');
   await tab(page, 'branches');
   await expect(page.locator('.tree li')).toHaveCount(3);
   await page.keyboard.press('Control+z');
