@@ -37,7 +37,7 @@ test('a first visit', async ({ browser, baseURL }) => {
     }));
     skeleton.push(seen.skeleton);
     frame.push(seen.frame);
-    // The response time to the first command.
+    // The response time to the first command, which also leaves the start screen.
     answers.push(
       await page.evaluate(async () => {
         const from = performance.now();

@@ -2,7 +2,7 @@
 // github.com/ongardie/raftscope (with its submodules), each figure is also given as a ratio to that page's.
 import type { Page } from '@playwright/test';
 import { test } from '../fixtures.ts';
-import { start } from '../helpers.ts';
+import { start, view } from '../helpers.ts';
 import { serve } from '../site.ts';
 
 const SECONDS = 5;
@@ -41,6 +41,8 @@ test('time per frame', async ({ page, browser }) => {
   for (const link of ['raft-lock', 'raft-lock&scenario=load', 'zk-lock']) {
     await page.goto('about:blank');
     await start(page, `#lab=${link}`);
+    // RaftScope draws its cluster too.
+    await view(page, 'Cluster');
     const times = await measure(page);
     const [total, script, style, layout] = times.map((ms) => ms.toFixed(1));
     const ratio = reference ? `, ${(times[0]! / reference).toFixed(2)} times RaftScope` : '';

@@ -2,7 +2,7 @@
 // Prints results beside their targets. There are no assertions, since timings vary with machine load.
 import type { CDPSession, Page } from '@playwright/test';
 import { test } from '../fixtures.ts';
-import { frames, start, tab } from '../helpers.ts';
+import { frames, start, tab, view } from '../helpers.ts';
 
 /** Sends among five processes, three records each: a request, a send, a receive. */
 function talk(records: number, everyMs: number): Record<string, unknown> {
@@ -110,7 +110,7 @@ test('100,000 events with the overview and cluster visible', async ({ page }) =>
     window.lightcone.load(scenario);
     window.lightcone.run();
   }, talk(100_000, 1));
-  await frames(page);
+  await view(page, 'Cluster');
   const client = await page.context().newCDPSession(page);
   await client.send('Performance.enable');
   console.log(`\n${await page.evaluate(() => window.lightcone.frame().position)} records`);
@@ -195,6 +195,7 @@ test('playing ten minutes of simulated time', async ({ page }) => {
   await start(page);
   const minute = 60_000;
   await page.evaluate(async (scenario) => window.lightcone.load(scenario), { ...talk(300_000, 6), until_ms: 10 * minute });
+  await view(page, 'Cluster');
   // Maximum playback speed.
   for (let i = 0; i < 12; i++) await page.keyboard.press('>');
   const client = await page.context().newCDPSession(page);

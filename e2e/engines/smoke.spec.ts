@@ -150,8 +150,8 @@ test('a guide opens, and a background search finds a failing run', async ({ engi
   await expect.poll(() => text(engine, 'section.guide')).not.toBe('');
   await open(engine, site, '#lab=total-order&scenario=concurrent');
   await engine.press('Home');
-  await click(engine, '.tab[data-tab="explore"], .side-tab[data-side="explore"]');
-  await click(engine, '.explore label', 'no-acks');
+  await click(engine, '.tab[data-tab="explore"]');
+  await click(engine, '.explore label', 'no acks');
   await click(engine, '.explore button', 'Start');
   await expect.poll(() => text(engine, '.explore .came'), { timeout: 60_000 }).toMatch(/^Run [\d,]+ violates a rule\.$/);
 });

@@ -1,14 +1,17 @@
 // Accessibility: axe checks, tab order and visible focus.
+import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { PANIC_ERRORS, atEnd, header, isSmall, place, provokePanic, records, start, tab } from '../helpers.ts';
+import { PANIC_ERRORS, atEnd, header, isSmall, place, provokePanic, records, start, tab, view } from '../helpers.ts';
 
 test('every panel passes axe', async ({ page }) => {
   await atEnd(page);
-  for (const name of ['act', 'network', 'lab', 'inspect', 'events', 'explore'] as const) {
+  for (const name of ['act', 'network', 'rules', 'setup', 'lab', 'inspect', 'events', 'explore'] as const) {
     await tab(page, name);
     await clean(page, name);
   }
+  await view(page, 'Cluster');
+  await clean(page, 'the cluster');
 });
 
 test('menus and dialogs pass axe', async ({ page }) => {
@@ -35,10 +38,12 @@ test('crashes, selections, violations and errors pass axe', async ({ page }) => 
   await page.keyboard.press('n');
   await page.locator('input[type="file"]').setInputFiles({ name: 'x.json', mimeType: 'application/json', buffer: Buffer.from('{') });
   await expect(page.getByRole('alert')).toBeVisible();
-  for (const name of ['act', 'network', 'inspect', 'events'] as const) {
+  for (const name of ['act', 'network', 'rules', 'inspect', 'events'] as const) {
     await tab(page, name);
     await clean(page, name);
   }
+  await view(page, 'Cluster');
+  await clean(page, 'the cluster');
 });
 
 test.describe('the failure panel', () => {
@@ -53,8 +58,7 @@ test.describe('the failure panel', () => {
   });
 });
 
-test('Tab reaches every control and shows a focus ring', async ({ page }) => {
-  await atEnd(page);
+async function tabThrough(page: Page): Promise<void> {
   // All visible, enabled controls, with names for the failure message.
   const wanted = await page.evaluate(() => {
     const list = [...document.querySelectorAll<HTMLElement>('button, select, input, summary, canvas, [tabindex="0"]')];
@@ -83,6 +87,14 @@ test('Tab reaches every control and shows a focus ring', async ({ page }) => {
   }
   expect(wanted.filter((_, i) => !reached.has(i)), 'not reached').toEqual([]);
   expect(unseen, 'no ring around the focus').toEqual([]);
+}
+
+test('Tab reaches every control and shows a focus ring', async ({ page }) => {
+  await atEnd(page);
+  await tabThrough(page);
+  await view(page, 'Cluster');
+  await tab(page, 'network');
+  await tabThrough(page);
 });
 
 test('the help dialog traps focus and restores it', async ({ page }) => {

@@ -27,9 +27,10 @@ test.describe('a panic', () => {
     expect(download.suggestedFilename()).toBe('rescued.lightcone.json');
     expect(await text(download)).toBe(kept);
     await panel.getByRole('button', { name: 'Start again' }).click();
-    await page.waitForURL((url) => url.hash === '' || url.hash.startsWith('#v='));
+    await page.waitForURL((url) => url.hash === '');
     await ready(page);
     await expect(panel).toBeHidden();
+    await page.getByRole('button', { name: 'Open this run' }).click();
     await expect(page.getByLabel('Scenario', { exact: true })).toHaveValue('textbook');
     await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   });

@@ -1,7 +1,7 @@
 // The first visit: download size, responsiveness and layout shifts.
 
 import { expect, test } from '../fixtures.ts';
-import { clock, start, tab } from '../helpers.ts';
+import { clock, picture, ready, start, tab } from '../helpers.ts';
 import { brotliCompressSync, constants } from 'node:zlib';
 
 /** Size limit for wasm, scripts, styles and HTML, in bytes at brotli quality 9. Quality 11 is an eighth smaller but 15 times slower. */
@@ -10,6 +10,10 @@ const QUICK = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
 
 test('a first visit starts playing, and its controls work', { tag: '@phone' }, async ({ page }) => {
   await page.goto('./');
+  await ready(page);
+  const preview = await picture(page);
+  await expect.poll(() => picture(page)).not.toBe(preview);
+  await page.getByRole('button', { name: 'Open this run' }).click();
   const time = clock(page);
   await expect(time).toBeVisible();
   const first = await time.textContent();
@@ -111,13 +115,13 @@ test('the placeholder diagram matches the first frame, with no layout shift', as
     await page.goto('about:blank');
     await page.goto('./');
     await page.evaluate(() => document.fonts.ready);
-    const marks = await page.locator('.first').evaluate((svg) => {
-      const box = svg.getBoundingClientRect();
+    const marks = await page.locator('.first').evaluate((frame) => {
+      const box = frame.getBoundingClientRect();
       const at = (mark: Element) => {
         const r = mark.getBoundingClientRect();
         return { id: Number((mark as SVGElement).dataset.event), x: r.x + r.width / 2, y: r.y + r.height / 2, high: r.height };
       };
-      return { box: [box.x, box.y, box.width, box.height], marks: [...svg.querySelectorAll('[data-event]')].map(at) };
+      return { box: [box.x, box.y, box.width, box.height], marks: [...frame.querySelectorAll('[data-event]')].map(at) };
     });
     expect(marks.marks, name).toHaveLength(1);
     await page.unrouteAll({ behavior: 'ignoreErrors' });
@@ -125,16 +129,12 @@ test('the placeholder diagram matches the first frame, with no layout shift', as
     await page.goto('./');
     await page.waitForFunction(() => window.lightcone?.version !== undefined && (window as unknown as { seen: { at: number } }).seen.at >= 0);
     expect.soft(await page.evaluate(() => (window as unknown as { seen: { shifts: string[] } }).seen.shifts), name).toEqual([]);
-    const box = (await page.locator('#diagram').boundingBox())!;
+    const box = (await page.getByRole('button', { name: 'Open this run' }).boundingBox())!;
     for (const [i, side] of [box.x, box.y, box.width, box.height].entries()) {
       expect.soft(Math.abs(side - marks.box[i]!), `${name}: side ${i} of the diagram`).toBeLessThanOrEqual(1);
     }
-    // Go back to the time that the placeholder shows.
-    await page.getByRole('button', { name: 'Pause', exact: true }).or(page.locator('button[aria-label="Pause"]')).first().click();
-    const last = Math.max(...marks.marks.map((mark) => mark.id));
-    await page.evaluate((id) => window.lightcone.seek(id), last);
     for (const mark of marks.marks) {
-      const at = await page.evaluate((id) => window.lightcone.locate(id), mark.id);
+      const at = await (await page.waitForFunction((id) => window.lightcone.locate(id), mark.id)).jsonValue();
       expect.soft(Math.abs(at!.x - mark.x), `${name}: event ${mark.id} to the right`).toBeLessThanOrEqual(1);
       // A request's hit target is above the lane.
       expect.soft(Math.abs(at!.y - mark.y), `${name}: event ${mark.id} downwards`).toBeLessThanOrEqual(mark.high + 5);

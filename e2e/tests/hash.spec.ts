@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { allLabs, protocolLabs, run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
-import { hash, ready } from '../helpers.ts';
+import { hash, start } from '../helpers.ts';
 
 interface Summary {
   trace_hash: string;
@@ -21,8 +21,7 @@ test.describe('every built-in scenario', () => {
       const each = Math.ceil(all.length / SHARDS);
       const mine = all.slice(shard * each, (shard + 1) * each);
       expect(mine.length).toBeGreaterThan(0);
-      await page.goto('./');
-      await ready(page);
+      await start(page);
       const labShown = page.getByLabel('Lab', { exact: true });
       for (const { lab, id } of mine) {
         await test.step(`${lab}/${id}`, async () => {
@@ -50,8 +49,7 @@ test.describe('every built-in scenario', () => {
   }
 
   test('is listed in the same order by the page and the command line', async ({ page, cli }) => {
-    await page.goto('./');
-    await ready(page);
+    await start(page);
     const values = (label: string) =>
       page.getByLabel(label, { exact: true }).evaluate((e: HTMLSelectElement) => [...e.options].map((o) => o.value));
     expect(await values('Lab')).toEqual(allLabs(cli).map((lab) => lab.id));
@@ -63,10 +61,8 @@ test.describe('every built-in scenario', () => {
 
   test('has a hash that depends on the seed', async ({ page, cli }) => {
     // Otherwise a constant hash would pass the tests above.
-    const scenario = await page.goto('./').then(async () => {
-      await ready(page);
-      return page.evaluate(() => window.lightcone.scenario());
-    });
+    await start(page);
+    const scenario = await page.evaluate(() => window.lightcone.scenario());
     const of = (seed: number) =>
       (JSON.parse(run(cli, ['run', '-'], JSON.stringify({ ...scenario, seed }))) as Summary).trace_hash;
     expect(of(1)).not.toBe(of(2));

@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, empty, frames, inkIn, isSmall, load, picture, start, tab } from '../helpers.ts';
 
-const TABS = ['act', 'network', 'lab', 'inspect', 'events'] as const;
+const TABS = ['act', 'network', 'rules', 'setup', 'lab', 'inspect', 'events'] as const;
 
 async function noSideways(page: Page, where: string): Promise<void> {
   const { width, scroll } = await page.evaluate(() => ({
@@ -67,7 +67,7 @@ test('controls are large enough for touch and mouse', async ({ page }) => {
 
 test('the playback bar stays visible when the page scrolls', async ({ page }) => {
   await atEnd(page);
-  await tab(page, 'network');
+  await tab(page, 'setup');
   await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
   await frames(page);
   await expect(page.getByRole('slider', { name: 'Time' })).toBeInViewport({ ratio: 1 });
@@ -95,7 +95,7 @@ test('cards do not overlap', async ({ page }) => {
           // Ignore parts that are scrolled out of their column.
           const cut = (e: Element) => {
             const box = e.getBoundingClientRect();
-            const port = e.closest('.left, .right')?.getBoundingClientRect();
+            const port = e.closest('.side')?.getBoundingClientRect();
             const clip = port && port.height > 0 ? port : undefined;
             return { l: box.left, r: box.right, t: Math.max(box.top, clip?.top ?? -1e9), b: Math.min(box.bottom, clip?.bottom ?? 1e9) };
           };
@@ -228,15 +228,15 @@ test.describe('panel layout', () => {
 
   test('a dragged splitter keeps its position after a reload', async ({ page }) => {
     await atEnd(page);
-    const before = await width(page, '.left');
-    const line = (await page.locator('.left-edge').boundingBox())!;
+    const before = await width(page, '.right');
+    const line = (await page.locator('.right-edge').boundingBox())!;
     await page.mouse.move(line.x + 5, line.y + 200);
     await page.mouse.down();
-    await page.mouse.move(line.x + 65, line.y + 200, { steps: 4 });
+    await page.mouse.move(line.x - 55, line.y + 200, { steps: 4 });
     await page.mouse.up();
-    expect(await width(page, '.left')).toBe(before + 60);
+    expect(await width(page, '.right')).toBe(before + 60);
     await page.reload();
-    await expect.poll(() => width(page, '.left')).toBe(before + 60);
+    await expect.poll(() => width(page, '.right')).toBe(before + 60);
   });
 
   test('keys move a splitter within its limits, and a double click resets it', async ({ page }) => {
@@ -255,25 +255,25 @@ test.describe('panel layout', () => {
     await expect.poll(() => width(page, '.right')).toBe(right);
   });
 
-  test('closing a panel gives its space to its neighbours', async ({ page }) => {
+  test('closed panels stay closed and give their space to their neighbours', async ({ page }) => {
     await atEnd(page);
     const before = await width(page, '.views');
-    for (const name of ['Inspector', 'Rules']) {
-      await page.getByRole('button', { name: `Close ${name}` }).focus();
-      await page.keyboard.press('Enter');
-    }
+    const menu = page.locator('.panels-menu summary');
+    const entry = (name: string) => page.getByRole('checkbox', { name, exact: true });
+    await menu.click();
+    await entry('Why?').uncheck();
     await expect(page.locator('.inspector')).toBeHidden();
-    await expect.poll(() => width(page, '.views')).toBeGreaterThan(before + 250);
     await page.reload();
     await expect(page.locator('.card.act')).toBeVisible();
     await expect(page.locator('.inspector')).toBeHidden();
-    await page.locator('.panels-menu summary').click();
-    await page.getByLabel('Inspector', { exact: true }).check();
+    await expect(page.getByRole('tab', { name: 'Why?' })).toHaveCount(0);
+    await menu.click();
+    await entry('Why?').check();
     await expect(page.locator('.inspector')).toBeVisible();
+    for (const name of ['Why?', 'Rules', 'Actions', 'Network', 'Faults', 'Settings']) await entry(name).uncheck();
+    await expect.poll(() => width(page, '.views')).toBeGreaterThan(before + 250);
     const diagram = await height(page, '#diagram');
-    for (const name of ['Panels below the diagram', 'Inspector', 'Rules', 'Actions', 'Network', 'Faults', 'Settings']) {
-      await page.getByRole('checkbox', { name, exact: true }).uncheck();
-    }
+    await entry('Panels below the diagram').uncheck();
     await expect(page.locator('.card.below')).toBeHidden();
     await expect.poll(() => height(page, '#diagram')).toBeGreaterThan(diagram + 150);
     await page.getByRole('button', { name: 'Reset layout' }).click();
@@ -282,14 +282,13 @@ test.describe('panel layout', () => {
   });
 });
 
-test('on a wide screen, jumping to a panel scrolls only its pane', async ({ page }) => {
+test('on a wide screen, selecting a view does not scroll the page', async ({ page }) => {
   test.skip(isSmall(page), 'a phone scrolls the page');
   for (const lab of ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'zk-lock', 'raft-lock', 'mesi']) {
     await start(page, `#lab=${lab}`);
-    await frames(page);
-    const chips = page.getByRole('navigation', { name: 'Lab panels' }).getByRole('button');
-    await expect(page.locator('.below .panel').first()).toBeVisible();
-    if ((await chips.count()) > 0) await chips.last().click();
+    // The last tab is the cluster's.
+    await page.getByRole('tablist', { name: 'Views' }).getByRole('tab').nth(-2).click();
+    await expect(page.locator('.below .panel:not(.cluster)')).toBeVisible();
     await frames(page);
     const heights = await page.evaluate(() => [document.documentElement.scrollHeight, innerHeight, window.scrollY]);
     expect.soft(heights, lab).toEqual([heights[1], heights[1], 0]);

@@ -1,8 +1,8 @@
-// Load tests, argument suggestions, cache line selection and panel navigation.
+// Load tests, argument suggestions, cache line selection and view tabs.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, halt, isSmall, load, records, start, tab, trace, undoButton } from '../helpers.ts';
+import { clock, frames, halt, isSmall, load, records, start, tab, trace, undoButton, view } from '../helpers.ts';
 
 /** Loads an empty MESI scenario, paused. */
 async function caches(page: Page, setup: Record<string, unknown> = {}): Promise<void> {
@@ -172,7 +172,7 @@ test("an argument's default follows the settings", async ({ page }) => {
   expect(await page.locator(`#${offers} option`).evaluateAll((all: HTMLOptionElement[]) => all.map((o) => o.value))).toContain('k2');
   await page.getByRole('button', { name: 'Read', exact: true }).click();
   await expect.poll(async () => (await records(page, 'request')).at(-1)?.data.args).toEqual({ key: 'k1' });
-  await tab(page, 'network');
+  await tab(page, 'setup');
   await page.locator('.card.setup').getByLabel('size', { exact: true }).fill('1024');
   await page.keyboard.press('Tab');
   await tab(page, 'act');
@@ -185,7 +185,7 @@ test('clicking a cache line shows it on the lanes without changing the run', asy
   await page.evaluate(() => window.lightcone.run(180));
   await page.evaluate(() => window.lightcone.run(130));
   await expect(clock(page)).toHaveText('130.000 ms');
-  await tab(page, 'lab');
+  await view(page, 'Caches');
   const state = () =>
     page.evaluate(() => [window.lightcone.frame().position, window.lightcone.trace().length, window.lightcone.hash()] as const);
   const bands = () => page.evaluate(() => window.lightcone.frame().processes.slice(0, 3).map((p) => p.band?.word ?? null));
@@ -195,6 +195,8 @@ test('clicking a cache line shows it on the lanes without changing the run', asy
   await expect(things('b').first()).toHaveAttribute('aria-pressed', 'true');
   // The line is selected in every table.
   for (const one of await things('b').all()) await expect(one).toHaveAttribute('aria-pressed', 'true');
+  await view(page, 'States');
+  await expect(things('b')).toHaveAttribute('aria-pressed', 'true');
   expect(await state()).toEqual(before);
   expect(await bands()).toEqual(['I', 'M', 'I']);
   await expect(clock(page)).toHaveText('130.000 ms');
@@ -213,35 +215,33 @@ test('a focused cache line is highlighted in every table', async ({ page }) => {
   await start(page, '#lab=mesi&scenario=all-states');
   await halt(page);
   await page.evaluate(() => window.lightcone.run(70));
-  await tab(page, 'lab');
+  await view(page, 'Caches');
   await expect(page.locator('tr.lit')).toHaveCount(0);
   await page.getByRole('table', { name: /^C1/ }).getByRole('button', { name: 'user_1' }).focus();
-  // C1, C2, memory and the table of states.
-  await expect(page.locator('tr.lit')).toHaveCount(4);
-  await page.locator('.card.below h2').first().click();
+  // C1, C2 and memory.
+  await expect(page.locator('tr.lit')).toHaveCount(3);
+  await page.locator('#diagram').focus();
   await expect(page.locator('tr.lit')).toHaveCount(0);
 });
 
 for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
-  test(`a chip leads to each panel: ${lab}`, { tag: '@phone' }, async ({ page }) => {
+  test(`a tab leads to each view: ${lab}`, { tag: '@phone' }, async ({ page }) => {
     await start(page, `#lab=${lab}`);
     await halt(page);
-    await tab(page, 'lab');
-    const chips = page.getByRole('navigation', { name: 'Lab panels' }).getByRole('button');
-    const titles = await page.evaluate(() => (window.lightcone.frame() as any).panels.map((p: any) => p.title));
-    await expect(chips).toHaveText(titles);
-    for (const title of titles.toReversed()) {
-      const chip = chips.filter({ hasText: new RegExp(`^${title}$`) });
-      await chip.click();
-      const head = page.locator('.panel > h2').filter({ hasText: new RegExp(`^${title}$`) });
-      await expect(head).toBeInViewport();
-      await expect(head).toBeFocused();
-      await expect(chip).toHaveAttribute('aria-current', 'true');
+    const views = page.getByRole('tablist', { name: 'Views' });
+    const titles: string[] = await page.evaluate(() => (window.lightcone.frame() as any).panels.map((p: any) => p.title));
+    await expect(views.getByRole('tab')).toHaveText([...titles, 'Cluster']);
+    const shown = page.locator('.below .panel').filter({ visible: true });
+    for (const title of titles.reverse()) {
+      await views.getByRole('tab', { name: title, exact: true }).click();
+      await expect(shown.getByRole('heading', { level: 2 })).toHaveText([title]);
+      await expect(shown).toBeInViewport();
+      await expect(views.getByRole('tab', { selected: true })).toHaveText([title]);
     }
-    // On wide screens the chips share a row with the tabs.
+    // On wide screens the views share a row with the tools.
     if (!isSmall(page)) {
-      const [tabs, row] = await Promise.all([page.locator('.tabs').boundingBox(), page.locator('.chips').boundingBox()]);
-      expect(row!.y + row!.height).toBeLessThanOrEqual(tabs!.y + tabs!.height + 1);
+      const [row, tools] = await Promise.all([views.boundingBox(), page.getByRole('tablist', { name: 'Tools' }).boundingBox()]);
+      expect(tools!.y + tools!.height).toBeLessThanOrEqual(row!.y + row!.height + 1);
     }
   });
 }
@@ -249,7 +249,7 @@ for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
 test('every cache is wired to the bus, for any number of caches', async ({ page }) => {
   for (const count of [2, 3, 4, 5, 8]) {
     await caches(page, { caches: count });
-    await tab(page, 'lab');
+    await view(page, 'Caches');
     // Each wire must be visible and reach the bus without crossing another cache.
     const wires = await page.locator('.cache').evaluateAll((all) => {
       const bus = document.querySelector('.bus')!.getBoundingClientRect();

@@ -11,7 +11,7 @@ async function at(page: Page, scenario: string, ms: number, name: string): Promi
   await halt(page);
   await page.evaluate((ms) => window.lightcone.run(ms), ms);
   await expect(clock(page)).toHaveText(`${ms}.000 ms`);
-  await page.locator(`.tab[data-tab="${name}"]`).click();
+  await page.getByRole('tab', { name, exact: true }).click();
   await frames(page);
 }
 
@@ -34,7 +34,7 @@ async function legend(page: Page, title: string): Promise<[string, string][]> {
 }
 
 test("a chart's series have distinct dashes and colours and show their current values", async ({ page }) => {
-  await at(page, 'mix', 1500, 'metrics');
+  await at(page, 'mix', 1500, 'Metrics');
   const all = await metrics(page);
   const of = (name: string) => String(all.get(name));
   expect(await legend(page, 'Bus transactions so far')).toEqual([
@@ -63,7 +63,7 @@ test("a chart's series have distinct dashes and colours and show their current v
 });
 
 test('state transitions are shown as a table of bars', async ({ page }) => {
-  await at(page, 'mix', 1500, 'metrics');
+  await at(page, 'mix', 1500, 'Metrics');
   const all = await metrics(page);
   const rows = page.getByRole('table', { name: 'State transitions so far' }).getByRole('row');
   await expect(rows).toHaveCount(10);
@@ -78,7 +78,7 @@ test('state transitions are shown as a table of bars', async ({ page }) => {
 });
 
 test('charts follow the cursor, and the CSV has a column per series', async ({ page }) => {
-  await at(page, 'false-sharing', 260, 'metrics');
+  await at(page, 'false-sharing', 260, 'Metrics');
   const misses = 'Misses so far, by cause';
   expect(await legend(page, misses)).toEqual([['no sharing', '2'], ['true sharing', '0'], ['false sharing', '6']]);
   await page.evaluate(() => window.lightcone.run(90));
@@ -99,15 +99,15 @@ test('charts follow the cursor, and the CSV has a column per series', async ({ p
 });
 
 test('a falsely shared line shows which cache writes which word', async ({ page }) => {
-  await at(page, 'false-sharing', 85, 'lab');
+  await at(page, 'false-sharing', 85, 'Caches');
   const row = page.getByRole('table', { name: /^C1/ }).getByRole('row').filter({ hasText: 'false sharing' });
   await expect(row).toContainText('false sharing: C1 writes 0x1000, C2 wrote 0x1008');
-  await at(page, 'false-sharing-cured', 260, 'lab');
+  await at(page, 'false-sharing-cured', 260, 'Caches');
   await expect(page.locator('.machine')).not.toContainText('false sharing');
 });
 
 test('the charts pass axe and do not overflow', async ({ page }) => {
-  await at(page, 'mix', 1500, 'metrics');
+  await at(page, 'mix', 1500, 'Metrics');
   await clean(page, 'the charts');
   const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
   expect(wide).toBe(0);

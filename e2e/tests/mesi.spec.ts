@@ -2,14 +2,14 @@
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, halt, isSmall, start, tab } from '../helpers.ts';
+import { clock, frames, halt, isSmall, start, view } from '../helpers.ts';
 
-/** Opens a scenario, paused at `ms`, with the lab panels visible. */
-async function at(page: Page, scenario: string, ms: number): Promise<void> {
+/** Opens a scenario, paused at `ms`, and selects a view. */
+async function at(page: Page, scenario: string, ms: number, title = 'Caches'): Promise<void> {
   await start(page, `#lab=mesi&scenario=${scenario}`);
   await halt(page);
   await to(page, ms);
-  await tab(page, 'lab');
+  await view(page, title);
 }
 
 async function to(page: Page, ms: number): Promise<void> {
@@ -94,7 +94,7 @@ test('a line waiting for the bus shows its pending transition', async ({ page })
 });
 
 test('the state diagram highlights the latest transition', async ({ page }) => {
-  await at(page, 'all-states', 45);
+  await at(page, 'all-states', 45, 'Transitions');
   const taken = async () => (await edges(page)).filter((e) => e.mark === 'own');
   expect(await taken()).toEqual([{ way: 'EM', label: 'C1: PrWr', mark: 'own' }]);
   await expect(transitions(page).locator('.edge.own path')).toHaveCount(1);
@@ -110,13 +110,13 @@ test('the state diagram highlights the latest transition', async ({ page }) => {
 });
 
 test('the MSI state diagram has three states', async ({ page }) => {
-  await at(page, 'without-e', 30);
+  await at(page, 'without-e', 30, 'Transitions');
   await expect(transitions(page).locator('.vertex')).toHaveCount(3);
   expect((await edges(page)).filter((e) => e.mark === 'own')).toEqual([{ way: 'IS', label: 'C1: PrRd / BusRd', mark: 'own' }]);
 });
 
 test('an illegal transition is marked', async ({ page }) => {
-  await at(page, 'broken-no-invalidate', 75);
+  await at(page, 'broken-no-invalidate', 75, 'Transitions');
   const wrong = (await edges(page)).filter((e) => e.mark === 'bad');
   expect(wrong.map((e) => e.way)).toEqual(['SS']);
   await expect(transitions(page).locator('.edge.wrong path')).toHaveCount(1);
@@ -138,6 +138,10 @@ test('the cache panels pass axe', { tag: '@phone' }, async ({ page }) => {
   for (const [scenario, ms] of [['all-states', 135], ['false-sharing', 130], ['dirty-crash', 78]] as const) {
     await at(page, scenario, ms);
     await clean(page, scenario);
+    for (const title of ['States', 'Transitions', 'Counters']) {
+      await view(page, title);
+      await clean(page, `${scenario}: ${title}`, '.below');
+    }
   }
 });
 

@@ -1,7 +1,7 @@
 // Behaviour that first-time users expect.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, frames, halt, isSmall, place, records, shownMs, start, tab, toEnd } from '../helpers.ts';
+import { atEnd, frames, halt, isSmall, place, records, shownMs, start, toEnd, view } from '../helpers.ts';
 
 const lab = (page: Page) => page.getByLabel('Lab', { exact: true });
 const scenario = (page: Page) => page.getByLabel('Scenario', { exact: true });
@@ -56,7 +56,7 @@ test("clicking a term's label shows its election and votes", async ({ page }) =>
 test("a process's menu lists its requests first", async ({ page }) => {
   await atEnd(page);
   const before = (await records(page, 'send')).length;
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   await page.locator('#cluster .node').first().focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('menuitem').first()).toHaveText('send P2 hello');

@@ -1,7 +1,7 @@
 // The total order, causal multicast and causal store labs.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { ask, atEnd, frames, inkIn, LIGHT, load, place, records, shownMs, start, tab } from '../helpers.ts';
+import { ask, atEnd, frames, inkIn, LIGHT, load, place, records, shownMs, start, tab, view } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
@@ -33,11 +33,11 @@ for (const lab of LABS) {
     await page.getByLabel('Lab', { exact: true }).selectOption(lab);
     await expect.poll(() => page.evaluate(() => window.lightcone.frame().position)).toBeGreaterThan(8);
     await page.getByRole('button', { name: 'Go to end' }).click();
-    await tab(page, 'inspect');
+    await tab(page, 'rules');
     await expect(page.locator('.rules h2')).toHaveText('All rules hold');
     await tab(page, 'lab');
-    await expect(page.locator('.panel').first()).toBeVisible();
-    expect(await page.locator('.panel h2').count()).toBeGreaterThanOrEqual(2);
+    await expect(page.locator('.panel:not(.cluster)')).toBeVisible();
+    expect(await page.getByRole('tablist', { name: 'Views' }).getByRole('tab').count()).toBeGreaterThan(2);
   });
 
   test(`a link can name ${lab} without a scenario`, async ({ page }) => {
@@ -49,9 +49,10 @@ for (const lab of LABS) {
 
 test('total order: a queue shows the missing acknowledgement, then all deliver in the same order', async ({ page }) => {
   await at(page, 'total-order', 'overtaking', 60);
-  await tab(page, 'lab');
+  await view(page, 'Hold-back queues');
   await expect(panel(page, 'Hold-back queues').locator('.missing').first()).toContainText('waiting for P3');
   await page.getByRole('button', { name: 'Go to end' }).click();
+  await view(page, 'Deliveries');
   const lists = panel(page, 'Deliveries').locator('.list');
   await expect(lists).toHaveCount(3);
   for (const list of await lists.all()) await expect(list.locator('li')).toHaveText(['1. P1#1', '2. P2#1']);
@@ -71,15 +72,15 @@ test('total order: a deposit updates every replica', async ({ page }) => {
   await empty(page, 'total-order');
   await ask(page, 'multicast', { payload: '{"add":2550}' });
   await page.getByRole('button', { name: 'Go to end' }).click();
-  await tab(page, 'lab');
-  for (const row of await panel(page, 'Accounts').locator('tbody tr').all()) await expect(row).toContainText('1025.50');
+  await view(page, 'Accounts');
+  await expect(panel(page, 'Accounts').locator('tbody tr')).toContainText(Array(3).fill('1025.50'));
   const balances = (await records(page, 'deliver')).map((r) => r.data['balance']);
   expect(balances).toEqual([102_550, 102_550, 102_550]);
 });
 
 test('causal multicast: a held-back message shows the missing component', async ({ page }) => {
   await at(page, 'causal-multicast', 'question', 80);
-  await tab(page, 'lab');
+  await view(page, 'Held back');
   const held = panel(page, 'Held back').locator('.list').nth(2);
   await expect(held.locator('.held')).toContainText('Yes, P2 is.');
   await expect(held.locator('.missing')).toContainText('P1');
@@ -99,22 +100,22 @@ test('causal store: a get at another node returns the value and its write', asyn
     ['get', true, 'Mainz'],
   ]);
   expect(replies[1]!.data['write']).toEqual({ origin: 'node1', seq: 1 });
-  await tab(page, 'lab');
+  await view(page, 'Stores');
   await expect(panel(page, 'Stores')).toContainText('Mainz');
 });
 
 test('causal store: a write with an explicit clock is buffered', async ({ page }) => {
   await at(page, 'causal-kv', 'by-hand', 60);
-  await tab(page, 'lab');
+  await view(page, 'Buffers');
   await expect(panel(page, 'Buffers').locator('.missing, .held').first()).toBeVisible();
   await page.getByRole('button', { name: 'Go to end' }).click();
-  await tab(page, 'inspect');
+  await tab(page, 'rules');
   await expect(page.locator('.rules h2')).toHaveText('All rules hold');
 });
 
 test('editing a setting changes the run', async ({ page }) => {
   await open(page, 'causal-kv');
-  await tab(page, 'network');
+  await tab(page, 'setup');
   const wait = page.locator('.setup').getByLabel('wait_ms', { exact: true });
   await wait.fill('75');
   await wait.press('Enter');
@@ -221,7 +222,7 @@ for (const [name, typed, meant] of PAYLOADS) {
     await page.getByRole('button', { name: 'Go to end' }).click();
     const reply = (await records(page, 'reply'))[0]!;
     expect([reply.data['ok'], reply.data['value']]).toEqual([true, meant]);
-    await tab(page, 'lab');
+    await view(page, 'Stores');
     await expect(panel(page, 'Stores')).toBeVisible();
     const width = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
     expect(width).toBeLessThanOrEqual(0);
@@ -260,16 +261,16 @@ test('an invalid request throws an error with its JSON path', async ({ page }) =
 });
 
 for (const [lab, scenario, rule] of [
-  ['total-order', 'broken-no-acks', 'total-order'],
-  ['causal-multicast', 'broken-no-buffer', 'causal-order'],
-  ['causal-kv', 'broken-no-buffer', 'causal-order'],
+  ['total-order', 'broken-no-acks', 'total order'],
+  ['causal-multicast', 'broken-no-buffer', 'causal order'],
+  ['causal-kv', 'broken-no-buffer', 'causal order'],
 ] as const) {
   test(`${lab}/${scenario} stops at the first violation and names the rule`, async ({ page }) => {
     await open(page, lab, scenario);
     for (let i = 0; i < 4; i++) await page.getByRole('button', { name: 'Faster' }).click();
-    await expect(page.getByRole('alert')).toContainText(`Stopped: ${rule} is violated.`);
+    await expect(page.getByRole('alert')).toContainText(`Stopped: the rule “${rule}” is violated.`);
     await expect(page.locator('.watch .broken')).toContainText('Broken on purpose');
-    await tab(page, 'inspect');
+    await tab(page, 'rules');
     await expect(page.locator('.rules li.violated b').first()).toContainText(rule);
   });
 }

@@ -168,7 +168,7 @@ test('the search finds a switch of a program', async ({ page }) => {
   await start(page, '#lab=program/ricart-agrawala');
   await tab(page, 'explore');
   const explore = page.locator('[data-for="explore"]');
-  await explore.getByRole('checkbox', { name: 'no-defer' }).check();
+  await explore.getByRole('checkbox', { name: 'no defer' }).check();
   await explore.getByRole('button', { name: 'Start', exact: true }).click();
   await explore.getByRole('button', { name: 'Open the minimal example' }).click({ timeout: 90_000 });
   await expect(panel(page).getByRole('status')).toContainText('is violated');

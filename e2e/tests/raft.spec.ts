@@ -2,15 +2,15 @@
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, halt, isSmall, records, start, tab } from '../helpers.ts';
+import { clock, frames, halt, isSmall, records, start, view } from '../helpers.ts';
 
-/** Opens a scenario, paused at `ms`, with the lab panels visible. */
-async function at(page: Page, scenario: string, ms: number): Promise<void> {
+/** Opens a scenario, paused at `ms`, and selects a view. */
+async function at(page: Page, scenario: string, ms: number, title = 'Logs'): Promise<void> {
   await start(page, `#lab=raft-lock&scenario=${scenario}`);
   await halt(page);
   await page.evaluate((ms) => window.lightcone.run(ms), ms);
   await expect(clock(page)).toHaveText(`${ms}.000 ms`);
-  await tab(page, 'lab');
+  await view(page, title);
   await frames(page);
 }
 
@@ -24,7 +24,7 @@ async function looks(page: Page, name: string): Promise<string[]> {
 }
 
 test('a candidate shows votes received and in transit', { tag: '@phone' }, async ({ page }) => {
-  await at(page, 'first-election', 206);
+  await at(page, 'first-election', 206, 'Cluster');
   const badges = () => page.evaluate(() => (window.lightcone.frame() as any).processes[1].badges as { sign: string; says: string }[]);
   // It has its own vote; the other four are in transit.
   expect((await badges()).map((b) => b.sign)).toEqual(['coming', 'have', 'coming', 'coming', 'coming']);
@@ -44,7 +44,7 @@ test('a candidate shows votes received and in transit', { tag: '@phone' }, async
 });
 
 test('a refused vote is a cross', async ({ page }) => {
-  await at(page, 'figure-7', 60);
+  await at(page, 'figure-7', 60, 'Cluster');
   // Seven servers and three clients need more space.
   if (!isSmall(page)) await page.keyboard.press('w');
   await expect(node(page, 'S1').locator('.signs .refused')).toHaveCount(2);
@@ -52,7 +52,7 @@ test('a refused vote is a cross', async ({ page }) => {
 });
 
 test("an election timer's ring shows the time left", async ({ page }) => {
-  await at(page, 'first-election', 50);
+  await at(page, 'first-election', 50, 'Cluster');
   const left = () =>
     page.locator('#cluster .timers rect').evaluateAll((all) => all.map((e) => Number.parseFloat(e.getAttribute('stroke-dasharray')!)));
   // The frame's time is that of the last record, so pass the cursor's time instead.
@@ -81,7 +81,9 @@ test('the logs distinguish committed, uncommitted and overwritten entries', asyn
   await expect(row(page, 'S3').locator('th')).toContainText('matchIndex 3');
   await expect(row(page, 'S3').locator('th')).toContainText('nextIndex 4');
   // There are two leaders, in different terms.
+  await view(page, 'Cluster');
   await expect(page.locator('#cluster .node.leads')).toHaveCount(2);
+  await view(page, 'Logs');
   await page.evaluate(() => window.lightcone.run(905));
   await frames(page);
   expect((await looks(page, 'S1')).slice(0, 4)).toEqual(['solid', 'solid', 'solid', 'none']);
@@ -123,7 +125,7 @@ test('long logs show their newest entries, and the keyboard reaches the older on
 });
 
 test('the wait-for graph highlights a cycle and its victim without overlaps', async ({ page }) => {
-  await at(page, 'deadlock-three', 515);
+  await at(page, 'deadlock-three', 515, 'Who waits for whom');
   const applied = (await records(page, 'deliver')).find((r) => Array.isArray(r.data['cycles']))!;
   const victim = (applied.data['cycles'] as string[][])[0]![0]!;
   const graph = page.getByRole('img', { name: 'Who waits for whom' });
@@ -150,7 +152,7 @@ test('the wait-for graph highlights a cycle and its victim without overlaps', as
 });
 
 test('waiting without a deadlock highlights no cycle', async ({ page }) => {
-  await at(page, 'shared-behind-exclusive', 330);
+  await at(page, 'shared-behind-exclusive', 330, 'Who waits for whom');
   const graph = page.getByRole('img', { name: 'Who waits for whom' });
   await expect(graph.locator('.edge')).not.toHaveCount(0);
   await expect(graph.locator('.edge.wrong')).toHaveCount(0);
@@ -213,9 +215,15 @@ test('there are charts for elections, commits, locks and leadership', async ({ p
 
 test('the Raft panels pass axe', { tag: '@phone' }, async ({ page }) => {
   await at(page, 'figure-7', 60);
-  await clean(page, 'votes and logs');
-  await at(page, 'deadlock-three', 515);
+  await clean(page, 'logs');
+  for (const title of ['Votes', 'Cluster']) {
+    await view(page, title);
+    await clean(page, title, '.below');
+  }
+  await at(page, 'deadlock-three', 515, 'Who waits for whom');
   await clean(page, 'the circle');
+  await view(page, 'Locks');
+  await clean(page, 'locks', '.below');
   await at(page, 'minority-leader', 905);
   await clean(page, 'overwritten entries');
   await page.locator('.tab[data-tab="metrics"]').click();

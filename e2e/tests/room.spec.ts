@@ -1,7 +1,7 @@
 // Use of screen space: a large diagram, controls within reach, and no clipped text in any scenario.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { frames, isSmall, start, tabOf, toEnd } from '../helpers.ts';
+import { frames, isSmall, start, tabOf, toEnd, view } from '../helpers.ts';
 
 const LABS = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'];
 const WIDE = [
@@ -10,12 +10,8 @@ const WIDE = [
   { width: 1024, height: 768 },
 ];
 
-/** The fraction of the window that the diagram covers. */
-const share = (page: Page) =>
-  page.evaluate(() => {
-    const box = document.querySelector('#diagram')!.getBoundingClientRect();
-    return (box.width * box.height) / (innerWidth * innerHeight);
-  });
+/** An element's height as a fraction of the window's. */
+const share = (page: Page, selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().height / innerHeight);
 
 /** Distances between neighbouring lanes, in pixels. */
 const gaps = (page: Page) =>
@@ -29,13 +25,14 @@ test.describe('on a wide screen', () => {
   test.beforeEach(({ page }) => test.skip(isSmall(page), 'the sizes are set here'));
 
   for (const size of WIDE) {
-    test(`the diagram covers half of the window: ${size.width}×${size.height}`, async ({ page }) => {
+    test(`the diagram has half the window's height where there is room: ${size.width}×${size.height}`, async ({ page }) => {
       await page.setViewportSize(size);
       for (const lab of LABS) {
         await start(page, `#lab=${lab}`);
         await page.keyboard.press('Home');
         await frames(page);
-        expect.soft(await share(page), lab).toBeGreaterThanOrEqual(0.5);
+        const hasRoom = size.height >= 900 && (await share(page, '.card.below')) <= 0.25;
+        expect.soft(await share(page, '#diagram'), lab).toBeGreaterThanOrEqual(hasRoom ? 0.5 : 1 / 3);
         const header = await page.locator('.top').evaluate((e) => e.getBoundingClientRect().height);
         expect.soft(header, lab).toBeLessThanOrEqual(52);
         if (size.width === 1440) {
@@ -49,7 +46,7 @@ test.describe('on a wide screen', () => {
   test('the main controls are visible without scrolling', async ({ page }) => {
     for (const lab of LABS) {
       await start(page, `#lab=${lab}`);
-      await frames(page);
+      await view(page, 'Cluster');
       for (const part of ['.card.act .go', '.card.act .segmented button', '.fault-bar button']) {
         await expect.soft(page.locator(part).first(), `${lab} ${part}`).toBeInViewport({ ratio: 1 });
       }
@@ -60,13 +57,16 @@ test.describe('on a wide screen', () => {
 
   test('panels can be swapped or maximised, and each lab remembers its layout', async ({ page }) => {
     const high = (selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().height);
-    await start(page, '#lab=mesi');
+    // This lab's view does not grow during playback.
+    await start(page, '#lab=vector-clocks');
     const below = await high('.views');
     await page.keyboard.press('v');
     await expect.poll(() => high('.views')).toBeGreaterThan(below + 100);
     await expect(page.locator('#diagram')).toBeVisible();
     await page.keyboard.press('v');
-    await expect.poll(() => high('.views')).toBe(below);
+    await expect.poll(() => high('.views')).toBeCloseTo(below, 0);
+    await page.getByLabel('Lab', { exact: true }).selectOption('mesi');
+    await expect(page).toHaveURL(/lab=mesi/);
     await page.keyboard.press('w');
     await expect(page.locator('#diagram')).toBeHidden();
     await expect.poll(() => high('.card.below')).toBeGreaterThan(680);
@@ -93,18 +93,18 @@ test.describe('on a wide screen', () => {
   });
 });
 
-test('a phone shows a tall diagram, a one-line header and the tabs', { tag: '@phone' }, async ({ page }) => {
+test('a phone shows roomy lanes, a one-line header and the tabs', { tag: '@phone' }, async ({ page }) => {
   test.skip(!isSmall(page), 'phone only');
   for (const lab of LABS) {
     await start(page, `#lab=${lab}`);
     await frames(page);
-    const [canvas, header] = await page.evaluate(() => {
+    const [canvas, header, lanes] = await page.evaluate(() => {
       const high = (s: string) => document.querySelector(s)!.getBoundingClientRect().height;
-      return [high('#diagram') / innerHeight, high('.top')];
+      return [high('#diagram'), high('.top'), window.lightcone.frame().processes.length] as const;
     });
-    expect.soft(canvas, lab).toBeGreaterThanOrEqual(0.55);
+    expect.soft(canvas, lab).toBeGreaterThanOrEqual(Math.min(page.viewportSize()!.height / 2, 80 * lanes));
     expect.soft(header, lab).toBeLessThanOrEqual(52);
-    const [tabs, player] = await Promise.all(['.tabs', '.transport'].map((part) => page.locator(part).boundingBox()));
+    const [tabs, player] = await Promise.all(['.views-head', '.transport'].map((part) => page.locator(part).boundingBox()));
     expect.soft(tabs!.y + tabs!.height, lab).toBeLessThanOrEqual(player!.y);
   }
 });
@@ -130,7 +130,7 @@ const faults = (page: Page) =>
       // Words that wrap inside a button or a tab.
       const box = e.getBoundingClientRect();
       const lines = box.height / (parseFloat(style.lineHeight) || 20);
-      if (e.matches('.tab, .side-tab, .segmented button, .stages button') && lines > 2.4) found.push(`wraps: ${name(e)}`);
+      if (e.matches('.tab, .segmented button') && lines > 2.4) found.push(`wraps: ${name(e)}`);
     }
     type Box = { left: number; top: number; right: number; bottom: number };
     const cut = (a: Box, b: Box): Box => ({
@@ -155,9 +155,11 @@ const faults = (page: Page) =>
     const holders = new Set<Element>();
     for (const e of texts) for (let up = e.parentElement; up && !holders.has(up); up = up.parentElement) holders.add(up);
     const boxes = texts
-      .filter((e) => !e.closest('.sr, .drop, .tip, .notice, .context, svg, .tape, .log, .veil, .hint, .fault-bar, .shut'))
+      .filter((e) => !e.closest('.sr, .drop, .tip, .notice, .context, svg, .tape, .log, .veil, .hint, .fault-bar'))
       .filter((e) => !holders.has(e) && !isHeld(e))
       .filter((e) => getComputedStyle(e).display !== 'inline')
+      // A single view's heading is only for screen readers.
+      .filter((e) => getComputedStyle(e).clipPath !== 'inset(50%)')
       .map((e) => ({ e, box: seen(e), card: e.closest('.card, .top, .transport, .toolbar, .views-head') }))
       .filter(({ box }) => box.right > box.left && box.bottom > box.top);
     for (let i = 0; i < boxes.length; i++) {
@@ -201,11 +203,12 @@ for (const lab of LABS) {
     }
     for (const size of SIZES) {
       await page.setViewportSize(size);
-      for (const panel of ['act', 'network', 'inspect', 'metrics', 'branches', 'acts', 'lab'] as const) {
+      const panels = (['act', 'network', 'rules', 'setup', 'inspect', 'metrics', 'branches', 'acts'] as const).map((name) => tabOf(page, name));
+      for (const tab of [...panels, ...(await page.getByRole('tablist', { name: 'Views' }).getByRole('tab').all())]) {
         // A synthetic click is enough; other tests check that tabs are clickable.
-        await tabOf(page, panel).evaluateAll((all) => all.forEach((e) => (e as HTMLElement).click()));
+        await tab.dispatchEvent('click');
         await frames(page);
-        expect.soft(await faults(page), `${panel} at ${size.width}×${size.height}`).toEqual([]);
+        expect.soft(await faults(page), `${await tab.textContent()} at ${size.width}×${size.height}`).toEqual([]);
       }
     }
   });

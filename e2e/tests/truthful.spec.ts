@@ -1,6 +1,6 @@
 // What the page says and shows matches what happens.
 import { expect, test } from '../fixtures.ts';
-import { drag, empty, frames, load, place, records, ring, start, trace } from '../helpers.ts';
+import { drag, empty, frames, load, place, records, ring, start, trace, view } from '../helpers.ts';
 
 test('the switch "to scale" is there on every axis and in both directions', { tag: '@phone' }, async ({ page }) => {
   for (const view of ['a=story', 'a=order&d=down']) {
@@ -112,6 +112,9 @@ for (const lab of ['vector-clocks', 'total-order', 'causal-multicast', 'causal-k
     await page.evaluate(() => window.lightcone.run());
     await frames(page);
     const tables = page.locator('[data-for="lab"] .scroll:has(table.matrix)');
-    expect(await tables.evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => `${e.ariaLabel}: ${e.scrollWidth} of ${e.clientWidth}`))).toEqual([]);
+    for (const title of await page.getByRole('tablist', { name: 'Views' }).getByRole('tab').allTextContents()) {
+      await view(page, title);
+      expect(await tables.evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => `${e.ariaLabel}: ${e.scrollWidth} of ${e.clientWidth}`))).toEqual([]);
+    }
   });
 }
