@@ -415,7 +415,7 @@ impl App {
         };
         let came = self.store.change(Session::take_consequence);
         if let Some(v) = newest {
-            self.notices.error(format!("Stopped: the rule “{}” is violated. {}", spaced(&v.rule), v.explain));
+            self.notices.error(format!("Stopped: the rule “{}” is violated. {}", spaced(v.rule), v.explain));
             self.show_tab(Tab::Rules);
             if !self.store.read().run().scenario().setup.broken.is_empty() && self.mode == Mode::Usual {
                 self.notices.offer(("Show correct run", Command::Tree(BranchCommand::Beside(Beside::Sound))));

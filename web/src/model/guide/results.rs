@@ -29,8 +29,8 @@ impl Results {
     pub(crate) fn parse(guide: &Guide, stored: &str) -> Results {
         let (codes, answer) = stored.split_once('\n').unwrap_or_default();
         let outcome = |code| [Outcome::Read, Outcome::Missed, Outcome::Right].into_iter().find(|o| *o as u8 == code);
-        let outcomes =
-            (0..guide.steps.len()).map(|i| codes.bytes().nth(i).and_then(outcome).unwrap_or(Outcome::Unseen));
+        let outcomes = (0..guide.steps.len())
+            .map(|i| codes.as_bytes().get(i).copied().and_then(outcome).unwrap_or(Outcome::Unseen));
         let mut results = Results { outcomes: outcomes.collect(), submission: None };
         results.adopt(guide, Submission::parse(answer).unwrap_or_default());
         results

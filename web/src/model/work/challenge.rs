@@ -263,7 +263,7 @@ impl Challenge {
         let name = taken.switch.name;
         let card = card(taken.lab, name, false);
         self.keep(card);
-        Some(format!("Solved! Your actions exposed the mistake: the rule “{}” is violated.", spaced(&rule)))
+        Some(format!("Solved! Your actions exposed the mistake: the rule “{}” is violated.", spaced(rule)))
     }
 }
 

@@ -80,9 +80,12 @@ fn view_menu(s: &Session, on: &Callback<Command>) -> Html {
     // The link layer is hidden by default, so it does not count.
     let hidden = |kind: &&&str| **kind != LINK_LAYER && s.hidden().contains(kind);
     let left_out = s.index().kinds().iter().filter(hidden).count() + s.look().collapsed.len();
-    // On a small screen, a longer label would wrap the toolbar and move the diagram.
-    let text =
-        if left_out == 0 || crate::platform::is_small() { "view".into() } else { format!("view ({left_out} hidden)") };
+    let text = match left_out {
+        0 => "view".into(),
+        // A longer label would wrap the toolbar and move the diagram under the finger.
+        _ if crate::platform::is_small() => "view*".into(),
+        _ => format!("view ({left_out} hidden)"),
+    };
     let kinds = s.index().kinds();
     let kind =
         |&kind: &&'static str| switch(kind, !s.hidden().contains(&kind), on.reform(move |_| Command::Hide(kind)));

@@ -75,7 +75,7 @@ pub(crate) fn ProgramPanel(Props { model, rejected, on }: &Props) -> Html {
                         <span class="sr">{ format!(": {}", error.message) }</span>
                         if rejected.is_some() { { ". The diagram shows the last working version." } }
                     } else if let Some(violation) = violations.first() {
-                        <b class="violated">{ format!("The rule “{}” is violated.", spaced(&violation.rule)) }</b>
+                        <b class="violated">{ format!("The rule “{}” is violated.", spaced(violation.rule)) }</b>
                     } else {
                         { status(&session) }
                     }
