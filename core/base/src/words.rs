@@ -1,5 +1,10 @@
 //! Formats text and numbers for labels.
 
+/// Quotes a user's text for use in a sentence.
+pub fn quoted(text: &str) -> String {
+    format!("\"{text}\"")
+}
+
 /// Truncates text for display, adding … if it was longer. Control characters, including newlines, become spaces.
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let end = text.char_indices().nth(chars_max).map(|(end, _)| end);

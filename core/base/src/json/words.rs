@@ -1,7 +1,7 @@
 //! JSON for readers who do not know JSON.
 
 use super::Doc;
-use crate::words::{shorten, spaced};
+use crate::words::{quoted, shorten, spaced};
 
 /// Longer values are truncated.
 const VALUE_CHARS_MAX: usize = 40;
@@ -32,7 +32,7 @@ fn value(doc: &Doc<'_>) -> String {
     let is_word = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "_-/".contains(c));
     match (doc.string(), members(doc)) {
         (Ok(text), _) if is_word(&text) => short(&text),
-        (Ok(text), _) => format!("“{}”", short(&text)),
+        (Ok(text), _) => quoted(&short(&text)),
         (_, Some(members)) if !members.is_empty() => format!("({})", short(&members)),
         (_, None) if !doc.is_null() => short(doc.raw),
         _ => "none".into(),
@@ -46,7 +46,7 @@ mod tests {
     #[test]
     fn values_read_as_words() {
         for (json, words) in [
-            (r#"{"to":"P2","message":"from P1"}"#, "to P2, message “from P1”"),
+            (r#"{"to":"P2","message":"from P1"}"#, r#"to P2, message "from P1""#),
             (r#"{"lock_type":"shared","for_ms":2.5}"#, "lock type shared, for 2.5 ms"),
             (r#"{"P1":[2,0,0],"lines":[],"vote":null}"#, "P1 (2, 0, 0), lines none, vote none"),
             ("{}", ""),

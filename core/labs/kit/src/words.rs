@@ -5,6 +5,8 @@ use lightcone_base::words as base;
 use lightcone_protocol::{Context, Protocol};
 use lightcone_trace::NodeId;
 
+pub use lightcone_base::words::quoted;
+
 /// The source of a liveness rule that no paper states.
 pub const LIVENESS_SOURCE: &str = "liveness after faults have ended";
 
@@ -21,11 +23,6 @@ pub fn message(text: &str) -> String {
 /// Shortens a name or value for use in a label.
 pub fn shorten(text: &str) -> String {
     base::shorten(text, NAME_CHARS_MAX)
-}
-
-/// Quotes a user's text for use in a sentence.
-pub fn quoted(text: &str) -> String {
-    format!("\"{text}\"")
 }
 
 /// The name of a key, queue, lock or node, in quotes unless it is a single word.
