@@ -30,12 +30,12 @@ enum Command {
     Render(render::Options),
     /// Generate an exercise sheet and its answers
     Exercise(exercise::Options),
+    /// Make sheets with several tasks for a class, and their key
+    Sheet(sheet::Options),
     /// Check a guide or an assignment, or make a link to it
     Guide(guide::Options),
     /// Replay students' answers to an assignment and list the results
     Grade(grade::Options),
-    /// Make sheets with several tasks for a class, and their key
-    Sheet(sheet::Options),
     /// Read a program's log and work out the order of its events
     Import(import::Options),
     /// Check whether a history of operations is linearizable

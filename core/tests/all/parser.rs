@@ -386,7 +386,10 @@ fn what_is_wrong_at_the_top_is_named_with_its_path() {
     let unknown_lab = error(r#"{"format":"lightcone/1","lab":"paxos"}"#);
     assert!(unknown_lab.starts_with("$.lab: there is no such lab (available: vector-clocks"), "{unknown_lab}");
     for (fields, expected) in [
-        (r#""sede":1"#, "$.sede: unknown key (valid keys: format, lab, title, seed, setup, network, until_ms, acts)"),
+        (
+            r#""sede":1"#,
+            "$.sede: unknown key (valid keys: format, lab, title, seed, setup, network, until_ms, acts, steps)",
+        ),
         (r#""seed":-1"#, "$.seed: expected a whole number from 0 to 18446744073709551615, found -1"),
         (r#""seed":1.5"#, "$.seed: expected a whole number from 0 to 18446744073709551615, found 1.5"),
         (r#""title":7"#, "$.title: expected a string, found 7"),
