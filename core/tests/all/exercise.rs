@@ -448,7 +448,7 @@ fn a_wrong_answer_is_explained_by_its_own_mistake() {
     use ExerciseKind::{Clocks, Cut, Order, Relation};
     let run = run(parse(&LABS[0].spec().scenarios[0].json()).expect("the textbook example"));
     for (kind, about, right, given, reason) in [
-        (Clocks, "P3.2", "(2, 3, 2)", "3 3 2", "The latest news from P1 to get here was sent at its event number 2."),
+        (Clocks, "P3.2", "(2, 3, 2)", "3 3 2", "The last event of P1 that happened before this one is P1.2."),
         (Clocks, "P3.2", "(2, 3, 2)", "2 3 1", "P3 has had 2 events, counting this one."),
         (Clocks, "P3.2", "(2, 3, 2)", "2 3", "The clock needs one number each for P1, P2 and P3."),
         (Relation, "P2.2 P1.1", "←", "||", "P1.1 happened before P2.2: follow the path P1.1 → P1.2 → P2.1 → P2.2."),

@@ -107,7 +107,7 @@ fn told(run: &Run, id: RecordId) -> Explanation {
         return found;
     }
     let sentence = match record.kind {
-        Kind::Deliver if let Some(what) = label.strip_prefix("deliver ") => format!("{name} delivers {what}."),
+        Kind::Deliver if label.starts_with("deliver ") => format!("{}.", event(run, id)),
         Kind::State | Kind::Deliver => {
             let why = run.why(id).map(|(why, _)| first_sentence(&why).to_string());
             // An explanation without an actor makes sense only next to its event.
@@ -244,7 +244,7 @@ impl Past<'_> {
         let &(us, message, end) = all.iter().filter(is_late).max_by_key(|(us, ..)| *us)?;
         let fate = match end {
             Some(_) => format!("is slow and takes {} ms", millis_text(us)),
-            None => "takes time to arrive".into(),
+            None => "is still in transit".into(),
         };
         Some(self.about(trace.message(message).send, message, &fate))
     }

@@ -542,7 +542,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: Exercises {
         own: &[OwnExercise {
             kind: ExerciseKind::States,
-            rules: "Raft servers start as followers in term 0. When a server's election timer expires, it becomes a candidate in the next term. A candidate with a majority of the votes, including its own, becomes leader. A server that sees a later term becomes a follower in that term. A candidate also becomes a follower if it hears from a leader in its own term or is rejected by a majority.",
+            rules: "Raft servers start as followers in term 0. When a server's election timer expires, it becomes a candidate in the next term. A candidate with a majority of the votes, including its own, becomes leader. A server that sees a later term becomes a follower in that term. A candidate also becomes a follower if it hears from a leader in its own term or, as in etcd, if a majority rejects it.",
             needs: &[("prevote", "false"), ("check_quorum", "false"), ("terms", "{}"), ("logs", "{}")],
             setup: &[],
             turns: &[],

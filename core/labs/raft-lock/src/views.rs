@@ -142,8 +142,7 @@ fn votes(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
     let row = |(i, seen): (usize, &Saw<'_>)| {
         let Disk { term, voted_for, .. } = seen.durable;
         let names = |mask| super::log::config::listed(ctx, mask);
-        let count = |server: &Server| (ring::yes(server, i as NodeId, servers), server.votes.1);
-        let (yes, no) = server_of(seen).filter(|s| ring::counts_votes(s)).map_or((0, 0), count);
+        let (yes, no) = server_of(seen).filter(|s| ring::counts_votes(s)).map_or((0, 0), |server| server.votes);
         let cells = vec![
             Cell::plain(term.to_string()),
             Cell::plain(name_or(ctx, *voted_for)),

@@ -289,11 +289,7 @@ fn delivered(ctx: &Context<TotalOrder>, node: NodeId, position: u32, message: &M
         return format!("Broken on purpose: {me} delivers {name} immediately, regardless of its timestamp.");
     }
     if ctx.setup.no_acks {
-        return format!(
-            "Broken on purpose: {me} delivers {name} without waiting, although a message that belongs before it \
-             (timestamp {} or less) may still arrive.",
-            message.timestamp
-        );
+        return format!("Broken on purpose: {me} delivers {name} without waiting to hear from the other processes.");
     }
     let others = (0..ctx.processes() as NodeId).filter(|&q| q != node && q != message.origin);
     let heard: Vec<String> = others.map(|q| format!("{} from {}", heard[usize::from(q)], ctx.name(q))).collect();

@@ -21,9 +21,12 @@ pub fn event(run: &Run, id: RecordId) -> String {
         Kind::Send => format!("{name} sends {label}"),
         Kind::Receive => {
             let from = &run.names()[usize::from(run.trace().message(record.message).from)];
-            format!("{name} receives {label} from {from}")
+            match label.strip_suffix(" held") {
+                Some(what) => format!("{name} receives {what} from {from} and holds it back"),
+                None => format!("{name} receives {label} from {from}"),
+            }
         }
-        Kind::Local => format!("{name}: {label}"),
+        Kind::Deliver if let Some(what) = label.strip_prefix("deliver ") => format!("{name} delivers {what}"),
         Kind::Request => format!("{name} gets a request: {label}"),
         Kind::Boot => format!("{name} starts"),
         Kind::Crash => format!("{name} crashes"),

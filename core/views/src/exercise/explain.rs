@@ -74,7 +74,7 @@ impl Exercise {
             }
             (process, 0) => format!("No chain of messages leads here from {process}, so its component is 0."),
             (process, count) => {
-                format!("The latest news from {process} to get here was sent at its event number {count}.")
+                format!("The last event of {process} that happened before this one is {process}.{count}.")
             }
         };
         (0..right.len()).filter(|&i| given.get(i) != Some(&right[i])).map(reason).collect::<Vec<_>>().join(" ")

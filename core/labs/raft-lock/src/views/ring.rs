@@ -17,7 +17,7 @@ pub(super) fn counts_votes(server: &Server) -> bool {
 }
 
 /// Bit mask of the votes that a server has received. For a leader, it includes votes granted after it won.
-pub(super) fn yes(server: &Server, me: NodeId, servers: &[Saw<'_>]) -> u16 {
+fn yes(server: &Server, me: NodeId, servers: &[Saw<'_>]) -> u16 {
     let given = |other: &Saw<'_>| other.durable.term == server.term && other.durable.voted_for == Some(me);
     let late = servers.iter().enumerate().filter(|(_, other)| server.role == Standing::Leader && given(other));
     late.fold(server.votes.0, |all, (i, _)| all | 1 << i)

@@ -2,7 +2,7 @@
 //!
 //! They are collected incrementally, so a query does not get slower as the run grows.
 
-use super::super::words::event;
+use super::super::words::{band_label, event};
 use super::{Index, Phase};
 use lightcone_engine::Run;
 use lightcone_tables::Phases;
@@ -138,7 +138,7 @@ impl What {
                 let noun = event.split(' ').find(|word| word.ends_with(noun)).unwrap_or(noun);
                 format!("first {noun}: {event}")
             }
-            What::Says(node, band) => format!("{}: {}", run.names()[usize::from(node)], band.text()),
+            What::Says(node, band) => format!("{}: {}", run.names()[usize::from(node)], band_label(run, band)),
             What::Decided(phase, spec) if phase.leader.is_some() => phase.text(&spec, run.names()),
             What::Decided(phase, spec) => format!("{} {}: no winner", spec.word, phase.number),
         }
