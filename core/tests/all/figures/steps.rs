@@ -4,9 +4,9 @@ use crate::common::{parse, played, played_builtin};
 use lightcone_core::engine::Run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
-use lightcone_core::trace::RecordId;
+use lightcone_core::trace::{Kind, RecordId};
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::diagram::{Index, Preset, Script, figure, svg, usual};
+use lightcone_core::views::diagram::{Index, Preset, Script, figure, lay_out, svg, usual};
 use lightcone_core::views::export::picture::{caption_words, captioned};
 use lightcone_core::views::guide::EventRef;
 
@@ -69,12 +69,39 @@ fn a_figure_shows_the_outcome_that_its_title_promises() {
 }
 
 #[test]
+fn step_numbers_do_not_crowd_out_the_clocks() {
+    for (id, clock) in [("textbook", "(1,0,0)"), ("concurrent", "(2,1,0)")] {
+        let (run, index) = played_builtin("vector-clocks", id);
+        let svg = picture(&run, &index, Preset::Page);
+        assert!(svg.contains(&format!(">{clock}</text>")) && !svg.contains(">request</text>"), "{id}");
+    }
+}
+
+#[test]
+fn a_lost_message_does_not_look_like_a_crash_of_the_lane_that_it_passes() {
+    for (lab, id) in [("mesi", "lost-message"), ("causal-multicast", "lost"), ("raft-lock", "broken-news")] {
+        let (run, index) = played_builtin(lab, id);
+        let view = figure(&run, &index, usual(run.scenario()).axis, Preset::Page, None);
+        let scene = lay_out(&run, &index, &view, &run.frame());
+        let is_loss = |end: RecordId| run.trace().record(end).kind == Kind::Drop;
+        let losses: Vec<_> = scene.arrows.iter().filter(|arrow| arrow.end.is_some_and(is_loss)).collect();
+        assert!(!losses.is_empty(), "{id}");
+        for arrow in losses {
+            let own = scene.lanes[usize::from(run.trace().record(arrow.origin).node)];
+            assert!(scene.lanes.iter().all(|&lane| lane == own || (lane - arrow.to.1).abs() > 6.0), "{id}");
+        }
+    }
+}
+
+#[test]
 fn a_changed_run_drops_the_built_in_steps_and_still_shows_its_violation() {
     let (run, _) = played_builtin("zk-lock", "broken-fencing");
     let (run, index) = played(&Scenario { title: String::new(), ..run.scenario().clone() }.to_json());
     assert_eq!(Script::of(&run), Script::default());
     let (svg, violation) = (picture(&run, &index, Preset::Column), &run.violations()[0]);
-    assert!(shows(&svg, violation.id) && svg.contains(&format!(">{} violated<", violation.rule)));
+    assert!(
+        shows(&svg, violation.id) && svg.contains(&format!(">rule “{}” violated<", violation.rule.replace('-', " ")))
+    );
 }
 
 fn with_steps(steps: &str) -> String {

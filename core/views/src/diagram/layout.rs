@@ -170,6 +170,11 @@ impl<'a> Sheet<'a> {
             self.draw_arrows();
             self.place_letters();
             self.draw_holds();
+            // A step's number has a pointer and can move away, but a clock must stay beside its event.
+            let numbered = self.view.excerpt.numbered;
+            if numbered {
+                self.draw_clock_labels();
+            }
             let tags = self.place_key_events();
             self.draw_path();
             self.draw_ballots();
@@ -179,7 +184,9 @@ impl<'a> Sheet<'a> {
             self.draw_rhythm();
             self.draw_events();
             self.draw_counts();
-            self.draw_clock_labels();
+            if !numbered {
+                self.draw_clock_labels();
+            }
             self.draw_arrow_labels();
             self.scene.items.extend(tags);
         }

@@ -5,6 +5,7 @@ use super::super::{Axis, Index, View, font, layout};
 use super::excerpt::Outline;
 use super::{Excerpt, Only};
 use lightcone_engine::Run;
+use lightcone_tables::ClockLabels;
 use lightcone_trace::frame::Frame;
 use strum::VariantArray;
 
@@ -93,8 +94,13 @@ type Candidate = ((f64, f64), Excerpt);
 fn most_legible(run: &Run, index: &Index, axis: Axis, preset: Preset, candidates: &[Candidate]) -> View {
     let frame = run.frame();
     let lanes = if run.scenario().lab.spec().diagram.label_marks { WIDE_LANES } else { LANES };
-    // A slide has a fixed height, so lane spacing makes no difference.
-    let lanes = if preset == Preset::Slide { &lanes[..1] } else { &lanes[..] };
+    let lanes = match preset {
+        // A slide has a fixed height, so lane spacing makes no difference.
+        Preset::Slide => &lanes[..1],
+        // Between close lanes, a clock could belong to either.
+        _ if run.scenario().lab.spec().clocks != ClockLabels::None => &lanes[1..],
+        _ => &lanes[..],
+    };
     let mut best: Option<(u32, View)> = None;
     for candidate in candidates {
         let mut legible: Option<(u32, View)> = None;

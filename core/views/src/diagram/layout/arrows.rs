@@ -9,6 +9,7 @@ use super::super::marks::{head, short_of};
 use super::super::scene::{ArrowPlace, Part, Point, Rect, Shape};
 use super::super::theme::Ink;
 use super::{Cone, Sheet};
+use lightcone_trace::causality::input_of;
 use lightcone_trace::causality::path;
 use lightcone_trace::frame::FlightFrame;
 use lightcone_trace::{Kind, MessageId, NONE, NodeId, RecordId};
@@ -90,7 +91,7 @@ impl Sheet<'_> {
             let share = if arrow.link { 0.55 } else { (end.at_us - send.at_us) as f32 / flight };
             // A message lost on arrival gets its cross just before the lane, however long the arrow is.
             let most = (1.0 - self.gap * LOST_BEFORE / (goal - from.1).abs().max(1.0)).max(0.5);
-            (self.x_of(arrow.end), from.1 + (goal - from.1) * share.clamp(0.1, most))
+            (self.x_of(arrow.end), self.off_lanes(send.node, from.1 + (goal - from.1) * share.clamp(0.1, most)))
         } else {
             (self.x_of(arrow.end), goal)
         };
@@ -123,10 +124,17 @@ impl Sheet<'_> {
         Some(Line { from, to, sender: send.node, alpha, dash, lost, taken_in, place })
     }
 
+    /// Moves a lost message's cross back towards its sender if it is on a lane, where it would look like a crash.
+    fn off_lanes(&self, sender: NodeId, y: f32) -> f32 {
+        let (start, clear) = (self.lane(sender), self.gap * LOST_BEFORE);
+        let touched = self.scene.lanes.iter().find(|&&lane| lane != start && (lane - y).abs() < clear);
+        touched.map_or(y, |lane| lane + clear.min((start - lane).abs() / 2.0).copysign(start - lane))
+    }
+
     fn is_key_arrow(&self, arrow: &ArrowPlace) -> bool {
         self.view.excerpt.events.iter().any(|event| {
-            let cause = self.trace.record(event.id).cause;
-            arrow.origin == event.id || arrow.end.is_some_and(|end| end == event.id || end == cause)
+            let causes = [Some(event.id), Some(self.trace.record(event.id).cause), input_of(self.trace, event.id)];
+            arrow.origin == event.id || arrow.end.is_some() && causes.contains(&arrow.end)
         })
     }
 

@@ -54,7 +54,17 @@ impl Sheet<'_> {
         let shifts = (0..16).map(|step| step as f32 * w / 5.0).flat_map(|shift| [shift, -shift]);
         let places =
             shifts.flat_map(|shift| rows.into_iter().flatten().map(move |y| Rect { x: x + shift - w / 2.0, y, w, h }));
-        let Some(place) = self.room.place_over_lines(places) else { return };
+        // Tags in a row keep the order of their votes, or each would seem to belong to the other's arrow.
+        let others = self.scene.ballots.iter().filter(|(_, other)| self.trace.record(*other).node == candidate);
+        let is_in_order =
+            |place: &Rect| others.clone().all(|(tag, other)| tag.y != place.y || (tag.x < place.x) == (*other < id));
+        // Beyond a skip, a tag would seem to belong to another election.
+        let skips = self.view.excerpt.skips.iter().map(|&(from, to)| self.x(from.midpoint(to)));
+        let skips: Vec<f32> = skips.collect();
+        let is_near = |place: &Rect| {
+            skips.iter().all(|&skip| if skip < x { place.x + w - SIGN > skip } else { place.x + SIGN < skip })
+        };
+        let Some(place) = self.room.place_over_lines(places.filter(is_in_order).filter(is_near)) else { return };
         self.scene.ballots.push((place, id));
         let ink = Self::word_ink(candidate);
         let nearest = (x.clamp(place.x, place.x + w), y.clamp(place.y, place.y + h));
@@ -122,5 +132,23 @@ mod tests {
             // On a linear axis the votes almost coincide. A majority must be visible; later votes may not fit.
             assert!(["S1", "S2", "S3"].iter().all(|name| names.contains(name)), "{names:?}");
         }
+    }
+
+    #[test]
+    fn tags_in_a_row_are_in_the_order_of_their_votes() {
+        let builtin = labs::find("raft-lock").and_then(|lab| lab.spec().scenario("leader-crash")).expect("it is there");
+        let run = run(labs::parse(&builtin.json()).expect("a scenario"));
+        let (index, mut pairs) = (Index::of(&run), 0);
+        for width in (400..2_000).step_by(100) {
+            let view = View::whole(width as f32, run.names().len(), 630_000.0, 670_000.0);
+            let tags = lay_out(&run, &index, &View { axis: Axis::Time, ..view }, &run.frame()).ballots;
+            for (a, first) in &tags {
+                for (b, second) in tags.iter().filter(|(b, second)| b.y == a.y && first < second) {
+                    assert!(a.x < b.x, "{first} and {second} at {width} px");
+                    pairs += 1;
+                }
+            }
+        }
+        assert!(pairs > 10, "{pairs}");
     }
 }

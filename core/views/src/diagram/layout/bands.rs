@@ -52,10 +52,10 @@ impl Sheet<'_> {
     /// Labels the bands that are long enough.
     pub(super) fn draw_band_words(&mut self) {
         for Stretch { node, from, to, band } in std::mem::take(&mut self.bands) {
-            // The short text is the fallback where the full one does not fit.
-            let mut texts = vec![band_label(self.run, band), band.text()];
-            texts.dedup();
-            for text in texts {
+            // Where the phase does not fit, leave it out: "leader 2" would read like a server's number.
+            let full = band_label(self.run, band);
+            let short = (full != band.text()).then(|| band.word.to_string());
+            for text in [full].into_iter().chain(short) {
                 let (w, h) = self.ground(&text, LABEL);
                 let (room, y) = (to - from - w, self.lane(node));
                 if room < 2.0 {

@@ -27,17 +27,21 @@ impl Sheet<'_> {
     pub(super) fn marked(&self) -> impl Iterator<Item = (RecordId, Record)> {
         let all = (self.visible.0..self.visible.1).map(|id| (id, *self.trace.record(id)));
         all.filter(|(id, record)| {
-            self.stands(*id, record) && self.is_on_open_lane(record) && !self.is_band(*id, record)
+            self.stands(*id, record) && self.is_on_open_lane(record) && !self.is_implied(*id, record)
         })
     }
 
-    /// Whether the band alone shows a record. A highlighted one still gets its mark.
-    fn is_band(&self, id: RecordId, record: &Record) -> bool {
-        record.kind == Kind::State
-            && !self.run.scenario().lab.spec().diagram.mark_states
-            && !self.view.excerpt.has(id)
-            && self.ring(id) == 0.0
-            && !self.view.chosen.contains(&Some(id))
+    /// Whether a record needs no mark of its own. A highlighted one still gets it.
+    fn is_implied(&self, id: RecordId, record: &Record) -> bool {
+        let lab = self.run.scenario().lab;
+        let implied = match record.kind {
+            // The band shows it.
+            Kind::State => !lab.spec().diagram.mark_states,
+            // In a printed drawing, a request is only how the event got there.
+            Kind::Request => lab.capabilities().drawing && self.view.millimetres.is_some(),
+            _ => false,
+        };
+        implied && !self.view.excerpt.has(id) && self.ring(id) == 0.0 && !self.view.chosen.contains(&Some(id))
     }
 
     /// Whether a record is of a kind that is shown, on a lane that is not collapsed.
@@ -196,9 +200,10 @@ impl Sheet<'_> {
         let has_clock = |r: &Record| is_event(r) || (own && r.kind == Kind::Deliver);
         let all: Vec<(RecordId, Record)> = self.drawn().iter().copied().filter(|(_, r)| has_clock(r)).collect();
         let comparable = self.run.scenario().lab.spec().own_clock.is_none();
-        // Selected events are labelled first.
+        // Selected and key events are labelled first.
         let view = self.view;
-        let important = |id: &RecordId| view.focus == Some(*id) || view.chosen.contains(&Some(*id));
+        let important =
+            |id: &RecordId| view.focus == Some(*id) || view.chosen.contains(&Some(*id)) || view.excerpt.has(*id);
         let (first, rest): (Vec<_>, Vec<_>) = all.into_iter().partition(|(id, _)| important(id));
         for (id, record) in first.into_iter().chain(rest) {
             if self.is_ahead(id) && self.view.veil != Some(id) {

@@ -43,16 +43,20 @@ impl Sheet<'_> {
         }
         let arrows = self.scene.arrows.clone();
         let mut said: BTreeSet<(RecordId, &str)> = BTreeSet::new();
-        let (key, other): (Vec<_>, Vec<_>) = arrows.iter().partition(|arrow| self.is_key_arrow(arrow));
         let wanted: Vec<(&ArrowPlace, String)> =
-            key.into_iter().chain(other).filter_map(|arrow| Some((arrow, self.name_of(arrow)?))).collect();
+            arrows.iter().filter_map(|arrow| Some((arrow, self.name_of(arrow)?))).collect();
         // One event may send several messages with different labels.
         let sends: Vec<RecordId> = wanted.iter().map(|(arrow, _)| self.trace.message(arrow.message).send).collect();
         let last = if wanted.len() > SEARCHED_MAX { 1 } else { WAYS.len() };
         let slanted = if wanted.len() <= SLANTED_MAX { WAYS[0] } else { WAYS[2] };
-        // A multicast is labelled only once.
-        for way in &WAYS[..last] {
-            for ((arrow, name), send) in wanted.iter().zip(&sends) {
+        // The arrows of key events try every way before the others take the room.
+        let (key, other): (Vec<_>, Vec<_>) =
+            wanted.iter().zip(&sends).partition(|((arrow, _), _)| self.is_key_arrow(arrow));
+        for (group, way) in
+            [&key, &other].into_iter().flat_map(|group| WAYS[..last].iter().map(move |way| (group, way)))
+        {
+            for &((arrow, name), send) in group {
+                // A multicast is labelled only once.
                 if !said.contains(&(*send, name)) && self.name_arrow(arrow, name, *way, *way == slanted) {
                     said.insert((*send, name));
                 }

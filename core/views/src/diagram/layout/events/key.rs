@@ -5,6 +5,7 @@ use crate::diagram::layout::{Face, LABEL, Sheet, within};
 use crate::diagram::marks::short_of;
 use crate::diagram::scene::{Anchor, EventPlace, Item, Part, Point, Rect, Shape};
 use crate::diagram::theme::Ink;
+use lightcone_base::words::spaced;
 use lightcone_trace::{Kind, RecordId};
 
 /// Radius of a numbered disc, in pixels.
@@ -29,12 +30,14 @@ impl Sheet<'_> {
         }
         if let Some(rule) = excerpt.eventual_violation {
             let end = self.plot.x + self.plot.w;
-            shapes.extend(self.violation_tag(end, format!("rule “{rule}” violated in the end")));
+            shapes.extend(self.violation_tag(end, format!("rule “{}” violated in the end", spaced(rule))));
         }
         let violations = self.run.violations();
         for (id, at) in located {
             match violations.iter().find(|violation| violation.id == id) {
-                Some(violation) => shapes.extend(self.violation_tag(at.0, format!("{} violated", violation.rule))),
+                Some(violation) => {
+                    shapes.extend(self.violation_tag(at.0, format!("rule “{}” violated", spaced(violation.rule))))
+                }
                 None => shapes.extend(self.name_tag(id, at)),
             }
         }
