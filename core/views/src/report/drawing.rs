@@ -39,7 +39,7 @@ pub struct Drawing {
 
 impl Drawing {
     /// Draws the records in `range`. Without one, draws a small run whole, and the highlights of any other.
-    pub fn of(run: &Run, axis: Axis, range: Option<Range<RecordId>>) -> Drawing {
+    pub fn of(run: &Run, axis: Axis, labels: ClockLabels, range: Option<Range<RecordId>>) -> Drawing {
         let (trace, index) = (run.trace(), &Index::of(run));
         let is_small = (0..trace.len()).filter(|id| is_event(trace.record(*id))).nth(SMALL_RUN).is_none();
         let mut range = range.or(is_small.then_some(0..trace.len())).unwrap_or_else(|| {
@@ -47,7 +47,7 @@ impl Drawing {
             index.bound_at(axis, trace, view.from)..index.bound_at(axis, trace, view.to)
         });
         let folded = !is_small && axis == Axis::Story;
-        let painter = Painter { run, index, axis, folded };
+        let painter = Painter { run, index, axis, labels, folded };
         let limit = painter.events(range.clone()).nth(EVENTS_MAX);
         range.end = limit.unwrap_or(range.end);
         let mut drawing = Drawing { extent: caption_words(run, None), ..Drawing::default() };
@@ -72,6 +72,7 @@ struct Painter<'a> {
     run: &'a Run,
     index: &'a Index,
     axis: Axis,
+    labels: ClockLabels,
     /// Whether routine events are only ticks, without names.
     folded: bool,
 }
@@ -108,7 +109,7 @@ impl Painter<'_> {
             height: view.height.min(HEIGHT_MAX),
             axis,
             folded: self.folded,
-            labels: ClockLabels::None,
+            labels: self.labels,
             millimetres: Some(Preset::Page.width_mm()),
             ..view
         }

@@ -2,6 +2,7 @@ use super::*;
 use crate::diagram::Axis;
 use crate::diagram::scene::Shape;
 use lightcone_labs::{LABS, parse};
+use lightcone_tables::ClockLabels;
 
 fn first_run(lab: usize) -> Run {
     lightcone_engine::run(parse(&LABS[lab].spec().scenarios[0].json()).expect("a scenario"))
@@ -10,7 +11,7 @@ fn first_run(lab: usize) -> Run {
 #[test]
 fn every_event_in_the_table_is_named_in_a_figure() {
     for run in (0..LABS.len()).map(first_run) {
-        let drawing = Drawing::of(&run, Axis::Story, None);
+        let drawing = Drawing::of(&run, Axis::Story, ClockLabels::None, None);
         let table = Report { run: &run, drawing: &drawing, draft: &Draft::default(), link: None }.table();
         assert!(table.rows.len() > 3, "{}", drawing.extent);
         for (row, id) in table.rows.iter().zip(&drawing.events) {
@@ -24,8 +25,12 @@ fn every_event_in_the_table_is_named_in_a_figure() {
 #[test]
 fn the_textbook_run_is_one_figure_and_its_questions_get_reasons() {
     let run = first_run(0);
-    let drawing = Drawing::of(&run, Axis::Time, None);
+    let drawing = Drawing::of(&run, Axis::Time, ClockLabels::Vector, None);
     assert_eq!((drawing.figures.len(), drawing.events.len()), (1, 14));
+    let has = |wanted: &str| {
+        drawing.figures[0].items.iter().any(|item| matches!(&item.shape, Shape::Text { text, .. } if text == wanted))
+    };
+    assert!(has("P3.2") && has("(2,3,2)") && has("send") && !has("request"));
     let ask = |a: &str, b: &str| answer(&run, &[a.into(), b.into()]).unwrap_or_default();
     let path = "P1.1 → P1.2 → P2.1 → P2.3 → P3.2. The clocks agree: (1, 0, 0) < (2, 3, 2).";
     assert_eq!(ask("P1.1", "P3.2"), format!("Yes. There is a causal path: {path}"));

@@ -151,7 +151,7 @@ impl Component for ReportDialog {
 fn draw(s: &Session, run: &Run, visible_only: bool) -> Drawing {
     let bound = |units: f64| s.index().bound_at(s.axis(), s.run().trace(), units);
     // Include records exactly on the left edge.
-    Drawing::of(run, s.axis(), visible_only.then(|| bound(s.window().0 - 1.0)..bound(s.window().1)))
+    Drawing::of(run, s.axis(), s.labels(), visible_only.then(|| bound(s.window().0 - 1.0)..bound(s.window().1)))
 }
 
 /// The controls for adding a question, and the questions so far with their answers.
