@@ -137,9 +137,9 @@ test('a comparison draws both branches and finds the first difference', { tag: '
   await tab(page, 'branches');
   await page.getByRole('button', { name: 'Compare crash P2 at 60 ms' }).click();
   const said = page.locator('.compare p');
-  await expect(said).toContainText('Identical until 60 ms. Then, in “main”: ');
-  await expect(said).toContainText(`(event ${first}, ${main[first]!.at_us / 1000} ms)`);
-  await expect(said).toContainText(`In “crash P2 at 60 ms”: P2 crashes (event ${first}, 60 ms).`);
+  await expect(said).toHaveText(
+    'Identical until 60 ms. Only in “main”: P2 gets a request: local (104 ms). Only in “crash P2 at 60 ms”: P2 crashes (60 ms).',
+  );
   await frames(page);
   await expect.poll(() => ink(page, '#other')).toBeGreaterThan(300);
   await expect.poll(() => ink(page, '#diagram')).toBeGreaterThan(300);
@@ -190,7 +190,7 @@ test('a comparison draws both branches and finds the first difference', { tag: '
   await expect(page.locator('#other')).toBeVisible();
   await page.getByRole('button', { name: 'Swap sides' }).click();
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
-  await expect(page.locator('.other-name')).toHaveText('main');
+  await expect(page.locator('.other-name b')).toHaveText('main');
   await page.locator('.compare').getByRole('button', { name: 'Close', exact: true }).click();
   await expect(page.locator('#other')).toHaveCount(0);
 });
@@ -267,8 +267,9 @@ test('the second diagram pans and zooms vertically when time runs downwards', as
   await page.mouse.wheel(0, -150);
   await expect.poll(apart).toBeGreaterThan(wide * 1.1);
   expect(Math.abs((await at(0)) - first)).toBeLessThan(3);
+  const second = await at(1);
   await drag(page, middle, { x: middle.x + 60, y: middle.y - 40 });
-  await expect.poll(async () => Math.abs((await at(0)) - first + 40)).toBeLessThan(3);
+  await expect.poll(async () => Math.abs((await at(1)) - second + 40)).toBeLessThan(3);
 });
 
 test('a new branch is identical to its parent until an action is added', async ({ page }) => {
@@ -292,7 +293,7 @@ test('actions can be added, moved, edited, duplicated and deleted without moving
   const adder = await adderOf(page);
   await expect(adder.getByLabel('Time of the new action')).toHaveValue('60');
   await adder.getByLabel('Time of the new action').fill('20.5');
-  await adder.getByLabel('New action as JSON').fill('{"crash":{"node":"P3"}}');
+  await adder.getByLabel('New action', { exact: true }).fill('crash P3');
   await adder.getByRole('button', { name: 'add' }).click();
   await expect.poll(() => acts(page)).toContain('20.5 crash P3 yours');
   await expect(clock(page)).toHaveText('60.000 ms');
@@ -302,7 +303,11 @@ test('actions can be added, moved, edited, duplicated and deleted without moving
   await expect.poll(() => acts(page)).toContain('40 crash P3 yours');
   expect((await trace(page)).find((r) => r.kind === 'crash')?.at_us).toBe(40_000);
   await page.getByRole('button', { name: 'Edit crash P3' }).click();
-  await page.getByLabel('crash P3 as JSON').fill('{"pause":{"node":"P1"}}');
+  const command = page.getByLabel('Command for crash P3');
+  await expect(command).toHaveValue('crash P3');
+  await page.locator('.list-of-acts').getByRole('button', { name: 'JSON' }).click();
+  await expect(command).toHaveValue('{"crash":{"node":"P3"}}');
+  await command.fill('{"pause":{"node":"P1"}}');
   await page.keyboard.press('Enter');
   await expect.poll(() => acts(page)).toContain('40 pause P1 yours');
   await page.getByRole('button', { name: 'Duplicate pause P1' }).click();
@@ -310,10 +315,10 @@ test('actions can be added, moved, edited, duplicated and deleted without moving
   await page.getByRole('button', { name: 'Delete pause P1' }).first().click();
   // An unsaved edit stays with its action when the rows shift.
   await page.getByRole('button', { name: 'Edit P3: local' }).click();
-  await page.getByLabel('P3: local as JSON').fill('{"heal":{}}');
+  await page.getByLabel('Command for P3: local').fill('heal');
   await page.getByRole('button', { name: 'Delete pause P1' }).click();
   await expect.poll(() => acts(page)).toEqual(before);
-  await expect(page.getByLabel('P3: local as JSON')).toHaveValue('{"heal":{}}');
+  await expect(page.getByLabel('Command for P3: local')).toHaveValue('heal');
   expect(await names(page)).toEqual(['main']);
 });
 
@@ -326,12 +331,13 @@ test('an invalid action shows an error and changes nothing', async ({ page }) =>
     ['10', '{"crash":', /^\$: this is not valid JSON: /],
     ['10', '{"crash":{"node":"P9"}}', /^\$\.crash\.node: there is no process "P9" \(available: P1, P2, P3\)$/],
     ['10', '{"explode":{}}', /unknown action/],
+    ['10', 'crash P9', /there is no process "P9"/],
     ['soon', '{"heal":{}}', /^time: expected milliseconds from 0 to \d+ with at most three decimals$/],
     ['-1', '{"heal":{}}', /^time: /],
   ] as const;
   for (const [time, json, sentence] of wrong) {
     await adder.getByLabel('Time of the new action').fill(time);
-    await adder.getByLabel('New action as JSON').fill(json);
+    await adder.getByLabel('New action', { exact: true }).fill(json);
     await adder.getByRole('button', { name: 'add' }).click();
     await expect(adder.getByRole('alert')).toHaveText(sentence);
   }
@@ -383,12 +389,12 @@ test('undo and redo cover actions, edits, switches, settings, seeds, scenarios a
       await page.locator('.breaks .switch').first().click();
     },
     async () => {
-      await tab(page, 'network');
+      await tab(page, 'setup');
       await page.locator('.setup').getByRole('spinbutton', { name: 'processes' }).fill('4');
       await page.keyboard.press('Enter');
     },
     async () => {
-      await tab(page, 'network');
+      await tab(page, 'setup');
       await page.getByRole('button', { name: 'new seed' }).click();
     },
     async () => {
@@ -433,7 +439,7 @@ test('undo and redo cover actions, edits, switches, settings, seeds, scenarios a
 
 test('the seed field accepts 64-bit numbers and rejects text', async ({ page }) => {
   await still(page);
-  await tab(page, 'network');
+  await tab(page, 'setup');
   const field = page.getByLabel('seed', { exact: true });
   await expect(field).toHaveValue('7');
   await field.fill('18446744073709551615');
@@ -546,7 +552,7 @@ test('the branch tree, action list and comparison pass axe', { tag: '@phone' }, 
   await clean(page, 'the comparison');
   await tab(page, 'acts');
   await page.getByRole('button', { name: 'Edit crash P2' }).click();
-  await page.getByLabel('crash P2 as JSON').fill('{');
+  await page.getByLabel('Command for crash P2').fill('{');
   await page.keyboard.press('Enter');
   await clean(page, 'the list with a mistake');
   await page.locator('.branch-menu summary').click();

@@ -53,7 +53,7 @@ test('a textbook figure is drawn, renamed, moved and trimmed', { tag: '@phone' }
 
 test('a typed sequence is compared under MESI and MOESI', { tag: '@phone' }, async ({ page }) => {
   await start(page, '#lab=mesi');
-  await page.getByRole('button', { name: 'compare…' }).click();
+  await page.getByRole('button', { name: 'compare runs' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('protocol', { exact: true }).selectOption('moesi');
   await dialog.getByLabel('sequence').fill('C1 W A, C2 X A');
@@ -65,4 +65,14 @@ test('a typed sequence is compared under MESI and MOESI', { tag: '@phone' }, asy
   await expect(marked('mesi')).toHaveText('S · 1');
   await expect(marked('moesi')).toHaveText('O · 1');
   await expect(page).toHaveURL(/&a=time/);
+
+  // The start screen leads back to both runs, and an action still applies to both.
+  await page.getByRole('button', { name: 'Lightcone' }).click();
+  await page.getByRole('link', { name: /^Continue:/ }).click();
+  await expect(marked('moesi')).toHaveText('O · 1');
+  await page.evaluate(() => {
+    window.lightcone.act({ request: { node: 'C3', op: 'read', args: { key: 'A' } } });
+    window.lightcone.run(200);
+  });
+  await expect(page.getByRole('region', { name: 'Caches, protocol: moesi' }).getByRole('row', { name: /^C3/ })).toContainText('S · 1');
 });

@@ -1,6 +1,7 @@
 //! Compares two branches: their first difference, and the records that only one has.
 
 use super::{Beside, BranchId};
+use lightcone_core::base::json::millis_text;
 use lightcone_core::engine::Run;
 use lightcone_core::trace::frame::Frame;
 use lightcone_core::trace::{NO_NODE, RecordId};
@@ -28,6 +29,8 @@ pub(crate) struct Compare {
     pub index: Index,
     pub frame: Frame,
     pub first: Option<Difference>,
+    /// For each run, the first event that the other does not have at that time, in words.
+    pub departures: [Option<String>; 2],
     /// Records unique to the current branch, and to this one.
     pub alone: [BTreeSet<RecordId>; 2],
     /// How far the runs were compared.
@@ -72,6 +75,11 @@ impl Compare {
         };
         let alone =
             first.map_or_else(Default::default, |d| [unique(&whole, &run, d.record), unique(&run, &whole, d.record)]);
+        let departure = |ours: &Run, theirs: &Run| {
+            let id = only_in(ours, theirs, first?.record).next()?;
+            Some(format!("{} ({} ms)", words::event(ours, id), millis_text(ours.trace().record(id).at_us)))
+        };
+        let departures = [departure(&whole, &run), departure(&run, &whole)];
         let index = Index::of(&run);
         Compare {
             other,
@@ -79,6 +87,7 @@ impl Compare {
             index,
             run,
             first,
+            departures,
             alone,
             until_us,
             hover: None,
@@ -179,6 +188,11 @@ mod tests {
         assert_eq!(first.at_us, 60_000);
         assert_eq!(crashed.trace().record(first.record).kind, Kind::Crash);
         assert!(compare.alone[1].contains(&first.record));
+        // The next record of the plain run happens in both, so it is no departure.
+        assert_eq!(
+            compare.departures,
+            ["P2 gets a request: local (104 ms)", "P2 crashes (60 ms)"].map(|s| Some(s.into()))
+        );
         // What happened before is the same, and is marked in neither.
         assert!(compare.alone.iter().flatten().all(|&id| id >= first.record));
         // What P1 does by itself is the same in both.

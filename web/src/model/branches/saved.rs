@@ -1,11 +1,14 @@
 //! The branches, cursor and view, as stored for a reload. The format is private to the page.
 
-use super::{Branch, Tree};
+use super::{Beside, Branch, BranchId, Tree};
 use lightcone_core::base::json::{Doc, InputError, JsonObject, Object, list};
 use lightcone_core::labs;
+use lightcone_core::tables::LabSpec;
 use std::rc::Rc;
 
 const FORMAT: &str = "lightcone-tree/1";
+/// Stands for the correct protocol in the place of a switch's name.
+const SOUND: &str = "sound";
 /// Largest branch or record id accepted.
 const NUMBER_MAX: u64 = u32::MAX as u64 - 2;
 
@@ -29,6 +32,8 @@ pub(crate) struct Saved {
     pub position: u32,
     /// View settings as key-value pairs.
     pub look: Vec<(String, String)>,
+    /// The branch beside the current one, and how it is derived from it.
+    pub compared: Option<(BranchId, Option<Beside>)>,
 }
 
 impl Saved {
@@ -51,6 +56,9 @@ impl Saved {
         o.int("at_us", self.at_us).int("position", self.position).int("current", self.tree.current);
         if let Some(builtin) = self.tree.builtin {
             o.text("builtin", builtin);
+        }
+        if let Some((branch, variant)) = &self.compared {
+            o.raw("compared", &write_compared(*branch, variant.as_ref()));
         }
         o.text("origin", &self.tree.origin.to_json_line()).raw("look", &look.end());
         o.raw("branches", &list(self.tree.branches.iter().map(branch))).end()
@@ -92,9 +100,34 @@ impl Saved {
         let spec = origin.lab.spec();
         let builtin = builtin.and_then(|id| spec.scenario(&id)).map(|b| b.id);
         let next = branches.iter().map(|b| b.id).max().unwrap_or(0) + 1;
+        let compared = o.take("compared").map(|doc| read_compared(&doc, spec)).transpose()?;
         let tree = Tree { branches, current, next, builtin, origin: Rc::new(origin) };
-        Ok(Saved { hash, tree, at_us, position, look })
+        Ok(Saved { hash, tree, at_us, position, look, compared })
     }
+}
+
+fn write_compared(branch: BranchId, variant: Option<&Beside>) -> String {
+    let mut o = JsonObject::new();
+    o.int("branch", branch);
+    match variant {
+        Some(Beside::Sound) => o.text("variant", SOUND),
+        Some(Beside::Switch(name)) => o.text("variant", name),
+        Some(Beside::Setting(name, json)) => o.text("variant", name).text("value", json),
+        Some(Beside::Builtin(_)) | None => &mut o,
+    }
+    .end()
+}
+
+fn read_compared(doc: &Doc<'_>, spec: &LabSpec) -> Result<(BranchId, Option<Beside>), InputError> {
+    let mut o = doc.object()?;
+    let branch = o.need("branch")?.int(0, NUMBER_MAX)? as BranchId;
+    let [name, value] = ["variant", "value"].map(|key| o.take(key).and_then(|text| text.string().ok()));
+    let variant = name.and_then(|name| match value {
+        Some(json) => spec.setup.iter().find(|param| param.name == name).map(|param| Beside::Setting(param.name, json)),
+        None if name == SOUND => Some(Beside::Sound),
+        None => spec.switches.iter().find(|switch| switch.name == name).map(|switch| Beside::Switch(switch.name)),
+    });
+    Ok((branch, variant))
 }
 
 /// Requires parents to precede their children, which rules out cycles.
@@ -133,7 +166,12 @@ mod tests {
         tree.enter(0);
         tree.fork("other", 30_000, 9);
         let look = vec![("l".to_string(), "vector".to_string())];
-        let saved = Saved { hash: "s=x&t=1".into(), tree, at_us: 31_000, position: 9, look };
+        let saved = Saved { hash: "s=x&t=1".into(), tree, at_us: 31_000, position: 9, look, compared: None };
+        let switch = Beside::Switch(first_scenario().lab.spec().switches[0].name);
+        for variant in [None, Some(Beside::Sound), Some(switch), Some(Beside::Setting("processes", "4".into()))] {
+            let saved = Saved { compared: Some((1, variant)), ..saved.clone() };
+            assert_eq!(Saved::parse(&saved.to_json()), Ok(saved));
+        }
         let text = saved.to_json();
         assert_eq!(Saved::parse(&text), Ok(saved));
         for (from, to) in [("tree/1", "tree/2"), ("\"current\":2", "\"current\":7"), ("\"parent\":0", "\"parent\":9")] {

@@ -187,7 +187,9 @@ impl Session {
         (next.guided, next.runs) = (self.guided, self.runs + 1);
         let compared = self.compare.take().map(|c| c.other).filter(|_| next.tree.origin == self.tree.origin);
         *self = next;
-        self.compare_with(compared);
+        if self.compare.is_none() {
+            self.compare_with(compared);
+        }
     }
 
     pub(crate) fn set_history(&mut self, history: History) {
@@ -342,7 +344,8 @@ impl Session {
     pub(crate) fn saved(&mut self, hash: String) -> Saved {
         let moment = self.moment(String::new());
         let (at_us, position) = (moment.at_us as u64, moment.position);
-        Saved { hash, tree: moment.tree, at_us, position, look: moment.look }
+        let compared = self.compare.as_ref().map(|compare| (compare.other, compare.variant.clone()));
+        Saved { hash, tree: moment.tree, at_us, position, look: moment.look, compared }
     }
 
     /// Restores a stored session, paused.
@@ -354,6 +357,10 @@ impl Session {
         session.playback.playing = false;
         session.show(saved.at_us as f64, Some(saved.position));
         let _ = session.set_kept(&saved.look);
+        if let Some((other, variant)) = saved.compared {
+            session.compare_with(Some(other));
+            session.compare.iter_mut().for_each(|compare| compare.variant.clone_from(&variant));
+        }
         session
     }
 

@@ -6,13 +6,11 @@ pub(crate) use view::ComparedView;
 
 use crate::model::branches::{BranchCommand, Compare, OtherClock};
 use crate::model::command::Command;
-use crate::model::words::words_in;
 use crate::model::{Model, look};
 use crate::ui::controls::input_number;
 use crate::ui::diagram::{SceneRef, Tip};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::base::words::counted;
-use lightcone_core::engine::Run;
 use lightcone_core::views::diagram::scene::Point;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -52,7 +50,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     html! {
         <>
             <div class="compare">
-                <p role="status">{ sentence(s.run(), &shown, compare, &other) }</p>
+                <p role="status">{ sentence(&shown, compare, &other) }</p>
                 { other_clock(props, compare, s.view_us()) }
                 <div class="group wrap">
                     <button onclick={command(BranchCommand::ToDifference)} disabled={compare.first.is_none()}
@@ -163,24 +161,12 @@ fn place(e: &MouseEvent) -> Point {
 }
 
 /// Describes the first difference.
-fn sentence(shown: &Run, name: &str, compare: &Compare, other: &str) -> String {
+fn sentence(name: &str, compare: &Compare, other: &str) -> String {
     let Some(first) = compare.first else {
         return format!("“{name}” and “{other}” are identical up to {} ms.", millis_text(compare.until_us));
     };
-    let side = |run: &Run, name: &str, there: bool| {
-        if !there {
-            return format!("“{name}”: nothing more happens");
-        }
-        if first.record >= run.trace().len() {
-            return format!("“{name}”: a different event, which has not been played yet");
-        }
-        let at = millis_text(run.trace().record(first.record).at_us);
-        format!("“{name}”: {} (event {}, {at} ms)", words_in(run, first.record), first.record)
-    };
-    format!(
-        "Identical until {} ms. Then, in {}. In {}.",
-        millis_text(first.at_us),
-        side(shown, name, first.there[0]),
-        side(&compare.run, other, first.there[1])
-    )
+    let side =
+        |(name, departure): (&str, &Option<String>)| Some(format!(" Only in “{name}”: {}.", departure.as_ref()?));
+    let sides: String = [name, other].into_iter().zip(&compare.departures).filter_map(side).collect();
+    format!("Identical until {} ms.{sides}", millis_text(first.at_us))
 }
