@@ -1,7 +1,7 @@
 // A presentation moves only when the speaker says so, and every step can be undone.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { frames, start } from '../helpers.ts';
+import { count, frames, start } from '../helpers.ts';
 import { readGuide } from '../trace.ts';
 
 const position = (page: Page) => page.evaluate(() => window.lightcone.frame().event);
@@ -10,7 +10,7 @@ for (const link of ['raft-lock&scenario=split-vote', 'zk-lock', 'mesi']) {
   test(`${link} starts paused, and ← undoes one Space`, async ({ page }) => {
     await start(page, `?present#lab=${link}`);
     await expect(page).toHaveURL(/&t=0(&|$)/);
-    const stops = [await position(page)];
+    const [stops, known] = [[await position(page)], (await count(page).textContent())!];
     for (let i = 0; i < 2; i++) {
       await page.keyboard.press('Space');
       await expect.poll(() => position(page)).not.toBe(stops.at(-1));
@@ -24,6 +24,7 @@ for (const link of ['raft-lock&scenario=split-vote', 'zk-lock', 'mesi']) {
     await expect.poll(() => position(page)).toBeGreaterThan(stops.at(-1)!);
     await page.keyboard.press('Home');
     await expect.poll(() => position(page)).toBe(stops[0]);
+    await expect(count(page), 'the rehearsal is forgotten, so the diagram gives nothing away').toHaveText(known);
   });
 }
 

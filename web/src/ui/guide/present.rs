@@ -42,7 +42,8 @@ pub(crate) fn Presented(props: &Props) -> Html {
             } else if let Some(id) = latest() {
                 { event(&s, id) }
             } else {
-                <p>{ s.builtin().map_or("", |b| b.watch) }</p>
+                // With steps, the description would give them away.
+                if count == 0 { <p>{ s.builtin().map_or("", |b| b.watch) }</p> }
                 { for script.problems.iter().map(|problem| html! { <p class="cross">{ problem }</p> }) }
                 <p class="facts">{ "Space or click: next step. ←: back. S: speaker view. Esc: exit." }</p>
             }

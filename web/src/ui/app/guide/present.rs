@@ -37,7 +37,6 @@ impl App {
         self.guidance.skip_animation(&self.store);
         self.store.change(Session::pause);
         if self.guidance.player.is_none() {
-            self.store.change(Session::forget_future);
             self.move_in_run(Slide::First);
         }
     }
@@ -172,11 +171,15 @@ impl App {
                     s.ignore_stops();
                     self.guidance.goal = Goal::event(&talk.run, id).start(s, may_move());
                 }
-                Slide::Previous => match talk.previous(s) {
-                    Some(id) => Goal::event(&talk.run, id).reach(s),
-                    None => s.visit(0.0),
-                },
-                Slide::First => s.visit(0.0),
+                Slide::Previous | Slide::First => {
+                    let previous = talk.previous(s).filter(|_| slide == Slide::Previous);
+                    // After a rehearsal, the diagram would otherwise give away the outcome.
+                    s.forget_future();
+                    match previous {
+                        Some(id) => Goal::event(&talk.run, id).reach(s),
+                        None => s.visit(0.0),
+                    }
+                }
                 Slide::Last => match talk.script.events.last() {
                     Some(last) => Goal::event(&talk.run, last.id).reach(s),
                     None => {
