@@ -29,7 +29,7 @@ test('a guide continues where the user left it', async ({ page }) => {
   await page.getByRole('link', { name: /^Start the guide.*Vector clocks/ }).click();
   await page.getByRole('button', { name: 'Next', exact: true }).click();
   await page.getByRole('button', { name: 'Lightcone' }).click();
-  await page.getByRole('link', { name: `Continue the guide: 1 of ${steps.length} done` }).click();
+  await page.getByRole('link', { name: `Continue the guide: step 2 of ${steps.length}` }).click();
   await expect(page.locator('.guide > .step')).toHaveText(steps[1]!.title);
 });
 

@@ -21,7 +21,7 @@ test('a held-back message says why, and links to the messages behind it', async 
   await expect(inspector.getByRole('heading', { name: /^P2 receives/ })).toBeVisible();
 });
 
-test('a failing run has three clickable steps and opens beside the correct run', async ({ page }) => {
+test('a failing run has three clickable steps and opens beside the correct run', { tag: '@phone' }, async ({ page }) => {
   await start(page, '#lab=total-order&scenario=broken-no-acks');
   await halt(page);
   await tab(page, 'explore');
@@ -35,5 +35,6 @@ test('a failing run has three clickable steps and opens beside the correct run',
   }
   expect(await records(page, 'receive')).toHaveLength(2);
   await result.getByRole('button', { name: 'Show beside the correct run' }).click();
-  await expect(page.getByText('correct protocol').filter({ visible: true }).first()).toBeVisible();
+  await expect(page.locator('.compare p')).toContainText(/Only in “broken: no acks”: P\d delivers /);
+  await expect(page.locator('#diagram')).toBeInViewport({ ratio: 1 });
 });

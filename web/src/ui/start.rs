@@ -77,7 +77,7 @@ fn guide_link(spec: &LabSpec, steps: usize) -> Html {
     let (done, next) = Results::progress(&stored.unwrap_or_default());
     let text = match done {
         0 => format!("Start the guide: {steps} steps"),
-        done if done < steps => format!("Continue the guide: {done} of {steps} done"),
+        done if done < steps => format!("Continue the guide: step {} of {steps}", next + 1),
         _ => format!("Guide completed: {steps} steps"),
     };
     html! { <>

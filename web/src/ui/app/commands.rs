@@ -46,6 +46,9 @@ impl App {
         }
         self.alone &= !needs_panels(&command);
         self.note_hint(&command);
+        if matches!(command, Command::Look(look::ViewCommand::Why(_) | look::ViewCommand::Highlight(_))) {
+            sight::return_to_diagram();
+        }
         let keeps_start = keeps_start_screen(&command);
         // A guide says itself which panel goes with its selection.
         let chosen = (!matches!(command, Command::Guide(_))).then(|| self.store.read().chosen());

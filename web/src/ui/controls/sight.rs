@@ -30,6 +30,13 @@ fn bring_to(selector: &'static str, block: ScrollLogicalPosition) {
     Timeout::new(2 * DRAWN_MS, bring).forget();
 }
 
+/// On a small screen, scrolls back to the diagram after a panel below it has changed what it shows.
+pub(crate) fn return_to_diagram() {
+    if is_small() {
+        bring(".card.diagram");
+    }
+}
+
 /// On a small screen, scrolls the tabs up so that the selected panel is visible.
 pub(crate) fn raise_tabs() {
     if !is_small() {

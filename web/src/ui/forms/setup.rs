@@ -2,7 +2,7 @@
 
 use super::field::Field;
 use super::seed::Seed;
-use crate::model::command::Command;
+use crate::model::command::{Command, Tab};
 use crate::ui::controls::Props;
 use yew::prelude::*;
 
@@ -23,6 +23,11 @@ pub(crate) fn SetupPanel(props: &Props) -> Html {
             <h2>{ "Settings" }</h2>
             { for shows.into_iter().chain(others).map(field) }
             <Seed model={props.model.clone()} on={props.on.clone()} />
+            if !spec.switches.is_empty() {
+                <p class="to-switches">{ "To turn off a part of the protocol, " }
+                    <button class="link inline" onclick={props.on.reform(|_| Command::Tab(Tab::Rules))}>{ "break a rule" }</button>{ "." }
+                </p>
+            }
         </section>
     }
 }

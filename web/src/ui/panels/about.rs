@@ -13,6 +13,8 @@ pub(crate) fn About(Props { model, on }: &Props) -> Html {
     let s = model.get();
     let broken = &s.run().scenario().setup.broken;
     let watch = s.builtin().map_or(s.lab().spec().says, |builtin| builtin.watch);
+    // A description that was written for the correct protocol would contradict the diagram.
+    let describes_correct = s.builtin().is_none() || s.tree().origin.setup.broken.is_empty();
     html! {
         <p class="watch" tabindex="0">
             if !broken.is_empty() {
@@ -20,7 +22,7 @@ pub(crate) fn About(Props { model, on }: &Props) -> Html {
                 <button class="link beside" onclick={on.reform(|_| Command::Tree(BranchCommand::Beside(Beside::Sound)))}
                     title="Compare with a version of this run that has all switches off">{ "compare with correct run" }</button>
             }
-            <span>{ with_view_links(&s, watch, Html::from, on) }</span>
+            <span>if describes_correct && !broken.is_empty() { <b>{ "Normally: " }</b> }{ with_view_links(&s, watch, Html::from, on) }</span>
         </p>
     }
 }

@@ -14,6 +14,7 @@ use lightcone_core::trace::causality::{end_of, path, previous_event};
 use lightcone_core::trace::why::{Explanation, first_sentence};
 use lightcone_core::trace::{Kind, MessageId, NONE, RecordId};
 use lightcone_core::views::diagram::words::{comparison, message};
+use lightcone_core::views::report::event_name;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -98,6 +99,7 @@ fn event(s: &Session, id: RecordId, on: &Callback<Command>) -> Html {
             if s.chosen() == [Some(id), None] { <p class="next-step">{ "Select a second event to see which happened first." }</p> }
             <h3 class="what">{ words(s, id) }</h3>
             <p class="facts">
+                if let Some(name) = event_name(s.run(), id) { { format!("{name} · ") } }
                 { format!("{} ms · event {id} · {}", millis_text(record.at_us), record.kind.name()) }
                 if let Some(cause) = cause {
                     { " · after " }
@@ -175,10 +177,12 @@ fn jump(id: RecordId, text: String, on: &Callback<Command>) -> Html {
     html! { <button class="link" {onclick}>{ text }</button> }
 }
 
-/// The clocks, collapsed if the diagram hides them.
+/// The clocks, collapsed if the diagram hides them or shows the protocol's own.
 fn clocks_wanted(s: &Session, id: RecordId) -> Html {
     match s.labels() {
-        ClockLabels::None => html! { <details class="data"><summary>{ "clocks" }</summary>{ clocks(s, id) }</details> },
+        ClockLabels::None | ClockLabels::Own => {
+            html! { <details class="data"><summary>{ "Lamport and vector clocks" }</summary>{ clocks(s, id) }</details> }
+        }
         _ => clocks(s, id),
     }
 }
@@ -223,7 +227,7 @@ fn clocks(s: &Session, id: RecordId) -> Html {
     html! {
         <div class="scroll clocks" tabindex="0" role="region" aria-label="Clocks of this event">
             <table>
-                if apart { <caption>{ "Clocks computed by the simulator" }</caption> }
+                if apart { <caption>{ "Clocks computed by the simulator, which counts every event" }</caption> }
                 <thead><tr><td></td><th scope="col">{ "before" }</th>
                     if message.is_some() { <th scope="col">{ "message" }</th> }
                     <th scope="col">{ "after" }</th>
@@ -266,6 +270,7 @@ fn compared(s: &Session, a: RecordId, b: RecordId, relation: Relation, on: &Call
             <h3 class="relation"><span>{ sign }</span><small>{ name }</small></h3>
             <p class="facts">{ format!("a: {}", words(s, a)) }<br />{ format!("b: {}", words(s, b)) }</p>
             <p class="why">{ sentence }</p>
+            <p class="next-step">{ jump(a, "Compare a with another event".into(), on) }</p>
             <div class="scroll clocks" tabindex="0" role="region" aria-label="Comparison of the two clocks">
                 <table>
                     <thead><tr><td></td><th scope="col">{ "a" }</th><td></td><th scope="col">{ "b" }</th></tr></thead>

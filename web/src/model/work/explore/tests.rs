@@ -40,12 +40,8 @@ fn a_search_starts_finds_makes_small_and_opens_at_the_violation() {
     let State::Over(outcome) = &explorer.state else { panic!("it is over") };
     let (small, steps) = outcome.small.clone().expect("it was made small");
     let whole = outcome.whole.clone().expect("one was found");
-    assert!(
-        said.starts_with(&format!("The search found a run. {}", small.rule))
-            && outcome.tried > 0
-            && outcome.coverage > 0
-            && !steps.is_empty()
-    );
+    assert!(said.starts_with("The search found a run. The rule “total order” is violated."), "{said}");
+    assert!(outcome.tried > 0 && outcome.coverage > 0 && !steps.is_empty());
     assert!(small.events < whole.events);
     for (which, bad) in [(Found::Shrunk, small), (Found::Original, whole)] {
         assert_eq!(explorer.handle(ExploreCommand::Open(which), &session), Effect::Open(Box::new(bad.clone())));

@@ -8,6 +8,7 @@ use crate::model::work::explore::{Effect, ExploreCommand};
 use crate::model::work::{Bad, Job, Report};
 use crate::platform;
 use crate::ui::app::App;
+use crate::ui::controls::sight;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::Act;
@@ -20,6 +21,9 @@ impl App {
             let session = self.store.read();
             self.explorer.change(|e| e.handle(command, &session))
         };
+        if matches!(effect, Effect::Open(_) | Effect::Step(..) | Effect::Compare(_)) {
+            sight::return_to_diagram();
+        }
         match effect {
             Effect::Nothing => {}
             Effect::Begin(job) => self.begin_search(ctx, &job),

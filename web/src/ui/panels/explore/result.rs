@@ -125,7 +125,7 @@ fn over(outcome: &Outcome, shown: Option<&Explanation>, on: &Callback<ExploreCom
     };
     html! {
         <>
-            <div class="outcome">
+            <div class="finding">
                 if let Some(bad) = bad { { broke(bad) } }
                 <p class="came">{ says }</p>
                 if let Some((small, _)) = &outcome.small {
