@@ -1,7 +1,7 @@
 // Building blocks for the action tables: mouse, keyboard and touch gestures, and their visible effects.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from './fixtures.ts';
-import { type Panel, type Point, drag as dragOn, frames, header, isSmall, load, place, start, tabOf, trace } from './helpers.ts';
+import { type Panel, type Point, drag as dragOn, frames, header, load, place, start, tabOf, trace, view } from './helpers.ts';
 
 export type Do = (page: Page) => Promise<unknown>;
 
@@ -179,8 +179,7 @@ export const flying: Do = async (page) => {
   await stage(0, { ...SMALL, network: { delay_ms: 600 }, acts: [send(10, 'P1', 'P3')], until_ms: 1000 })(page);
   await page.evaluate(() => window.lightcone.run(240));
   await frames(page);
-  // On small screens the cluster is in a tab.
-  if (isSmall(page)) await page.locator('.tab[data-tab="lab"]').tap();
+  await view(page, 'Cluster');
   await expect(page.locator('#cluster .token')).toHaveCount(1);
 };
 /** Two branches, the later one shown. */

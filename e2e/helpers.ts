@@ -174,6 +174,9 @@ export async function header(page: Page, name: string, entry = name): Promise<Lo
   return menu.locator('.drop button').filter({ has: page.locator('b', { hasText: new RegExp(`^${entry}$`) }) });
 }
 
+/** What the view menu is called while it hides one lane or kind of message. A phone has no room for the count. */
+export const oneHidden = (page: Page) => (isSmall(page) ? 'view*' : 'view (1 hidden)');
+
 /** The time as shown. */
 export function clock(page: Page): Locator {
   return page.locator('.now b');

@@ -1,5 +1,6 @@
 // Forty common actions, each by mouse and keyboard and many by touch. Only visible results count: text, pixels and the URL.
 // `window.lightcone` is used only for setup. See in-diagram.spec.ts for actions inside the diagram.
+import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import {
   type Do, type Action, TALK, TOTAL, address, all, at, atEnd, atHalf, attribute, both, branched, click, clickEvent, drag,
@@ -7,12 +8,14 @@ import {
   onToken, overDiagram, panel, press, scenarioChooser, shownTime, sight, slider, stage, svgEntry, tap, textOf, then, tokens,
   walk,
 } from '../gestures.ts';
-import { consoleLine, dragSlider, isSmall, picture, start, tab, undoButton } from '../helpers.ts';
+import { consoleLine, dragSlider, isSmall, picture, start, tab, undoButton, view } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
 /** The name of the last downloaded file. */
 let saved = '';
+
+const rulesBox = (page: Page) => page.getByRole('checkbox', { name: 'Rules', exact: true });
 
 const ACTIONS: Action[] = [
   {
@@ -122,7 +125,7 @@ const ACTIONS: Action[] = [
         then: /[→∥]/,
       },
     ],
-    after: (page) => page.locator('.tab[data-tab="lab"]').click(),
+    after: (page) => tab(page, 'lab'),
   },
   {
     name: 'draw a cut', changes: 'the diagram and the consistency verdict',
@@ -238,7 +241,7 @@ const ACTIONS: Action[] = [
   },
   {
     name: 'partition and heal the network', changes: 'the network description and the hatching',
-    from: atHalf, seen: both(textOf('.cluster p.sr'), picture),
+    from: then(atHalf, (page) => view(page, 'Cluster')), seen: both(textOf('.cluster p.sr'), picture),
     steps: [inPanel('network', inCard('network', 'isolate P1')), inPanel('network', inCard('network', 'heal'))],
   },
   {
@@ -294,7 +297,7 @@ const ACTIONS: Action[] = [
         then: /^Identical until 60 ms/,
       },
     ],
-    after: (page) => page.locator('.tab[data-tab="lab"]').click(),
+    after: (page) => tab(page, 'lab'),
   },
   {
     name: 'delete an action', changes: 'the action list and the diagram',
@@ -306,7 +309,7 @@ const ACTIONS: Action[] = [
         then: /^(?!.*\|.*\|.*\|)/,
       },
     ],
-    after: (page) => page.locator('.tab[data-tab="lab"]').click(),
+    after: (page) => tab(page, 'lab'),
   },
   {
     name: 'turn on a switch', changes: 'the warning about the broken protocol',
@@ -390,15 +393,16 @@ const ACTIONS: Action[] = [
   {
     name: 'close and reopen a panel', changes: 'its visibility',
     from: atHalf,
-    seen: async (page) => ((await page.locator('.card.rules').isVisible()) ? 'open' : 'closed'),
+    seen: async (page) => ((await panel('rules')(page).isVisible()) ? 'open' : 'closed'),
     steps: [
-      press(named('Close Rules'), 'closed'),
       {
-        mouse: all(click(at('.panels-menu summary')), click(named('Reset layout'))),
-        keys: all(keyOn(at('.panels-menu summary'), 'Enter'), keyOn(named('Reset layout'), 'Enter')),
-        then: 'open',
+        mouse: all(click(at('.panels-menu summary')), click(rulesBox)),
+        keys: all(keyOn(at('.panels-menu summary'), 'Enter'), keyOn(rulesBox, 'Space')),
+        then: 'closed',
       },
+      { mouse: click(named('Reset layout')), keys: keyOn(named('Reset layout'), 'Enter'), then: 'open' },
     ],
+    after: key('Escape'),
   },
   {
     name: 'share a link', changes: 'the toast',

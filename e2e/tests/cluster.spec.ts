@@ -2,7 +2,7 @@
 import type { Locator, Page } from '@playwright/test';
 import { clean as faultless } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { type Point, drag, empty, frames, isSmall, load, nowX, place, records, start, tab, touch } from '../helpers.ts';
+import { type Point, drag, empty, frames, isSmall, load, nowX, place, records, start, tab, touch, view } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
@@ -20,7 +20,7 @@ async function middle(target: Locator): Promise<Point> {
 }
 
 async function openMenu(page: Page, target: Locator, way: Way): Promise<void> {
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   if (way === 'keyboard') {
     await target.focus();
     await page.keyboard.press('Enter');
@@ -62,7 +62,7 @@ async function underWay(page: Page): Promise<void> {
     window.lightcone.act({ request: { node: 'P1', op: 'send', args: { to: 'P3', message: 'slow' } } });
     window.lightcone.run(240);
   });
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   await expect(token(page)).toHaveCount(1);
   await frames(page);
 }
@@ -169,7 +169,7 @@ for (const way of WAYS) {
     await expect.poll(() => groups(page)).toEqual([1, 1, 0, 1, 1]);
     await press('split');
     await expect.poll(() => groups(page)).toEqual([0, 0, 0, 1, 1]);
-    await tab(page, 'lab');
+    await view(page, 'Cluster');
     await expect(page.locator('#cluster .zone')).toHaveCount(5);
     expect(await page.locator('#cluster .rift').count()).toBeGreaterThan(0);
     await expect(page.locator('.cluster .sr')).toHaveText(/The network is partitioned: P1 P2 P3 \| P4 P5\./);
@@ -179,12 +179,12 @@ for (const way of WAYS) {
     await card.getByRole('combobox', { name: 'Block one direction to' }).selectOption('P5');
     await press('one way');
     await expect(card.getByRole('button', { name: 'one way' })).toBeDisabled();
-    await tab(page, 'lab');
+    await view(page, 'Cluster');
     await expect(page.locator('#cluster .blocked')).toHaveCount(1);
     await expect(page.locator('.cluster .sr')).toHaveText('The link from P3 to P5 is blocked.');
     await tab(page, 'network');
     await press('heal');
-    await tab(page, 'lab');
+    await view(page, 'Cluster');
     await expect(page.locator('#cluster .blocked')).toHaveCount(0);
     await tab(page, 'network');
     await expect(card.getByRole('button', { name: 'heal' })).toHaveAttribute('title', 'The network is not partitioned.');
@@ -234,7 +234,7 @@ for (const way of WAYS) {
 
 test('each drawn line partitions the cluster further, until it is healed', async ({ page }) => {
   await empty(page);
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   const cut = page.locator('.cluster-head').getByRole('button', { name: 'Partition network' });
   await page.locator('#cluster').evaluate((e) => e.scrollIntoView({ block: 'center' }));
   const across = async (first: string, second: string, shift: boolean) => {
@@ -271,7 +271,7 @@ test('each drawn line partitions the cluster further, until it is healed', async
 
 test('a process can be moved by dragging or arrow keys, and Tidy up resets it', async ({ page }) => {
   await empty(page);
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   const p1 = node(page, 'P1');
   await p1.evaluate((e) => e.scrollIntoView({ block: 'center' }));
   const ring = page.locator('.cluster-head').getByRole('button', { name: 'Tidy up' });
@@ -375,7 +375,7 @@ test('messages move from frame to frame', async ({ page }) => {
 test('each kind of message has its own shape, and hidden kinds are not drawn', async ({ page }) => {
   await start(page, '#lab=total-order&scenario=overtaking');
   await page.evaluate(() => window.lightcone.run(60));
-  await tab(page, 'lab');
+  await view(page, 'Cluster');
   const kinds = page.locator('.legend > span');
   await expect(kinds).toHaveText(['multicast', 'acknowledgement']);
   const shape = (i: number) => kinds.nth(i).locator('path').getAttribute('d');

@@ -11,6 +11,7 @@ import {
   inkIn,
   isSmall,
   load,
+  oneHidden,
   picture,
   place,
   records,
@@ -305,7 +306,7 @@ test('a lane collapses from its triangle and expands from the view menu', async 
   expect(await page.evaluate((id) => window.lightcone.locate(id), receive.id)).not.toBeNull();
   const menu = await viewMenu(page);
   await expect(menu.getByLabel('P1', { exact: true })).not.toBeChecked();
-  await expect(menu.locator('summary')).toHaveText('view (1 hidden)');
+  await expect(menu.locator('summary')).toHaveText(oneHidden(page));
   await menu.getByLabel('P1', { exact: true }).focus();
   await page.keyboard.press('Space');
   await expect(menu.getByLabel('P1', { exact: true })).toBeChecked();

@@ -15,10 +15,12 @@ async function closes(page: Page, button: Locator, key: 'Enter' | 'Space') {
   await expect.poll(() => focused(page)).not.toBe('BODY');
 }
 
-test('closing a panel moves the focus to another control', async ({ page }) => {
+test('closing a guide moves the focus to another control', async ({ page }) => {
   await atEnd(page);
-  await closes(page, page.getByRole('button', { name: /^Close inspector/i }), 'Enter');
-  await closes(page, page.getByRole('button', { name: /^Close rules/i }), 'Space');
+  for (const key of ['Enter', 'Space'] as const) {
+    await page.locator('.to-guide').click();
+    await closes(page, page.getByRole('button', { name: 'Close the guide' }), key);
+  }
 });
 
 test('focus survives closing a comparison, deleting a branch and closing the console', async ({ page }) => {

@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { PROGRAM_LAB } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
-import { type Point, atEnd, clock, drag, frames, halt, isSmall, place, records, ring, shownMs, start, still, tab, trace } from '../helpers.ts';
+import { type Point, atEnd, clock, drag, frames, halt, isSmall, oneHidden, place, records, ring, shownMs, start, still, tab, trace } from '../helpers.ts';
 
 const notice = (page: Page) => page.locator('.notice');
 const entry = (page: Page, name: string | RegExp) => page.getByRole('menuitem', { name });
@@ -106,7 +106,7 @@ test("clicking a process's name opens its menu", async ({ page }) => {
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes[1]!.status)).toBe('up');
   await tap(page, at);
   await entry(page, 'collapse this lane').click();
-  await expect(page.locator('.toolbar .menu > summary').first()).toContainText('1 hidden');
+  await expect(page.locator('.toolbar .menu > summary').first()).toHaveText(oneHidden(page));
   await frames(page);
   await tap(page, at);
   await expect(page.locator('.toolbar .menu > summary').first()).not.toContainText('hidden');

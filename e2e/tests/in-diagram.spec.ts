@@ -52,7 +52,7 @@ const ACTIONS: Action[] = [
   },
   {
     name: 'drop a received message and compare the branches', changes: 'the branch names',
-    from: atEnd, seen: both(textOf('.branch-menu summary'), textOf('.other-name')),
+    from: atEnd, seen: both(textOf('.branch-menu summary'), textOf('.other-name b')),
     steps: [
       {
         mouse: all(async (page) => { const { x, y } = await onArrow(page); await page.mouse.click(x, y); }, pickItem(/^go back and drop/)),
@@ -123,9 +123,10 @@ const ACTIONS: Action[] = [
     name: 'swap the diagram and panels', changes: 'the height of the panels',
     from: atEnd, seen: (page) => page.locator('.views').evaluate((e) => (e.getBoundingClientRect().height > 380 ? 'large' : 'small')),
     steps: [
-      { mouse: click(named('Swap with the diagram')), keys: key('v'), then: 'large' },
+      { mouse: all(click(at('.panels-menu summary')), click(named('Swap with the diagram'))), keys: key('v'), then: 'large' },
       { mouse: click(named('Swap with the diagram')), keys: key('v'), then: 'small' },
     ],
+    after: key('Escape'),
   },
   {
     name: 'answer a guide question', changes: 'the feedback',

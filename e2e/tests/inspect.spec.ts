@@ -274,7 +274,9 @@ test('the event table matches the trace', async ({ page }) => {
   shown.forEach((cells, i) => {
     const r = all[i]!;
     const stamped = r.vector !== undefined && r.vector !== null && Object.keys(r.vector).length > 0;
-    const what = r.kind === 'receive' && r.peer ? `${r.label} from ${r.peer}` : r.label;
+    // A request's label has its arguments as JSON, and the table has them as words.
+    const label = r.label.replace(/\{.*\}/, (args) => Object.entries(JSON.parse(args)).map((pair) => pair.join(' ')).join(', '));
+    const what = r.kind === 'receive' && r.peer ? `${label} from ${r.peer}` : label;
     if (r.kind === 'receive') expect(cells[4]).toMatch(/^["“].+["”] from P\d$/);
     expect(cells.slice(0, 5).map((cell) => cell.replace(/["“”]/g, ''))).toEqual([String(r.id), String(r.at_us / 1000), r.node ?? 'network', r.kind, what.replace(/["“”]/g, '')]);
     if (stamped) expect(cells[5]).toBe(String(r.lamport));

@@ -1,7 +1,7 @@
 // Reordering lanes, and view settings in links.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { type Point, atEnd, drag, frames, isSmall, place, ready, records, start, trace } from '../helpers.ts';
+import { type Point, atEnd, drag, frames, isSmall, oneHidden, place, ready, records, start, trace } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
@@ -94,8 +94,8 @@ test('a link restores the direction, collapsed lanes and search', async ({ page,
   await expect(fresh.getByLabel('Search events')).toHaveValue('kind:send "m1"');
   await expect(fresh.locator('.search .hits')).toHaveText(hits!);
   await expect(fresh.locator('#diagram')).toHaveClass(/down/);
-  await expect(menu.locator('summary')).toHaveText('view (1 hidden)');
-  await expect(fresh.locator('.toolbar .menu', { hasText: 'Expanded lanes' }).locator('summary')).toHaveText('view (1 hidden)');
+  await expect(menu.locator('summary')).toHaveText(oneHidden(page));
+  await expect(fresh.locator('.toolbar .menu', { hasText: 'Expanded lanes' }).locator('summary')).toHaveText(oneHidden(page));
   await other.close();
 });
 

@@ -6,7 +6,7 @@ import { atEnd, drag, frames, isSmall, place, records, ring, shownMs, start, tab
 const notice = (page: Page) => page.locator('.notice');
 
 async function setFour(page: Page) {
-  await tab(page, 'network');
+  await tab(page, 'setup');
   const processes = page.locator('.card.setup').getByLabel('processes', { exact: true });
   await processes.fill('4');
   await processes.press('Enter');
@@ -67,6 +67,7 @@ test("a toast's Undo button disappears after the next action", async ({ page }) 
   await atEnd(page);
   await setFour(page);
   const back = notice(page).getByRole('button', { name: 'Undo' });
+  await tab(page, 'network');
   await expect(back).toBeVisible();
   await page.getByRole('button', { name: 'Clear all faults and run until idle' }).click();
   await expect(back).toHaveCount(0);

@@ -60,7 +60,7 @@ test('a broken run can be compared with the correct protocol or another scenario
   }
   await page.locator('.compare').getByRole('button', { name: 'Close', exact: true }).click();
   await expect(page.locator('#other')).toHaveCount(0);
-  await page.getByRole('button', { name: 'compare…' }).click();
+  await page.getByRole('button', { name: 'compare runs' }).click();
   const dialog = page.getByRole('dialog', { name: 'Compare side by side' });
   await dialog.getByRole('combobox', { name: 'what differs' }).selectOption('False sharing, fixed');
   await dialog.getByRole('button', { name: 'Compare' }).click();
