@@ -98,6 +98,7 @@ fn a_sheet_file_gives_a_class_its_sheets_and_one_key() {
     let [pdf, key] = ["handout.pdf", "key.csv"].map(|name| file(name, ""));
     let make = |task: &str| lightcone(&["sheet", &plan(task), "--names", &names, "-o", &pdf, "--answers", &key]);
     let output = make(r#""lab":"mesi","kind":"states","points":10"#);
+    assert!(String::from_utf8_lossy(&output.stderr).contains("students can generate the key"));
     assert!(output.status.success(), "{}", complaint(&output));
     for (task, words) in [
         (r#""lab":"mesi","kind":"hold-back""#, "task 1: the mesi lab has no exercises of kind hold-back"),

@@ -103,7 +103,12 @@ test('an assignment is handed out, solved, handed in and graded', async ({ page,
   const table = run(cli, ['grade', info.outputPath('answers'), '-o', '-']);
   expect(table).toContain('Ada King,3,1,2,6,Ada-King.answer.json,\nAda King,3,1,2,6,link.txt,');
 
+  await openFile(page, 'corrected.md', HOMEWORK.replace('These clients', 'The clients'));
+  await expect(guide(page)).toContainText('The clients');
+  await expect(status, 'a corrected text keeps the solutions').toContainText('Done');
+
   await visit(page, link);
+  await expect(page.locator('.notice')).toContainText('The answer from Ada King solves 3 of 3 tasks.');
   await button(page, 'Next').click();
   await expect(page.getByText('Not consistent:')).toBeVisible();
   await button(page, 'Discard solution').click();

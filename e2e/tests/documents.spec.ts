@@ -59,6 +59,7 @@ test('a class gets a sheet each and one key, and a wrong file loses nothing', as
   await dialog.getByLabel('Open sheet file…').setInputFiles(file);
   await expect(dialog.getByRole('alert')).toContainText('class.csv: ');
   expect(await saved(page, 'Key (CSV)')).toMatch(/\nAda,1,1,6,.*\nZoë,2,2,10,/s);
+  expect(JSON.parse(await saved(page, 'Save sheet file')).seed, 'students cannot guess the seed').toBeGreaterThan(0);
   expect((await saved(page, 'Moodle XML')).match(/type="cloze"/g)).toHaveLength(4);
   expect(await saved(page, 'Save sheets (PDF)')).toMatch(/^%PDF/);
 });

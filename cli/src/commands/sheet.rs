@@ -62,9 +62,13 @@ pub(crate) fn command(Options { file, names, output, answers }: &Options) -> Res
             return Err(wrong(path, "this file contains no names"));
         }
     }
+    let is_guessable = plan.seed == Plan::default().seed;
     let mut handout = Handout::new(plan, &labs::all().collect::<Vec<_>>()).map_err(|what| wrong(file, what))?;
     while handout.generate_next().map_err(|what| wrong(file, what))? {}
-    paths.iter().flatten().zip(writers).try_for_each(|(path, write)| write_file(path, &write(&handout)))
+    paths.iter().flatten().zip(writers).try_for_each(|(path, write)| write_file(path, &write(&handout)))?;
+    let warning = "without a secret “seed”, students can generate the key themselves";
+    warn_about(&file.to_string_lossy(), is_guessable.then_some(warning));
+    Ok(())
 }
 
 fn writer(path: &Path, formats: &[(&str, Writer)]) -> Result<Writer, Failure> {

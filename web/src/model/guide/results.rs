@@ -64,6 +64,11 @@ impl Results {
         format!("lightcone.results.{}", source.key())
     }
 
+    /// The storage key under which a corrected version of an assignment finds the solutions so far.
+    pub(crate) fn title_key(guide: &Guide) -> Option<String> {
+        guide.is_assignment.then(|| format!("lightcone.assignment.{}", guide.title))
+    }
+
     /// From the stored form: the number of completed steps, and the index of the first step that is not.
     pub(crate) fn progress(stored: &str) -> (usize, usize) {
         let unseen = || stored.lines().take(1).flat_map(str::bytes).map(|code| code == Outcome::Unseen as u8);

@@ -6,7 +6,7 @@ use crate::model::guide::{GuideCommand, Player, PlayerRef, Results, Source, same
 use crate::model::link::{WRITTEN_CHARS_MAX, encode, quoted};
 use crate::platform;
 use lightcone_core::base::text::decode;
-use lightcone_core::base::words::shorten;
+use lightcone_core::base::words::{counted, shorten};
 use lightcone_guides::submission::Submission;
 use lightcone_guides::{Guide, Wrong, check, link};
 use std::cell::RefCell;
@@ -22,6 +22,20 @@ const ERRORS_MS: u32 = 600_000;
 
 pub(super) fn store_results(player: &Player) {
     platform::store(&Results::key(&player.source), &player.results.text());
+    // Someone else's answer is not the user's work.
+    let is_own = matches!(player.source, Source::File(_)) || player.source == Source::of_text(&player.guide.handout);
+    if let Some(key) = Results::title_key(&player.guide).filter(|_| is_own) {
+        platform::store(&key, &player.results.text());
+    }
+}
+
+/// Whose answer this is, and which tasks it does not solve.
+fn summary(answer: &Submission, guide: &Guide) -> String {
+    let grades = answer.grade(guide);
+    let solved = grades.iter().flatten().count();
+    let failures = (1..).zip(&grades).filter_map(|(n, grade)| Some(format!(" Task {n}: {}", grade.as_ref().err()?)));
+    let (name, tasks) = (shorten(&answer.name, 100), counted(grades.len() as u64, "task", "tasks"));
+    format!("The answer from {name} solves {solved} of {tasks}.{}", failures.take(ERRORS_MAX).collect::<String>())
 }
 
 /// Gets a guide's text and opens it.
@@ -99,7 +113,9 @@ impl App {
             platform::keep(STORED_TEXT, public);
         }
         let stored = platform::stored(&Results::key(&source));
-        let mut results = Results::parse(&guide, stored.as_deref().unwrap_or_default());
+        let earlier = || platform::stored(&Results::title_key(&guide)?).filter(|_| answer.is_none());
+        let mut results = Results::parse(&guide, &stored.clone().or_else(earlier).unwrap_or_default());
+        let summary = answer.as_ref().filter(|_| !restored).map(|answer| summary(answer, &guide));
         // An answer opens as it was handed in. Only a reload keeps the changes made since.
         if let Some(answer) = answer.filter(|_| !restored || stored.is_none()) {
             results.adopt(&guide, answer);
@@ -112,7 +128,13 @@ impl App {
         self.guidance.stored = may_store.then(|| player.results.clone());
         self.guidance.player = Some(PlayerRef(Rc::new(RefCell::new(player))));
         self.show_what_the_step_mentions();
-        if restored { Ok(()) } else { self.enter(step) }
+        if !restored {
+            self.enter(step)?;
+        }
+        if let Some(summary) = summary {
+            self.notices.info(summary);
+        }
+        Ok(())
     }
 
     pub(super) fn copy_guide_link(&mut self, ctx: &Context<Self>) {

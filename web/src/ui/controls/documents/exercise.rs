@@ -14,8 +14,7 @@ use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 const LEVELS: [(Level, &str); 3] = [(Level::One, "1"), (Level::Two, "2"), (Level::Three, "3")];
-const EDITIONS: [(Edition, &str); 2] =
-    [(Edition::Second, "2, with even answers"), (Edition::First, "1, for older keys")];
+const EDITIONS: [(Edition, &str); 2] = [(Edition::Second, "2 (current)"), (Edition::First, "1 (for printed keys)")];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {

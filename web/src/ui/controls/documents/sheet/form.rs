@@ -67,7 +67,7 @@ pub(super) fn view(plan: &Plan, model: &Model, on: &Callback<Msg>) -> Html {
 }
 
 /// Students who could guess the seed could generate the key.
-fn secret_seed() -> u64 {
+pub(super) fn secret_seed() -> u64 {
     (js_sys::Math::random() * js_sys::Number::MAX_SAFE_INTEGER) as u64
 }
 
