@@ -29,7 +29,8 @@ function refresh() {
   const { notes, next } = page.querySelector('.speaker-controls').dataset;
   const text = page.querySelector('.guide');
   const hasMore = text.scrollTop + text.clientHeight < text.scrollHeight - 2;
-  show('slide', text.innerText.replace(/\n+/g, '\n'));
+  const current = [...text.querySelectorAll(':scope > :not(.earlier)')].filter((part) => part.checkVisibility());
+  show('slide', current.map((part) => part.innerText).join('\n').replace(/\n+/g, '\n').trim());
   show('notes', notes || 'This step has no notes.');
   show('next', hasMore ? 'The rest of this text' : (next ?? 'This is the last step.'));
   const diagram = page.querySelector('#diagram');
