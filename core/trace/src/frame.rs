@@ -70,6 +70,11 @@ impl Band {
             None => text,
         }
     }
+
+    /// The text of a band whose number counts phases, such as "follower (term 2)".
+    pub fn text_in(&self, phase: &str) -> String {
+        self.number.map_or_else(|| self.text(), |number| format!("{} ({phase} {number})", self.word))
+    }
 }
 
 /// A cell of a table.

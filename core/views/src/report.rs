@@ -58,6 +58,9 @@ pub fn answer(run: &Run, [a, b]: &[String; 2]) -> Option<String> {
     let (va, vb, trace) = (vector(&of_a), vector(&of_b), run.trace());
     Some(if first == second {
         "No. An event does not happen before itself.".into()
+    } else if trace.record(first).node == trace.record(second).node {
+        let (verdict, earlier) = if first < second { ("Yes", a) } else { ("No", b) };
+        format!("{verdict}. Both events happen at the same process, where {earlier} comes first.")
     } else if causality::happened_before(trace, first, second) {
         format!("Yes. There is a causal path: {}. The clocks agree: {va} < {vb}.", path(run, first, second))
     } else if causality::happened_before(trace, second, first) {

@@ -122,6 +122,14 @@ fn every_loss_rejection_and_election_has_an_answer() {
 }
 
 #[test]
+fn a_second_delivery_is_explained_by_the_first() {
+    let run = played("queue/consumer-crash");
+    let is_second = |id: &u32| run.trace().record(*id).kind == Kind::Receive && run.label(*id).contains("(no. 2)");
+    let found = run.explain((0..run.trace().len()).find(is_second).expect("a second delivery")).expect("an answer");
+    assert_eq!(found.sentence, "p1-1 is delivered again because w1 has received it but has not acknowledged it.");
+}
+
+#[test]
 fn every_switch_fails_in_three_steps_on_adjacent_lanes() {
     for (spec, switch) in LABS.iter().flat_map(|lab| lab.spec().switches.iter().map(|switch| (lab.spec(), switch))) {
         let mut run = run(labs::parse(&spec.scenario(switch.scenario).expect(switch.name).json()).expect(switch.name));

@@ -84,10 +84,8 @@ pub fn message(run: &Run, id: MessageId) -> String {
 
 /// A band's text, naming the phase if its number is one: "follower (term 0)".
 pub fn band_label(run: &Run, band: Band) -> String {
-    match (run.scenario().lab.spec().phases, band.number) {
-        (Some(phases), Some(number)) if phases.counts(band.word) => format!("{} ({} {number})", band.word, phases.word),
-        _ => band.text(),
-    }
+    let phases = run.scenario().lab.spec().phases.filter(|phases| phases.counts(band.word));
+    phases.map_or_else(|| band.text(), |phases| band.text_in(phases.word))
 }
 
 /// The lines of an event's tooltip.

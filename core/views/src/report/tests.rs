@@ -35,6 +35,7 @@ fn the_textbook_run_is_one_figure_and_its_questions_get_reasons() {
     let path = "P1.1 → P1.2 → P2.1 → P2.3 → P3.2. The clocks agree: (1, 0, 0) < (2, 3, 2).";
     assert_eq!(ask("P1.1", "P3.2"), format!("Yes. There is a causal path: {path}"));
     assert_eq!(ask("P3.2", "P1.1"), format!("No, P1.1 happened before P3.2: {path}"));
+    assert_eq!(ask("P1.2", "P1.1"), "No. Both events happen at the same process, where P1.1 comes first.");
     assert!(ask("P1.3", "P3.2").ends_with("(2, 3, 2), the clock (3, 0, 0) is larger for P1 and smaller for P3."));
     assert_eq!([ask("P1.1", "P1.99"), ask("P1.0", "P1.1"), ask("P9.1", "P1.1")], ["", "", ""]);
 }

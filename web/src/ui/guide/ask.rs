@@ -57,9 +57,15 @@ fn verdict(progress: &Progress, answer: &Answer) -> Html {
     match progress.verdict {
         Verdict::Open => html! {},
         Verdict::Wrong => html! { <b class="cross">{ format!("“{}” is not correct.", progress.given.join(", ")) }</b> },
-        Verdict::Right => html! { <b class="tick">{ format!("Correct: {}.", answer.text()) }</b> },
-        Verdict::Shown => html! { <b>{ format!("The answer is {}.", answer.text()) }</b> },
+        Verdict::Right => html! { <b class="tick">{ format!("Correct: {}", ended(answer)) }</b> },
+        Verdict::Shown => html! { <b>{ format!("The answer is {}", ended(answer)) }</b> },
     }
+}
+
+/// The answer as the end of a sentence. A message's text may have its own punctuation.
+fn ended(answer: &Answer) -> String {
+    let text = answer.text();
+    if text.ends_with(['.', '?', '!']) { text } else { text + "." }
 }
 
 fn fields(

@@ -10,7 +10,7 @@ use lightcone_base::json::millis_text;
 use lightcone_kit::words::names;
 use lightcone_protocol::Inquiry;
 use lightcone_trace::why::{ARROWS_MAX, Explanation, Question, Topic};
-use lightcone_trace::{MessageId, NodeId};
+use lightcone_trace::{Kind, MessageId, NodeId};
 
 type Inq<'a> = Inquiry<'a, Queue>;
 
@@ -21,13 +21,22 @@ pub(super) const fn question(id: Id) -> Question {
 
 pub(crate) fn event(inq: &Inq<'_>) -> Option<Explanation> {
     let with_deliveries = |id| inq.reason(&[vec![inq.arrow()], deliveries(inq, id)].concat());
+    // What a consumer did with the earlier delivery explains a later one.
+    let again = |before: &Inq<'_>, id| unacknowledged(before, id, "is delivered again").at(Some(inq.id));
+    if let Some(arrow) = inq.arrow().filter(|_| matches!(inq.record().kind, Kind::Send | Kind::Receive))
+        && let (m, Message::Answer { answer: Answer::Delivered { item, .. }, .. }) = inq.message(arrow)
+        && let before = inq.until(m.send - 1)
+        && !deliveries(&before, item.id).is_empty()
+    {
+        return Some(again(&before, item.id).with_arrow(arrow));
+    }
     match inq.note()? {
         Note::Moved(moved) => match (moved.to, moved.because) {
             (Place::Dead, _) => Some(dead(inq, moved.id, moved.receives)),
             (Place::Delayed, _) => inq.reason(&[inq.arrow(), produced(inq, moved.id)]),
             (_, Because::Expired) => Some(unacknowledged(inq, moved.id, "becomes visible again after its timeout")),
             (_, Because::Returned) => with_deliveries(moved.id),
-            (_, Because::Delivered) if moved.receives > 1 => with_deliveries(moved.id),
+            (_, Because::Delivered) if moved.receives > 1 => Some(again(inq, moved.id)),
             _ => None,
         },
         Note::Asked(asked) => match (asked.fate, &asked.ask) {

@@ -42,7 +42,7 @@ pub(super) fn panel(ctx: &Ctx, servers: &[Saw<'_>]) -> Panel {
         let stands = server.and_then(|_| band(ctx, i as NodeId, seen));
         MatrixRow {
             head: ctx.names[i].clone(),
-            says: stands.map_or_else(|| "down".into(), |band| band.text()),
+            says: stands.map_or_else(|| "down".into(), |band| band.text_in("term")),
             tone: stands.map(|band| band.tone),
             why: server
                 .filter(|s| matches!(s.role, Standing::Leader | Standing::Candidate))

@@ -40,7 +40,7 @@ pub(super) fn logs(ctx: &Ctx, seen: &[Saw<'_>]) -> Panel {
         let pins = server.map(|s| Pin { before, says: format!("committed {}", s.committed), look: PinLook::Line });
         MatrixRow {
             head: ctx.names[i].clone(),
-            says: stands.map_or_else(|| "down".into(), |band| band.text()),
+            says: stands.map_or_else(|| "down".into(), |band| band.text_in("epoch")),
             tone: stands.map(|band| band.tone),
             cells,
             why: server.filter(|s| s.leader(i as u16) == Some(i as u16)).map(|_| Topic::Elected.about(i as u16, 0)),

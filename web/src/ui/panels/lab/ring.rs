@@ -215,7 +215,7 @@ fn legend(member: &RingMember, i: usize, count: usize) -> Html {
         <g class={classes!("legend", format!("tone{}", member.tone), class(member.mark))}>
             <rect x={format_number(x)} y={format_number(y - 4.5)} width="9" height="9" rx="2" />
             <text x={format_number(x + 15.0)} y={format_number(y + NAME * 0.35)} font-size={format_number(NAME)}>
-                <tspan class="label">{ &member.name }</tspan>{ format!(" {share} {stands}") }
+                <tspan class="label">{ &member.name }</tspan>{ format!(": {share} {stands}") }
             </text>
         </g>
     }
