@@ -1,7 +1,7 @@
 // Runs that the user makes: drawn by hand, or typed and compared under two settings.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { drag, frames, header, isSmall, place, records, start, type Point } from '../helpers.ts';
+import { drag, frames, header, isSmall, place, records, start, view, type Point } from '../helpers.ts';
 
 /** The point on a lane at a fraction of the diagram's width. */
 async function on(page: Page, lane: number, share: number): Promise<Point> {
@@ -49,6 +49,18 @@ test('a textbook figure is drawn, renamed, moved and trimmed', { tag: '@phone' }
   await expect.poll(() => arrows(page)).toEqual(['ping P1→P2']);
   await page.keyboard.press('Control+z');
   await expect.poll(() => arrows(page)).toHaveLength(2);
+});
+
+test('a comparison shows how Raft ends with and without PreVote', async ({ page }) => {
+  await start(page, '#lab=raft-lock&scenario=disruptive');
+  await page.getByRole('button', { name: 'compare runs' }).click();
+  await page.getByRole('dialog').getByRole('combobox', { name: 'what differs' }).selectOption('prevote');
+  await page.getByRole('button', { name: 'Compare', exact: true }).click();
+  await page.getByRole('button', { name: 'Show outcome' }).click();
+  await view(page, 'Logs');
+  const leader = (setting: string) => page.getByRole('region', { name: `Logs, prevote: ${setting}` }).getByRole('row', { name: /leader/ });
+  await expect(leader('off')).toContainText('S5leader (term 5)');
+  await expect(leader('on')).toContainText('S1leader (term 1)');
 });
 
 test('a typed sequence is compared under MESI and MOESI', { tag: '@phone' }, async ({ page }) => {

@@ -23,7 +23,7 @@ impl Tables {
             for (n, (head, cells)) in rows.iter().enumerate() {
                 let repeats = rows[..n].iter().filter(|(other, _)| other == head).count();
                 let row = index_of(&mut tables.rows, (head.clone(), repeats));
-                for (column, text) in cells {
+                for (column, text) in cells.iter().filter(|(_, text)| !text.is_empty()) {
                     let column = index_of(&mut tables.columns, column.clone());
                     tables.cells.entry((row, column)).or_default()[side].clone_from(text);
                 }
@@ -69,7 +69,10 @@ fn rows_of(panel: &Panel) -> Vec<(String, Vec<(String, String)>)> {
         }
         Panel::Matrix { columns, rows, .. } => Vec::from_iter(rows.iter().map(|row| {
             let texts = row.cells.iter().flat_map(|cell| {
-                let text = if cell.text.is_empty() { String::new() } else { format!("{} {}", cell.text, cell.word) };
+                // A number, such as a term, needs the entry's state beside it. The content would not fit twice.
+                let is_number = cell.text.starts_with(|c: char| c.is_ascii_digit());
+                let state = cell.word.split(':').next().filter(|_| is_number);
+                let text = state.map_or_else(|| cell.text.clone(), |state| format!("{} {state}", cell.text));
                 std::iter::repeat_n(text, cell.span.max(1).into())
             });
             let cells = [("state".into(), row.says.clone())].into_iter().chain(columns.iter().cloned().zip(texts));

@@ -49,11 +49,32 @@ pub(crate) fn mark_difference(
         let line = Shape::Line { from: first.0, to: first.1, width: 1.6, dash: Some((5.0, 4.0)) };
         scene.items.insert(1, put(line, 1.0));
     }
-    let square = |at: Point| {
-        let (l, r, t, b) = (at.0 - SQUARE_PX, at.0 + SQUARE_PX, at.1 - SQUARE_PX, at.1 + SQUARE_PX);
-        Shape::Path { points: vec![(l, t), (r, t), (r, b), (l, b), (l, t)], width: 1.5 }
-    };
     let own = scene.events.iter().filter(|e| !e.folded && alone.contains(&e.id));
-    let squares: Vec<Item> = own.map(|e| put(square(e.at), 0.9)).collect();
-    scene.items.extend(squares);
+    let outline =
+        |((l, t), (r, b)): Corners| Shape::Path { points: vec![(l, t), (r, t), (r, b), (l, b), (l, t)], width: 1.5 };
+    let boxes = boxes(own.map(|e| e.at));
+    scene.items.extend(boxes.into_iter().map(|corners| put(outline(corners), 0.9)));
+}
+
+/// The top left and the bottom right.
+type Corners = (Point, Point);
+
+/// A box around each point. Boxes that would overlap become one, so that they hide nothing.
+fn boxes(points: impl Iterator<Item = Point>) -> Vec<Corners> {
+    let mut boxes: Vec<Corners> = Vec::new();
+    for (x, y) in points {
+        let (mut min, mut max) = ((x - SQUARE_PX, y - SQUARE_PX), (x + SQUARE_PX, y + SQUARE_PX));
+        while let Some(i) = boxes.iter().position(|(a, b)| a.0 < max.0 && min.0 < b.0 && a.1 < max.1 && min.1 < b.1) {
+            let (a, b) = boxes.swap_remove(i);
+            (min, max) = ((min.0.min(a.0), min.1.min(a.1)), (max.0.max(b.0), max.1.max(b.1)));
+        }
+        boxes.push((min, max));
+    }
+    boxes
+}
+
+#[test]
+fn overlapping_boxes_merge_and_distant_ones_do_not() {
+    let points = [(10.0, 10.0), (40.0, 10.0), (10.0, 50.0), (25.0, 12.0)];
+    assert_eq!(boxes(points.into_iter()), [((1.5, 41.5), (18.5, 58.5)), ((1.5, 1.5), (48.5, 20.5))]);
 }

@@ -43,7 +43,8 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
         counted(compare.frame.position, "event", "events"),
         millis_text(compare.now_us(s.view_us()) as u64)
     );
-    let swap = compare.other;
+    let (swap, on) = (compare.other, props.on.clone());
+    let show_outcome = move |_| [Command::Edge { end: true }, Command::Fit].into_iter().for_each(|step| on.emit(step));
     let (wheel, down, moved) = handles(props, &last, &pressed);
     let click = clicks(props, &pressed);
     let leave = props.on.reform(|_: PointerEvent| Command::Look(look::ViewCommand::HoverBelow(None)));
@@ -56,6 +57,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
                     <button onclick={command(BranchCommand::ToDifference)} disabled={compare.first.is_none()}
                         title={if compare.first.is_none() { "The two runs are identical." } else { "Go to the point where the runs diverge" }}>
                         { "Go to first difference" }</button>
+                    <button onclick={show_outcome} title="Show both runs whole, with the tables as they are at the end">{ "Show outcome" }</button>
                     <button onclick={command(BranchCommand::Enter(swap))} title="Make the other run the current one, so that you can change it">{ "Swap sides" }</button>
                     <button onclick={command(BranchCommand::Compare(None))} title="Close the comparison (Esc)">{ "Close" }</button>
                 </div>

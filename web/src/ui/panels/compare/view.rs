@@ -4,6 +4,9 @@ use crate::model::Model;
 use crate::model::branches::tables::Tables;
 use yew::prelude::*;
 
+/// Tables with at most this many rows fit above each other, where each has the whole width.
+const STACKED_ROWS_MAX: usize = 2;
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
@@ -20,7 +23,7 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
         text => html! { <td><mark>{ if text.is_empty() { "–" } else { text } }</mark></td> },
     };
     html! {
-        <div class="compared">
+        <div class={classes!("compared", (tables.rows.len() <= STACKED_ROWS_MAX).then_some("stacked"))}>
             for (side, name) in names.iter().enumerate() {
                 <div class="scroll" tabindex="0" role="region" aria-label={format!("{}, {name}", props.title)}>
                     <table class="matrix">
