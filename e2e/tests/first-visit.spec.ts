@@ -5,7 +5,7 @@ import { clock, picture, ready, start, tab } from '../helpers.ts';
 import { brotliCompressSync, constants } from 'node:zlib';
 
 /** Size limit for wasm, scripts, styles and HTML, in bytes at brotli quality 9. Quality 11 is an eighth smaller but 15 times slower. */
-const PROGRAM_MAX = 2_020_000;
+const PROGRAM_MAX = 2_310_000;
 const QUICK = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
 
 test('a first visit starts playing, and its controls work', { tag: '@phone' }, async ({ page }) => {
