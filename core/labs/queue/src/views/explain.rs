@@ -21,14 +21,18 @@ pub(super) const fn question(id: Id) -> Question {
 
 pub(crate) fn event(inq: &Inq<'_>) -> Option<Explanation> {
     let with_deliveries = |id| inq.reason(&[vec![inq.arrow()], deliveries(inq, id)].concat());
-    // What a consumer did with the earlier delivery explains a later one.
-    let again = |before: &Inq<'_>, id| unacknowledged(before, id, "is delivered again").at(Some(inq.id));
+    // What a consumer did with the previous delivery explains the next one, if it had arrived by then.
+    let again = |before: &Inq<'_>, id| {
+        before.arrival(*deliveries(before, id).first()?)?;
+        Some(unacknowledged(before, id, "is delivered again").at(Some(inq.id)))
+    };
+    // After a partition, a second owner may deliver without knowing of the first. Its count is then still 1.
     if let Some(arrow) = inq.arrow().filter(|_| matches!(inq.record().kind, Kind::Send | Kind::Receive))
-        && let (m, Message::Answer { answer: Answer::Delivered { item, .. }, .. }) = inq.message(arrow)
-        && let before = inq.until(m.send - 1)
-        && !deliveries(&before, item.id).is_empty()
+        && let (m, Message::Answer { answer: Answer::Delivered { item, delivery, .. }, .. }) = inq.message(arrow)
+        && delivery.count > 1
+        && let Some(found) = again(&inq.until(m.send - 1), item.id)
     {
-        return Some(again(&before, item.id).with_arrow(arrow));
+        return Some(found.with_arrow(arrow));
     }
     match inq.note()? {
         Note::Moved(moved) => match (moved.to, moved.because) {
@@ -36,7 +40,7 @@ pub(crate) fn event(inq: &Inq<'_>) -> Option<Explanation> {
             (Place::Delayed, _) => inq.reason(&[inq.arrow(), produced(inq, moved.id)]),
             (_, Because::Expired) => Some(unacknowledged(inq, moved.id, "becomes visible again after its timeout")),
             (_, Because::Returned) => with_deliveries(moved.id),
-            (_, Because::Delivered) if moved.receives > 1 => Some(again(inq, moved.id)),
+            (_, Because::Delivered) if moved.receives > 1 => again(inq, moved.id).or_else(|| with_deliveries(moved.id)),
             _ => None,
         },
         Note::Asked(asked) => match (asked.fate, &asked.ask) {
