@@ -2,10 +2,11 @@
 
 use super::{all_kinds, hold, recipe};
 use crate::common::{all_cases, cases};
+use lightcone_core::labs;
 use lightcone_core::tables::ExerciseKind;
 use lightcone_core::views::diagram::svg::write_plain;
 use lightcone_core::views::diagram::theme::Theme;
-use lightcone_core::views::exercise::{Edition, Exercise, Message, Recipe};
+use lightcone_core::views::exercise::{Edition, Exercise, Level, Message, Recipe};
 
 type Point = (f64, f64);
 
@@ -154,6 +155,13 @@ fn sheets_of_edition_1_are_correct_and_legible() {
 #[test]
 fn sheets_of_edition_2_are_correct_legible_and_even() {
     check(Edition::Second);
+}
+
+#[test]
+fn a_long_arrow_keeps_clear_of_the_event_just_before_its_target() {
+    let lab = labs::find("causal-multicast").expect("a lab");
+    let exercise = Exercise::random(lab, recipe(ExerciseKind::Order, Level::Three, 271)).expect("an exercise");
+    assert_eq!(measure(&exercise), [""; 0]);
 }
 
 /// Lecturers hold printed keys. If this fails, restore the old behaviour and add an edition; do not change the sums.

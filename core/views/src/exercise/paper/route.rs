@@ -5,6 +5,8 @@ use crate::document::place::{distance, distance_to_path};
 
 /// Minimum distance from the centre of an event to an unrelated arrow. It leaves 6 px of paper between them.
 pub(super) const CLEAR: f32 = 11.0;
+/// Minimum distance between two events on a lane. Any closer, and an arrow to one cannot avoid the other.
+const APART: f32 = CLEAR + 3.0;
 /// Shifts to try, in steps between events. All are below half a step, so events keep their order.
 const SHIFTS: [f32; 7] = [0.0, 0.1, -0.1, 0.2, -0.2, 0.3, -0.3];
 /// Positions of a Bézier handle relative to its end, as fractions of the arrow's width and height. The first makes
@@ -40,7 +42,9 @@ pub(super) fn shift_events(events: &mut [Point], arrows: &[(usize, usize)], step
             arrows.iter().map(of_arrow).sum()
         };
         if conflicts(&events[moved].0) > 0 {
-            let best = SHIFTS.iter().map(|shift| homes[moved] + shift * step).min_by_key(conflicts);
+            let others = || events.iter().enumerate().filter(|(i, event)| *i != moved && event.1 == events[moved].1);
+            let has_room = |x: &f32| others().all(|(_, event)| (event.0 - x).abs() >= APART);
+            let best = SHIFTS.iter().map(|shift| homes[moved] + shift * step).filter(has_room).min_by_key(conflicts);
             events[moved].0 = best.unwrap_or(homes[moved]);
         }
     }
