@@ -207,10 +207,12 @@ export const faults = textOf('.faults .status');
 /** Whether the run is playing. */
 export const moving = async (page: Page) => {
   const before = await shownTime(page);
-  await frames(page);
-  await frames(page);
-  await frames(page);
-  return (await shownTime(page)) === before ? 'paused' : 'playing';
+  // During playback the time is shown only a few times a second, so no number of frames proves a pause.
+  for (;;) {
+    await frames(page);
+    if ((await shownTime(page)) !== before) return 'playing';
+    if (await named('Play')(page).isVisible()) return 'paused';
+  }
 };
 /** The process names in lane order, from top to bottom. */
 export const lanes = async (page: Page) => {

@@ -230,7 +230,7 @@ test('links in a guide select events and point at panels', async ({ page }) => {
   await button(page, 'P1\'s very first event').click();
   await tab(page, 'inspect');
   await expect(page.locator('.inspector')).toContainText('P1: local event');
-  await button(page, 'inspector').click();
+  await button(page, 'Why? tab').click();
   await expect(page.locator('.page')).toHaveAttribute('data-point', 'inspect');
 });
 

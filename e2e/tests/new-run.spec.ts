@@ -1,7 +1,7 @@
 // Runs that the user makes: drawn by hand, or typed and compared under two settings.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { drag, frames, header, isSmall, place, records, start, view, type Point } from '../helpers.ts';
+import { drag, frames, header, isSmall, place, records, start, type Point } from '../helpers.ts';
 
 /** The point on a lane at a fraction of the diagram's width. */
 async function on(page: Page, lane: number, share: number): Promise<Point> {
@@ -57,7 +57,7 @@ test('a comparison shows how Raft ends with and without PreVote', async ({ page 
   await page.getByRole('dialog').getByRole('combobox', { name: 'what differs' }).selectOption('prevote');
   await page.getByRole('button', { name: 'Compare', exact: true }).click();
   await page.getByRole('button', { name: 'Show outcome' }).click();
-  await view(page, 'Logs');
+  await page.getByRole('tab', { name: 'Logs ≠' }).click();
   const leader = (setting: string) => page.getByRole('region', { name: `Logs, prevote: ${setting}` }).getByRole('row', { name: /leader/ });
   await expect(leader('off')).toContainText('S5leader (term 5)');
   await expect(leader('on')).toContainText('S1leader (term 1)');

@@ -1,6 +1,6 @@
 // Playback, stepping and seeking.
 import { expect, test } from '../fixtures.ts';
-import { atEnd, clock, count, dragSlider, frames, isSmall, nowX, picture, records, shownMs, start, still } from '../helpers.ts';
+import { atEnd, clock, count, dragSlider, empty, frames, isSmall, nowX, picture, records, shownMs, start, still } from '../helpers.ts';
 
 test('playback starts automatically', async ({ page }) => {
   await start(page);
@@ -51,11 +51,13 @@ test('pause and play by button and by space', async ({ page }) => {
 });
 
 test('Space after a click starts playback instead of repeating the click', async ({ page }) => {
-  await still(page);
+  // In a run with a known future, the action would play on by itself, and Space would pause it.
+  await empty(page);
   await page.getByRole('button', { name: 'crash P1', exact: true }).click();
-  await expect.poll(async () => (await records(page, 'crash')).length).toBe(1);
+  await expect(page.getByRole('button', { name: 'restart P1', exact: true })).toBeVisible();
+  expect(await shownMs(page)).toBe(0);
   await page.keyboard.press('Space');
-  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
+  await expect.poll(() => shownMs(page)).toBeGreaterThan(0);
   expect(await records(page, 'restart')).toEqual([]);
 });
 
