@@ -50,11 +50,12 @@ function find(selector: string, name: string | null): Place | null {
   for (const e of document.querySelectorAll<HTMLElement>(selector)) {
     const called = [e.getAttribute('aria-label'), e.textContent?.trim()];
     if (name !== null && !called.includes(name)) continue;
-    e.scrollIntoView({ block: 'center' });
     const box = e.getBoundingClientRect();
     const at = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
     // An element on top would intercept the click.
     if (box.width > 0 && box.height > 0 && e.contains(document.elementFromPoint(at.x, at.y))) return at;
+    // For the next attempt. Scroll only if necessary, since WebKit may undo it before the click arrives.
+    e.scrollIntoView({ block: 'center' });
   }
   return null;
 }
@@ -150,8 +151,13 @@ test('a guide opens, and a background search finds a failing run', async ({ engi
   await expect.poll(() => text(engine, 'section.guide')).not.toBe('');
   await open(engine, site, '#lab=total-order&scenario=concurrent');
   await engine.press('Home');
+  // In maximised panels, the form needs no scrolling.
+  await engine.press('w');
+  await expect.poll(() => engine.run(() => !!document.querySelector('.page.whole'))).toBe(true);
   await click(engine, '.tab[data-tab="explore"]');
   await click(engine, '.explore label', 'no acks');
   await click(engine, '.explore button', 'Start');
   await expect.poll(() => text(engine, '.explore .came'), { timeout: 60_000 }).toMatch(/^Run [\d,]+ violates a rule\.$/);
+  // The layout is stored, and the tests share one page.
+  await engine.run(() => localStorage.clear());
 });
