@@ -91,7 +91,10 @@ impl Sheet<'_> {
             let share = if arrow.link { 0.55 } else { (end.at_us - send.at_us) as f32 / flight };
             // A message lost on arrival gets its cross just before the lane, however long the arrow is.
             let most = (1.0 - self.gap * LOST_BEFORE / (goal - from.1).abs().max(1.0)).max(0.5);
-            (self.x_of(arrow.end), self.off_lanes(send.node, from.1 + (goal - from.1) * share.clamp(0.1, most)))
+            (
+                self.x_of(arrow.end),
+                self.off_lanes((self.lane(send.node), goal), from.1 + (goal - from.1) * share.clamp(0.1, most)),
+            )
         } else {
             (self.x_of(arrow.end), goal)
         };
@@ -124,11 +127,13 @@ impl Sheet<'_> {
         Some(Line { from, to, sender: send.node, alpha, dash, lost, taken_in, place })
     }
 
-    /// Moves a lost message's cross back towards its sender if it is on a lane, where it would look like a crash.
-    fn off_lanes(&self, sender: NodeId, y: f32) -> f32 {
-        let (start, clear) = (self.lane(sender), self.gap * LOST_BEFORE);
-        let touched = self.scene.lanes.iter().find(|&&lane| lane != start && (lane - y).abs() < clear);
-        touched.map_or(y, |lane| lane + clear.min((start - lane).abs() / 2.0).copysign(start - lane))
+    /// Moves a lost message's cross past a lane that it only crosses. On the lane it would look like a crash, and just
+    /// before it like a message to that process.
+    fn off_lanes(&self, (start, goal): (f32, f32), y: f32) -> f32 {
+        let clear = self.gap * LOST_BEFORE;
+        let is_crossed = |lane: f32| start.min(goal) < lane && lane < start.max(goal);
+        let touched = self.scene.lanes.iter().find(|&&lane| is_crossed(lane) && (lane - y).abs() < clear);
+        touched.map_or(y, |lane| lane + clear.min((goal - lane).abs() / 2.0).copysign(goal - lane))
     }
 
     fn is_key_arrow(&self, arrow: &ArrowPlace) -> bool {
