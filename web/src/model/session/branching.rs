@@ -359,7 +359,9 @@ impl Session {
         let _ = session.set_kept(&saved.look);
         if let Some((other, variant)) = saved.compared {
             session.compare_with(Some(other));
-            session.compare.iter_mut().for_each(|compare| compare.variant.clone_from(&variant));
+            if let Some(compare) = &mut session.compare {
+                compare.variant = variant;
+            }
         }
         session
     }

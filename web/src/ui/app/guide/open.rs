@@ -21,11 +21,13 @@ const ERRORS_MAX: usize = 4;
 const ERRORS_MS: u32 = 600_000;
 
 pub(super) fn store_results(player: &Player) {
-    platform::store(&Results::key(&player.source), &player.results.text());
+    let text = player.results.text();
+    platform::store(&Results::key(&player.source), &text);
     // Someone else's answer is not the user's work.
-    let is_own = matches!(player.source, Source::File(_)) || player.source == Source::of_text(&player.guide.handout);
-    if let Some(key) = Results::title_key(&player.guide).filter(|_| is_own) {
-        platform::store(&key, &player.results.text());
+    if let Some(key) = Results::title_key(&player.guide)
+        && (matches!(player.source, Source::File(_)) || player.source == Source::of_text(&player.guide.handout))
+    {
+        platform::store(&key, &text);
     }
 }
 

@@ -136,8 +136,10 @@ impl Component for SheetDialog {
 
     fn create(ctx: &Context<Self>) -> Self {
         let kept = platform::kept(STORED).iter().find_map(|json| Plan::parse(json).ok());
-        let tasks = vec![form::new_task(&ctx.props().model.get(), 0)];
-        let plan = kept.unwrap_or_else(|| Plan { tasks, seed: form::secret_seed(), ..Plan::default() });
+        let plan = kept.unwrap_or_else(|| {
+            let tasks = vec![form::new_task(&ctx.props().model.get(), 0)];
+            Plan { tasks, seed: form::secret_seed(), ..Plan::default() }
+        });
         let mut dialog = SheetDialog::default();
         // This also stores a new seed, without which the key could not be made again.
         if let Err(what) = dialog.set(ctx, plan, false) {
