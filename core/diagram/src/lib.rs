@@ -33,8 +33,9 @@ pub mod violation_summary;
 pub use axis::{Axis, LOGICAL_STEP};
 pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
 pub use layout::{
-    HistoryGeometry, HistoryViewport, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogGeometry, LogViewport,
-    is_dense, lay_out, lay_out_history, lay_out_log, tear_edges, trim_judgements, visible_records,
+    HistoryGeometry, HistoryViewport, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport,
+    LogGeometry, LogViewport, is_dense, lay_out, lay_out_history, lay_out_log, tear_edges, trim_judgements,
+    visible_records,
 };
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
 pub use overview::{Overview, lay_out_overview};

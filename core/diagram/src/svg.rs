@@ -12,7 +12,7 @@ use super::tooltips;
 use animation::Animation;
 use lightcone_consistency::{History, describe_operation};
 use lightcone_engine::Run;
-use lightcone_log_import::Execution;
+use lightcone_log_import::{ClockKind, Execution};
 use lightcone_trace::{NONE, RecordId};
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -217,14 +217,20 @@ pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str
                 .map(|(host, entry)| format!("{}: {entry}", execution.hosts[host as usize]))
                 .collect();
             let fields = event.fields.iter().map(|(name, value)| format!("{name}: {value}"));
-            let mut lines = vec![event.text.to_string(), format!("{}, line {}", host(n), event.line), clock.join(", ")];
+            let mut lines = vec![event.text.to_string(), format!("{}, line {}", host(n), event.line)];
+            lines.extend((execution.clocks != ClockKind::Inferred).then(|| clock.join(", ")));
             lines.extend(fields);
             (format!("data-event=\"{n}\" data-line=\"{}\"", event.line), lines)
         }
         ShapeOwner::Arrow(place) => {
             let arrow = &scene.arrows[place];
-            let to = arrow.end.map_or("", |end| host(end));
-            (format!("data-message=\"{}\"", arrow.message), vec![format!("{} to {to}", host(arrow.origin))])
+            let mut title = match arrow.end {
+                Some(end) if end == arrow.origin => format!("to {}", host(end)),
+                Some(end) => format!("{} to {}", host(arrow.origin), host(end)),
+                None => format!("from {}", host(arrow.origin)),
+            };
+            title += if execution.clocks == ClockKind::Inferred { " (inferred)" } else { "" };
+            (format!("data-message=\"{}\"", arrow.message), vec![title])
         }
     })
 }

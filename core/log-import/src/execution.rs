@@ -1,6 +1,7 @@
 //! One execution in a log, and the validation of its clocks.
 
 use super::clock::VectorClock;
+use super::clockless::{Band, EventOrder, InferredMessage};
 
 /// An event of a log. Kept compact, since there can be hundreds of thousands.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,6 +53,8 @@ pub enum ClockKind {
     Messages,
     /// Only Lamport clocks. Across hosts, they can rule out happened-before but never prove it.
     Lamport,
+    /// No clocks. Messages are guessed from the wording, and events that they do not link have no known relation.
+    Inferred,
 }
 
 /// One run of the logged program.
@@ -59,19 +62,25 @@ pub enum ClockKind {
 pub struct Execution {
     /// The delimiter's `trace` group, if it has one.
     pub label: String,
-    /// In order of their first events.
+    /// In order of their first events, or by name for [`ClockKind::Inferred`].
     pub hosts: Vec<String>,
-    /// In log order.
+    /// In log order, or in the order of drawing for [`ClockKind::Inferred`].
     pub events: Vec<LogEvent>,
     pub clocks: ClockKind,
     /// Each event's Lamport clock, or 0 if it has none. Empty if no event has one.
     pub lamport: Vec<u64>,
-    /// Pairs of send and receive events, in order of receipt. Only for [`ClockKind::Messages`].
+    /// Pairs of send and receive events, for [`ClockKind::Messages`] and [`ClockKind::Inferred`].
     pub messages: Vec<(u32, u32)>,
     /// Events that are missing from the log.
     pub gaps: Vec<Warning>,
     /// Invalid lines, and clocks that no correct run could produce.
     pub impossible: Vec<Warning>,
+    /// For [`ClockKind::Inferred`]: what orders the events, and the messages, including those with only one end.
+    pub order: EventOrder,
+    pub inferred: Vec<InferredMessage>,
+    /// The word whose values the bands show, and the bands in the order of their events.
+    pub band_word: String,
+    pub bands: Vec<Band>,
 }
 
 impl Execution {

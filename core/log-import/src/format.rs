@@ -2,19 +2,24 @@
 
 mod detect;
 mod line_template;
+mod plausibility;
 mod position;
 mod prefix;
 mod tlc;
 mod without_vectors;
 
 pub use line_template::LineTemplate;
+pub(crate) use line_template::split_words;
+pub(crate) use position::range_in;
 
 use self::line_template::HostPosition;
 use self::position::{EventRanges, lines_with_offsets};
 use self::without_vectors::parse_plain_line;
 use super::clock::{ParsedClock, find_clocks};
+use super::clockless::{ProcessChoice, ProcessRule, guess_processes};
 use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND, has_json_events};
 use super::matches::UNMATCHED;
+use super::read::is_json_event;
 use lightcone_base::decode::truncate_to_bytes;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -52,19 +57,34 @@ pub enum LogFormat {
     Embedded(LineTemplate),
     /// An error trace of the TLA+ model checker.
     Tlc,
+    /// One line for each event, with a process name and perhaps a time.
+    WithoutClocks,
 }
 
-/// An expression to start from for a log that seems to have vector clocks but is in no known form.
+/// An expression for a log whose vector clocks have no brackets. Lightcone cannot tell them from other numbers unasked.
 pub fn suggested_expression(text: &str) -> Option<String> {
+    without_vectors::has_bare_vectors(truncate_to_bytes(text, DETECTION_BYTES))
+        .then(|| without_vectors::BARE_VECTORS_EXPRESSION.into())
+}
+
+/// What a text in no known format seems to be, and how to write it instead.
+pub fn describe_unknown_log(text: &str) -> String {
+    let seems = match clock_like_value(text) {
+        _ if suggested_expression(text).is_some() => {
+            return "this seems to be a log with vector clocks that have no brackets; check the expression for them"
+                .into();
+        }
+        Some(example) => format!("a log with vector clocks such as “{example}”, but no word fits them as the host"),
+        None => "text in which no word names a process".into(),
+    };
+    format!("this seems to be {seems}; start each line with a name such as P1")
+}
+
+/// An example of the values that look like vector clocks, if many lines have one.
+pub(crate) fn clock_like_value(text: &str) -> Option<String> {
     let start = truncate_to_bytes(text, DETECTION_BYTES);
-    if without_vectors::has_bare_vectors(start) {
-        return Some(without_vectors::BARE_VECTORS_EXPRESSION.into());
-    }
     let samples = detect::sample_by_notation(start);
-    samples
-        .iter()
-        .max_by_key(|sample| (sample.looks_like_clocks(), sample.total_lines))
-        .map(detect::NotationSample::suggested_expression)
+    samples.iter().find(|sample| sample.dominates(start))?.example()
 }
 
 impl LogFormat {
@@ -77,6 +97,40 @@ impl LogFormat {
         if tlc::is_trace(start) {
             return Some(LogFormat::Tlc);
         }
+        let with_clocks = LogFormat::detect_with_clocks(text);
+        if with_clocks.is_some_and(|format| format.is_plausible(start)) {
+            return with_clocks;
+        }
+        let is_json = text.trim_start().starts_with('{');
+        if is_json && text.trim_start().lines().next().is_some_and(is_json_event) {
+            return Some(LogFormat::JsonLines);
+        }
+        // An entry of a vector clock would pass for the number of a process.
+        let starts_with_clocks = || {
+            detect::sample_by_notation(start)
+                .iter()
+                .any(|sample| sample.dominates(start) && sample.starts_lines_uniquely())
+        };
+        let is_usable = |choice: &ProcessChoice| {
+            choice.is_likely && !(choice.rule == ProcessRule::Position(1) && starts_with_clocks())
+        };
+        let has_processes = || guess_processes(text).first().is_some_and(is_usable);
+        if !without_vectors::has_bare_vectors(start) && has_processes() {
+            return Some(LogFormat::WithoutClocks);
+        }
+        // The reader of the closest format says which line is wrong.
+        with_clocks.filter(|format| format.expression().is_some()).or(is_json.then_some(LogFormat::JsonLines))
+    }
+
+    /// Detects the form of a log that was joined from files. Several files need no process names in their lines.
+    pub fn detect_in_files(text: &str, file_count: usize) -> Option<LogFormat> {
+        let is_by_file = || file_count > 1 && suggested_expression(text).is_none();
+        LogFormat::detect(text).or_else(|| is_by_file().then_some(LogFormat::WithoutClocks))
+    }
+
+    /// The form of text with clocks or message ids that fits best, if any does.
+    fn detect_with_clocks(text: &str) -> Option<LogFormat> {
+        let start = truncate_to_bytes(text, DETECTION_BYTES);
         // A truncated event could look like one in another format.
         let cut =
             if start.len() < text.len() { last_clock_line_end(start).or_else(|| start.rfind('\n')) } else { None };
@@ -93,9 +147,7 @@ impl LogFormat {
             return exact;
         }
         let samples = detect::sample_by_notation(text);
-        let line_count = text.lines().filter(|line| !line.trim().is_empty()).count();
-        let has_vectors =
-            samples.iter().any(|sample| 3 * sample.total_lines >= line_count && sample.looks_like_clocks());
+        let has_vectors = samples.iter().any(|sample| sample.dominates(text));
         let plain = if has_vectors || without_vectors::has_bare_vectors(start) {
             None
         } else {
@@ -106,7 +158,7 @@ impl LogFormat {
             Some((template, lines)) if plain.is_none() || lines > PAYLOAD_LINES_MAX || !template.notation.is_list => {
                 Some(LogFormat::Embedded(template))
             }
-            _ if text.trim_start().starts_with('{') => Some(LogFormat::JsonLines),
+            _ if text.trim_start().starts_with('{') => None,
             // If no clock has an entry for the word before it, that word is not the host.
             _ => exact.filter(|format| !has_vectors || !format.own_counters(start).is_empty()).or(plain),
         }
@@ -237,7 +289,7 @@ impl LogFormat {
             LogFormat::PrefixedPlain => without_vectors::parse_prefixed_lines(text).into_iter().for_each(on_event),
             LogFormat::Embedded(template) => template.for_each_event(text, on_event),
             LogFormat::Tlc => tlc::for_each_event(text, on_event),
-            LogFormat::JsonLines => {}
+            LogFormat::JsonLines | LogFormat::WithoutClocks => {}
         }
     }
 }

@@ -10,7 +10,7 @@ pub const PAIRS_EVENTS_MAX: usize = 5_000;
 pub struct PairCounts {
     pub happens_before: u64,
     pub concurrent: u64,
-    /// Pairs that Lamport clocks leave undecided.
+    /// Pairs that Lamport clocks or inferred messages leave undecided.
     pub open: u64,
 }
 
@@ -26,6 +26,8 @@ pub enum Relation {
     NotAfter,
     /// After or concurrent.
     NotBefore,
+    /// The log has no clocks, and no inferred message links them.
+    Unknown,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -51,6 +53,9 @@ impl Execution {
         } else {
             self.count_ordered_by_comparison()
         };
+        if self.clocks == ClockKind::Inferred {
+            return PairCounts { happens_before, concurrent: 0, open: total - happens_before };
+        }
         PairCounts { happens_before, concurrent: total - happens_before, open: 0 }
     }
 
@@ -82,6 +87,7 @@ impl Execution {
         }
         let stamp = |n: u32| self.lamport.get(n as usize);
         match stamp(one).cmp(&stamp(other)) {
+            _ if self.clocks == ClockKind::Inferred => Relation::Unknown,
             _ if self.clocks != ClockKind::Lamport => Relation::Concurrent,
             std::cmp::Ordering::Less => Relation::NotAfter,
             std::cmp::Ordering::Equal => Relation::Concurrent,

@@ -1,4 +1,4 @@
-//! Imports other programs' logs that have clocks (as in ShiViz and GoVector) or message ids.
+//! Imports other programs' logs: with clocks (as in ShiViz and GoVector), with message ids, or with neither.
 //!
 //! An [`LogParser`] describes the format, [`read()`] parses the text into [`Execution`]s, and [`Execution::happened_before`]
 //! counts happened-before pairs from the logged clocks (Fidge 1988; Mattern 1989). Inconsistencies are reported with
@@ -9,6 +9,7 @@
 #![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
 
 mod clock;
+mod clockless;
 mod compat;
 mod diff;
 mod execution;
@@ -24,13 +25,17 @@ mod search;
 mod shiviz_file;
 
 pub use clock::VectorClock;
+pub use clockless::{Band, BandTone, EventOrder, InferredMessage, ProcessChoice, ProcessRule};
 pub use execution::{ClockKind, Execution, LogEvent, Warning};
 pub use field_names::has_json_events;
-pub use format::{EVENT_FIRST, GOVECTOR, LineTemplate, LogFormat, ONE_LINE, suggested_expression};
+pub use format::{
+    EVENT_FIRST, GOVECTOR, LineTemplate, LogFormat, ONE_LINE, describe_unknown_log, suggested_expression,
+};
 pub use happened_before::{PAIRS_EVENTS_MAX, PairCounts, Relation};
 pub use matches::{ExecutionMatches, LogMatches, UNMATCHED};
 pub use messages::EventPlacement;
 pub use pattern::PATTERN_LANES_MAX;
+pub use read::{ClocklessOptions, read_without_clocks};
 pub use read::{ParsedLog, is_json_event, read_log, read_matches, read_split_log, read_with_format};
 pub use regex::{EXPRESSION_BYTES_MAX, LogParser, Regex, is_log_expression, validated_group_names};
 pub use shiviz_file::{ShivizFile, equivalent_format};

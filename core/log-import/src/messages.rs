@@ -19,7 +19,7 @@ impl Execution {
         let mut placements: Vec<EventPlacement> = vec![EventPlacement::default(); self.events.len()];
         match self.clocks {
             ClockKind::Vector => self.infer_messages(&host_events, &mut placements),
-            ClockKind::Messages => {
+            ClockKind::Messages | ClockKind::Inferred => {
                 self.messages.iter().for_each(|(from, to)| placements[*to as usize].heard.push((*from, true)))
             }
             ClockKind::Lamport => {
@@ -37,8 +37,23 @@ impl Execution {
                 return placements;
             }
         }
-        self.assign_steps(&host_events, &mut placements);
+        if self.clocks == ClockKind::Inferred {
+            self.assign_steps_in_order(&mut placements);
+        } else {
+            self.assign_steps(&host_events, &mut placements);
+        }
         placements
+    }
+
+    /// Assigns steps so that no event is to the left of an earlier one.
+    fn assign_steps_in_order(&self, placements: &mut [EventPlacement]) {
+        let (mut last, mut previous) = (vec![0; self.hosts.len()], 1);
+        for (n, event) in (0..).zip(&self.events) {
+            let last = &mut last[event.host as usize];
+            *last = (*last).max(previous - 1);
+            assign_step(placements, n, last);
+            previous = *last;
+        }
     }
 
     fn infer_messages(&self, host_events: &[Vec<u32>], placements: &mut [EventPlacement]) {

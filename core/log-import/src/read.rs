@@ -1,11 +1,14 @@
 //! Parses a log into executions.
 
 mod builder;
+mod clockless;
 mod json;
 
+pub use clockless::{ClocklessOptions, read_without_clocks};
 pub use json::is_json_event;
 
 use self::builder::{ExecutionBuilder, RawEvent};
+use super::clockless::{ProcessChoice, ProcessRule};
 use super::execution::Execution;
 use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
 use super::format::{LogFormat, parse_separator};
@@ -22,6 +25,11 @@ pub struct ParsedLog {
     pub left_over: Option<(usize, usize)>,
     /// Text before the events that was skipped: the first such prefix, and the number of lines that have one.
     pub prefixes: Option<(String, usize)>,
+    /// For a log without clocks: how its processes were found, and the rules that would fit.
+    pub process_rule: Option<ProcessRule>,
+    pub process_choices: Vec<ProcessChoice>,
+    /// An example of values that look like vector clocks but do not behave like them.
+    pub ignored_clocks: Option<String>,
 }
 
 impl ParsedLog {
@@ -36,6 +44,14 @@ impl ParsedLog {
             1 => format!("skipped the prefix “{example}” on 1 line"),
             _ => format!("skipped a prefix such as “{example}” on {} lines", with_thousands(*count as u64)),
         })
+    }
+
+    /// One sentence about values that were not read as vector clocks, if there were any.
+    pub fn ignored_clocks_warning(&self) -> Option<String> {
+        let example = self.ignored_clocks.as_ref()?;
+        Some(format!(
+            "values such as “{example}” are not read as vector clocks, because no entry counts a process's events"
+        ))
     }
 
     fn record_prefix(&mut self, prefix: &str) {
@@ -81,6 +97,9 @@ pub fn read_log(text: &str, first_line: usize, parser: &LogParser, delimiter: Op
 
 /// Reads a log in a built-in format. Lines such as `=== second run ===` separate executions.
 pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> ParsedLog {
+    if format == LogFormat::WithoutClocks {
+        return clockless::read_parts(text, first_line, &ClocklessOptions::default(), None);
+    }
     let mut parts = vec![ExecutionMatches::default()];
     let mut offset = 0;
     for piece in text.split_inclusive('\n') {
@@ -111,6 +130,9 @@ pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut part
             push_execution(&mut log, builder, part.label);
         }
         return log;
+    }
+    if format == LogFormat::WithoutClocks {
+        return clockless::read_parts(text, first_line, &ClocklessOptions::default(), Some(parts));
     }
     for part in &mut parts {
         part.rows = format.match_offsets(&text[part.range.clone()], part.range.start);

@@ -1,15 +1,15 @@
 //! Regular expressions for parsing logs. They use JavaScript syntax, like ShiViz.
 
-use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
-use super::format::{LogFormat, ONE_LINE, suggested_expression};
+use super::field_names::{EVENT, HOST};
+use super::format::{LogFormat, describe_unknown_log, suggested_expression};
 use super::matches::{ExecutionMatches, UNMATCHED};
 use std::fmt;
 
 /// Maximum length of an expression. Bounds the parser's recursion into nested groups.
 pub const EXPRESSION_BYTES_MAX: usize = 2_000;
 
-/// The required groups. `send` and `receive` together can replace `clock`.
-const REQUIRED_GROUPS: [&str; 3] = [HOST, CLOCK, EVENT];
+/// Without `clock`, `send` and `receive`, messages are inferred from the events' text.
+const REQUIRED_GROUPS: [&str; 2] = [HOST, EVENT];
 
 /// A JavaScript regular expression in multiline mode.
 #[derive(Clone)]
@@ -66,7 +66,7 @@ impl Regex {
 /// How to find the events of a log.
 #[derive(Clone, Debug)]
 pub enum LogParser {
-    /// Named groups `host`, `clock` and `event`, perhaps `send` and `receive`; the others become fields.
+    /// Named groups `host` and `event`, perhaps `clock`, `send` and `receive`; the others become fields.
     Groups {
         regex: Regex,
         /// The names of its groups.
@@ -92,10 +92,7 @@ impl LogParser {
                  use --parser '{source}'"
             ),
             None if text.trim().is_empty() => "this log is empty".into(),
-            None => format!(
-                "no line has a host and a clock such as P1 {{\"P1\":1}}; describe the format with --parser, \
-                 for example '{ONE_LINE}'"
-            ),
+            None => format!("{}, or describe the lines with --process or --parser", describe_unknown_log(text)),
         })
     }
 }
@@ -109,9 +106,10 @@ pub fn is_log_expression(line: &str) -> bool {
 pub fn validated_group_names(source: &str) -> Result<Vec<String>, String> {
     let names = group_names(source);
     let has = |group: &str| names.iter().any(|name| name == group);
-    let has_ordering = has(CLOCK) || (has(SEND) && has(RECEIVE));
-    match REQUIRED_GROUPS.iter().find(|group| if **group == CLOCK { !has_ordering } else { !has(group) }) {
-        Some(missing) => Err(format!("the expression has no group (?<{missing}>…); it needs host, clock and event")),
+    match REQUIRED_GROUPS.iter().find(|group| !has(group)) {
+        Some(missing) => {
+            Err(format!("the expression has no group (?<{missing}>…); it needs host and event, and may have clock"))
+        }
         None => Ok(names),
     }
 }
@@ -144,7 +142,7 @@ mod tests {
         assert_eq!(group_names(r"(?<a>x)(?<=y)(?<!z)(?<host>\S+)"), ["a", "host"]);
         assert!(is_log_expression(GOVECTOR) && !is_log_expression("P1 {\"P1\":1}"));
         assert!(is_log_expression(r"(?<host>\S+) (?<event>(sent (?<send>\d+)|got (?<receive>\d+)|.*))"));
-        assert!(LogParser::new(r"(?<host>\S+)").expect_err("two are missing").contains("clock"));
+        assert!(LogParser::new(r"(?<host>\S+)").expect_err("one is missing").contains("(?<event>"));
         assert!(
             LogParser::new(r"(?<host>(?<clock>(?<event>").expect_err("open").contains("invalid regular expression")
         );

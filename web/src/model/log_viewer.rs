@@ -18,8 +18,9 @@ use lightcone_core::diagram::LogCutReport;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::export::ExportFormat;
 use lightcone_core::log_import::{
-    ClockKind, Execution, LogFormat, LogMatches, ParsedLog, ShivizFile, equivalent_format, has_json_events,
-    is_json_event, read_matches, read_split_log, read_with_format, suggested_expression, validated_group_names,
+    ClockKind, ClocklessOptions, Execution, LogFormat, LogMatches, ParsedLog, ProcessRule, ShivizFile,
+    describe_unknown_log, equivalent_format, has_json_events, is_json_event, read_matches, read_split_log,
+    read_with_format, read_without_clocks, suggested_expression, validated_group_names,
 };
 use std::rc::Rc;
 
@@ -74,6 +75,10 @@ pub(crate) enum LogCommand {
     OnCompared(Box<LogCommand>),
     /// Replays the log in the simulator.
     Replay,
+    /// Reads a log without clocks again, with another word as the process.
+    SetProcessRule(ProcessRule),
+    /// Chooses the word whose values the bands show; empty for no bands.
+    SetBandWord(String),
     /// Opens or closes the regular expression form.
     RegexForm {
         open: bool,
@@ -119,6 +124,8 @@ impl LogCommand {
             | LogCommand::Restore(_)
             | LogCommand::Close
             | LogCommand::ShowExecution(_)
+            | LogCommand::SetProcessRule(_)
+            | LogCommand::SetBandWord(_)
             | LogCommand::RegexForm { .. }
             | LogCommand::Parse => true,
             _ => false,
@@ -143,6 +150,9 @@ pub(crate) struct LogViewerState {
     pub view: ExecutionView,
     pub compared: Option<ComparedExecution>,
     pub regex_form: RegexFormState,
+    /// The user's corrections for a log without clocks.
+    process_rule: Option<ProcessRule>,
+    band_word: Option<String>,
     /// Whether exports show the whole log.
     pub export_whole: bool,
 }
@@ -204,6 +214,16 @@ impl LogViewerState {
             LogCommand::Restore(saved) => return self.restore(*saved),
             LogCommand::Close => *self = LogViewerState::default(),
             LogCommand::ShowExecution(n) => self.show_execution(n),
+            LogCommand::SetProcessRule(rule) => {
+                let execution_index = self.execution_index;
+                self.process_rule = Some(rule);
+                self.set_log(self.read(0, 1, LogFormat::WithoutClocks));
+                self.show_execution(execution_index);
+            }
+            LogCommand::SetBandWord(word) => {
+                self.band_word = Some(word);
+                self.apply_band_word();
+            }
             LogCommand::RegexForm { open } => {
                 self.regex_form.is_open = open;
                 return open.then(|| self.regex_form.preview_job(&self.text)).flatten();
@@ -350,23 +370,41 @@ impl LogViewerState {
             self.regex_form.first_line = ShivizFile::LINE;
             return self.parse_with_form_regexes();
         }
-        match LogFormat::detect(&self.text) {
+        match LogFormat::detect_in_files(&self.text, self.files.len()) {
             Some(format) => {
                 self.regex_form.event_regex = format.expression().unwrap_or_default().to_string();
-                let log = read_with_format(&self.text, 1, format);
-                self.set_log(log);
+                self.set_log(self.read(0, 1, format));
             }
             None => {
                 self.regex_form.is_open = true;
                 self.regex_form.event_regex = suggested_expression(&self.text).unwrap_or_default();
+                self.regex_form.reason = Some(to_sentence(&describe_unknown_log(&self.text)));
             }
         }
         self.regex_form.is_open.then(|| self.regex_form.preview_job(&self.text)).flatten()
     }
 
+    /// Reads the log from a byte offset and line on, in a built-in format.
+    fn read(&self, from: usize, line: usize, format: LogFormat) -> ParsedLog {
+        if format == LogFormat::WithoutClocks && from == 0 {
+            return read_without_clocks(
+                &self.text,
+                &ClocklessOptions { process: self.process_rule.clone(), files: &self.files },
+            );
+        }
+        read_with_format(&self.text[from..], line, format)
+    }
+
+    fn apply_band_word(&mut self) {
+        if let Some(word) = &self.band_word {
+            self.log.executions.iter_mut().for_each(|execution| execution.set_bands(word));
+        }
+    }
+
     /// Shows a parsed log, or opens the form if it has no events.
     fn set_log(&mut self, log: ParsedLog) {
         self.log = log;
+        self.apply_band_word();
         self.regex_form.is_open = !self.log.has_events();
         if self.regex_form.is_open {
             let first = self.log.executions.iter().find_map(|execution| execution.impossible.first());
@@ -384,10 +422,9 @@ impl LogViewerState {
         self.regex_form.error = None;
         let (parser, delimiter) = (self.regex_form.event_regex.trim(), self.regex_form.delimiter_regex.trim());
         if delimiter.is_empty() {
-            let format =
-                if parser.is_empty() { LogFormat::detect(&self.text[from..]) } else { equivalent_format(parser) };
-            if let Some(format) = format {
-                let log = read_with_format(&self.text[from..], line, format);
+            let detect = || LogFormat::detect_in_files(&self.text[from..], self.files.len());
+            if let Some(format) = if parser.is_empty() { detect() } else { equivalent_format(parser) } {
+                let log = self.read(from, line, format);
                 if log.left_over.is_none() || parser.is_empty() {
                     self.set_log(log);
                     return None;
@@ -439,7 +476,8 @@ impl LogViewerState {
     /// Sentences about the text around the events that was skipped.
     pub(crate) fn skipped_text_notes(&self) -> Vec<String> {
         let colours = self.had_colours.then(|| "Skipped terminal colour codes.".to_string());
-        self.log.prefix_warning().as_deref().map(to_sentence).into_iter().chain(colours).collect()
+        let warnings = self.log.prefix_warning().into_iter().chain(self.log.ignored_clocks_warning());
+        warnings.map(|warning| to_sentence(&warning)).chain(colours).collect()
     }
 
     /// Describes a line's location, with the file name if there are several files.
@@ -469,6 +507,9 @@ pub(crate) fn describe_cut(execution: &Execution, report: &LogCutReport) -> (boo
         return (false, "Lamport clocks alone cannot show which messages cross the cut.".into());
     }
     let Some(&(from, to)) = report.backwards.first() else {
+        if execution.clocks == ClockKind::Inferred {
+            return (false, "No inferred message crosses the cut backwards, but one that is not logged may.".into());
+        }
         return (false, "✓ Consistent: no event inside the cut depends on one outside it.".into());
     };
     let describe_event = |n: u32| {

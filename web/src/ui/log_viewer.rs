@@ -2,6 +2,7 @@
 
 mod canvas;
 mod controller;
+mod guesses;
 mod inspector;
 mod page;
 mod pattern;

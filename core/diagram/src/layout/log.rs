@@ -1,24 +1,25 @@
 //! An imported log as a space-time diagram. The axis is logical, since hosts share no clock. Each host has a lane;
-//! messages are inferred from the vector clocks.
+//! messages come from the vector clocks, from message ids or from the wording.
 
+mod arrows;
 mod axis;
+mod bands;
 mod cut;
 
 pub use cut::{LogCut, LogCutReport};
 
 use super::super::font::text_width;
 use super::super::scene::{
-    ArrowHitbox, EventHitbox, GapHitbox, NameHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor,
+    EventHitbox, GapHitbox, NameHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor,
 };
 use super::super::theme::ColourRole;
 use crate::label_placer::FORBIDDEN;
-use crate::painter::{
-    ArrowEnd, ArrowLine, MARK_RADIUS, MarkSpot, NAME_FONT, Painter, SMALL_FONT, TextStyle, truncate_to_width,
-};
+use crate::painter::{MarkSpot, NAME_FONT, Painter, SMALL_FONT, TextStyle, truncate_to_width};
 use axis::StepAxis;
-use lightcone_log_import::{EventPlacement, Execution};
-use lightcone_trace::hints::{Hue, Stroke};
+use lightcone_log_import::{ClockKind, EventOrder, EventPlacement, Execution};
+use lightcone_trace::hints::Hue;
 use lightcone_trace::{NodeId, RecordKind};
+use std::collections::BTreeMap;
 
 /// Default distance between steps.
 pub const LOG_STEP_PX: f32 = 34.0;
@@ -35,13 +36,16 @@ const GAP_PX: f32 = 16.0;
 /// Steps between ticks. A multiple is used if ticks would be closer than `TICK_DISTANCE_PX`.
 const TICK_STEPS: u32 = 5;
 const TICK_DISTANCE_PX: f32 = 60.0;
+const TIME_TICK_DISTANCE_PX: f32 = 130.0;
+/// Distance between the lines of text under the lanes.
+const CAVEAT_LINE_PX: f32 = 16.0;
 /// Maximum width of a name, in pixels and as a fraction of the picture.
 const NAME_WIDTH_MAX: f32 = 220.0;
 const NAME_SHARE_MAX: f32 = 0.3;
 /// Minimum step width at which events are labelled.
 const LABELLED_STEP_MIN_PX: f32 = 84.0;
 /// Step width of a labelled export, and the maximum total width at which it is used.
-const LABELLED_STEP_PX: f32 = 110.0;
+pub const LOG_LABELLED_STEP_PX: f32 = 110.0;
 const LABELLED_WIDTH_MAX_PX: f32 = 2_400.0;
 /// Opacity of events concurrent with the selected one.
 const CONCURRENT_ALPHA: f32 = 0.25;
@@ -56,6 +60,8 @@ pub struct LogGeometry {
     kinds: Vec<RecordKind>,
     /// Source event, target event, and whether the send itself was logged.
     arrows: Vec<(u32, u32, bool)>,
+    /// The colour of each kind of inferred message, by its lower-case name.
+    kind_hues: BTreeMap<String, Hue>,
     axis: StepAxis,
 }
 
@@ -100,9 +106,12 @@ impl LogGeometry {
             (true, true) => RecordKind::Send,
             (true, false) => RecordKind::Local,
         });
-        let kinds = kinds.collect();
-
-        LogGeometry { placed, by_step, step_offsets, kinds, arrows, axis: StepAxis::even(steps) }
+        let mut kinds: Vec<RecordKind> = kinds.collect();
+        for open in arrows::open_arrows(execution) {
+            kinds[open.event as usize] = if open.is_send { RecordKind::Send } else { RecordKind::Receive };
+        }
+        let kind_hues = arrows::kind_hues(execution);
+        LogGeometry { placed, by_step, step_offsets, kinds, arrows, kind_hues, axis: StepAxis::even(steps) }
     }
 
     /// Sets the axis. `Some` folds runs of steps without messages, except those that start at the listed steps. `None`
@@ -113,9 +122,8 @@ impl LogGeometry {
             return;
         };
         let mut busy = vec![false; self.steps() as usize + 1];
-        for &(from, to, _) in &self.arrows {
-            busy[self.step(from) as usize] = true;
-            busy[self.step(to) as usize] = true;
+        for (place, kind) in self.placed.iter().zip(&self.kinds) {
+            busy[place.step as usize] |= *kind != RecordKind::Local;
         }
         self.axis = StepAxis::compressed(&busy, expanded);
     }
@@ -165,7 +173,8 @@ impl LogGeometry {
     pub fn extent(&self, execution: &Execution, viewport: &LogViewport<'_>) -> (f32, f32) {
         let screen = ScreenGeometry::new(execution, viewport);
         let width = screen.plot.x + self.length() * viewport.step_px + MARGIN_PX;
-        (width, screen.lanes.last().copied().unwrap_or(0.0) + viewport.scroll.1 + MARGIN_PX * 1.5)
+        let height = screen.lanes.last().copied().unwrap_or(0.0) + viewport.scroll.1 + MARGIN_PX * 1.5;
+        (width, height + caveats(execution).len() as f32 * CAVEAT_LINE_PX)
     }
 
     /// Where the lanes begin, in pixels from the left.
@@ -196,11 +205,10 @@ impl LogGeometry {
         let first = self.axis.first_step_after(place).saturating_sub(2);
         let last = self.axis.first_step_after(place + screen.plot.w / viewport.step_px + 3.0);
         screen.draw_background(&mut painter.scene, execution, self, first..=last.min(self.steps()));
-        let in_view = self.arrows.iter().filter(|&&(from, to, _)| self.step(from) <= last && self.step(to) >= first);
-        let mut lines: Vec<ArrowLine> =
-            in_view.filter_map(|&(from, to, exact)| self.arrow_line(execution, &screen, from, to, exact)).collect();
-        lines.iter_mut().zip(0..).for_each(|(line, number)| line.hitbox.message = number);
-        painter.draw_arrows(&lines);
+        let bands = self.band_spans(execution, &screen);
+        bands.iter().for_each(|band| painter.draw_band(band));
+        let lines = self.arrow_lines(execution, &screen, first..=last);
+        let rounds = painter.draw_arrows(&lines);
         let begin = |step: u32| self.step_offsets.get(step as usize).map_or(self.by_step.len(), |n| *n as usize);
         let visible =
             self.by_step[begin(first)..begin(last + 1)].iter().copied().filter(|&n| self.gap_hiding(n).is_none());
@@ -209,9 +217,13 @@ impl LogGeometry {
         for &n in &visible {
             self.draw_event(&mut painter, execution, &screen, n);
         }
-        for &n in visible.iter().filter(|_| viewport.step_px >= LABELLED_STEP_MIN_PX) {
-            self.label_event(&mut painter, execution, &screen, n);
+        bands.iter().for_each(|band| painter.label_band(band));
+        if viewport.step_px >= LABELLED_STEP_MIN_PX {
+            visible.iter().for_each(|&n| self.label_event(&mut painter, execution, &screen, n));
+        } else {
+            painter.label_arrows(&lines, &rounds);
         }
+        screen.draw_caveats(&mut painter.scene, execution);
         if let Some(cut) = viewport.cut {
             cut.draw(self, execution, &screen, &mut painter.scene);
         }
@@ -249,7 +261,8 @@ impl LogGeometry {
     fn label_event(&self, painter: &mut Painter, execution: &Execution, screen: &ScreenGeometry<'_, '_>, n: u32) {
         let event = &execution.events[n as usize];
         if !screen.is_collapsed(event.host) {
-            let label = truncate_to_width(&event.text, SMALL_FONT, false, screen.viewport.step_px - 8.0);
+            // Neighbours take turns above and below the lane, so each has two steps.
+            let label = truncate_to_width(&event.text, SMALL_FONT, false, 2.0 * screen.viewport.step_px - 14.0);
             let style = TextStyle {
                 ink: ColourRole::Text,
                 alpha: screen.event_style(execution, n).1.max(0.5),
@@ -257,48 +270,6 @@ impl LogGeometry {
             };
             painter.write_beside(screen.event_position(self, execution, n), &label, style, FORBIDDEN);
         }
-    }
-
-    /// The arrow of a message, if it is in view. If its send was not logged, it is dashed and starts at the event before.
-    fn arrow_line(
-        &self,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_, '_>,
-        origin: u32,
-        end: u32,
-        exact: bool,
-    ) -> Option<ArrowLine> {
-        let (from, to) = (screen.event_position(self, execution, origin), screen.event_position(self, execution, end));
-        if from.1.max(to.1) < screen.clip.y || from.1.min(to.1) > screen.clip.y + screen.clip.h {
-            return None;
-        }
-        let (sent, received) = (screen.event_style(execution, origin), screen.event_style(execution, end));
-        let (ink, alpha) = match screen.viewport.chosen[0] {
-            Some(selected) if selected == origin => received,
-            Some(selected) if selected == end || sent == received => sent,
-            Some(_) => (ColourRole::Text, CONCURRENT_ALPHA),
-            None => sent,
-        };
-        let is_backwards = screen.viewport.cut.is_some_and(|cut| cut.is_backwards(self, execution, origin, end));
-        Some(ArrowLine {
-            hitbox: ArrowHitbox {
-                message: 0,
-                copy: 1,
-                origin,
-                end: Some(end),
-                from,
-                to,
-                in_flight: false,
-                link: false,
-            },
-            end: ArrowEnd::Head(MARK_RADIUS + 0.8),
-            ink: if is_backwards { ColourRole::Bad } else { ink },
-            stroke: Stroke::Strong,
-            alpha: if is_backwards { 1.0 } else { alpha },
-            dash: (!exact).then_some((5.0, 4.0)),
-            is_heavy: is_backwards,
-            wordings: Vec::new(),
-        })
     }
 }
 
@@ -317,11 +288,25 @@ pub fn lay_out_log(execution: &Execution, compress: bool) -> Scene {
         cut: None,
     };
     // A short log has room for event labels.
-    if geometry.length() * LABELLED_STEP_PX <= LABELLED_WIDTH_MAX_PX {
-        viewport.step_px = LABELLED_STEP_PX;
+    if geometry.length() * LOG_LABELLED_STEP_PX <= LABELLED_WIDTH_MAX_PX {
+        viewport.step_px = LOG_LABELLED_STEP_PX;
     }
-    viewport.size = geometry.extent(execution, &viewport);
+    let (width, height) = geometry.extent(execution, &viewport);
+    let caveat_widths =
+        caveats(execution).into_iter().map(|caveat| text_width(caveat, SMALL_FONT, false) + 2.0 * MARGIN_PX);
+    viewport.size = (caveat_widths.fold(width, f32::max), height);
     geometry.lay_out(execution, &viewport)
+}
+
+/// What a reader must know about a log without clocks. It is part of the picture, so that exports keep it.
+fn caveats(execution: &Execution) -> Vec<&'static str> {
+    let order = match execution.order {
+        EventOrder::Lines => "The order across lanes follows the lines, and is not causal.",
+        EventOrder::Times => "The order across lanes follows the times, and is not causal.",
+        EventOrder::Messages => "The order across lanes follows only the arrows, and is not causal.",
+    };
+    let arrows = (!execution.inferred.is_empty()).then_some("Dashed arrows are inferred from the text.");
+    [order].into_iter().chain(arrows).filter(|_| execution.clocks == ClockKind::Inferred).collect()
 }
 
 /// The screen geometry of one viewport.
@@ -419,7 +404,19 @@ impl<'a, 'b> ScreenGeometry<'a, 'b> {
         label_ranges
     }
 
-    /// Draws step numbers, lanes and host names.
+    fn draw_caveats(&self, scene: &mut Scene, execution: &Execution) {
+        let top = self.lanes.last().copied().unwrap_or(self.plot.y) + MARGIN_PX * 1.25;
+        for (line, caveat) in (1_u8..).zip(caveats(execution)) {
+            let at = (MARGIN_PX, top + f32::from(line) * CAVEAT_LINE_PX);
+            add_unclipped(
+                scene,
+                text_shape(at, SMALL_FONT, false, TextAnchor::Start, caveat.into()),
+                ColourRole::Muted,
+            );
+        }
+    }
+
+    /// Draws step numbers or times, lanes and host names.
     fn draw_background(
         &self,
         scene: &mut Scene,
@@ -430,13 +427,20 @@ impl<'a, 'b> ScreenGeometry<'a, 'b> {
         let end = (self.x(geometry.length()) + 0.5 * self.viewport.step_px).min(self.viewport.size.0).max(self.plot.x);
         let (top, bottom) = (self.clip.y, self.clip.y + self.clip.h);
         let label_ranges = self.draw_gaps(scene, geometry);
-        let every =
-            TICK_STEPS * (TICK_DISTANCE_PX / (TICK_STEPS as f32 * self.viewport.step_px)).ceil().max(1.0) as u32;
+        let has_times = execution.order == EventOrder::Times;
+        let distance_px = if has_times { TIME_TICK_DISTANCE_PX } else { TICK_DISTANCE_PX };
+        let every = TICK_STEPS * (distance_px / (TICK_STEPS as f32 * self.viewport.step_px)).ceil().max(1.0) as u32;
         for step in steps.filter(|step| *step > 0 && step.is_multiple_of(every)) {
             let x = self.x(geometry.axis.position(step));
-            let is_taken = label_ranges.iter().any(|(left, right)| x + SMALL_FONT > *left && x - SMALL_FONT < *right);
+            let first_event =
+                &execution.events[geometry.by_step[geometry.step_offsets[step as usize] as usize] as usize];
+            let time = first_event.short_time().filter(|_| has_times);
+            let label =
+                time.map_or_else(|| step.to_string(), |time| truncate_to_width(time, SMALL_FONT, false, distance_px));
+            let half = (text_width(&label, SMALL_FONT, false) / 2.0).max(SMALL_FONT);
+            let is_taken = label_ranges.iter().any(|(left, right)| x + half > *left && x - half < *right);
             if x < self.plot.x
-                || x > self.viewport.size.0 - MARGIN_PX * 0.5
+                || x + half > self.viewport.size.0
                 || is_taken
                 || geometry.axis.collapsed_gap_at(step).is_some()
             {
@@ -444,7 +448,7 @@ impl<'a, 'b> ScreenGeometry<'a, 'b> {
             }
             let (from, to) = ((x, top + 6.0), (x, bottom.min(self.plot.y + self.plot.h + 14.0)));
             add_unclipped(scene, Shape::Line { from, to, width: 1.0, dash: None }, ColourRole::Grid);
-            let label = text_shape((x, top - 2.0), SMALL_FONT, false, TextAnchor::Middle, step.to_string());
+            let label = text_shape((x, top - 2.0), SMALL_FONT, false, TextAnchor::Middle, label);
             add_unclipped(scene, label, ColourRole::Muted);
         }
         for (n, name) in self.names.iter().enumerate() {

@@ -169,7 +169,7 @@ proptest! {
         for execution in &log.executions {
             prop_assert!(execution.placements().iter().all(|placed| placed.step > 0));
             let (pairs, n) = (execution.pairs(), execution.events.len() as u64);
-            prop_assert_eq!(pairs.happens_before + pairs.concurrent, n * n.saturating_sub(1) / 2);
+            prop_assert_eq!(pairs.happens_before + pairs.concurrent + pairs.open, n * n.saturating_sub(1) / 2);
             for warning in execution.gaps.iter().chain(&execution.impossible) {
                 prop_assert!((1..=lines).contains(&warning.line) && !warning.what.contains('\n'), "{warning:?}");
             }

@@ -7,6 +7,7 @@ use super::line_template::{ClockNotation, DescriptionPosition, HostAndClock, Hos
 use super::without_vectors::is_event_verb;
 use crate::clock::columns::{ListClockEvent, assign_columns, tick_score};
 use crate::clock::{LineClocks, ParsedClock, find_clocks};
+use lightcone_base::format::shorten;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The sample consists of runs of lines from all over the log, which may be one host's file after another.
@@ -19,7 +20,7 @@ const WORDS_MAX: usize = 16;
 pub(super) struct NotationSample<'a> {
     notation: ClockNotation,
     /// How many such lines the whole log has.
-    pub(super) total_lines: usize,
+    total_lines: usize,
     lines: Vec<(&'a str, LineClocks<'a>)>,
 }
 
@@ -62,7 +63,7 @@ impl<'a> NotationSample<'a> {
     }
 
     /// Whether these are clocks rather than data: there are several counters, which mostly take consecutive values.
-    pub(super) fn looks_like_clocks(&self) -> bool {
+    fn looks_like_clocks(&self) -> bool {
         let mut values = BTreeSet::new();
         for parsed_clock in self.clocks() {
             for (n, counter) in parsed_clock.counters.iter().enumerate().filter(|(_, counter)| **counter > 0) {
@@ -75,16 +76,23 @@ impl<'a> NotationSample<'a> {
             && self.clocks().any(|parsed_clock| parsed_clock.counters.len() > 1)
     }
 
-    /// An expression that takes the word before the clock as the host.
-    pub(super) fn suggested_expression(&self) -> String {
-        let clock = match self.notation.bracket {
-            '{' => r"\{.*?\}",
-            '[' if self.notation.is_list => r"\[\d+[, ][\d, ]+\]",
-            '[' => r"\[.*?\d\)?\]",
-            '(' => r"\(.*?\d\)",
-            _ => "[<⟨].*?[>⟩]+",
-        };
-        format!(r"^.*?(?<host>[\w.-]+)\W*?(?<clock>{clock}) *(?<event>.*)$")
+    /// Whether these look like clocks, and a third of the lines of the sampled text have one.
+    pub(super) fn dominates(&self, text: &str) -> bool {
+        3 * self.total_lines >= text.lines().filter(|line| !line.trim().is_empty()).count() && self.looks_like_clocks()
+    }
+
+    /// Whether each line starts with a list that no other line has. `[1 3]` for process 1 in term 3 would repeat.
+    pub(super) fn starts_lines_uniquely(&self) -> bool {
+        let mut seen = BTreeSet::new();
+        self.lines.iter().all(|(_, clocks)| {
+            clocks.first().is_some_and(|(range, clock)| range.start == 0 && seen.insert(&clock.counters))
+        })
+    }
+
+    pub(super) fn example(&self) -> Option<String> {
+        let (line, clocks) = self.lines.first()?;
+        let (range, _) = clocks.iter().find(|(range, clock)| self.notation.matches(&line[range.clone()], clock))?;
+        Some(shorten(&line[range.clone()], 40))
     }
 
     /// All layouts worth trying, the most usual first.

@@ -120,7 +120,7 @@ fn mentions<'a>(text: &'a str, name: &str) -> impl Iterator<Item = &'a str> {
 }
 
 /// Splits at punctuation, but keeps `10.0.0.1:80` together.
-pub(super) fn split_words(text: &str) -> impl DoubleEndedIterator<Item = &str> {
+pub(crate) fn split_words(text: &str) -> impl DoubleEndedIterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && !"_-.@:".contains(c))
         .flat_map(|word| {
             let has_port =

@@ -19,7 +19,7 @@ pub(super) fn lines_with_offsets(text: &str) -> impl Iterator<Item = (usize, &st
 }
 
 /// The range of `part`, which must be a slice of `text`.
-pub(super) fn range_in(text: &str, part: &str) -> Range<usize> {
+pub(crate) fn range_in(text: &str, part: &str) -> Range<usize> {
     let start = part.as_ptr().addr() - text.as_ptr().addr();
     start..start + part.len()
 }

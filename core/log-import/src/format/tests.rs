@@ -183,12 +183,12 @@ fn long_files_of_one_host_after_another_keep_their_hosts() {
 }
 
 #[test]
-fn vector_clocks_without_a_clear_host_get_an_expression_and_never_lamport_clocks() {
-    for text in [
-        "pc 1 one {\"A\":1} x\npc 2 two {\"A\":1,\"B\":1} y\n",
-        "one 1 0 x\ntwo 1 1 y\n",
-        "INFO one 1 1,0\nINFO two 2 1,1\n",
-    ] {
+fn vector_clocks_without_a_clear_host_are_named_and_never_lamport_clocks() {
+    let text = "pc 1 one {\"A\":1} x\npc 2 two {\"A\":1,\"B\":1} y\n";
+    assert_eq!(suggested_expression(text), None, "no word before the clocks is their host");
+    assert!(LogParser::detect(text).expect_err("unclear").contains("vector clocks such as “{\"A\":1}”"));
+    assert_eq!(suggested_expression(&"one 1 1 x\ntwo 1 1 y\n".repeat(3)), None, "these numbers do not count events");
+    for text in ["one 1 0 x\ntwo 1 1 y\n", "INFO one 1 1,0\nINFO two 2 1,1\n"] {
         let source = suggested_expression(text).expect("a suggestion");
         assert!(LogParser::detect(text).expect_err("unclear").contains(&source));
         assert_eq!(

@@ -1,7 +1,9 @@
 //! Logs without vector clocks: a host, then a Lamport clock or the id of a message.
 
+use super::plausibility::count_rising;
 use super::position::{EventRanges, lines_with_offsets, range_in};
 use super::prefix;
+use crate::clock::columns::{ListClockEvent, assign_columns};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -89,17 +91,21 @@ pub(super) const BARE_VECTORS_EXPRESSION: &str =
 /// clocks.
 pub(super) fn has_bare_vectors(text: &str) -> bool {
     let line_count = text.lines().count();
-    let (mut hosts, mut widths) = (BTreeSet::new(), Vec::new());
-    for line in text.lines() {
-        let vector = prefix::suffixes_after_fields(line).find_map(|rest| {
-            let (host, rest) =
-                rest.split_once(char::is_whitespace).filter(|_| rest.starts_with(char::is_alphabetic))?;
-            let numbers = rest.split([' ', '\t', ',']).filter(|word| !word.is_empty());
-            let width = numbers.take_while(|word| word.parse().is_ok_and(|n: usize| n <= line_count)).count();
-            (width > 1).then_some((host, width))
-        });
-        hosts.extend(vector.map(|(host, _)| host));
-        widths.extend(vector.map(|(_, width)| width));
-    }
-    hosts.len() > 1 && 2 * widths.iter().filter(|width| **width >= hosts.len()).count() > line_count
+    let vectors: Vec<(&str, Vec<u64>)> = text.lines().filter_map(|line| bare_vector(line, line_count)).collect();
+    let hosts: BTreeSet<&str> = vectors.iter().map(|(host, _)| *host).collect();
+    let wide = vectors.iter().filter(|(_, counters)| counters.len() >= hosts.len());
+    let lists: Vec<ListClockEvent<'_>> = wide.map(|(host, counters)| ListClockEvent { host, counters }).collect();
+    let (columns, _) = assign_columns(&lists);
+    let own = lists.iter().filter_map(|event| Some((event.host, *event.counters.get(*columns.get(event.host)?)?)));
+    hosts.len() > 1 && 2 * count_rising(own) > line_count
+}
+
+/// A name, and the numbers up to `maximum` that follow it, if there are several.
+fn bare_vector(line: &str, maximum: usize) -> Option<(&str, Vec<u64>)> {
+    prefix::suffixes_after_fields(line).find_map(|rest| {
+        let (host, rest) = rest.split_once(char::is_whitespace).filter(|_| rest.starts_with(char::is_alphabetic))?;
+        let words = rest.split([' ', '\t', ',']).filter(|word| !word.is_empty());
+        let counters: Vec<u64> = words.map_while(|word| word.parse().ok().filter(|n| *n <= maximum as u64)).collect();
+        (counters.len() > 1).then_some((host, counters))
+    })
 }

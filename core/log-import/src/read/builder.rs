@@ -3,6 +3,7 @@
 use crate::clock::columns::{ListClockEvent, assign_columns};
 use crate::clock::{ParsedClock, VectorClock};
 use crate::execution::{ClockKind, Execution, LogEvent, Warning};
+use crate::messages::EventPlacement;
 use lightcone_base::format::shorten;
 use std::collections::BTreeMap;
 
@@ -170,10 +171,10 @@ impl ExecutionBuilder {
             execution.clocks = ClockKind::Lamport;
             execution.assign_sequence_clocks();
         } else {
-            let line = execution.events[0].line;
-            let message = "no event has a clock or the id of a sent or received message";
-            execution = Execution { label: execution.label, impossible: execution.impossible, ..Execution::default() };
-            execution.impossible.push(Warning::new(line, message));
+            execution.clocks = ClockKind::Inferred;
+            execution.infer_order();
+            execution.compute_clocks(&execution.placements());
+            execution.set_default_bands();
         }
         execution.check_lamport_clocks();
         execution.impossible.sort_by_key(|warning| warning.line);
@@ -218,6 +219,11 @@ impl Execution {
                 format!("a message is received before it is sent on line {}", self.events[from as usize].line);
             self.impossible.push(Warning::new(self.events[to as usize].line, &message));
         }
+        self.compute_clocks(&placements);
+    }
+
+    /// Computes vector clocks from the messages.
+    fn compute_clocks(&mut self, placements: &[EventPlacement]) {
         let mut order: Vec<u32> = (0..placements.len() as u32).collect();
         order.sort_by_key(|n| placements[*n as usize].step);
         let mut last: Vec<Vec<(u32, u64)>> = vec![Vec::new(); self.hosts.len()];

@@ -10,12 +10,13 @@ const PREVIEW_BYTES: usize = 20_000;
 const CLOCK_AFTER_PREFIX: &str = r"^(?<before>.*?)(?<host>[\w.:-]+)\W{1,3}(?<clock>\{.*?\}) *(?<event>.*)$";
 
 /// Common formats: name, expression and example.
-pub(crate) const COMMON_FORMATS: [(&str, &str, &str); 5] = [
+pub(crate) const COMMON_FORMATS: [(&str, &str, &str); 6] = [
     ("Clock, then event", GOVECTOR, "P1 {\"P1\":1}\nstarted"),
     ("Event, then clock", EVENT_FIRST, "started\nP1 {\"P1\":1}"),
     ("One line", ONE_LINE, "P1 {\"P1\":1} started"),
     ("Clock in the middle", CLOCK_AFTER_PREFIX, "12:00 INFO [P1] {\"P1\":1} started"),
     ("Messages with ids", r"^(?<host>\S+) (?<event>(?:sent (?<send>\S+)|got (?<receive>\S+)|).*)$", "P1 sent m1 to P2"),
+    ("No clocks", r"^(?<time>\S+) (?<host>\S+) (?<event>.*)$", "12:00:01 P1 sends a vote to P2"),
 ];
 
 #[derive(Default)]
@@ -30,6 +31,8 @@ pub(crate) struct RegexFormState {
     /// Whether the matcher is running on the whole log.
     pub is_matching: bool,
     pub error: Option<String>,
+    /// Why the form opened by itself.
+    pub reason: Option<String>,
     /// First line of the log, after any header with expressions.
     pub first_line: usize,
 }

@@ -1,9 +1,10 @@
 //! An open log, as stored for a reload. The format is private to the page.
 
-use super::{LogViewerState, MatchJob};
+use super::{LogCommand, LogViewerState, MatchJob};
 use crate::model::branches::parse_saved_object;
 use crate::model::saved_file::SAVED_TEXT_BYTES_MAX;
 use lightcone_core::base::json::{InputError, JsonObject, list};
+use lightcone_core::log_import::ProcessRule;
 
 const FORMAT: &str = "lightcone-log/1";
 
@@ -23,6 +24,8 @@ pub(crate) struct SavedLogContents {
     /// Whether the expression form was open.
     is_form_open: bool,
     execution_index: usize,
+    process_rule: Option<ProcessRule>,
+    band_word: Option<String>,
 }
 
 impl LogViewerState {
@@ -45,12 +48,24 @@ impl LogViewerState {
         let mut o = JsonObject::new();
         o.text("format", FORMAT).raw("files", &list(files));
         o.text("parser", &self.regex_form.event_regex).text("delimiter", &self.regex_form.delimiter_regex);
+        if let Some(rule) = &self.process_rule {
+            o.text("process", &rule.to_string());
+        }
+        if let Some(word) = &self.band_word {
+            o.text("band", word);
+        }
         Some(o.bool("asks", self.regex_form.is_open).int("shown", self.execution_index as u32).end())
     }
 
     /// Reopens a log. It is parsed a second time only if the user had changed the expressions.
     pub(super) fn restore(&mut self, saved: SavedLogContents) -> Option<MatchJob> {
         let initial_job = self.open_files(saved.files);
+        if let Some(word) = saved.band_word {
+            self.handle(LogCommand::SetBandWord(word));
+        }
+        if let Some(rule) = saved.process_rule {
+            self.handle(LogCommand::SetProcessRule(rule));
+        }
         let detected = (&self.regex_form.event_regex, &self.regex_form.delimiter_regex, self.regex_form.is_open);
         let job = if detected == (&saved.event_regex, &saved.delimiter_regex, saved.is_form_open) {
             initial_job
@@ -77,7 +92,10 @@ impl SavedLog {
         let (parser, delimiter) = (o.need("parser")?.string()?, o.need("delimiter")?.string()?);
         let (is_form_open, execution_index) =
             (o.need("asks")?.bool()?, o.need("shown")?.int(0, u64::from(u32::MAX))? as usize);
+        let mut optional = |key| o.take(key).map(|value| value.string()).transpose();
         Ok(SavedLog::Log(Box::new(SavedLogContents {
+            process_rule: optional("process")?.as_deref().map(ProcessRule::parse),
+            band_word: optional("band")?,
             files,
             event_regex: parser,
             delimiter_regex: delimiter,
@@ -90,7 +108,6 @@ impl SavedLog {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::log_viewer::LogCommand;
 
     fn reopened(viewer: &LogViewerState) -> LogViewerState {
         let saved = SavedLog::parse(&viewer.to_saved_json(true).expect("a log is open")).expect("saved text parses");
@@ -121,6 +138,18 @@ mod tests {
         );
         viewer.handle(LogCommand::ShowExecution(viewer.log.executions.len() - 1));
         assert_eq!(reopened(&viewer).execution_index, viewer.execution_index);
+    }
+
+    #[test]
+    fn corrections_of_a_log_without_clocks_are_restored() {
+        let mut viewer = LogViewerState::default();
+        let text = "S1 shard=a view 1\nS2 shard=b view 1\nS1 shard=b view 2\n";
+        viewer.handle(LogCommand::Open(vec![("kv.log".into(), text.into())]));
+        viewer.handle(LogCommand::SetBandWord("view".into()));
+        viewer.handle(LogCommand::SetProcessRule(ProcessRule::parse("shard")));
+        let restored = reopened(&viewer);
+        let execution = restored.execution().expect("it has events");
+        assert_eq!((execution.hosts.join(" "), execution.bands.len()), ("shard a shard b".into(), 3));
     }
 
     #[test]

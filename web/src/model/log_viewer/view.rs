@@ -2,8 +2,8 @@
 
 use super::LogCommand;
 use lightcone_core::diagram::scene::Scene;
-use lightcone_core::diagram::{LOG_STEP_PX, LogCut, LogCutReport, LogGeometry, LogViewport};
-use lightcone_core::log_import::Execution;
+use lightcone_core::diagram::{LOG_LABELLED_STEP_PX, LOG_STEP_PX, LogCut, LogCutReport, LogGeometry, LogViewport};
+use lightcone_core::log_import::{ClockKind, Execution};
 
 /// Minimum and maximum distance between steps: room for a mark, and for a sentence.
 const STEP_RANGE_PX: (f32, f32) = (3.0, 320.0);
@@ -41,6 +41,8 @@ pub(crate) struct ExecutionView {
     /// All matching events. `stops` has those that next and previous visit.
     pub matching_events: Vec<u32>,
     pub hits: Vec<u32>,
+    /// The words that the bands of a log without clocks can show.
+    pub band_words: Vec<String>,
 }
 
 impl ExecutionView {
@@ -50,6 +52,7 @@ impl ExecutionView {
             geometry: Some(LogGeometry::new(execution)),
             lane_count: execution.hosts.len(),
             size,
+            band_words: if execution.clocks == ClockKind::Inferred { execution.band_words() } else { Vec::new() },
             ..ExecutionView::default()
         };
         view.step_px = LOG_STEP_PX;
@@ -60,6 +63,10 @@ impl ExecutionView {
     fn set_initial_zoom(&mut self, execution: &Execution) {
         let fitting_px = self.fitting_step_px(execution);
         self.step_px = if fitting_px >= FIT_STEP_MIN_PX { fitting_px.min(FIT_STEP_MAX_PX) } else { LOG_STEP_PX };
+        // Without arrows, only the events' texts tell the story.
+        if execution.clocks == ClockKind::Inferred && execution.inferred.is_empty() {
+            self.step_px = self.step_px.max(LOG_LABELLED_STEP_PX);
+        }
     }
 
     /// The distance between steps at which all fit.

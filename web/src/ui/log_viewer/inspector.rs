@@ -35,6 +35,11 @@ pub(super) fn render_inspector(viewer: &LogViewerState, on_command: &Callback<Lo
     }
 }
 
+/// Clocks that rest on inferred messages would look like facts.
+fn has_vector_clocks(execution: &Execution) -> bool {
+    matches!(execution.clocks, ClockKind::Vector | ClockKind::Messages)
+}
+
 fn event_link(n: u32, text: String, on_command: &Callback<LogCommand>) -> Html {
     html! { <button class="link" onclick={on_command.reform(move |_: MouseEvent| LogCommand::GoToEvent(n))}>{ text }</button> }
 }
@@ -80,10 +85,10 @@ fn render_selected_event(
                 <dl class="log-fields">{ for event.fields.iter().map(|(name, value)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> }) }</dl>
             }
             if !sources.is_empty() {
-                <h3>{ "Vector clock" }</h3>
+                <h3>{ if execution.clocks == ClockKind::Inferred { "Probably sent by" } else { "Sent by" } }</h3>
                 <ul>{ for sources.iter().map(|(from, _)| html! { <li>{ event_link(*from, event_label(execution, *from), on_command) }</li> }) }</ul>
             }
-            if execution.clocks != ClockKind::Lamport {
+            if has_vector_clocks(execution) {
                 <div class="scroll clocks" tabindex="0" role="region" aria-label="Clock of this event"><table>
                     <thead><tr><td></td><th scope="col">{ "Before" }</th><th scope="col">{ "Clock" }</th></tr></thead>
                     <tbody>{ for event.clock.iter().map(row) }</tbody>
@@ -96,7 +101,18 @@ fn render_selected_event(
 }
 
 fn render_event_comparison(execution: &Execution, a: u32, b: u32, on_command: &Callback<LogCommand>) -> Html {
+    let events = [a, b].map(|n| &execution.events[n as usize]);
+    let is_inferred = execution.clocks == ClockKind::Inferred && events[0].host != events[1].host;
     let (symbol, name, sentence) = match execution.relation(a, b) {
+        Relation::Before if is_inferred => {
+            ("a → b ?", "inferred", "If the inferred arrows are right, a happened before b.")
+        }
+        Relation::After if is_inferred => {
+            ("b → a ?", "inferred", "If the inferred arrows are right, b happened before a.")
+        }
+        Relation::Unknown => {
+            ("a ? b", "unknown", "No inferred arrows link these events, and the log has no clocks to tell more.")
+        }
         Relation::Before => ("a → b", "happened before", "b knows about a, so a may have caused b."),
         Relation::After => ("b → a", "happened before", "a knows about b, so b may have caused a."),
         Relation::Concurrent => {
@@ -113,7 +129,6 @@ fn render_event_comparison(execution: &Execution, a: u32, b: u32, on_command: &C
             "b has the smaller Lamport clock, so a did not happen before b. Lamport clocks cannot tell you more.",
         ),
     };
-    let events = [a, b].map(|n| &execution.events[n as usize]);
     let row = |host: u32| {
         let (x, y) = (events[0].entry(host), events[1].entry(host));
         let (class, symbol) = match x.cmp(&y) {
@@ -131,7 +146,7 @@ fn render_event_comparison(execution: &Execution, a: u32, b: u32, on_command: &C
             <p class="why">{ sentence }</p>
             if execution.clocks == ClockKind::Lamport {
                 <p class="facts">{ format!("Lamport clocks: {} and {}", execution.lamport[a as usize], execution.lamport[b as usize]) }</p>
-            } else {
+            } else if has_vector_clocks(execution) {
                 <div class="scroll clocks" tabindex="0" role="region" aria-label="Comparison of the two clocks"><table>
                     <thead><tr><td></td><th scope="col">{ "a" }</th><td></td><th scope="col">{ "b" }</th></tr></thead>
                     <tbody>{ for (0..execution.hosts.len() as u32).filter_map(row) }</tbody>

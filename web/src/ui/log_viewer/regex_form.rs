@@ -4,7 +4,7 @@ use crate::model::log_viewer::regex_form::{COMMON_FORMATS, RegexFormState};
 use crate::model::log_viewer::{LogCommand, LogViewerState};
 use crate::ui::controls::input_value;
 use lightcone_core::base::format::pluralize;
-use lightcone_core::log_import::{Execution, ParsedLog};
+use lightcone_core::log_import::{ClockKind, Execution, ParsedLog};
 use yew::prelude::*;
 
 /// Events in the preview.
@@ -24,9 +24,10 @@ pub(super) fn render_regex_form(viewer: &LogViewerState, on_command: &Callback<L
         <main class="log-ask">
             <section class="card" aria-label="Log format">
                 <h2>{ "Log format" }</h2>
-                <p class="says">{ "Select a format, or write your own regular expression. Capture the host, its clock and the event text \
-                    with the groups " }<code>{ "(?<host>…)" }</code>{ ", " }<code>{ "(?<clock>…)" }</code>{ " and " }<code>{ "(?<event>…)" }</code>{ "; \
-                    other groups become searchable fields." }</p>
+                if let Some(reason) = form.reason.as_ref().filter(|_| !can_cancel) { <p class="why">{ reason }</p> }
+                <p class="says">{ "Select a format, or write your own regular expression with the groups " }
+                    <code>{ "(?<host>…)" }</code>{ ", " }<code>{ "(?<event>…)" }</code>{ " and, if there is one, " }
+                    <code>{ "(?<clock>…)" }</code>{ ". Other groups become searchable fields." }</p>
                 <div class="log-usual">{ for COMMON_FORMATS.map(preset_button) }</div>
                 <label class="log-field"><span>{ "Expression" }</span>
                     <input type="text" value={form.event_regex.clone()} spellcheck="false" autocomplete="off" oninput={on_command.reform(|e: InputEvent| LogCommand::SetEventRegex(input_value(&e)))} />
@@ -77,6 +78,7 @@ fn render_parsed_events(log: &ParsedLog) -> Html {
     };
     let clock = |execution: &Execution, n: usize| match execution.lamport.get(n) {
         Some(value) => value.to_string(),
+        None if execution.clocks == ClockKind::Inferred => "none".into(),
         None => {
             let entry = |(host, entry): (u32, u64)| format!("{} {entry}", execution.hosts[host as usize]);
             execution.events[n].clock.iter().map(entry).collect::<Vec<_>>().join(", ")

@@ -1,5 +1,6 @@
 //! Notes on a log: the source of its order, missing events and contradictions.
 
+use super::guesses::render_guesses;
 use crate::model::log_viewer::{LogCommand, LogViewerState};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::log_import::{ClockKind, Execution, Warning};
@@ -23,6 +24,10 @@ pub(super) fn render_warnings(
             "This log has only Lamport clocks, so there are no arrows. Across hosts, these clocks show only that an \
              event did not happen before one with a smaller clock. Log vector clocks or message ids to see more.",
         ),
+        ClockKind::Inferred => Some(
+            "This log has no clocks, so the order across lanes is not causal. Arrows are inferred from words such as \
+             “sends … to” and “received … from”. One that stops short of a lane has only one end in the log.",
+        ),
     };
     let unparsed_note = viewer.log.left_over.map(|(line, count)| {
         let lines = pluralize(count as u64, "line is", "lines are");
@@ -40,6 +45,7 @@ pub(super) fn render_warnings(
     html! {
         <section class="card log-remarks" aria-label="Notes on this log">
             if let Some(ordering_note) = ordering_note { <p class="says">{ ordering_note }</p> }
+            if execution.clocks == ClockKind::Inferred { { render_guesses(viewer, execution, on_command) } }
             if !skipped.is_empty() { <p class="says">{ skipped }</p> }
             { render_warning_list("Inconsistent clocks", "bad", &execution.impossible, viewer, execution, on_command) }
             { render_warning_list("Missing from this log", "", &execution.gaps, viewer, execution, on_command) }

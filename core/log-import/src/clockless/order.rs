@@ -1,0 +1,282 @@
+//! Orders the events of a log without clocks, and pairs sends with receives.
+
+use super::TIME_FIELD;
+use super::message_text::{HostNames, MessageEnd, read_message_end};
+use super::timestamp::{SECOND, parse_time, shorten_time};
+use super::tokens::tokenize;
+use crate::execution::{Execution, LogEvent};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// The keys for a time in JSON and in expressions.
+const TIME_KEYS: [&str; 6] = [TIME_FIELD, "timestamp", "ts", "@timestamp", "date", "asctime"];
+/// How many messages to a host are remembered. Older ones count as never received.
+const INBOX_MAX: usize = 64;
+/// Every broadcast is offered to every host, so more hosts than this get no arrows.
+const HOSTS_MAX: usize = 200;
+/// With this many lines for each host, the hosts do not follow each other by chance.
+const CHANCE_LINES_MAX: usize = 5;
+
+/// What orders the events of different hosts in a log without clocks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum EventOrder {
+    #[default]
+    Lines,
+    Times,
+    /// The log has all lines of one host after another and no times, so only messages relate them.
+    Messages,
+}
+
+/// A message that the text of one or two events describes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InferredMessage {
+    pub from: u32,
+    pub to: u32,
+    /// The events. At least one is in the log.
+    pub send: Option<u32>,
+    pub receive: Option<u32>,
+    /// Such as "RequestVote". May be empty.
+    pub kind: String,
+}
+
+impl Execution {
+    /// Sorts hosts and events, and infers the messages.
+    pub(crate) fn infer_order(&mut self) {
+        self.sort_hosts();
+        let times = comparable_times(&self.events, self.hosts.len());
+        let names = HostNames::new(&self.hosts);
+        let ends = self
+            .events
+            .iter()
+            .map(|event| read_message_end(&event.text, event.host, &names).filter(|_| self.hosts.len() <= HOSTS_MAX));
+        let mut matcher = Matcher::new(&self.events, ends.collect(), self.hosts.len());
+        let is_by_host = matcher.is_one_host_after_another();
+        self.order = match times {
+            Some(_) => EventOrder::Times,
+            None if is_by_host => EventOrder::Messages,
+            None => EventOrder::Lines,
+        };
+        let times = times.unwrap_or_else(|| vec![0; self.events.len()]);
+        let mut indices: Vec<usize> = (0..self.events.len()).collect();
+        indices.sort_by_key(|n| times[*n]);
+        for simultaneous in indices.chunk_by(|a, b| times[*a] == times[*b]) {
+            if is_by_host {
+                matcher.interleave(simultaneous);
+            } else {
+                simultaneous.iter().for_each(|n| matcher.take(*n));
+            }
+        }
+        let (order, messages) = matcher.finish();
+        let mut events: Vec<Option<LogEvent>> = std::mem::take(&mut self.events).into_iter().map(Some).collect();
+        self.events = order.into_iter().filter_map(|n| events[n].take()).collect();
+        self.messages = messages.iter().filter_map(|message| message.send.zip(message.receive)).collect();
+        self.inferred = messages;
+    }
+
+    /// Sorts "S2" before "S10".
+    fn sort_hosts(&mut self) {
+        let key = |name: &str| -> Vec<(usize, String)> {
+            let width = |is_number: bool, text: &str| if is_number { text.len() } else { usize::MAX };
+            tokenize(name, 0)
+                .iter()
+                .map(|token| (width(token.is_number, token.text), token.text.to_lowercase()))
+                .collect()
+        };
+        let mut hosts: Vec<(usize, String)> = std::mem::take(&mut self.hosts).into_iter().enumerate().collect();
+        hosts.sort_by_cached_key(|(_, name)| key(name));
+        let mut new_ids = vec![0; hosts.len()];
+        for (new_id, (old_id, name)) in (0..).zip(hosts) {
+            new_ids[old_id] = new_id;
+            self.hosts.push(name);
+        }
+        self.events.iter_mut().for_each(|event| event.host = new_ids[event.host as usize]);
+    }
+}
+
+impl LogEvent {
+    /// The event's timestamp as the log writes it.
+    pub fn time(&self) -> Option<&str> {
+        self.fields.iter().find(|(name, _)| TIME_KEYS.contains(&name.as_str())).map(|(_, value)| value.as_str())
+    }
+
+    /// The timestamp without its date and time zone, to the millisecond.
+    pub fn short_time(&self) -> Option<&str> {
+        self.time().map(shorten_time)
+    }
+}
+
+/// A time for each event that never falls at a host. `None` if most events have none, or if a clock starts again.
+fn comparable_times(events: &[LogEvent], host_count: usize) -> Option<Vec<u128>> {
+    let logged: Vec<Option<u128>> = events.iter().map(|event| parse_time(event.time()?)).collect();
+    let (first, last) = (logged.iter().flatten().min()?, logged.iter().flatten().max()?);
+    if 2 * logged.iter().flatten().count() <= events.len() {
+        return None;
+    }
+    // Threads take the time before they get their turn to write.
+    let tolerance = ((last - first) / 100).max(SECOND);
+    let (mut latest, mut previous) = (vec![0; host_count], 0);
+    let mut times = Vec::with_capacity(events.len());
+    for (event, time) in events.iter().zip(&logged) {
+        let latest = &mut latest[event.host as usize];
+        if time.is_some_and(|time| time + tolerance < *latest) {
+            return None;
+        }
+        previous = time.unwrap_or(previous);
+        *latest = previous.max(*latest);
+        times.push(*latest);
+    }
+    Some(times)
+}
+
+/// Takes the events one by one, and gives each receive the likeliest earlier send.
+struct Matcher<'a> {
+    events: &'a [LogEvent],
+    ends: Vec<Option<MessageEnd>>,
+    /// The lower-case kinds that are both sent and received under that name.
+    shared_kinds: BTreeSet<String>,
+    /// For each host, the sends that it may still receive, oldest first.
+    inboxes: Vec<VecDeque<usize>>,
+    order: Vec<usize>,
+    /// Send and receive.
+    pairs: Vec<(usize, usize)>,
+}
+
+impl<'a> Matcher<'a> {
+    fn new(events: &'a [LogEvent], ends: Vec<Option<MessageEnd>>, host_count: usize) -> Matcher<'a> {
+        let kinds = |is_send: bool| -> BTreeSet<String> {
+            let named = ends.iter().flatten().filter(|end| end.is_send == is_send && !end.kind.is_empty());
+            named.map(|end| end.kind.to_lowercase()).collect()
+        };
+        let shared_kinds = kinds(true).intersection(&kinds(false)).cloned().collect();
+        let inboxes = vec![VecDeque::new(); host_count];
+        Matcher { events, ends, shared_kinds, inboxes, order: Vec::new(), pairs: Vec::new() }
+    }
+
+    /// Whether the log was joined from one file for each host, so that its lines do not order different hosts.
+    fn is_one_host_after_another(&self) -> bool {
+        let runs: Vec<usize> = self.events.chunk_by(|a, b| a.host == b.host).map(<[LogEvent]>::len).collect();
+        // A few lines may be sorted by host by chance, unless the first host already hears from another.
+        let first_receives = || self.ends[..runs[0]].iter().flatten().any(|end| !end.is_send && end.peer.is_some());
+        runs.len() > 1
+            && runs.len() == self.inboxes.len()
+            && (self.events.len() >= CHANCE_LINES_MAX * runs.len() || first_receives())
+    }
+
+    /// Takes events whose order across hosts is unknown, so that receives wait for their sends.
+    fn interleave(&mut self, events: &[usize]) {
+        let mut queues: Vec<&[usize]> = events.chunk_by(|a, b| self.events[*a].host == self.events[*b].host).collect();
+        while !queues.is_empty() {
+            let count = self.order.len();
+            for queue in &mut queues {
+                let is_receive = self.ends[queue[0]].as_ref().is_some_and(|end| !end.is_send);
+                if !is_receive || self.find_send(queue[0]).is_some() {
+                    self.take(queue[0]);
+                    *queue = &queue[1..];
+                }
+            }
+            if self.order.len() == count {
+                // No send is in the log for any of them. The host with the most left has waited longest.
+                let longest = (0..queues.len()).max_by_key(|n| queues[*n].len()).unwrap_or(0);
+                self.take(queues[longest][0]);
+                queues[longest] = &queues[longest][1..];
+            }
+            queues.retain(|queue| !queue.is_empty());
+        }
+    }
+
+    fn take(&mut self, n: usize) {
+        self.order.push(n);
+        let (host, Some(end)) = (self.events[n].host, &self.ends[n]) else { return };
+        if end.is_send {
+            let receivers =
+                (0..).zip(&mut self.inboxes).filter(|(to, _)| *to != host && end.peer.is_none_or(|peer| peer == *to));
+            for (_, inbox) in receivers {
+                if inbox.len() == INBOX_MAX {
+                    inbox.pop_front();
+                }
+                inbox.push_back(n);
+            }
+        } else if let Some(send) = self.find_send(n).and_then(|at| self.inboxes[host as usize].remove(at)) {
+            self.pairs.push((send, n));
+        }
+    }
+
+    /// The position of a receive's send in its inbox. The latest one that fits wins, since older ones were probably lost.
+    fn find_send(&self, n: usize) -> Option<usize> {
+        let receive = self.ends[n].as_ref()?;
+        let is_shared = |end: &MessageEnd| self.shared_kinds.contains(&end.kind.to_lowercase());
+        let mut is_latest = true;
+        for (at, &event) in self.inboxes[self.events[n].host as usize].iter().enumerate().rev() {
+            let Some(send) = &self.ends[event] else { continue };
+            if receive.peer.is_some_and(|peer| peer != self.events[event].host) {
+                continue;
+            }
+            let fits = match (&send.id, &receive.id) {
+                (Some(sent), Some(received)) => sent == received,
+                _ if !send.kind.is_empty() && send.kind.eq_ignore_ascii_case(&receive.kind) => true,
+                // "Sending heartbeat" and "AppendEntries from S1" are one message under two names.
+                _ => {
+                    let are_related = send.is_about_votes() == receive.is_about_votes() || receive.kind.is_empty();
+                    is_latest && receive.peer.is_some() && are_related && !(is_shared(send) && is_shared(receive))
+                }
+            };
+            if fits {
+                return Some(at);
+            }
+            is_latest = false;
+        }
+        None
+    }
+
+    /// Keeps a pair with two names only if it is the rule. Otherwise the real send or receive is not in the log.
+    fn drop_unusual_pairs(&mut self) {
+        let kind = |n: usize| self.ends[n].as_ref().map_or("", |end| end.kind.as_str());
+        let (mut receives, mut pairs) = (BTreeMap::<&str, usize>::new(), BTreeMap::<_, usize>::new());
+        let received = self.ends.iter().flatten().filter(|end| !end.is_send && end.peer.is_some());
+        received.for_each(|end| *receives.entry(&end.kind).or_default() += 1);
+        self.pairs.iter().for_each(|&(send, receive)| *pairs.entry((kind(send), kind(receive))).or_default() += 1);
+        self.pairs.retain(|&(send, receive)| {
+            let has_id = self.ends[receive].as_ref().is_some_and(|end| end.id.is_some());
+            let is_usual = 5 * pairs[&(kind(send), kind(receive))] >= receives.get(kind(receive)).copied().unwrap_or(0);
+            has_id || is_usual || kind(send).eq_ignore_ascii_case(kind(receive))
+        });
+    }
+
+    /// The order of the events, and the messages in terms of that order.
+    fn finish(mut self) -> (Vec<usize>, Vec<InferredMessage>) {
+        self.drop_unusual_pairs();
+        let mut positions = vec![0; self.order.len()];
+        (0..).zip(&self.order).for_each(|(position, n)| positions[*n] = position);
+        let (host, kind) =
+            (|n: usize| self.events[n].host, |n: usize| self.ends[n].as_ref().map_or("", |end| &end.kind));
+        let mut is_paired = vec![false; self.order.len()];
+        // Taking the latest send makes two messages in a row overtake each other, so pair equal ones in order.
+        let mut channels: BTreeMap<_, (Vec<u32>, Vec<u32>)> = BTreeMap::new();
+        for &(send, receive) in &self.pairs {
+            (is_paired[send], is_paired[receive]) = (true, true);
+            let id = self.ends[send].as_ref().and_then(|end| end.id.as_deref());
+            let name = if kind(send).is_empty() { kind(receive) } else { kind(send) };
+            let (sends, receives) = channels.entry((host(send), host(receive), name, id)).or_default();
+            sends.push(positions[send]);
+            receives.push(positions[receive]);
+        }
+        let mut messages = Vec::new();
+        for ((from, to, kind, _), (mut sends, receives)) in channels {
+            sends.sort_unstable();
+            messages.extend(sends.into_iter().zip(receives).map(|(send, receive)| InferredMessage {
+                from,
+                to,
+                send: Some(send),
+                receive: Some(receive),
+                kind: kind.into(),
+            }));
+        }
+        for (n, end) in self.ends.iter().enumerate().filter(|(n, _)| !is_paired[*n]) {
+            let Some(MessageEnd { is_send, peer: Some(peer), kind, .. }) = end.clone() else { continue };
+            let (from, to) = if is_send { (host(n), peer) } else { (peer, host(n)) };
+            let (send, receive) = (is_send.then_some(positions[n]), (!is_send).then_some(positions[n]));
+            messages.push(InferredMessage { from, to, send, receive, kind });
+        }
+        messages.sort_by_key(|message| message.send.or(message.receive));
+        (self.order, messages)
+    }
+}

@@ -1,0 +1,98 @@
+//! Checks that what a format takes for clocks and message ids behaves like them. Process numbers, printed structs and
+//! kinds of messages stand in the same places.
+
+use super::LogFormat;
+use super::position::EventRanges;
+use crate::clock::ParsedClock;
+use crate::clock::columns::{ListClockEvent, assign_columns};
+use crate::clockless::{guess_processes, is_process_noun, is_role};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A number this large is a time.
+const LAMPORT_CLOCK_MAX: u64 = 100_000_000;
+
+impl LogFormat {
+    /// Whether the clocks or ids that this format finds in `text` could come from a program, even a faulty one.
+    pub(super) fn is_plausible(self, text: &str) -> bool {
+        let rows = self.event_ranges(text);
+        if self.has_message_ids() {
+            return are_lamport_clocks_or_ids(text, &rows);
+        }
+        let clocks: Vec<(&str, ParsedClock<'_>)> = rows
+            .iter()
+            .filter_map(|row| Some((&text[row.host.clone()], ParsedClock::parse(&text[row.clock.clone()?])?)))
+            .collect();
+        let covered: usize = rows.iter().map(|row| text[row.full.clone()].lines().count()).sum();
+        let is_on_most_lines = 2 * covered >= text.lines().filter(|line| !line.trim().is_empty()).count();
+        let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
+        // One counter among other values, as in `{Term:1 Vote:2}` or a leader's `matchIndex`, is no vector clock.
+        let is_lonely = hosts.len() == 1 && clocks.iter().any(|(_, clock)| clock.counters.len() > 1);
+        let rising = count_rising(own_counters(&clocks));
+        let has_other_processes =
+            || guess_processes(text).first().is_some_and(|choice| choice.is_likely && choice.has_several());
+        if is_lonely && clocks[0].1.is_list() && has_other_processes() {
+            return false;
+        }
+        // A program with a bug in its clocks still prints them with most events.
+        if is_on_most_lines { 2 * rising >= clocks.len() } else { !is_lonely && 10 * rising >= 9 * clocks.len() }
+    }
+}
+
+/// Each host's entry in its own clocks.
+fn own_counters<'a>(clocks: &[(&'a str, ParsedClock<'_>)]) -> Vec<(&'a str, u64)> {
+    let lists = clocks.iter().filter(|(_, clock)| clock.is_list());
+    let lists: Vec<ListClockEvent<'_>> =
+        lists.map(|(host, clock)| ListClockEvent { host, counters: &clock.counters }).collect();
+    let (columns, _) = assign_columns(&lists);
+    let own = |host: &str, clock: &ParsedClock<'_>| {
+        clock.counter(host).or_else(|| clock.counters.get(*columns.get(host)?).copied())
+    };
+    clocks.iter().filter_map(|(host, clock)| Some((*host, own(host, clock)?))).collect()
+}
+
+/// How many counters are above all earlier ones of their host.
+pub(super) fn count_rising<'a>(counters: impl IntoIterator<Item = (&'a str, u64)>) -> usize {
+    let mut highest = BTreeMap::new();
+    let rises = |(host, counter): &(&'a str, u64)| {
+        let rises = highest.get(host).is_none_or(|highest| counter > highest);
+        rises.then(|| highest.insert(*host, *counter)).is_some()
+    };
+    counters.into_iter().filter(rises).count()
+}
+
+fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges]) -> bool {
+    let clock =
+        |row: &EventRanges| Some((&text[row.host.clone()], text[row.clock.clone()?].parse().unwrap_or(u64::MAX)));
+    let clocks: Vec<(&str, u64)> = rows.iter().filter_map(clock).collect();
+    let ids = |is_send: bool| -> Vec<&str> {
+        let ids = rows.iter().filter_map(|row| row.message_id.clone().filter(|(sends, _)| *sends == is_send));
+        ids.map(|(_, id)| &text[id]).collect()
+    };
+    let (sent, received) = (ids(true), ids(false));
+    let distinct: BTreeSet<&str> = sent.iter().copied().collect();
+    // "sends RequestVote to S2" names a kind of message, which repeats.
+    let has_ids = 4 * distinct.len() >= 3 * sent.len() && received.iter().any(|id| distinct.contains(id));
+    if 2 * clocks.len() <= rows.len() {
+        return has_ids && !clocks.iter().any(|(host, _)| is_process_noun(host) && host.len() > 1);
+    }
+    let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
+    let rising = count_rising(clocks.iter().copied());
+    let is_noun = |host: &&str| host.len() > 1 && is_process_noun(host);
+    if hosts.iter().all(is_noun) {
+        // "Server 1" and "Server 2" are two processes, but "client 1" and "server 2" may be two clocks.
+        let values: BTreeSet<u64> = clocks.iter().map(|(_, value)| *value).collect();
+        let is_counting = rising == rows.len() && 2 * values.len() > rows.len();
+        return hosts.len() > 1 && !hosts.iter().any(|host| is_role(host)) && is_counting;
+    }
+    let is_word = |host: &&str| host.len() > 1 && !host.contains(|c: char| c.is_ascii_digit());
+    if hosts.len() == 1 && hosts.iter().all(is_word) {
+        return rising == clocks.len();
+    }
+    let are_times = hosts
+        .iter()
+        .all(|host| host.len() > 3 && host.trim_start_matches('[').starts_with(|c: char| c.is_ascii_digit()))
+        && 2 * hosts.len() > clocks.len() + 2;
+    !are_times
+        && clocks.iter().all(|(_, value)| *value < LAMPORT_CLOCK_MAX)
+        && (has_ids || 3 * rising > 2 * clocks.len() - 2)
+}
