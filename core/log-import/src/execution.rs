@@ -68,6 +68,8 @@ pub struct Execution {
     pub lamport: Vec<u64>,
     /// Pairs of send and receive events, in order of receipt. Only for [`ClockKind::Messages`].
     pub messages: Vec<(u32, u32)>,
+    /// Messages that never arrived: the send event and the destination host.
+    pub lost: Vec<(u32, u32)>,
     /// Events that are missing from the log.
     pub gaps: Vec<Warning>,
     /// Invalid lines, and clocks that no correct run could produce.

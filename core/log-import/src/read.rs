@@ -2,6 +2,7 @@
 
 mod builder;
 mod json;
+pub(crate) mod maelstrom;
 
 pub use json::is_json_event;
 
@@ -85,7 +86,8 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
     let mut offset = 0;
     for piece in text.split_inclusive('\n') {
         let end = offset + piece.len();
-        if let Some(label) = parse_separator(piece) {
+        // In the log of a Maelstrom node, such a line is debugging output.
+        if let Some(label) = parse_separator(piece).filter(|_| format != LogFormat::Maelstrom) {
             parts.push(ExecutionMatches { label: label.to_string(), range: end..end, rows: Vec::new() });
         } else if let Some(part) = parts.last_mut() {
             part.range.end = end;
@@ -97,6 +99,9 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
 
 /// Reads a log in a built-in format that is already split into executions.
 pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut parts: Vec<ExecutionMatches>) -> ParsedLog {
+    if format == LogFormat::Maelstrom {
+        return maelstrom::read(text, first_line, parts);
+    }
     if format == LogFormat::JsonLines {
         let mut lines = LineCounter { text, offset: 0, line: first_line };
         let mut log = ParsedLog::default();
