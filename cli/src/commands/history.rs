@@ -7,7 +7,7 @@ use crate::picture;
 use crate::terminal::{Failure, escape_controls, input_error, warn};
 use lightcone_core::consistency::{
     CheckResult, Consistency, History, IncrementalCheck, KNOSSOS_DIFFERENCES, LineError, Model, SearchLimits, Verdict,
-    format_report, format_summary, parse_history, parse_with_best_model,
+    format_report, format_summary, format_verdict, parse_history, parse_with_best_model,
 };
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{lay_out_history, svg, trim_judgements};
@@ -23,14 +23,14 @@ const DRAWN_OPERATIONS_MAX: usize = 120;
 
 #[derive(clap::Args)]
 #[command(after_help = format!("\
-If the history is not linearizable (status 1), prints the longest linearizable prefix and the operation that breaks it.
+If the history is not linearizable (status 1), prints the longest linearizable prefix and the operation that breaks it. Maelstrom's workloads are valid or not valid (status 1), with one sentence of evidence.
 
 {KNOSSOS_DIFFERENCES}
 
 Example:
   lightcone history history.edn --model cas-register -o chart.svg"))]
 pub(crate) struct Options {
-    /// A history from Jepsen, Porcupine or `run --history`, a built-in scenario as LAB/ID, or - for standard input
+    /// A history from Jepsen, Maelstrom, Porcupine or `run --history`, a built-in scenario as LAB/ID, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
     file: String,
     /// The data type that the operations act on [default: detected]
@@ -65,6 +65,9 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.consistency != Consistency::Linearizable && model == Model::TotalQueue {
         return Err(input_error("--consistency: the total-queue model does not check ordering; use --model queue"));
     }
+    if options.consistency != Consistency::Linearizable && model.is_workload() {
+        return Err(input_error(format!("--consistency: the {} model does not check ordering", model.name())));
+    }
     warn_about(name, &history.notes);
     let to_failure = |e: LineError| input_error(format!("{name}: --consistency: {e}"));
     let mut check = IncrementalCheck::new(&history, model, options.consistency, limits).map_err(to_failure)?;
@@ -80,6 +83,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     match worst.verdict {
         Verdict::Yes => Ok(()),
         Verdict::No => Err(Failure::Violated),
+        Verdict::Unknown if model.is_workload() => Err(input_error(format!("{name}: this history allows no verdict"))),
         Verdict::Unknown => Err(input_error(format!(
             "{name}: no verdict within the state limit of {}; raise it with --states N",
             limits.states
@@ -119,8 +123,7 @@ fn write_figure(history: &History, judgements: &[CheckResult], out: &Path, optio
     let (shown, omitted_count) = trim_judgements(history, judgements, DRAWN_OPERATIONS_MAX);
     let mut scene = lay_out_history(history, &shown);
     let worst = &judgements[0];
-    let verdict = format_report(history, worst);
-    let verdict = verdict.lines().next().unwrap_or_default();
+    let verdict = format_verdict(worst);
     let omitted_note =
         if omitted_count == 0 { String::new() } else { format!(" Operations not shown: {omitted_count}.") };
     add_caption(

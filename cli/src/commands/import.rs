@@ -1,5 +1,7 @@
 //! `lightcone import`.
 
+mod store;
+
 use crate::input::{file_name, read_text, warn_about};
 use crate::option_parsers::{number, one_of, theme};
 use crate::output::check_outputs;
@@ -27,7 +29,7 @@ Prints one JSON object per execution. Timestamps and other prefixes are skipped,
 Example:
   lightcone import server.log -o server.svg")]
 pub(crate) struct Options {
-    /// A log in the style of ShiViz or GoVector, JSON lines with host, clock and event, or - for standard input
+    /// A log in the style of ShiViz or GoVector, JSON lines with host, clock and event, a Maelstrom store folder, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
     log: String,
     /// A JavaScript regular expression with the groups host, clock and event [default: detected]
@@ -55,6 +57,9 @@ pub(crate) struct Options {
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let name = &options.log;
+    if Path::new(name).is_dir() {
+        return store::command(options);
+    }
     let stream = check_outputs([name], &[options.output.as_ref()])?;
     let log = load_log(name, options)?;
     if !log.has_events() {

@@ -7,8 +7,7 @@ use std::process::Output;
 const MEMORY_TRACE_COMMAND: &str = "memory-trace --cpus 1 --size 8192 --ways 8 --line 64";
 
 /// Files in formats that Lightcone does not support.
-const UNSUPPORTED: [&str; 5] =
-    ["maelstrom-broadcast.txt", "maelstrom-node.log", "no-clocks.log", "raft-debug.log", "zipkin.json"];
+const UNSUPPORTED: [&str; 3] = ["no-clocks.log", "raft-debug.log", "zipkin.json"];
 
 fn run(command: &str, path: &str) -> Output {
     lightcone(&command.split(' ').chain([path]).collect::<Vec<_>>())

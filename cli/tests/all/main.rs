@@ -11,6 +11,7 @@ mod files;
 mod history;
 mod import;
 mod interrupt;
+mod maelstrom;
 mod memory_trace;
 mod programming_task;
 mod programs;

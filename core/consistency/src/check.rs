@@ -7,6 +7,7 @@ use super::parse::LineError;
 use super::queue;
 use super::search::{LongestPrefix, OrderConstraint, OrderSearch, SearchResult};
 use super::verdict::{CheckResult, Consistency, SearchLimits, Verdict};
+use super::workloads::check_workload;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -76,6 +77,7 @@ impl IncrementalCheck {
         consistency: Consistency,
         limits: SearchLimits,
     ) -> Result<IncrementalCheck, LineError> {
+        let consistency = if model.is_workload() { model.consistencies()[0] } else { consistency };
         if consistency == Consistency::Causal {
             causal::require_reads_and_writes(history)?;
         }
@@ -117,6 +119,10 @@ impl IncrementalCheck {
                 self.slices_used = 0;
                 if self.consistency == Consistency::Causal {
                     self.results.push(causal::check_causal(history, self.limits));
+                    return false;
+                }
+                if let Some(result) = check_workload(history, self.consistency) {
+                    self.results.push(result);
                     return false;
                 }
                 if let Some(search_result) = self.check_without_search(history, &part) {

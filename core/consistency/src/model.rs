@@ -38,6 +38,14 @@ pub enum Model {
     Queue,
     /// A queue that may reorder and duplicate values, but must not lose or invent any.
     TotalQueue,
+    /// Maelstrom's broadcast workload.
+    Broadcast,
+    /// Maelstrom's grow-only counter, or its counter that can also decrease.
+    Counter,
+    /// Maelstrom's grow-only set.
+    GSet,
+    /// Maelstrom's generator of unique ids.
+    UniqueIds,
 }
 
 impl Model {
@@ -48,8 +56,16 @@ impl Model {
         match self {
             Model::TotalQueue => &[Consistency::TotalQueue],
             Model::Queue => &[Consistency::Linearizable, Consistency::Sequential],
+            Model::Broadcast | Model::GSet => &[Consistency::SetFull],
+            Model::Counter => &[Consistency::Counter],
+            Model::UniqueIds => &[Consistency::UniqueIds],
             _ => &Consistency::ALL,
         }
+    }
+
+    /// Whether it is one of Maelstrom's workloads, which have checks of their own.
+    pub const fn is_workload(self) -> bool {
+        self.consistencies()[0].is_workload()
     }
 
     /// Its name on the command line.
@@ -122,6 +138,9 @@ impl StateTable {
             Model::Register | Model::CasRegister | Model::Kv => ModelState::Store(Store::default()),
             Model::Lock => ModelState::Locks(LockTable::default()),
             Model::Queue | Model::TotalQueue => ModelState::Queues(Queues::default()),
+            Model::Broadcast | Model::Counter | Model::GSet | Model::UniqueIds => {
+                unreachable!("workloads need no search")
+            }
         };
         let mut states = StateTable {
             states: Vec::new(),

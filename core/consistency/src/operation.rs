@@ -3,6 +3,9 @@
 use std::fmt;
 use std::rc::Rc;
 
+/// The label of a larger set gives only its size.
+const LISTED_VALUES_MAX: usize = 8;
+
 /// A value of a register or of a key, as it was written.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum Value {
@@ -90,6 +93,18 @@ pub enum Call {
     Counter(u64),
     /// Marks a counter's value as unknown, because operations on it were left out.
     Lost,
+    /// Sends a value to all nodes.
+    Broadcast(Value),
+    /// Adds a value to a set.
+    AddElement(Value),
+    /// Reads a set, or the values that were broadcast. A final read follows all other operations and a quiet period.
+    ReadSet { values: Vec<Value>, is_final: bool },
+    /// Adds to an eventually consistent counter.
+    Add(i64),
+    /// Reads that counter.
+    ReadSum { sum: i64, is_final: bool },
+    /// Generates an id: `None` if no answer came.
+    Generate(Option<Value>),
 }
 
 impl Call {
@@ -97,6 +112,7 @@ impl Call {
     pub fn only_reads(&self) -> bool {
         match self {
             Call::Txn(steps) => steps.iter().all(|(_, step)| step.only_reads()),
+            Call::ReadSet { .. } | Call::ReadSum { .. } => true,
             call => matches!(call, Call::Read(_) | Call::Table(..) | Call::NotHeld | Call::Dequeue(Some(Value::Nil))),
         }
     }
@@ -140,6 +156,7 @@ impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key_suffix = self.key.as_deref().map(|key| format!(" {key}")).unwrap_or_default();
         let token = |token: &Option<u64>| token.map(|t| format!(" (token {t})")).unwrap_or_default();
+        let read = |is_final: bool| if is_final { "final read" } else { "read" };
         match &self.call {
             Call::Read(value) => write!(f, "read{key_suffix} → {value}"),
             Call::Write(Value::Nil) => write!(f, "delete{key_suffix}"),
@@ -164,6 +181,19 @@ impl fmt::Display for Operation {
             Call::Increment(None) => write!(f, "increment{key_suffix}"),
             Call::Counter(value) => write!(f, "read{key_suffix} → {value}"),
             Call::Lost => write!(f, "increment{key_suffix} several times"),
+            Call::Broadcast(value) => write!(f, "broadcast {value}"),
+            Call::AddElement(value) => write!(f, "add {value}"),
+            Call::ReadSet { values, is_final } if values.len() > LISTED_VALUES_MAX => {
+                write!(f, "{} → {} values", read(*is_final), values.len())
+            }
+            Call::ReadSet { values, is_final } => {
+                let values: Vec<String> = values.iter().map(Value::to_string).collect();
+                write!(f, "{} → [{}]", read(*is_final), values.join(" "))
+            }
+            Call::Add(delta) => write!(f, "add {delta}"),
+            Call::ReadSum { sum, is_final } => write!(f, "{} → {sum}", read(*is_final)),
+            Call::Generate(Some(id)) => write!(f, "generate → {id}"),
+            Call::Generate(None) => f.write_str("generate"),
         }
     }
 }
@@ -189,4 +219,6 @@ pub struct History {
     /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated run can stop at any
     /// time.
     pub undrained: bool,
+    /// For a workload: the kinds of operations that failed or timed out every time.
+    pub never_succeeded: Vec<String>,
 }

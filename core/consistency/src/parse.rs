@@ -15,7 +15,7 @@ mod lightcone;
 mod value;
 
 use super::model::Model;
-use super::operation::History;
+use super::operation::{Call, History};
 use lightcone_base::decode::{normalize_lines, strip_ansi_escapes, truncate_to_bytes};
 use std::fmt;
 
@@ -131,6 +131,25 @@ pub fn parse_with_best_model(text: &str) -> Result<(Model, History), LineError> 
         (None, Some(error)) => Err(error),
         (None, None) => Err(LineError::new(0, "this history is empty")),
     }
+}
+
+/// Reads the history of a Maelstrom test, to check it at the first of the model's consistency levels.
+///
+/// # Errors
+/// Like [`parse_with_best_model`], and if that check would not be Maelstrom's.
+pub fn parse_maelstrom_history(text: &str) -> Result<(Model, History), LineError> {
+    let (model, history) = parse_with_best_model(text)?;
+    if history.operations.iter().any(|operation| matches!(operation.call, Call::Txn(_))) {
+        return Err(LineError::new(
+            0,
+            "Maelstrom checks transactions for an isolation level, which Lightcone cannot do",
+        ));
+    }
+    // Reads alone fit a register, whatever the workload was.
+    if !model.is_workload() && history.operations.iter().all(|o| o.returned.is_none() || o.key.is_none()) {
+        return Err(LineError::new(0, "no successful operation shows which workload this is"));
+    }
+    Ok((model, history))
 }
 
 #[cfg(test)]

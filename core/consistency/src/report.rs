@@ -5,14 +5,21 @@ use super::verdict::{CheckResult, Consistency, Verdict};
 
 /// The verdict on the first line. A failure adds the longest valid prefix and the operation that cannot follow it.
 pub fn format_report(history: &History, result: &CheckResult) -> String {
-    let adjective = result.consistency.adjective();
+    let details = match result.verdict {
+        _ if result.consistency.is_workload() => format_summary(history, result) + "\n",
+        Verdict::Yes if result.consistency == Consistency::TotalQueue => format_summary(history, result) + "\n",
+        Verdict::Yes | Verdict::Unknown => String::new(),
+        Verdict::No => format_violation(history, result),
+    };
+    format!("{}\n{details}", format_verdict(result))
+}
+
+/// The verdict in a word or two, such as "not valid".
+pub fn format_verdict(result: &CheckResult) -> String {
     match result.verdict {
-        Verdict::Yes if result.consistency == Consistency::TotalQueue => {
-            format!("{adjective}\n{}\n", format_summary(history, result))
-        }
-        Verdict::Yes => format!("{adjective}\n"),
-        Verdict::Unknown => "unknown\n".into(),
-        Verdict::No => format!("not {adjective}\n{}", format_violation(history, result)),
+        Verdict::Yes => result.consistency.adjective().into(),
+        Verdict::No => format!("not {}", result.consistency.adjective()),
+        Verdict::Unknown => "unknown".into(),
     }
 }
 
@@ -25,6 +32,7 @@ pub fn operation_label(operation: &Operation) -> String {
 pub fn format_summary(history: &History, result: &CheckResult) -> String {
     let describe = |operation: &Operation| format!("“{}” by {}", operation_label(operation), operation.process);
     match (result.verdict, result.consistency) {
+        (_, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds) => result.instead.concat() + ".",
         (Verdict::Unknown, _) => {
             "The result is unknown: the search reached its limit before it could try every possible order.".into()
         }
@@ -66,8 +74,8 @@ pub fn format_summary(history: &History, result: &CheckResult) -> String {
                         describe(failing)
                     )
                 }
-                Consistency::Causal => format!("{allowed_results}."),
                 Consistency::TotalQueue => format!("The value of {} is {}.", describe(failing), anomaly(failing)),
+                _ => format!("{allowed_results}."),
             }
         }
     }
@@ -152,6 +160,6 @@ fn explain_violation(history: &History, result: &CheckResult, operation: &Operat
         Consistency::Sequential => {
             format!("why: none of these can come next; the first would have seen: {allowed_results}\n")
         }
-        Consistency::Causal | Consistency::TotalQueue => format!("why: {allowed_results}\n"),
+        _ => format!("why: {allowed_results}\n"),
     }
 }

@@ -16,11 +16,22 @@ pub enum Consistency {
     /// No order at all: a queue loses nothing and delivers nothing unexpected. The model `total-queue` always checks
     /// this.
     TotalQueue,
+    /// No value of a set is lost, as in Jepsen's checker of this name. For the models `broadcast` and `g-set`.
+    SetFull,
+    /// The final reads of a counter return a possible sum.
+    Counter,
+    /// No id is generated twice.
+    UniqueIds,
 }
 
 impl Consistency {
     /// The orders that a user can ask for.
     pub const ALL: [Consistency; 3] = [Consistency::Linearizable, Consistency::Sequential, Consistency::Causal];
+
+    /// Whether it is the check of one of Maelstrom's workloads.
+    pub const fn is_workload(self) -> bool {
+        matches!(self, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds)
+    }
 
     /// Its name on the command line.
     pub const fn name(self) -> &'static str {
@@ -45,6 +56,9 @@ impl Consistency {
             Consistency::TotalQueue => {
                 "A total queue may reorder and duplicate values, but must not lose or invent any."
             }
+            Consistency::SetFull => "Reads may be stale, but the last one must return every acknowledged value.",
+            Consistency::Counter => "Reads may be stale, but each client's final read must return the sum of the adds.",
+            Consistency::UniqueIds => "No id may be returned twice.",
         }
     }
 
@@ -54,7 +68,7 @@ impl Consistency {
             Consistency::Linearizable => "linearizable",
             Consistency::Sequential => "sequentially consistent",
             Consistency::Causal => "causally consistent",
-            Consistency::TotalQueue => "valid",
+            Consistency::TotalQueue | Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds => "valid",
         }
     }
 }
@@ -84,7 +98,7 @@ impl Default for SearchLimits {
 pub enum Verdict {
     Yes,
     No,
-    /// The search reached a limit before it could decide.
+    /// The search reached a limit before it could decide, or a workload has no operations that could.
     Unknown,
 }
 
@@ -103,7 +117,7 @@ pub struct CheckResult {
     pub order: Vec<usize>,
     /// The operation that cannot be placed. For sequential consistency, the next one of each unfinished process.
     pub breaks: Vec<usize>,
-    /// The results that the first of `breaks` could have had.
+    /// The results that the first of `breaks` could have had. For a workload, the evidence as one sentence.
     pub instead: Vec<String>,
     /// The conflicting operations, if known: the last change before it, or the write that it should have seen.
     pub against: Vec<usize>,

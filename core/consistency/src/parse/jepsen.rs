@@ -1,5 +1,8 @@
 //! Pairs Jepsen's calls and returns into operations.
 
+mod workloads;
+
+use self::workloads::{WorkloadTally, unchecked_workload};
 use super::LineError;
 use super::value::{RawValue, excerpt};
 use crate::model::{Model, supports_call};
@@ -9,9 +12,10 @@ use std::rc::Rc;
 
 /// The operations that [`JepsenEvent::call`] accepts.
 #[rustfmt::skip]
-pub(super) const OPERATION_NAMES: [&str; 24] = [
+pub(super) const OPERATION_NAMES: [&str; 27] = [
     "read", "r", "get", "write", "w", "put", "set", "delete", "del", "remove", "cas", "compare-and-set", "append", "txn",
     "enqueue", "enq", "dequeue", "deq", "drain", "acquire", "lock", "release", "unlock", "expire",
+    "broadcast", "add", "generate",
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +41,8 @@ pub(super) struct JepsenEvent {
     value: RawValue,
     /// True for fault injection, false for a client's operation.
     is_nemesis: bool,
+    /// Whether Maelstrom marks it as a final read.
+    is_final: bool,
 }
 
 impl JepsenEvent {
@@ -81,6 +87,7 @@ impl JepsenEvent {
             mode: ["mode", "lock_type"].iter().find_map(|key| map.get(key)).and_then(RawValue::as_str).map(Into::into),
             token: map.get("token").and_then(RawValue::as_u64),
             is_nemesis: nemesis,
+            is_final: map.get("final?").is_some_and(|mark| mark.canonical_text() == "true"),
         })
     }
 
@@ -101,6 +108,10 @@ impl JepsenEvent {
 
     /// Parses the operation, including its result if this is a return.
     fn parse_call(&self, model: Model) -> Result<Call, LineError> {
+        let unsupported = || format!("the {} model has no operation :{}", model.name(), self.function);
+        if let Some(call) = self.workload_call(model)? {
+            return Ok(call);
+        }
         let call = match self.function.as_str() {
             "read" | "r" | "get" => Call::Read(self.value.to_value()),
             "write" | "w" | "put" | "set" => Call::Write(self.value.to_value()),
@@ -128,10 +139,16 @@ impl JepsenEvent {
             "acquire" | "lock" => Call::Acquire(self.lock_mode()?, self.fencing_token()),
             "release" | "unlock" => Call::Release(self.fencing_token(), 0),
             "expire" => Call::Expire(self.fencing_token()),
+            other if OPERATION_NAMES.contains(&other) => return self.error(unsupported()),
+            other if let Some(workload) = unchecked_workload(other) => {
+                return self.error(format!(
+                    "no model supports the operation :{other}, so Maelstrom's {workload} workload is not checked"
+                ));
+            }
             other => return self.error(format!("no model supports the operation :{}", excerpt(other))),
         };
         if !supports_call(model, &call) {
-            return self.error(format!("the {} model has no operation :{}", model.name(), self.function));
+            return self.error(unsupported());
         }
         Ok(call)
     }
@@ -192,7 +209,7 @@ pub(super) fn build_history(
 ) -> Result<History, LineError> {
     let mut events = events.fuse();
     // Treat values as `[key value]` pairs only if every call has one.
-    let (mut lookahead, mut is_keyed) = (Vec::new(), true);
+    let (mut lookahead, mut is_keyed) = (Vec::new(), !model.is_workload());
     while is_keyed && let Some(event) = events.next().transpose()? {
         is_keyed = !event.is_call() || event.is_keyed();
         lookahead.push(event);
@@ -207,7 +224,12 @@ pub(super) fn build_history(
         let position = HistoryPosition { place: index, line: event.line, at_us: event.at_us };
         if event.is_nemesis && !builder.open_calls.contains_key(&event.process) {
             nemesis_events.push((index, event));
-        } else if event.is_call() {
+            continue;
+        }
+        if model.is_workload() && (event.is_call() || builder.open_calls.contains_key(&event.process)) {
+            builder.tally.add(&event, index);
+        }
+        if event.is_call() {
             builder.add_call(event, position, model)?;
         } else {
             builder.add_return(&event, position, model)?;
@@ -219,7 +241,9 @@ pub(super) fn build_history(
     let keep_if_relevant = |slot: Option<Operation>| slot.filter(|o| o.returned.is_some() || !o.call.only_reads());
     let mut operations: Vec<Operation> = builder.slots.into_iter().filter_map(keep_if_relevant).collect();
     operations.sort_by_key(|operation| operation.invoked.place);
-    Ok(History { operations, faults: pair_faults(&nemesis_events), ..History::default() })
+    let mut history = History { operations, faults: pair_faults(&nemesis_events), ..History::default() };
+    builder.tally.finish(&mut history);
+    Ok(history)
 }
 
 /// A call that has not returned yet.
@@ -237,6 +261,7 @@ struct HistoryBuilder {
     open_calls: BTreeMap<Rc<str>, PendingCall>,
     /// The line of each drain whose result is unknown, by slot.
     open_drains: BTreeMap<usize, usize>,
+    tally: WorkloadTally,
 }
 
 impl HistoryBuilder {
@@ -281,8 +306,13 @@ impl HistoryBuilder {
             EventType::Invoke | EventType::Info => return Ok(()),
             // Jepsen's total queue counts a failed enqueue as an attempt.
             EventType::Fail if model == Model::TotalQueue && function.starts_with("enq") => {}
+            // So does its check of sets: a value that is read must stay, even if its add failed.
+            EventType::Fail if matches!(model, Model::Broadcast | Model::GSet) => {}
             EventType::Fail => self.slots[slot] = None,
             EventType::Ok => complete_operation(&mut self.slots[slot], event, position, model)?,
+        }
+        if let Some(operation) = &mut self.slots[slot] {
+            self.tally.share_values(&mut operation.call);
         }
         if self.open_drains.remove(&slot).is_some()
             && let Some(drain) = self.slots[slot].take()
@@ -346,6 +376,7 @@ fn complete_operation(
                 (_, result) => result,
             };
         }
+        Call::ReadSet { .. } | Call::ReadSum { .. } | Call::Generate(_) => operation.call = event.parse_call(model)?,
         _ => {}
     }
     Ok(())

@@ -202,7 +202,7 @@ fn build_history(calls: &[OpenCall<'_>], mut operations: Vec<Operation>, model: 
     if !has_no_batches {
         notes.push("counter operations that overlap a repeated increment were not checked".into());
     }
-    Ok(History { operations, faults: Vec::new(), notes, undrained: true })
+    Ok(History { operations, notes, undrained: true, ..History::default() })
 }
 
 /// One request for several increments, whose individual times are unknown.

@@ -1,0 +1,120 @@
+//! `lightcone import` for a folder of Maelstrom's results.
+
+use super::{Options, WARNINGS_MAX, summary_json, write_figure};
+use crate::input::{read_text, warn_about};
+use crate::output::check_outputs;
+use crate::terminal::{Failure, file_error, input_error, warn};
+use lightcone_core::base::decode::{check_size, normalize_lines, strip_ansi_escapes};
+use lightcone_core::base::json::JsonObject;
+use lightcone_core::consistency::{
+    Model, SearchLimits, Verdict, check_history, format_summary, format_verdict, parse_maelstrom_history,
+};
+use lightcone_core::log_import::{Execution, LogFormat, MaelstromTest, read_with_format};
+use std::path::{Path, PathBuf};
+
+const NO_MESSAGES: &str = "there is no diagram, because no node logs the messages that it sends and receives";
+
+/// The result of checking the history.
+struct Judgement {
+    model: Option<Model>,
+    verdict: Option<Verdict>,
+    words: String,
+    evidence: String,
+}
+
+pub(super) fn command(options: &Options) -> Result<(), Failure> {
+    let name = &options.log;
+    if options.parser.is_some() || options.delimiter.is_some() || options.execution != 1 {
+        return Err(input_error(format!(
+            "{name}: --parser, --delimiter and --execution apply to a file, not a folder"
+        )));
+    }
+    let root = Path::new(name).canonicalize().map_err(|e| file_error(Path::new(name), e))?;
+    let mut files = Vec::new();
+    list_files(Path::new(name), &root.file_name().unwrap_or_default().to_string_lossy(), &mut files)?;
+    let (names, paths): (Vec<String>, Vec<PathBuf>) = files.into_iter().unzip();
+    let test = MaelstromTest::find(&names).ok_or_else(|| {
+        input_error(format!("{name}: this folder has no Maelstrom test (node-logs or history.edn); name a log file"))
+    })?;
+    let inputs: Vec<String> =
+        test.node_logs.iter().chain(&test.history).map(|n| paths[*n].display().to_string()).collect();
+    let stream = check_outputs(&inputs, &[options.output.as_ref()])?;
+    warn_about(name, test.choice_note());
+    let execution = read_node_logs(name, test.node_logs.iter().map(|n| paths[*n].as_path()))?;
+    let judgement = judge(test.history.map(|n| paths[n].as_path()))?;
+    warn(format!("{name}: {}. {}", judgement.words, judgement.evidence));
+    match (&execution, &options.output) {
+        (Some(execution), Some(out)) => write_figure(execution, &test.folder, out, options)?,
+        (None, out) if out.is_some() || judgement.verdict.is_none() => {
+            return Err(input_error(format!("{name}: {NO_MESSAGES}")));
+        }
+        (None, _) => warn_about(name, [NO_MESSAGES]),
+        (Some(_), None) => {}
+    }
+    let execution = execution.unwrap_or_default();
+    let mut o = JsonObject::new();
+    o.int("lost_messages", execution.lost.len() as u64).text("test", &test.folder);
+    if let Some(model) = judgement.model {
+        o.text("model", model.name());
+    }
+    o.text("verdict", &judgement.words).text("evidence", &judgement.evidence);
+    stream.print(&format!("{},{}\n", summary_json(&execution).trim_end_matches('}'), &o.end()[1..]))?;
+    if judgement.verdict == Some(Verdict::No) { Err(Failure::Violated) } else { Ok(()) }
+}
+
+/// Lists the files below a folder, each with its path from `name` on.
+fn list_files(folder: &Path, name: &str, files: &mut Vec<(String, PathBuf)>) -> Result<(), Failure> {
+    for entry in folder.read_dir().map_err(|e| file_error(folder, e))? {
+        let entry = entry.map_err(|e| file_error(folder, e))?;
+        let (name, path) = (format!("{name}/{}", entry.file_name().to_string_lossy()), entry.path());
+        if !path.is_dir() {
+            files.push((name, path));
+        } else if MaelstromTest::may_be_in(&name) {
+            list_files(&path, &name, files)?;
+        }
+    }
+    Ok(())
+}
+
+/// Reads the logs as one execution, and warns about what they lack. `None` if they have no messages.
+fn read_node_logs<'a>(name: &str, paths: impl Iterator<Item = &'a Path>) -> Result<Option<Execution>, Failure> {
+    let (mut all, mut first_lines, mut line) = (String::new(), Vec::new(), 1);
+    for path in paths {
+        let text = read_text(path)?;
+        let text = normalize_lines(&text);
+        let text = strip_ansi_escapes(&text).map_or(text, Into::into);
+        first_lines.push((line, path));
+        line += text.lines().count();
+        all.extend(text.lines().flat_map(|line| [line, "\n"]));
+        check_size(all.len() as u64).map_err(|message| input_error(format!("{name}: {message}")))?;
+    }
+    let warn_at = |line: usize, message: &str| {
+        let (first, path) = first_lines[first_lines.partition_point(|(first, _)| *first <= line) - 1];
+        warn(format!("{}: line {}: {message}", path.display(), line + 1 - first));
+    };
+    let mut log = read_with_format(&all, 1, LogFormat::Maelstrom);
+    let Some(execution) = log.executions.pop().filter(|execution| !execution.events.is_empty()) else {
+        return Ok(None);
+    };
+    if let Some((line, count)) = log.left_over {
+        warn_at(line, &format!("{} not part of any event", super::format_line_count(count)));
+    }
+    for warnings in [&execution.gaps, &execution.impossible] {
+        warnings.iter().take(WARNINGS_MAX).for_each(|warning| warn_at(warning.line, &warning.what));
+        if warnings.len() > WARNINGS_MAX {
+            warn(format!("{name}: and {} more like these", warnings.len() - WARNINGS_MAX));
+        }
+    }
+    Ok(Some(execution))
+}
+
+fn judge(path: Option<&Path>) -> Result<Judgement, Failure> {
+    let unchecked = |evidence: String| Judgement { model: None, verdict: None, words: "not checked".into(), evidence };
+    let Some(path) = path else { return Ok(unchecked("The test has no history; it may have crashed.".into())) };
+    let checked = parse_maelstrom_history(&read_text(path)?).and_then(|(model, history)| {
+        let result = check_history(&history, model, model.consistencies()[0], SearchLimits::default())?;
+        let (words, evidence) = (format_verdict(&result), format_summary(&history, &result));
+        Ok(Judgement { model: Some(model), verdict: Some(result.verdict), words, evidence })
+    });
+    Ok(checked.unwrap_or_else(|e| unchecked(format!("{}: {e}.", path.file_name().unwrap_or_default().display()))))
+}
