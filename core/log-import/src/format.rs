@@ -59,6 +59,8 @@ pub enum LogFormat {
     Tlc,
     /// One line for each event, with a process name and perhaps a time.
     WithoutClocks,
+    /// The `Sent` and `Received` lines of Maelstrom's nodes.
+    Maelstrom,
 }
 
 /// An expression for a log whose vector clocks have no brackets. Lightcone cannot tell them from other numbers unasked.
@@ -91,6 +93,9 @@ impl LogFormat {
     /// Detects the form of a log.
     pub fn detect(text: &str) -> Option<LogFormat> {
         let start = truncate_to_bytes(text, DETECTION_BYTES);
+        if crate::read::maelstrom::is_node_log(start) {
+            return Some(LogFormat::Maelstrom);
+        }
         if has_json_events(start) {
             return Some(LogFormat::JsonLines);
         }
@@ -289,7 +294,7 @@ impl LogFormat {
             LogFormat::PrefixedPlain => without_vectors::parse_prefixed_lines(text).into_iter().for_each(on_event),
             LogFormat::Embedded(template) => template.for_each_event(text, on_event),
             LogFormat::Tlc => tlc::for_each_event(text, on_event),
-            LogFormat::JsonLines | LogFormat::WithoutClocks => {}
+            LogFormat::JsonLines | LogFormat::WithoutClocks | LogFormat::Maelstrom => {}
         }
     }
 }

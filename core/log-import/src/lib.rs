@@ -16,6 +16,7 @@ mod execution;
 mod field_names;
 mod format;
 mod happened_before;
+mod maelstrom_store;
 mod matches;
 mod messages;
 mod pattern;
@@ -32,6 +33,7 @@ pub use format::{
     EVENT_FIRST, GOVECTOR, LineTemplate, LogFormat, ONE_LINE, describe_unknown_log, suggested_expression,
 };
 pub use happened_before::{PAIRS_EVENTS_MAX, PairCounts, Relation};
+pub use maelstrom_store::MaelstromTest;
 pub use matches::{ExecutionMatches, LogMatches, UNMATCHED};
 pub use messages::EventPlacement;
 pub use pattern::PATTERN_LANES_MAX;
