@@ -41,7 +41,7 @@ test('two logs merge into one diagram that can be inspected, searched and saved'
   await page.keyboard.type('host=anna answered');
   await expect(page.locator('.search .hits')).toHaveText('1 event');
   await page.keyboard.press('Enter');
-  await expect(side).toContainText('Vector clock');
+  await expect(side).toContainText('Sent by');
   await expect(side.getByRole('button', { name: 'ben: answers' })).toBeVisible();
 
   await button(page, 'Save image').click();
@@ -132,4 +132,29 @@ test('a log supports story mode and consistent cuts', async ({ page }) => {
   await clean(page, 'a cut through a log', '.logs');
   await page.keyboard.press('c');
   await expect(says).toHaveCount(0);
+});
+
+test('a log without clocks is drawn, and its guesses can be corrected', async ({ page }) => {
+  await start(page);
+  const lines = ['S1 shard=7 starts an election for term 2', 'S1 shard=7 sends RequestVote to S2', 'S3 shard=8 saves {Term:1 Vote:1}'];
+  await open(page, file('raft.log', [...lines, 'S2 shard=8 received RequestVote from S1, term 2'].join('\n')));
+  await expect(page.getByText('4 events on 3 hosts')).toBeAttached();
+  const side = page.getByRole('complementary', { name: 'Selected event' });
+  await expect(side).toContainText('the order across lanes is not causal');
+  await clean(page, 'a log without clocks', '.logs');
+  await click(page, 0);
+  await click(page, 3);
+  await expect(side.locator('.relation')).toContainText('inferred');
+
+  await side.getByLabel('Bands').selectOption('term');
+  await button(page, 'Save image').click();
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: /^SVG/ }).click()]);
+  const svg = await text(download);
+  expect([svg.includes('S1 to S2 (inferred)'), svg.includes('>term 2<'), svg.includes('Candidate')]).toEqual([true, true, false]);
+
+  await side.getByLabel('Processes').selectOption({ label: 'shard 7, shard 8' });
+  await expect(page.getByText('4 events on 2 hosts')).toBeAttached();
+  await page.reload();
+  await expect(page.getByText('4 events on 2 hosts')).toBeAttached();
+  await expect(side.getByLabel('Bands')).toHaveValue('term');
 });

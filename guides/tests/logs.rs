@@ -79,12 +79,12 @@ fn rust_prints_a_log() {
 fn example_logs_in_the_help_are_parsed() {
     let text = lightcone_guides::log_help_page::read_source().expect("the document");
     let examples: Vec<&str> = text.split("```text\n").skip(1).map(|block| block.split("```").next().unwrap()).collect();
-    assert_eq!(examples.len(), 3);
+    assert_eq!(examples.len(), 4);
     for example in examples {
         let log = read_with_format(example, 1, LogFormat::detect(example).expect("a known form"));
         assert!(log.left_over.is_none() && log.executions[0].impossible.is_empty(), "{example}: {log:?}");
         assert!(log.executions[0].events.len() >= 2 && log.executions[0].hosts == ["A", "B"], "{example}");
     }
     let page = lightcone_guides::log_help_page::build_page().expect("the page");
-    assert!(page.contains("<table>") && page.contains("<h2>Python</h2>"));
+    assert!(page.contains("<table>") && page.contains("<h3>Python</h3>"));
 }

@@ -1,17 +1,22 @@
 //! `lightcone import`.
 
+mod files;
 mod store;
 
-use crate::input::{file_name, read_text, warn_about};
+use self::files::JoinedFiles;
+use crate::input::{file_name, warn_about};
 use crate::option_parsers::{number, one_of, theme};
 use crate::output::check_outputs;
 use crate::picture;
-use crate::terminal::{Failure, input_error, warn};
-use lightcone_core::base::decode::{normalize_lines, strip_ansi_escapes};
+use crate::terminal::{Failure, input_error, shell_quote, warn};
+use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{Axis, lay_out_log, svg};
-use lightcone_core::log_import::{ClockKind, Execution, LogParser, ParsedLog, Regex, ShivizFile, Warning, read_log};
+use lightcone_core::log_import::{
+    ClockKind, ClocklessOptions, Execution, LogFormat, LogParser, ParsedLog, ProcessRule, Regex, ShivizFile, Warning,
+    read_log, read_without_clocks,
+};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
@@ -26,13 +31,23 @@ const REGEX_TIMEOUT: Duration = Duration::from_secs(60);
 #[command(after_help = "\
 Prints one JSON object per execution. Timestamps and other prefixes are skipped, and gzip files are read. As in ShiViz, the log may have its parser on the first line and its delimiter on the second.
 
-Example:
-  lightcone import server.log -o server.svg")]
+Examples:
+  lightcone import server.log -o server.svg
+  lightcone import node*.log --band term -o raft.png")]
 pub(crate) struct Options {
-    /// A log in the style of ShiViz or GoVector, JSON lines with host, clock and event, a Maelstrom store folder, or - for standard input
-    #[arg(value_hint = clap::ValueHint::FilePath)]
+    /// A log with or without clocks, an OpenTelemetry, Jaeger or Zipkin trace, a Maelstrom store folder, or - for standard input
+    #[arg(value_hint = clap::ValueHint::AnyPath)]
     log: String,
-    /// A JavaScript regular expression with the groups host, clock and event [default: detected]
+    /// Further files of the same run
+    #[arg(value_name = "LOG", value_hint = clap::ValueHint::FilePath)]
+    more: Vec<String>,
+    /// For a log without clocks: the word before each line's process, its position among the words, or file [default: guessed]
+    #[arg(long, value_name = "WORD", conflicts_with_all = ["parser", "delimiter"])]
+    process: Option<String>,
+    /// Show the value of this word in bands, such as role, term or state; none shows no bands [default: role or term]
+    #[arg(long, value_name = "WORD")]
+    band: Option<String>,
+    /// A JavaScript regular expression with the groups host and event, and perhaps clock or time [default: detected]
     #[arg(long, value_name = "REGEX")]
     parser: Option<String>,
     /// A regular expression that separates executions
@@ -60,20 +75,28 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if Path::new(name).is_dir() {
         return store::command(options);
     }
-    let stream = check_outputs([name], &[options.output.as_ref()])?;
-    let log = load_log(name, options)?;
+    let paths: Vec<&String> = std::iter::once(name).chain(&options.more).collect();
+    let stream = check_outputs(&paths, &[options.output.as_ref()])?;
+    let files = JoinedFiles::read(name, &paths)?;
+    let mut log = load_log(&files, options)?;
     if !log.has_events() {
         let first = log.executions.iter().find_map(|execution| execution.impossible.first());
-        let reason =
-            first.map_or_else(|| "the expression matches nothing".into(), |r| format!("line {}: {}", r.line, r.what));
+        let reason = match (first, &options.process) {
+            (Some(warning), _) => format!("line {}: {}", warning.line, warning.what),
+            (None, Some(word)) => format!("--process {} matches no line", shell_quote(word)),
+            (None, None) => "the expression matches nothing".into(),
+        };
         return Err(input_error(format!("{name}: this log has no events: {reason}")));
     }
-    warn_about(name, log.prefix_warning());
+    if let Some(word) = &options.band {
+        set_bands(&mut log, word)?;
+    }
+    warn_about(name, log.prefix_warning().into_iter().chain(log.ignored_clocks_warning()).chain(guess_notes(&log)));
     if let Some((line, count)) = log.left_over {
-        warn(format!("{name}: line {line}: {} not part of any event", format_line_count(count)));
+        warn(format!("{}: {} not part of any event", files.locate(line, ""), format_line_count(count)));
     }
     for (n, execution) in log.executions.iter().enumerate() {
-        print_warnings(name, n + 1, log.executions.len(), execution);
+        print_warnings(&files, n + 1, log.executions.len(), execution);
     }
     if let Some(out) = &options.output {
         let count = log.executions.len();
@@ -85,6 +108,35 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     let lines: Vec<String> = log.executions.iter().map(summary_json).collect();
     stream.print(&(lines.join("\n") + "\n"))
+}
+
+fn set_bands(log: &mut ParsedLog, word: &str) -> Result<(), Failure> {
+    let shown = if word == "none" { "" } else { word };
+    log.executions.iter_mut().for_each(|execution| execution.set_bands(shown));
+    if shown.is_empty() || log.executions.iter().any(|execution| !execution.bands.is_empty()) {
+        return Ok(());
+    }
+    let words = log.executions.first().map(Execution::band_words).unwrap_or_default();
+    let advice = if words.is_empty() { String::new() } else { format!("; try {}", words.join(", ")) };
+    Err(input_error(format!("--band: no line has a value for {}{advice}", shell_quote(word))))
+}
+
+/// What was guessed about a log without clocks, and how to correct it.
+fn guess_notes(log: &ParsedLog) -> Vec<String> {
+    let Some(execution) = log.executions.iter().find(|execution| execution.clocks == ClockKind::Inferred) else {
+        return Vec::new();
+    };
+    let mut notes = vec![format!(
+        "no clocks, so the order across processes follows {} and is not causal; arrows are inferred from the text",
+        execution.order.source()
+    )];
+    let (used, others): (Vec<_>, Vec<_>) =
+        log.process_choices.iter().partition(|choice| log.process_rule.as_ref() == Some(&choice.rule));
+    if let Some(used) = used.first() {
+        let other = others.first().map(|other| format!("; --process {} would give {}", other.rule, other.examples));
+        notes.push(format!("the processes are {}{}", used.examples, other.unwrap_or_default()));
+    }
+    notes
 }
 
 fn write_figure(execution: &Execution, name: &str, out: &Path, options: &Options) -> Result<(), Failure> {
@@ -122,20 +174,25 @@ fn with_timeout<T>(work: impl FnOnce() -> T) -> T {
 }
 
 /// Reads the log without its colours, unless the user's expression matches only with them.
-fn load_log(name: &str, options: &Options) -> Result<ParsedLog, Failure> {
-    let text = read_text(name)?;
-    let text = normalize_lines(&text);
-    let Some(plain) = strip_ansi_escapes(&text) else { return parse_log(name, &text, options) };
-    let log = parse_log(name, &plain, options)?;
+fn load_log(files: &JoinedFiles, options: &Options) -> Result<ParsedLog, Failure> {
+    let (name, text) = (&options.log, &files.text);
+    let Some(plain) = strip_ansi_escapes(text) else { return parse_log(files, text, options) };
+    let log = parse_log(files, &plain, options)?;
     if !log.has_events() {
-        return parse_log(name, &text, options);
+        return parse_log(files, text, options);
     }
     warn_about(name, ["skipped terminal colour codes"]);
     Ok(log)
 }
 
 /// Parses with `--parser`, the expression in the log's first line, or a detected format.
-fn parse_log(name: &str, text: &str, options: &Options) -> Result<ParsedLog, Failure> {
+fn parse_log(files: &JoinedFiles, text: &str, options: &Options) -> Result<ParsedLog, Failure> {
+    let name = &options.log;
+    let clockless =
+        ClocklessOptions { process: options.process.as_deref().map(ProcessRule::parse), files: &files.starts };
+    if clockless.process.is_some() {
+        return Ok(read_without_clocks(text, &clockless));
+    }
     let regex = |origin: &str, source: &str| Regex::new(source).map_err(|e| input_error(format!("{origin}: {e}")));
     let mut delimiter = options.delimiter.as_deref().map(|source| regex("--delimiter", source)).transpose()?;
     if let Some(source) = &options.parser {
@@ -149,7 +206,11 @@ fn parse_log(name: &str, text: &str, options: &Options) -> Result<ParsedLog, Fai
         }
         return Ok(with_timeout(|| read_log(shiviz_file.log, ShivizFile::LINE, &parser, delimiter.as_ref())));
     }
-    let parser = LogParser::detect(text).map_err(|e| input_error(format!("{name}: {e}")))?;
+    let parser = match LogFormat::detect_in_files(text, files.starts.len()) {
+        Some(LogFormat::WithoutClocks) if delimiter.is_none() => return Ok(read_without_clocks(text, &clockless)),
+        Some(format) => LogParser::Known(format),
+        None => LogParser::detect(text).map_err(|e| input_error(format!("{name}: {e}")))?,
+    };
     Ok(read_log(text, 1, &parser, delimiter.as_ref()))
 }
 
@@ -158,11 +219,15 @@ fn summary_json(execution: &Execution) -> String {
     let mut o = JsonObject::new();
     o.int("hosts", execution.hosts.len() as u64).int("events", execution.events.len() as u64);
     o.int("happens_before_pairs", pairs.happens_before).int("concurrent_pairs", pairs.concurrent);
+    if execution.clocks == ClockKind::Inferred {
+        o.int("undecided_pairs", pairs.open).int("inferred_messages", execution.inferred.len() as u64);
+    }
     o.end()
 }
 
 /// Warns about missing events and impossible clocks.
-fn print_warnings(name: &str, number: usize, total: usize, execution: &Execution) {
+fn print_warnings(files: &JoinedFiles, number: usize, total: usize, execution: &Execution) {
+    let name = &files.name;
     let prefix = match (total, execution.label.as_str()) {
         (1, _) => String::new(),
         (_, "") => format!("execution {number}: "),
@@ -170,14 +235,14 @@ fn print_warnings(name: &str, number: usize, total: usize, execution: &Execution
     };
     let print_all = |warnings: &[Warning]| {
         for warning in warnings.iter().take(WARNINGS_MAX) {
-            warn(format!("{name}: {prefix}line {}: {}", warning.line, warning.what));
+            warn(format!("{}: {}", files.locate(warning.line, &prefix), warning.what));
         }
         if let Some(more) = warnings.len().checked_sub(WARNINGS_MAX).filter(|more| *more > 0) {
             warn(format!("{name}: {prefix}and {more} more like these"));
         }
     };
     match execution.clocks {
-        ClockKind::Vector => {}
+        ClockKind::Vector | ClockKind::Inferred => {}
         ClockKind::Messages => {
             warn(format!("{name}: {prefix}no vector clocks, so the order is inferred only from messages with ids"))
         }

@@ -120,8 +120,10 @@ fn errors_are_reported_in_one_line() {
     for (args, words) in [
         (&["import"][..], "needs a log"),
         (&["import", "no-such.log"], "no-such.log"),
-        (&["import", &log], "describe the format with --parser"),
-        (&["import", &log, "--parser", "(?<host>x)"], "has no group (?<clock>"),
+        (&["import", &log], "no word names a process"),
+        (&["import", &log, "--process", "node"], "--process node matches no line"),
+        (&["import", &log, "--process", "1", "--band", "view"], "no line has a value for view"),
+        (&["import", &log, "--parser", "(?<host>x)"], "has no group (?<event>"),
         (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z"], "invalid regular expression"),
         (&["import", &log, "--parser", "(?<host>x)(?<clock>y)(?<event>z)"], "matches nothing"),
         (&["import", &log, "--delimiter", "["], "--delimiter: invalid regular expression"),
@@ -132,4 +134,28 @@ fn errors_are_reported_in_one_line() {
         assert_eq!(message.trim_end().lines().count(), 1, "{message}");
         assert_eq!(stdout(&output), "");
     }
+}
+
+#[test]
+fn a_log_without_clocks_says_what_was_guessed() {
+    let text = "0010 S1 shard=7 sends vote to S2, term 2\n0012 S2 shard=8 got vote from S1\n0015 S3 shard=8 view=4\n0016 S1 shard=7 rests\n";
+    let log = temp_file("clockless.log", text);
+    let output = lightcone(&["import", &log, "--band", "view", "-o", "-"]);
+    let notes = stderr(&output);
+    let summary = r#"{"hosts":3,"events":4,"happens_before_pairs":2,"concurrent_pairs":0,"undecided_pairs":4,"inferred_messages":1}"#;
+    for part in ["follows the times and is not causal", "are S1, S2, S3; --process shard would give shard 7, shard 8", summary] {
+        assert!(notes.contains(part), "{notes}");
+    }
+    for part in ["S1 to S2 (inferred)", ">view 4<", "Dashed arrows are inferred"] {
+        assert!(stdout(&output).contains(part), "{part}");
+    }
+    assert!(stdout(&lightcone(&["import", &log, "--process", "shard"])).starts_with(r#"{"hosts":2,"events":4,"#));
+}
+
+#[test]
+fn several_files_are_one_log_and_keep_their_line_numbers() {
+    let (ann, bob) = (temp_file("ann.log", "got pong from bob\nrests"), temp_file("bob.log", "sent pong to ann\n"));
+    assert!(stdout(&lightcone(&["import", &ann, &bob])).starts_with(r#"{"hosts":2,"events":3,"happens_before_pairs":3,"#));
+    let (a, b) = (temp_file("a.log", "A {\"A\":1} x\n"), temp_file("b.log", "B {\"B\":1} y\nB {\"B\":3} z\n"));
+    assert!(stderr(&lightcone(&["import", &a, &b])).contains("b.log: line 2: event 2 of B is missing"));
 }

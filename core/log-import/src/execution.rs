@@ -95,6 +95,12 @@ impl Execution {
         host_events
     }
 
+    /// The kind of the message that an event sends, if the log has message ids and the event has a field `type`.
+    pub fn message_kind(&self, send: u32) -> &str {
+        let fields = self.events[send as usize].fields.iter().filter(|_| self.clocks == ClockKind::Messages);
+        fields.filter(|(name, _)| name == "type").map(|(_, value)| value.as_str()).next().unwrap_or_default()
+    }
+
     /// Finds missing events and impossible clocks.
     pub(super) fn check_vector_clocks(&mut self) {
         let host_events = self.by_host();

@@ -1,10 +1,11 @@
 //! `lightcone import` for a folder of Maelstrom's results.
 
+use super::files::JoinedFiles;
 use super::{Options, WARNINGS_MAX, summary_json, write_figure};
 use crate::input::{read_text, warn_about};
 use crate::output::check_outputs;
 use crate::terminal::{Failure, file_error, input_error, warn};
-use lightcone_core::base::decode::{check_size, normalize_lines, strip_ansi_escapes};
+use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::consistency::{
     Model, SearchLimits, Verdict, check_history, format_summary, format_verdict, parse_maelstrom_history,
@@ -24,10 +25,9 @@ struct Judgement {
 
 pub(super) fn command(options: &Options) -> Result<(), Failure> {
     let name = &options.log;
-    if options.parser.is_some() || options.delimiter.is_some() || options.execution != 1 {
-        return Err(input_error(format!(
-            "{name}: --parser, --delimiter and --execution apply to a file, not a folder"
-        )));
+    let file_options = [&options.parser, &options.delimiter, &options.process, &options.band];
+    if file_options.into_iter().any(Option::is_some) || options.execution != 1 || !options.more.is_empty() {
+        return Err(input_error(format!("{name}: a folder takes no further logs, and only the options for pictures")));
     }
     let root = Path::new(name).canonicalize().map_err(|e| file_error(Path::new(name), e))?;
     let mut files = Vec::new();
@@ -40,7 +40,7 @@ pub(super) fn command(options: &Options) -> Result<(), Failure> {
         test.node_logs.iter().chain(&test.history).map(|n| paths[*n].display().to_string()).collect();
     let stream = check_outputs(&inputs, &[options.output.as_ref()])?;
     warn_about(name, test.choice_note());
-    let execution = read_node_logs(name, test.node_logs.iter().map(|n| paths[*n].as_path()))?;
+    let execution = read_node_logs(name, &test.node_logs.iter().map(|n| &paths[*n]).collect::<Vec<_>>())?;
     let judgement = judge(test.history.map(|n| paths[n].as_path()))?;
     warn(format!("{name}: {}. {}", judgement.words, judgement.evidence));
     match (&execution, &options.output) {
@@ -77,22 +77,11 @@ fn list_files(folder: &Path, name: &str, files: &mut Vec<(String, PathBuf)>) -> 
 }
 
 /// Reads the logs as one execution, and warns about what they lack. `None` if they have no messages.
-fn read_node_logs<'a>(name: &str, paths: impl Iterator<Item = &'a Path>) -> Result<Option<Execution>, Failure> {
-    let (mut all, mut first_lines, mut line) = (String::new(), Vec::new(), 1);
-    for path in paths {
-        let text = read_text(path)?;
-        let text = normalize_lines(&text);
-        let text = strip_ansi_escapes(&text).map_or(text, Into::into);
-        first_lines.push((line, path));
-        line += text.lines().count();
-        all.extend(text.lines().flat_map(|line| [line, "\n"]));
-        check_size(all.len() as u64).map_err(|message| input_error(format!("{name}: {message}")))?;
-    }
-    let warn_at = |line: usize, message: &str| {
-        let (first, path) = first_lines[first_lines.partition_point(|(first, _)| *first <= line) - 1];
-        warn(format!("{}: line {}: {message}", path.display(), line + 1 - first));
-    };
-    let mut log = read_with_format(&all, 1, LogFormat::Maelstrom);
+fn read_node_logs(name: &str, paths: &[&PathBuf]) -> Result<Option<Execution>, Failure> {
+    let files = JoinedFiles::read(name, paths)?;
+    let warn_at = |line: usize, message: &str| warn(format!("{}: {message}", files.locate(line, "")));
+    let plain = strip_ansi_escapes(&files.text);
+    let mut log = read_with_format(plain.as_ref().unwrap_or(&files.text), 1, LogFormat::Maelstrom);
     let Some(execution) = log.executions.pop().filter(|execution| !execution.events.is_empty()) else {
         return Ok(None);
     };

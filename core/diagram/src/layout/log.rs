@@ -293,20 +293,19 @@ pub fn lay_out_log(execution: &Execution, compress: bool) -> Scene {
     }
     let (width, height) = geometry.extent(execution, &viewport);
     let caveat_widths =
-        caveats(execution).into_iter().map(|caveat| text_width(caveat, SMALL_FONT, false) + 2.0 * MARGIN_PX);
+        caveats(execution).into_iter().map(|caveat| text_width(&caveat, SMALL_FONT, false) + 2.0 * MARGIN_PX);
     viewport.size = (caveat_widths.fold(width, f32::max), height);
     geometry.lay_out(execution, &viewport)
 }
 
 /// What a reader must know about a log without clocks. It is part of the picture, so that exports keep it.
-fn caveats(execution: &Execution) -> Vec<&'static str> {
-    let order = match execution.order {
-        EventOrder::Lines => "The order across lanes follows the lines, and is not causal.",
-        EventOrder::Times => "The order across lanes follows the times, and is not causal.",
-        EventOrder::Messages => "The order across lanes follows only the arrows, and is not causal.",
-    };
-    let arrows = (!execution.inferred.is_empty()).then_some("Dashed arrows are inferred from the text.");
-    [order].into_iter().chain(arrows).filter(|_| execution.clocks == ClockKind::Inferred).collect()
+fn caveats(execution: &Execution) -> Vec<String> {
+    if execution.clocks != ClockKind::Inferred {
+        return Vec::new();
+    }
+    let order = format!("The order across lanes follows {}, and is not causal.", execution.order.source());
+    let arrows = (!execution.inferred.is_empty()).then(|| "Dashed arrows are inferred from the text.".into());
+    [order].into_iter().chain(arrows).collect()
 }
 
 /// The screen geometry of one viewport.
@@ -408,11 +407,7 @@ impl<'a, 'b> ScreenGeometry<'a, 'b> {
         let top = self.lanes.last().copied().unwrap_or(self.plot.y) + MARGIN_PX * 1.25;
         for (line, caveat) in (1_u8..).zip(caveats(execution)) {
             let at = (MARGIN_PX, top + f32::from(line) * CAVEAT_LINE_PX);
-            add_unclipped(
-                scene,
-                text_shape(at, SMALL_FONT, false, TextAnchor::Start, caveat.into()),
-                ColourRole::Muted,
-            );
+            add_unclipped(scene, text_shape(at, SMALL_FONT, false, TextAnchor::Start, caveat), ColourRole::Muted);
         }
     }
 

@@ -26,6 +26,17 @@ pub enum EventOrder {
     Messages,
 }
 
+impl EventOrder {
+    /// What the order follows, for a sentence.
+    pub fn source(self) -> &'static str {
+        match self {
+            EventOrder::Lines => "the lines",
+            EventOrder::Times => "the times",
+            EventOrder::Messages => "only the arrows",
+        }
+    }
+}
+
 /// A message that the text of one or two events describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InferredMessage {

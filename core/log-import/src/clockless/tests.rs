@@ -198,6 +198,7 @@ fn events_follow_their_times_unless_a_clock_starts_again() {
     assert_eq!(lines("10:00:01 S1 a\n10:00:03 S1 b\n10:00:02 S2 c\n"), [1, 3, 2]);
     assert_eq!(lines("2025-12-31 23:59:59 S1 a\n2026-01-01 00:00:01 S1 b\n2026-01-01 00:00:00 S2 c\n"), [1, 3, 2]);
     assert_eq!(lines("2025-03-01T10:00:00Z S1 a\n2025-03-01T10:59:00+01:00 S2 b\n"), [2, 1]);
+    assert_eq!(lines("00:59.5 S1 a\n01:01.0 S1 b\n01:00.2 S2 c\n"), [1, 3, 2]);
     assert_eq!(lines("[950ms] S1 a\n[1.2s] S1 b\n[990ms] S2 c\n"), [1, 3, 2]);
     assert_eq!(lines("000100 S1 a\n000900 S2 b\n000005 S2 c\n000010 S1 d\n"), [1, 2, 3, 4]);
 }

@@ -41,12 +41,15 @@ fn digits_at(text: &str, at: usize) -> usize {
     text.as_bytes().iter().skip(at).take_while(|b| b.is_ascii_digit()).count()
 }
 
-/// A number such as `000120`, `[12.5]`, `t=120` or `120ms` that starts a line.
+/// A number such as `000120`, `[12.5]`, `02:30`, `t=120` or `120ms` that starts a line.
 fn leading_number(line: &str) -> Option<Range<usize>> {
     let rest = line.trim_start_matches([' ', '\t', '[', '(', '+', '@']);
     let key = ["t=", "T=", "time=", "ts="].iter().find(|key| rest.starts_with(**key)).map_or(0, |key| key.len());
     let start = line.len() - rest.len();
     let mut end = start + key + Some(digits_at(line, start + key)).filter(|digits| *digits > 0)?;
+    if line[end..].starts_with(':') && digits_at(line, end + 1) == 2 {
+        end += ":00".len();
+    }
     if line[end..].starts_with('.') && digits_at(line, end + 1) > 0 {
         end += 1 + digits_at(line, end + 1);
     }
@@ -110,6 +113,9 @@ fn parse_decimal(text: &str) -> Option<u128> {
 pub(super) fn parse_time(text: &str) -> Option<u128> {
     let Some(clock) = find_clock(text) else {
         let number = &text[text.find(|c: char| c.is_ascii_digit())?..];
+        if let Some((minutes, seconds)) = number.split_once(':') {
+            return Some(60 * parse_decimal(minutes)? + parse_decimal(seconds)?);
+        }
         let unit = number.trim_start_matches(|c: char| !c.is_alphabetic());
         let per_second = [("ms", 1_000), ("µs", 1_000_000), ("us", 1_000_000), ("ns", SECOND)];
         return Some(parse_decimal(number)? / per_second.iter().find(|(name, _)| *name == unit).map_or(1, |(_, n)| *n));

@@ -15,6 +15,7 @@ const UNCERTAIN_DASH: (f32, f32) = (5.0, 4.0);
 const OPEN_LENGTH_STEPS: f32 = 0.8;
 const OPEN_GAP_LANES: f32 = 0.3;
 const LABEL_WIDTH_MAX_PX: f32 = 160.0;
+const REPLY_ENDINGS: [&str; 4] = ["_ok", "reply", "response", "resp"];
 
 /// A message of which only one end is an event.
 pub(super) struct OpenArrow<'a> {
@@ -27,24 +28,43 @@ pub(super) struct OpenArrow<'a> {
 }
 
 pub(super) fn open_arrows(execution: &Execution) -> impl Iterator<Item = OpenArrow<'_>> {
-    execution.inferred.iter().filter_map(|message| {
+    let lost = execution.lost.iter().map(|&(event, other_host)| OpenArrow {
+        event,
+        is_send: true,
+        other_host,
+        kind: execution.message_kind(event),
+        is_lost: true,
+    });
+    let one_sided = execution.inferred.iter().filter_map(|message| {
         let (event, is_send, other_host) = match (message.send, message.receive) {
             (Some(send), None) => (send, true, message.to),
             (None, Some(receive)) => (receive, false, message.from),
             _ => return None,
         };
         Some(OpenArrow { event, is_send, other_host, kind: &message.kind, is_lost: false })
-    })
+    });
+    lost.chain(one_sided)
 }
 
-/// Gives each kind of inferred message a colour, in the order of their first use.
+/// Gives each kind of message a colour, in the order of their first use. A reply shares the colour of its request.
 pub(super) fn kind_hues(execution: &Execution) -> BTreeMap<String, Hue> {
+    let sends = execution.messages.iter().chain(&execution.lost).map(|(send, _)| execution.message_kind(*send));
+    let kinds = execution.inferred.iter().map(|message| message.kind.as_str()).chain(sends);
     let mut hues = BTreeMap::new();
-    for message in execution.inferred.iter().filter(|message| !message.kind.is_empty()) {
+    for kind in kinds.filter(|kind| !kind.is_empty()) {
         let next = Hue::of_kind(hues.len());
-        hues.entry(message.kind.to_lowercase()).or_insert(next);
+        hues.entry(request_kind(kind).0).or_insert(next);
     }
     hues
+}
+
+/// The lower-case kind without an ending that marks a reply, and whether it had one.
+fn request_kind(kind: &str) -> (String, bool) {
+    let kind = kind.to_lowercase();
+    match REPLY_ENDINGS.iter().find_map(|ending| kind.strip_suffix(ending)) {
+        Some(request) => (request.trim_end().into(), true),
+        None => (kind, false),
+    }
 }
 
 impl LogGeometry {
@@ -63,7 +83,11 @@ impl LogGeometry {
             visible.map(|(from, to, kind)| self.arrow_line(execution, screen, (from, to), false, kind)).collect()
         } else {
             let visible = self.arrows.iter().filter(|&&(from, to, _)| is_in_view(from, to));
-            visible.map(|&(from, to, exact)| self.arrow_line(execution, screen, (from, to), exact, "")).collect()
+            visible
+                .map(|&(from, to, exact)| {
+                    self.arrow_line(execution, screen, (from, to), exact, execution.message_kind(from))
+                })
+                .collect()
         };
         let open = open_arrows(execution).filter(|open| is_in_view(open.event, open.event));
         lines.extend(open.map(|open| self.open_arrow_line(execution, screen, &open)));
@@ -72,7 +96,7 @@ impl LogGeometry {
             from.1.max(to.1) >= screen.clip.y && from.1.min(to.1) <= screen.clip.y + screen.clip.h
         });
         // Arrows share a label only if they follow each other in the list.
-        if execution.clocks == ClockKind::Inferred {
+        if !self.kind_hues.is_empty() {
             lines.sort_by(|a, b| a.hitbox.from.0.total_cmp(&b.hitbox.from.0));
         }
         lines.iter_mut().zip(0..).for_each(|(line, number)| line.hitbox.message = number);
@@ -82,11 +106,12 @@ impl LogGeometry {
     /// A solid arrow in the colour of its kind, with that as its label.
     fn plain_line(&self, origin: u32, end: Option<u32>, [from, to]: [Point; 2], kind: &str) -> ArrowLine {
         let label = (!kind.is_empty()).then(|| truncate_to_width(kind, LABEL_FONT, true, LABEL_WIDTH_MAX_PX));
+        let (request, is_reply) = request_kind(kind);
         ArrowLine {
             hitbox: ArrowHitbox { message: 0, copy: 1, origin, end, from, to, in_flight: false, link: false },
             end: ArrowEnd::Head(MARK_RADIUS + 0.8),
-            ink: self.kind_hues.get(&kind.to_lowercase()).map_or(ColourRole::Text, |hue| ColourRole::ink(*hue)),
-            stroke: Stroke::Strong,
+            ink: self.kind_hues.get(&request).map_or(ColourRole::Text, |hue| ColourRole::ink(*hue)),
+            stroke: if is_reply { Stroke::Faint } else { Stroke::Strong },
             alpha: 1.0,
             dash: None,
             is_heavy: false,
@@ -136,6 +161,6 @@ impl LogGeometry {
         };
         let (ink, alpha) =
             screen.viewport.chosen[0].map_or((line.ink, 1.0), |_| screen.event_style(execution, open.event));
-        ArrowLine { end, ink, alpha, stroke: Stroke::Dashed, dash: Some(UNCERTAIN_DASH), ..line }
+        ArrowLine { end, ink, alpha, dash: Some(UNCERTAIN_DASH), ..line }
     }
 }
