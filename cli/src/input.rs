@@ -1,7 +1,7 @@
 //! Reads input: files, standard input and built-in scenarios.
 
 use crate::terminal::{Failure, did_you_mean, input_error, shell_quote, warn};
-use lightcone_core::base::decode::{Decoder, check_size};
+use lightcone_core::base::decode::{BYTES_MAX, Decoder, check_size};
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::svg::extract_scenario;
 use lightcone_core::labs::{self, PROGRAMMABLE, find};
@@ -38,6 +38,17 @@ pub(crate) fn read_chunk(reader: &mut dyn Read) -> Result<Vec<u8>, String> {
 /// Prints warnings about how a file was read.
 pub(crate) fn warn_about(name: &str, notes: impl IntoIterator<Item = impl std::fmt::Display>) {
     notes.into_iter().for_each(|note| warn(format!("{name}: {note}")));
+}
+
+/// Reads a whole file that need not be text, and returns it with its name for messages.
+pub(crate) fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
+    let (name, reader) = open(path)?;
+    let to_failure = |message| input_error(format!("{name}: {message}"));
+    check_size(path.metadata().map_or(0, |file| file.len())).map_err(to_failure)?;
+    let mut bytes = Vec::new();
+    reader.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes).map_err(|e| to_failure(e.to_string()))?;
+    check_size(bytes.len() as u64).map_err(to_failure)?;
+    Ok((name, bytes))
 }
 
 /// Reads and decodes a whole file, or standard input for `-`.

@@ -1,12 +1,12 @@
 //! `lightcone sheet`.
 
-use crate::input::{read_text, warn_about};
+use crate::input::{read_bytes, read_text, warn_about};
 use crate::output::{check_outputs, write_file};
 use crate::picture::PDF_FONTS;
 use crate::terminal::{Failure, file_error, input_error};
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_core::exercises::sheet::{ClassSheets, RosterColumns, SheetSpec};
+use lightcone_core::exercises::sheet::{ClassSheets, Roster, RosterColumns, SheetSpec, decode_class_list};
 use lightcone_core::export::picture::pdf::write_pages;
 use lightcone_core::labs;
 use std::path::{Path, PathBuf};
@@ -34,10 +34,10 @@ A sheet file:
 pub(crate) struct Options {
     /// A sheet file with the heading and the tasks, or - for standard input
     file: PathBuf,
-    /// Use this class list: a CSV file with headers, or a name and an optional seed per line
+    /// Use this class list: a CSV, .xlsx or .ods table, or a name and an optional seed per line
     #[arg(long, value_name = "FILE")]
     names: Option<PathBuf>,
-    /// Take the names from this column; repeat it for names in several parts
+    /// Take the names from this column ("Column 2" without a header); repeat it for names in several parts
     #[arg(long, value_name = "HEADER")]
     name_column: Vec<String>,
     /// Take the seeds from this column
@@ -75,7 +75,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     spec.columns.seed = seed_column.clone().or(spec.columns.seed);
     let list_name =
         names.as_ref().map_or_else(|| format!("{}, names", file.display()), |path| path.display().to_string());
-    let roster = spec.roster().map_err(|error| input_error(format!("{list_name}: {error}")))?;
+    let roster = spec.roster().map_err(|error| {
+        let may_choose = spec.columns == RosterColumns::default() && !Roster::column_choices(&spec.names).is_empty();
+        let hint = if may_choose { " (to use other columns, pass --name-column and --seed-column)" } else { "" };
+        input_error(format!("{list_name}: {error}{hint}"))
+    })?;
     if names.is_some() && roster.students.is_empty() {
         return Err(input_error(format!("{list_name}: this file contains no names")));
     }
@@ -91,16 +95,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 }
 
 fn read_class_list(path: &Path) -> Result<String, Failure> {
-    if path
-        .extension()
-        .is_some_and(|actual| ["xlsx", "xls", "ods"].iter().any(|known| actual.eq_ignore_ascii_case(known)))
-    {
-        // Some platforms give a text file such an extension.
-        return read_text(path).map_err(|failure| {
-            if path.is_file() { file_error(path, "this is a spreadsheet; save it as CSV first") } else { failure }
-        });
-    }
-    read_text(path)
+    let (name, bytes) = read_bytes(path)?;
+    let list = decode_class_list(&bytes).map_err(|error| input_error(format!("{name}: {error}")))?;
+    warn_about(&name, list.notes);
+    Ok(list.text)
 }
 
 fn exporter_for(path: &Path, formats: &[(&str, Exporter)]) -> Result<Exporter, Failure> {

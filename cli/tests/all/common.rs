@@ -73,6 +73,17 @@ pub(crate) fn zip_archive(files: &[(&str, &[u8])]) -> Vec<u8> {
     write().expect("writing to memory cannot fail")
 }
 
+/// An Excel workbook with one sheet of text cells.
+pub(crate) fn xlsx_workbook(rows: &[&[&str]]) -> Vec<u8> {
+    let cell = |text: &&str| format!(r#"<c t="inlineStr"><is><t>{text}</t></is></c>"#);
+    let rows: Vec<String> = rows.iter().map(|row| row.iter().map(cell).collect()).collect();
+    zip_archive(&[
+        ("xl/workbook.xml", br#"<workbook><sheet name="A" r:id="a"/></workbook>"#),
+        ("xl/_rels/workbook.xml.rels", br#"<Relationship Id="a" Target="a.xml"/>"#),
+        ("xl/a.xml", format!("<sheetData><row>{}</row></sheetData>", rows.join("</row><row>")).as_bytes()),
+    ])
+}
+
 pub(crate) fn stdout(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).expect("standard output is UTF-8")
 }

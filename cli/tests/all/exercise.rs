@@ -1,6 +1,6 @@
 //! `lightcone exercise`: JSON, sheets and error messages.
 
-use crate::common::{lightcone, stderr, stdout, temp_file, temp_folder, temp_path};
+use crate::common::{lightcone, stderr, stdout, temp_file, temp_folder, temp_path, xlsx_workbook};
 use serde_json::Value;
 
 fn exercise_json(args: &[&str]) -> Value {
@@ -130,4 +130,8 @@ fn a_gradebook_gives_its_names_and_says_which_columns_were_used() {
     assert!(rows.contains("\nBo Li,501,") && rows.contains("\nCy Ng,502,"), "{rows}");
     let (notes, rows) = make(&["--name-column", "Surname", "--seed-column", "Team"]);
     assert!(notes.contains("line 3: Li and Ng have the same seed") && rows.contains("\nNg,4,"), "{notes}");
+    let workbook = xlsx_workbook(&[&["Week 3"], &[], &["Name", "Vorname", "Nr"], &["Wu", "Di", "503"]]);
+    std::fs::write(&names, workbook).expect("the temporary folder is writable");
+    let (notes, rows) = make(&[]);
+    assert!(notes.contains("line 3 is the header") && rows.contains("\nDi Wu,503,"), "{notes}");
 }

@@ -14,6 +14,7 @@ mod random_run;
 pub mod report;
 mod select;
 pub mod sheet;
+pub mod spreadsheet;
 
 use given_events::GivenEvents;
 use lightcone_base::random::{Purpose, Rng, random_u64};

@@ -6,7 +6,7 @@ mod roster;
 mod spec;
 mod xhtml;
 
-pub use roster::{Roster, RosterColumns, Student, parse_students};
+pub use roster::{Roster, RosterColumns, Student, decode_class_list, parse_students};
 pub use spec::{POINTS_MAX, SheetSpec, TASKS_MAX, Task, TaskSource};
 
 use super::print::write_name_line;

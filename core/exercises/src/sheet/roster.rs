@@ -3,11 +3,17 @@
 //! Lecturers keep printed keys, so a list keeps the seeds that [`StudentLine`] gives it unless they are clearly not meant as
 //! seeds.
 
+mod code_pages;
+mod file;
+mod header_row;
 mod headers;
 mod table;
 #[cfg(test)]
 mod tests;
 
+pub use file::decode_class_list;
+
+use header_row::{TABLE_COLUMNS_MIN, numbered_headers};
 use lightcone_base::random::{Purpose, random_u64};
 use lightcone_base::table::read_csv;
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,7 +64,7 @@ impl Roster {
     /// # Errors
     /// Names the line that is wrong, or the chosen column that is missing.
     pub fn read(list: &str, selected: &RosterColumns) -> Result<Roster, String> {
-        let list = list.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+        let list = normalise_lines(list);
         let mut roster = Roster::default();
         let entries = match RosterTable::find(&list, selected)? {
             Some(table) if table.is_plain() && *selected == RosterColumns::default() => {
@@ -72,11 +78,31 @@ impl Roster {
                 entries
             }
             None => {
-                roster.warnings.extend(unknown_header_warning(&list));
-                parse_plain_list(&list, 0)?
+                let mut entries = parse_plain_list(&list, 0)?;
+                match first_line_without_data(&list) {
+                    Some((line, text)) if is_title(&text, line, &entries) => {
+                        entries.retain(|(other, _)| *other != line);
+                        roster.summary = Some(format!("the list starts after the title in line {line}"));
+                    }
+                    Some((line, text)) => roster
+                        .warnings
+                        .push(format!("line {line}: “{text}” gets a sheet; if it is a title or a header, delete it")),
+                    None => {}
+                }
+                roster.headers =
+                    Some(numbered_headers(&list)).filter(|h| h.len() >= TABLE_COLUMNS_MIN).unwrap_or_default();
+                entries
             }
         };
         roster.add_students(entries).map(|()| roster)
+    }
+
+    /// The columns to choose from when [`Roster::read`] fails, since other columns may work.
+    pub fn column_choices(list: &str) -> Vec<String> {
+        let list = normalise_lines(list);
+        let table = RosterTable::find(&list, &RosterColumns::default()).ok().flatten();
+        let headers = table.map_or_else(|| numbered_headers(&list), |table| table.headers());
+        if headers.len() > 1 { headers } else { Vec::new() }
     }
 
     /// Adds students, each with their line.
@@ -108,6 +134,10 @@ impl Roster {
     }
 }
 
+fn normalise_lines(list: &str) -> String {
+    list.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n")
+}
+
 /// One student, read without regard to any header.
 struct StudentLine {
     /// The cells that are not empty.
@@ -130,6 +160,9 @@ impl StudentLine {
             text.split(char::from(delimiter)).map(|cell| cell.trim().into()).collect()
         };
         cells.retain(|cell| !cell.is_empty());
+        if cells.iter().filter(|cell| name_before_address(cell).is_some()).count() > 1 {
+            return Err("this line has several people; put each name on its own line".into());
+        }
         let ends = [cells.len().saturating_sub(1), 0];
         let seed_index = ends.into_iter().find(|&i| cells.get(i).is_some_and(|cell| is_number(cell)));
         Ok(StudentLine { cells, seed_index })
@@ -143,6 +176,7 @@ impl StudentLine {
     /// Numbers and addresses are not printed, unless an address is all there is.
     fn name(&self) -> String {
         let texts = self.cells.iter().map(String::as_str).filter(|cell| !is_number(cell));
+        let texts = texts.map(|cell| name_before_address(cell).unwrap_or(cell));
         let (addresses, names): (Vec<&str>, Vec<&str>) = texts.partition(|cell| is_email(cell));
         if names.is_empty() { addresses } else { names }.join(", ")
     }
@@ -166,15 +200,20 @@ fn parse_plain_list(list: &str, skipped: usize) -> Result<Vec<(usize, Student)>,
     Ok(entries)
 }
 
-/// A warning if only the first line has neither a number nor an address. It may still be a student, so it is kept.
-fn unknown_header_warning(list: &str) -> Option<String> {
+/// Whether the text in `line` reads like a title, unlike the names in the other lines.
+fn is_title(text: &str, line: usize, entries: &[(usize, Student)]) -> bool {
+    headers::is_label(text)
+        && entries.iter().all(|(other, student)| *other == line || !headers::is_label(&student.name))
+}
+
+/// The number and text of the first line, if only that has neither a number nor an address. It may still be a student.
+fn first_line_without_data(list: &str) -> Option<(usize, String)> {
     let lines = list.lines().zip(1..).filter_map(|(text, number)| Some((StudentLine::parse(text).ok()?, text, number)));
     let mut lines = lines.filter(|(line, text, _)| !line.cells.is_empty() && !text.starts_with("sep="));
     let has_data = |line: &StudentLine| line.cells.iter().any(|cell| is_number_or_email(cell));
     let (first, _, number) = lines.next().filter(|(line, ..)| !has_data(line))?;
     let rest: Vec<bool> = lines.map(|(line, ..)| has_data(&line)).collect();
-    (rest.len() > 1 && !rest.contains(&false))
-        .then(|| format!("line {number}: “{}” gets a sheet; if it is a title or a header, delete it", first.name()))
+    (rest.len() > 1 && !rest.contains(&false)).then(|| (number, first.name()))
 }
 
 fn seed_from_text(text: &str) -> u64 {
@@ -192,6 +231,12 @@ fn is_number(cell: &str) -> bool {
 
 fn is_email(cell: &str) -> bool {
     !cell.contains(' ') && cell.split_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
+}
+
+/// The name in a mail program's `Ada Lovelace <ada@example.edu>`.
+fn name_before_address(cell: &str) -> Option<&str> {
+    let (name, address) = cell.strip_suffix('>')?.rsplit_once('<')?;
+    Some(name.trim()).filter(|name| !name.is_empty() && is_email(address))
 }
 
 /// Whether a cell can be neither a name nor a usual header.

@@ -1,87 +1,57 @@
-//! A class list with a header row.
+//! A class list with columns.
 
+use super::header_row::{SplitList, header_position, split_at_header};
 use super::headers::{
-    ColumnRole, column_role, is_ambiguous_header, is_certain_header, is_grade_header, is_measurement_header,
-    is_summary_row,
+    ColumnRole, column_role, is_grade_header, is_label, is_measurement_header, is_summary_row, likely_column_role,
 };
 use super::{
-    LINE_CHARS_MAX, RosterColumns, Student, StudentLine, is_number, is_number_or_email, parse_seed, seed_from_text,
+    LINE_CHARS_MAX, RosterColumns, Student, StudentLine, is_email, is_number, is_number_or_email, parse_seed,
+    seed_from_text,
 };
-use lightcone_base::table::{CsvRow, read_csv};
-use std::cmp::Reverse;
+use lightcone_base::table::CsvRow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// More than registrars put above a list.
-const TITLE_ROWS_MAX: usize = 20;
 /// Under an unknown header, numbers up to this may be marks or groups.
 const GRADE_MAX: u64 = 100;
 /// The longest mark, such as "100.00 %". Longer text under "Note" is a remark.
 const GRADE_BYTES_MAX: usize = 8;
+/// The summary names this many of the skipped lines.
+const NAMED_LINES_MAX: usize = 5;
+
+type Roles = [Option<ColumnRole>];
+/// A student's row and name.
+type Listed<'r, 'a> = (&'r CsvRow<'a>, String);
 
 pub(super) struct RosterTable<'a> {
+    /// Its line is 0 if the list has no header, and the columns are only numbered.
     header: CsvRow<'a>,
     roles: Vec<Option<ColumnRole>>,
+    /// The `roles`, and more. They must not change a list that `roles` reads correctly.
+    likely_roles: Vec<Option<ColumnRole>>,
     rows: Vec<CsvRow<'a>>,
     has_title: bool,
 }
 
-fn cell<'a>(row: &'a CsvRow<'_>, column: usize) -> &'a str {
+pub(super) fn cell<'a>(row: &'a CsvRow<'_>, column: usize) -> &'a str {
     row.cells.get(column).map_or("", String::as_str)
 }
 
-fn header_position(row: &CsvRow<'_>, header: &str) -> Option<usize> {
-    row.cells.iter().position(|cell| cell.to_lowercase() == header.trim().to_lowercase())
-}
-
-/// The number of recognised headers in `rows[i]`, or 0 if the row may be a student or a title.
-fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usize {
-    let has_data = |row: &CsvRow<'_>| row.cells.iter().any(|cell| is_number_or_email(cell));
-    let (row, named) = (&rows[i], selected.name.iter().chain(&selected.seed));
-    let named = named.filter(|header| header_position(row, header).is_some()).count();
-    let known = row.cells.iter().filter(|cell| column_role(cell).is_some()).count();
-    let is_widest_yet = rows[..i].iter().all(|above| above.cells.len() < row.cells.len());
-    let is_certain = row.cells.iter().any(|cell| is_certain_header(cell) && (i == 0 || !is_ambiguous_header(cell)));
-    let is_header = if named > 0 || is_certain {
-        true
-    } else if has_data(row) {
-        false
-    } else if known == 1 && row.cells.iter().any(|cell| is_ambiguous_header(cell)) {
-        is_widest_yet && row.cells.len() > 1 && rows.get(i + 1).is_some_and(has_data)
-    } else {
-        known > 1 || is_widest_yet
-    };
-    if is_header { known + named * row.cells.len() } else { 0 }
-}
-
 impl<'a> RosterTable<'a> {
-    /// Finds the delimiter and the row that give the most known headers.
+    /// `None` for a plain list.
     pub(super) fn find(list: &'a str, selected: &RosterColumns) -> Result<Option<RosterTable<'a>>, String> {
-        let candidate = |delimiter: u8| {
-            let mut rows = read_csv(list, delimiter);
-            rows.retain(|row| !row.source.starts_with("sep="));
-            let scores =
-                (0..rows.len().min(TITLE_ROWS_MAX + 1)).map(|i| (header_score(&rows, i, selected), Reverse(i)));
-            let (score, Reverse(i)) = scores.max().filter(|(score, _)| *score > 0)?;
-            Some(((score, Reverse(rows[i].line), rows[i].cells.len()), i, rows))
-        };
-        let delimiters = b"|,;\t".iter().copied().filter(|byte| *byte == b'\t' || list.as_bytes().contains(byte));
-        let best = delimiters.filter_map(candidate).max_by_key(|(rank, ..)| *rank);
-        let Some((_, i, mut rows)) = best else {
-            let missing = selected.name.iter().chain(&selected.seed).next();
-            return missing.map_or(Ok(None), |header| Err(format!("there is no header with the column “{header}”")));
-        };
-        let header = rows.drain(..=i).next_back().expect("the header is one of the rows");
+        let Some(SplitList { header, mut rows, has_title }) = split_at_header(list, selected)? else { return Ok(None) };
         // Lists of several groups repeat the header, and Markdown underlines it.
         rows.retain(|row| row.cells != header.cells && row.source.contains(char::is_alphanumeric));
-        let roles = header.cells.iter().map(|cell| column_role(cell)).collect();
-        let mut table = RosterTable { header, roles, rows, has_title: i > 0 };
+        let [roles, likely_roles] =
+            [column_role, likely_column_role].map(|role| header.cells.iter().map(|cell| role(cell)).collect());
+        let mut table = RosterTable { header, roles, likely_roles, rows, has_title };
         table.align_rows();
         Ok(Some(table))
     }
 
     /// Repairs typed rows: one with another delimiter than the header's, or with an unquoted comma in the name.
     fn align_rows(&mut self) {
-        let name = if let [column] = self.name_columns()[..] { Some(column) } else { None };
+        let name = if let [column] = self.name_columns_by(&self.roles)[..] { Some(column) } else { None };
         let width = self.roles.len();
         for row in &mut self.rows {
             if row.cells.len() == 1
@@ -114,6 +84,7 @@ impl<'a> RosterTable<'a> {
     pub(super) fn is_plain(&self) -> bool {
         let is_name = |role| matches!(role, ColumnRole::FullName | ColumnRole::Name);
         let fits = match self.roles[..] {
+            [None] => self.likely_roles[0].is_some_and(is_name),
             [Some(one)] => is_name(one) || one == ColumnRole::Seed,
             [Some(ColumnRole::Seed), Some(other)] | [Some(other), Some(ColumnRole::Seed)] => is_name(other),
             _ => false,
@@ -121,34 +92,90 @@ impl<'a> RosterTable<'a> {
         fits && !self.header.source.contains('|')
     }
 
-    /// The first column with this role and a value that `fits`.
-    fn find_column(&self, role: ColumnRole, fits: fn(&str) -> bool) -> Option<usize> {
-        let has_value =
-            |column| self.rows.iter().map(|row| cell(row, column)).any(|cell| !cell.is_empty() && fits(cell));
-        (0..self.roles.len()).find(|&column| self.roles[column] == Some(role) && has_value(column))
+    fn values(&self, column: usize) -> impl Iterator<Item = &str> {
+        self.rows.iter().map(move |row| cell(row, column))
     }
 
-    fn name_columns(&self) -> Vec<usize> {
-        let roles = [ColumnRole::FullName, ColumnRole::Name, ColumnRole::FirstName, ColumnRole::LastName];
-        match roles.map(|role| self.find_column(role, |cell| !is_number_or_email(cell))) {
-            [_, _, Some(first), Some(last)] => vec![first, last],
+    /// The first column with this role and a value that `fits`.
+    fn find_column(&self, roles: &Roles, role: ColumnRole, fits: fn(&str) -> bool) -> Option<usize> {
+        let has_value = |column| self.values(column).any(|cell| !cell.is_empty() && fits(cell));
+        (0..roles.len()).find(|&column| roles[column] == Some(role) && has_value(column))
+    }
+
+    fn name_columns_by(&self, roles: &Roles) -> Vec<usize> {
+        use ColumnRole::{FirstName, FullName, LastName, Name, SecondLastName};
+        let find = |role| self.find_column(roles, role, |cell| !is_number_or_email(cell));
+        match [FullName, Name, FirstName, LastName].map(find) {
+            [_, _, Some(first), Some(last)] | [None, Some(first), None, Some(last)] => {
+                [first, last].into_iter().chain(find(SecondLastName)).collect()
+            }
             [Some(full), ..] => vec![full],
-            [_, Some(last), Some(first), _] | [_, Some(first), _, Some(last)] => vec![first, last],
+            [_, Some(last), Some(first), _] => vec![first, last],
             columns => columns.into_iter().flatten().collect(),
         }
     }
 
-    /// Without a known header for the name, the first unknown column of text, or else the login.
-    fn fallback_name_column(&self) -> Option<usize> {
-        let is_text = |column| {
-            self.rows.iter().map(|row| cell(row, column)).all(|cell| !cell.is_empty() && !is_number_or_email(cell))
+    fn name_columns(&self) -> Vec<usize> {
+        let (known, likely) = (self.name_columns_by(&self.roles), self.name_columns_by(&self.likely_roles));
+        let completes = |part: usize| {
+            let is_repeated = |other: usize| self.values(part).zip(self.values(other)).all(|(a, b)| a.contains(b));
+            likely.contains(&part) && likely.iter().all(|&other| other == part || !is_repeated(other))
         };
-        let unknown = (0..self.roles.len()).find(|&column| self.roles[column].is_none() && is_text(column));
-        unknown.or_else(|| self.find_column(ColumnRole::Login, |_| true))
+        match known[..] {
+            [] if likely.is_empty() => self.fallback_name_columns(),
+            [] => likely,
+            [part] if completes(part) => likely,
+            _ => known,
+        }
+    }
+
+    /// Whether a header says which column has the names.
+    pub(super) fn has_names(&self) -> bool {
+        !self.name_columns_by(&self.likely_roles).is_empty()
+    }
+
+    fn has_known_header(&self) -> bool {
+        self.roles.iter().any(Option::is_some)
+    }
+
+    /// Without a known header for the name, the first unknown column that differs between students, or else the login.
+    fn fallback_name_columns(&self) -> Vec<usize> {
+        let is_text = |cell: &str| !cell.is_empty() && !is_number_or_email(cell) && !cell.contains(':');
+        let may_be_name = |column: usize| {
+            self.roles.get(column) == Some(&None)
+                && self.values(column).all(is_text)
+                && 2 * self.values(column).collect::<BTreeSet<_>>().len() > self.rows.len()
+        };
+        let Some(first) = (0..self.roles.len()).find(|&column| may_be_name(column)) else {
+            let roles = if self.has_known_header() { &self.roles } else { &self.likely_roles };
+            return Vec::from_iter(self.find_column(roles, ColumnRole::Login, |_| true));
+        };
+        let is_part = 2 * self.values(first).filter(|cell| cell.contains(' ')).count() < self.rows.len();
+        if is_part && !self.has_known_header() && may_be_name(first + 1) { vec![first, first + 1] } else { vec![first] }
+    }
+
+    /// The column of the seed or the student number.
+    fn id_column(&self, selected: &RosterColumns) -> Option<usize> {
+        let find = |roles: &Roles| {
+            let preferred = [ColumnRole::Seed, ColumnRole::StudentNumber, ColumnRole::Number];
+            preferred.into_iter().find_map(|role| self.find_column(roles, role, |_| true))
+        };
+        // Other lists keep the seeds that follow from their names.
+        let has_more_names = self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
+        let needs_likely_roles = selected.name.is_empty() && (!self.has_known_header() || has_more_names);
+        find(&self.roles).or_else(|| find(&self.likely_roles).filter(|_| needs_likely_roles))
+    }
+
+    /// The column that tells namesakes apart.
+    fn login_column(&self) -> Option<usize> {
+        let find = |roles, role| self.find_column(roles, role, |_| true);
+        find(&self.roles, ColumnRole::Login)
+            .or_else(|| (0..self.roles.len()).find(|&column| self.values(column).any(is_email)))
+            .or_else(|| find(&self.likely_roles, ColumnRole::StudentNumber))
     }
 
     fn selected_column(&self, header: &str) -> Result<usize, String> {
-        let (line, headers) = (self.header.line, self.headers().join(", "));
+        let (line, headers) = (self.header.line.max(1), self.headers().join(", "));
         header_position(&self.header, header)
             .ok_or_else(|| format!("line {line}: there is no column “{header}” (available: {headers})"))
     }
@@ -164,14 +191,9 @@ impl<'a> RosterTable<'a> {
         if names.is_empty() {
             names = self.name_columns();
         }
-        if names.is_empty() {
-            names.extend(self.fallback_name_column());
-        }
         let id = match &selected.seed {
             Some(header) => Some(self.selected_column(header)?),
-            None => [ColumnRole::Seed, ColumnRole::StudentNumber, ColumnRole::Number]
-                .iter()
-                .find_map(|role| self.find_column(*role, |_| true)),
+            None => self.id_column(selected),
         };
         let listed = self.student_rows(&names, id)?;
         let line_seeds = if selected.seed.is_none() { self.line_seeds(&listed) } else { None };
@@ -181,13 +203,17 @@ impl<'a> RosterTable<'a> {
         };
         let names =
             if names.is_empty() { "no names".into() } else { format!("names from {}", self.describe_columns(&names)) };
-        let summary = format!("line {} is the header; using {names}, and seeds from {source}", self.header.line);
+        let header = match self.header.line {
+            0 => "there is no header".into(),
+            line => format!("line {line} is the header"),
+        };
+        let summary = format!("{header}; using {names}, and seeds from {source}{}", self.describe_skipped(&listed));
         let entries = listed.into_iter().zip(seeds).map(|((row, name), seed)| (row.line, Student { name, seed }));
         Ok((entries.collect(), summary))
     }
 
     /// The rows that are students, each with its name.
-    fn student_rows(&self, names: &[usize], id: Option<usize>) -> Result<Vec<(&CsvRow<'a>, String)>, String> {
+    fn student_rows(&self, names: &[usize], id: Option<usize>) -> Result<Vec<Listed<'_, 'a>>, String> {
         let mut listed = Vec::new();
         for row in &self.rows {
             let name =
@@ -204,16 +230,61 @@ impl<'a> RosterTable<'a> {
                 listed.push((row, name));
             }
         }
+        self.remove_labels(&mut listed, names, id);
         Ok(listed)
+    }
+
+    /// Removes headings and footers: rows without the number or address that students have, and without a proper name.
+    fn remove_labels(&self, listed: &mut Vec<Listed<'_, 'a>>, names: &[usize], id: Option<usize>) {
+        let is_footer =
+            |row: &CsvRow<'_>| is_summary_row(cell(row, 0)) || row.cells.len() == 1 && is_label(cell(row, 0));
+        listed.retain(|(row, name)| !(name.is_empty() && is_footer(row)));
+        let login = self.login_column();
+        let has_identity = |row: &CsvRow<'_>| id.iter().chain(&login).any(|&column| !cell(row, column).is_empty());
+        let Some(first) = listed.iter().position(|(row, _)| has_identity(row)) else { return };
+        if listed.iter().any(|(row, name)| has_identity(row) && is_label(name)) {
+            return;
+        }
+        // In any language, Google Classroom describes the assignments in rows between the header and the students.
+        let all_have_logins = login.is_some_and(|c| listed[first..].iter().all(|(row, _)| !cell(row, c).is_empty()));
+        let first_line = listed[first].0.line;
+        let describes_columns = |row: &CsvRow<'_>| {
+            let is_incomplete = names.iter().any(|&column| cell(row, column).is_empty());
+            all_have_logins && row.line < first_line && is_incomplete && login.is_some_and(|c| row.cells.len() > c)
+        };
+        listed.retain(|(row, name)| has_identity(row) || !(is_label(name) || describes_columns(row)));
+    }
+
+    /// A clause with the lines below the header that get no sheet, if there are any.
+    fn describe_skipped(&self, listed: &[Listed<'_, 'a>]) -> String {
+        let is_skipped = |line: &usize| listed.binary_search_by_key(line, |(row, _)| row.line).is_err();
+        let lines: Vec<String> =
+            self.rows.iter().map(|row| row.line).filter(is_skipped).map(|n| n.to_string()).collect();
+        match &lines[..] {
+            [] => String::new(),
+            [line] => format!("; skipping line {line}"),
+            [others @ .., last] if lines.len() <= NAMED_LINES_MAX => {
+                format!("; skipping lines {} and {last}", others.join(", "))
+            }
+            _ => format!(
+                "; skipping lines {} and {} more",
+                lines[..NAMED_LINES_MAX].join(", "),
+                lines.len() - NAMED_LINES_MAX
+            ),
+        }
     }
 
     /// The seeds that the rows have as lines of a plain list, and their source. `None` if these are marks or the like,
     /// or if they ignore a Seed column.
-    fn line_seeds(&self, listed: &[(&CsvRow<'a>, String)]) -> Option<(Vec<u64>, String)> {
+    fn line_seeds(&self, listed: &[Listed<'_, 'a>]) -> Option<(Vec<u64>, String)> {
         let (mut seeds, mut by_column) = (Vec::new(), BTreeMap::<usize, Vec<u64>>::new());
-        let seed_column = self.find_column(ColumnRole::Seed, |_| true);
+        let seed_column = self.find_column(&self.roles, ColumnRole::Seed, |_| true);
         for (row, _) in listed {
             let line = StudentLine::parse(row.source).ok().filter(|_| !row.source.contains('\n'))?;
+            // A plain list knows no colons, so it would take the whole row for a name.
+            if line.cells.len() == 1 && row.cells.len() > 2 && row.source.matches(':').count() + 1 >= row.cells.len() {
+                return None;
+            }
             let seed = line.seed().ok()?;
             seeds.push(seed);
             match line.seed_index {
@@ -251,11 +322,12 @@ impl<'a> RosterTable<'a> {
     }
 
     /// The seeds from the column `id`, or from the name where it is empty.
-    fn column_seeds(&self, listed: &[(&CsvRow<'a>, String)], id: Option<usize>) -> Result<Vec<u64>, String> {
-        let login = self.find_column(ColumnRole::Login, |_| true);
-        let has_namesake = |name: &String| listed.iter().filter(|(_, other)| other == name).count() > 1;
-        let seed = |(row, name): &(&CsvRow<'a>, String)| match id.map_or("", |id| cell(row, id)) {
-            "" => Ok(seed_from_text(&match login.filter(|_| has_namesake(name)) {
+    fn column_seeds(&self, listed: &[Listed<'_, 'a>], id: Option<usize>) -> Result<Vec<u64>, String> {
+        let (login, mut seen) = (self.login_column(), BTreeSet::new());
+        let repeated: BTreeSet<&String> =
+            listed.iter().map(|(_, name)| name).filter(|name| !seen.insert(*name)).collect();
+        let seed = |(row, name): &Listed<'_, 'a>| match id.map_or("", |id| cell(row, id)) {
+            "" => Ok(seed_from_text(&match login.filter(|_| repeated.contains(name)) {
                 Some(login) => format!("{name}, {}", cell(row, login)),
                 None => name.clone(),
             })),

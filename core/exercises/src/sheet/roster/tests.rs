@@ -29,6 +29,84 @@ fn names_and_seeds_come_from_the_columns_with_those_headers() {
 }
 
 #[test]
+fn further_languages_longer_headers_and_footers_are_understood() {
+    for list in [
+        "Vardas,Pavardė,ID numeris,Kurso suma\nBo,Li,501,8.00\nCy,Ng,502,-",
+        "MSSV;Họ và tên;Lớp\n501;Bo Li;A\n502;Cy Ng;A",
+        "Student's First Name,Student's Last Name,Preferred Name,University ID,Level\nBo,Li,B,501,2\nCy,Ng,C,502,2",
+        "Vorname / First name;Nachname / Last name;Matrikelnummer / Student ID\nBo;Li;501\nCy;Ng;502",
+        "Timestamp,Email,Your name,What is your student number?\n1/1 9:00,b@x,Bo Li,501\n1/1 9:01,c@x,Cy Ng,502",
+        "Primer apellido;Segundo apellido;Nombre;DNI\nLi;;Bo;501\n;Ng;Cy;502",
+        "\"First name\":\"Last name\":\"ID number\":Institution\nBo:Li:501:U\nCy:Ng:502:U",
+        "Mtandao 2026,,\n,,\nJina,Ukoo,Namba\nBo,Li,501\nCy,Ng,502",
+        "Name;Vorname;Matrikelnummer\nGruppe A\nLi;Bo;501\nGruppe B\nNg;Cy;502\nendHISsheet",
+        "ID,Name\n501,Bo Li\n502,Cy Ng\nRoom: 7\n,Printed on 1 May 2026",
+        "Rolle,Name,Matrikelnummer\nMitglied,Bo Li,501\nMitglied,Cy Ng,502\nSumme,,1003",
+        "Distributed Systems 2026\n\nBo Li <b@x.edu>,501\nCy Ng,502",
+    ] {
+        let roster = read_roster(list);
+        assert_eq!((format_roster(&roster).as_str(), roster.warnings.len()), ("Bo Li=501 / Cy Ng=502", 0), "{list}");
+    }
+}
+
+#[test]
+fn rows_that_describe_assignments_are_skipped_and_named() {
+    let students = "Li,Bo,b@x.edu,88.5\nNg,Cy,c@x.edu,70";
+    let roster = read_roster(&format!("Nazwisko,Imię,E-mail,Esej\nData,,,1 wrz\nPunkty,,,100\n{students}"));
+    assert_eq!(roster.students, read_roster("Bo Li\nCy Ng").students);
+    assert!(roster.summary.is_some_and(|summary| summary.ends_with("; skipping lines 2 and 3")));
+    let roster = read_roster(&format!("Networks,,,Essay\nClass average,,,79\n{students}"));
+    assert_eq!(roster.students, read_roster("Li Bo\nNg Cy").students);
+}
+
+#[test]
+fn further_headers_do_not_change_lists_that_were_read_correctly() {
+    for list in [
+        "Name,University ID,Total\nBo Li,501,8.5\nCy Ng,502,7",
+        "Name,Student First Name,Student Last Name,Total\nBo Li,Bo,Li,8.5\nCy Ng,Cy,Ng,7",
+        "Name,Legal Last Name,Total\nBo Li,Li,8.5\nCy Ng,Ng,7",
+        "Nama Mahasiswa,NIM,Email,Total\nBo Li,501,b@x,8.5\nCy Ng,502,c@x,7",
+    ] {
+        assert_eq!(read_roster(list).students, read_roster("Bo Li\nCy Ng").students, "{list}");
+    }
+    for list in [
+        "Bo,Li,n/a\nCy,Ng,502\nDi,Wu,503",
+        "Team 1\nTeam 2,5\nTeam 3,6",
+        "Name,ID\nBo,1\nMark Date\nSpare 1",
+        "Bo,Li\nIme,Ten\nCy,Ng",
+    ] {
+        assert_eq!(read_roster(list).students.len(), 3, "{list}");
+    }
+}
+
+#[test]
+fn columns_without_a_header_are_chosen_by_number() {
+    let list = "Li,Bo,501,8.5\nNg,Cy,502,7";
+    assert!(parse_students(list).is_err());
+    let columns = Roster::column_choices(list);
+    let selected = RosterColumns { name: vec![columns[1].clone(), columns[0].clone()], seed: Some("column 3".into()) };
+    assert_eq!(format_roster(&Roster::read(list, &selected).expect("a list")), "Bo Li=501 / Cy Ng=502");
+}
+
+#[test]
+fn the_header_tells_the_code_page_and_an_unknown_one_is_refused() {
+    for (bytes, expected) in [
+        (&b"Nazwisko;Imi\xea\n\xafak;Micha\xb3"[..], Ok("Nazwisko;Imię\nŻak;Michał")),
+        (b"\xd4.\xc8.\xce.\n\xcb\xe8 \xc1\xee", Ok("Ф.И.О.\nЛи Бо")),
+        (b"Name\nJ\xe4\xe4skel\xe4inen", Ok("Name\nJääskeläinen")),
+        (b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7", Err("CSV UTF-8")),
+        (b"<table><tr><td>Bo</td></tr></table>", Err("web page")),
+        (b"[{\"name\": \"Bo\"}]", Err("JSON")),
+    ] {
+        match (decode_class_list(bytes), expected) {
+            (Ok(decoded), Ok(text)) => assert_eq!(decoded.text, text),
+            (Err(error), Err(part)) => assert!(error.contains(part), "{error}"),
+            (found, _) => panic!("{found:?} instead of {expected:?}"),
+        }
+    }
+}
+
+#[test]
 fn marks_are_never_seeds() {
     for list in ["Name,Points\nBo,170\nCy,120", "Name,Klausur\nBo,17\nCy,12", "Student Name,Final Grade\nBo,A-\nCy,B"] {
         assert_eq!(read_roster(list).students, read_roster("Bo\nCy").students, "{list}");

@@ -1,0 +1,68 @@
+//! Turns the file of a class list into text.
+
+use super::RosterColumns;
+use super::code_pages::CodePage;
+use super::table::RosterTable;
+use crate::spreadsheet::{Worksheet, is_office_file, read_workbook};
+use lightcone_base::decode::{DecodedText, decode};
+
+/// No Western name has this many accented letters in a row.
+const FOREIGN_RUN_BYTES: usize = 4;
+const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
+
+/// The text of a class list that is a text file or a workbook.
+///
+/// # Errors
+/// Says what the file seems to be, and what to do.
+pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
+    if is_office_file(bytes) {
+        return read_workbook(bytes).map(select_worksheet);
+    }
+    let decoded = decode(bytes)?;
+    let start = decoded.text.trim_start();
+    if start.starts_with('<') && start.contains("</") {
+        return Err("this is a web page or an XML file; open it as a spreadsheet, and save it as .xlsx or CSV".into());
+    } else if start.starts_with(['[', '{']) && start.contains("\":") {
+        return Err("this is a JSON file; export the class list as .xlsx or CSV".into());
+    }
+    // Only a guessed encoding gives a note.
+    if decoded.notes.is_empty() || bytes.starts_with(GZIP_MAGIC) || is_mostly_utf8(bytes) {
+        return Ok(decoded);
+    }
+    match CodePage::detect(bytes) {
+        Some(page) => {
+            let note = format!("this file is not UTF-8 and was read as Windows-{}", page.number);
+            Ok(DecodedText { text: page.decode(bytes), notes: vec![note] })
+        }
+        None if has_foreign_script(bytes) => {
+            Err("the encoding of this file is unknown; save it as .xlsx or as “CSV UTF-8”".into())
+        }
+        None => Ok(decoded),
+    }
+}
+
+/// The first sheet with a header for the names, since a cover sheet may come first.
+fn select_worksheet(mut sheets: Vec<Worksheet>) -> DecodedText {
+    let has_students = |sheet: &Worksheet| {
+        RosterTable::find(&sheet.text, &RosterColumns::default())
+            .is_ok_and(|table| table.is_some_and(|t| t.has_names()))
+    };
+    let has_several = sheets.len() > 1;
+    let selected = if has_several { sheets.iter().position(has_students) } else { None };
+    let Worksheet { name, text } = sheets.swap_remove(selected.unwrap_or(0));
+    let note = format!("only the sheet “{name}” was read; to use another one, save it as CSV");
+    DecodedText { text, notes: Vec::from_iter(has_several.then_some(note)) }
+}
+
+/// Whether a few rows in another encoding were added to a UTF-8 file.
+fn is_mostly_utf8(bytes: &[u8]) -> bool {
+    let valid = bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars()).filter(|c| !c.is_ascii()).count();
+    valid > bytes.utf8_chunks().map(|chunk| chunk.invalid().len()).sum()
+}
+
+/// Whether Windows-1252 would turn at least a quarter of the lines into nonsense.
+fn has_foreign_script(bytes: &[u8]) -> bool {
+    let lines: Vec<&[u8]> = bytes.split(|byte| b"\r\n".contains(byte)).filter(|line| !line.is_empty()).collect();
+    let is_foreign = |run: &[u8]| run.iter().all(|&byte| !byte.is_ascii() && char::from(byte) != '\u{a0}');
+    4 * lines.iter().filter(|line| line.windows(FOREIGN_RUN_BYTES).any(is_foreign)).count() >= lines.len()
+}

@@ -1,0 +1,97 @@
+//! Reads the cells of an Excel (`.xlsx`) or OpenDocument (`.ods`) workbook as text.
+//!
+//! Both are ZIP archives of XML files. A full spreadsheet library would add a second ZIP reader and the tables of all
+//! East Asian encodings to the page.
+
+mod ods;
+mod package;
+#[cfg(test)]
+mod tests;
+mod xlsx;
+
+use package::Package;
+use std::collections::BTreeMap;
+
+/// Several times a gradebook of 2,000 students with 200 columns.
+const TEXT_BYTES_MAX: usize = 16 << 20;
+const DAMAGED: &str = "this spreadsheet is damaged; save it again, or as CSV";
+const TOO_LARGE: &str = "this spreadsheet is too large; save only the sheet and the columns that you need";
+const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
+/// Starts Office files from before 2007, and newer ones that have a password.
+const COMPOUND_FILE_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
+
+/// One sheet of a workbook.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Worksheet {
+    pub name: String,
+    /// Tab-separated values. Line numbers equal row numbers.
+    pub text: String,
+}
+
+/// Whether a file starts like an office document. Its extension says little: Blackboard's `.xls` files are text.
+pub fn is_office_file(bytes: &[u8]) -> bool {
+    bytes.starts_with(ZIP_MAGIC) || bytes.starts_with(COMPOUND_FILE_MAGIC)
+}
+
+/// The sheets that are neither hidden nor empty. There is at least one.
+///
+/// # Errors
+/// Says what the file is instead, and what to do.
+pub fn read_workbook(bytes: &[u8]) -> Result<Vec<Worksheet>, String> {
+    if bytes.starts_with(COMPOUND_FILE_MAGIC) {
+        return Err("this is an old Office file (.xls or .doc), or it has a password; save it as .xlsx or CSV".into());
+    }
+    let (mut package, mut workbook) = (Package::open(bytes)?, WorkbookBuilder::default());
+    if package.contains(xlsx::WORKBOOK) {
+        xlsx::read(&mut package, &mut workbook)?;
+    } else if package.read("mimetype")?.is_some_and(|media_type| media_type.starts_with(ods::MEDIA_TYPE)) {
+        ods::read(&mut package, &mut workbook)?;
+    } else if package.contains("word/document.xml") || package.contains("content.xml") {
+        return Err("this is a word processor's file; copy its table into a spreadsheet or a text file".into());
+    } else {
+        return Err("this is an archive or an unsupported kind of spreadsheet; use an .xlsx, .ods or CSV file".into());
+    }
+    if workbook.sheets.is_empty() { Err("this spreadsheet is empty".into()) } else { Ok(workbook.sheets) }
+}
+
+/// Collects cells, and counts their size, since a small file can repeat a long text any number of times.
+#[derive(Default)]
+struct WorkbookBuilder {
+    sheets: Vec<Worksheet>,
+    /// The current sheet's cells, by row and column, counted from 0.
+    cells: BTreeMap<(usize, usize), String>,
+    bytes: usize,
+}
+
+impl WorkbookBuilder {
+    fn reserve(&mut self, bytes: usize) -> Result<(), String> {
+        self.bytes = self.bytes.saturating_add(bytes);
+        if self.bytes > TEXT_BYTES_MAX { Err(TOO_LARGE.into()) } else { Ok(()) }
+    }
+
+    fn set_cell(&mut self, row: usize, column: usize, text: &str) -> Result<(), String> {
+        // An entry of the map costs more than a short text.
+        const ENTRY_BYTES: usize = 8;
+        let text = text.trim().replace(['\t', '\r', '\n'], " ");
+        if !text.is_empty() {
+            self.reserve(text.len() + ENTRY_BYTES)?;
+            let text = if text.contains('"') { format!("\"{}\"", text.replace('"', "\"\"")) } else { text };
+            self.cells.insert((row, column), text);
+        }
+        Ok(())
+    }
+
+    fn finish_sheet(&mut self, name: String) -> Result<(), String> {
+        let (mut text, mut at) = (String::new(), (0, 0));
+        for ((row, column), cell) in std::mem::take(&mut self.cells) {
+            let (lines, tabs) = if row == at.0 { (0, column - at.1) } else { (row - at.0, column) };
+            self.reserve(lines.saturating_add(tabs))?;
+            text.extend(["\n".repeat(lines), "\t".repeat(tabs), cell]);
+            at = (row, column);
+        }
+        if !text.is_empty() {
+            self.sheets.push(Worksheet { name, text });
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,79 @@
+//! LibreOffice's workbooks (OpenDocument). Their cells hold the text as it is shown.
+
+use super::WorkbookBuilder;
+use super::package::{Node, Package};
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+pub(super) const MEDIA_TYPE: &str = "application/vnd.oasis.opendocument.spreadsheet";
+
+#[derive(Default)]
+struct SheetReader {
+    style: String,
+    hidden_styles: BTreeSet<String>,
+    /// `None` for a hidden sheet.
+    name: Option<String>,
+    /// Equal rows and equal cells are stored once, with their number.
+    rows: Range<usize>,
+    columns: Range<usize>,
+    text: String,
+    /// A number may be stored without its text.
+    value: Option<String>,
+    is_in_paragraph: bool,
+    is_in_comment: bool,
+}
+
+pub(super) fn read(package: &mut Package<'_>, workbook: &mut WorkbookBuilder) -> Result<(), String> {
+    let mut reader = SheetReader::default();
+    package.walk("content.xml", &mut |node| reader.visit(node, workbook))
+}
+
+fn following(previous: &Range<usize>, repeats: Option<usize>) -> Range<usize> {
+    previous.end..previous.end.saturating_add(repeats.unwrap_or(1).max(1))
+}
+
+impl SheetReader {
+    fn visit(&mut self, node: Node<'_>, workbook: &mut WorkbookBuilder) -> Result<(), String> {
+        match node {
+            Node::Start("annotation", _) => self.is_in_comment = true,
+            Node::End("annotation") => self.is_in_comment = false,
+            _ if self.is_in_comment => {}
+            Node::Start("style", style) => self.style = style.get("name").unwrap_or_default(),
+            Node::Start("table-properties", properties) if properties.get("display").as_deref() == Some("false") => {
+                self.hidden_styles.insert(std::mem::take(&mut self.style));
+            }
+            Node::Start("table", table) => {
+                let is_hidden = table.get("style-name").is_some_and(|style| self.hidden_styles.contains(&style));
+                (self.name, self.rows) = ((!is_hidden).then(|| table.get("name").unwrap_or_default()), 0..0);
+            }
+            Node::Start("table-row", row) => {
+                (self.rows, self.columns) = (following(&self.rows, row.number("number-rows-repeated")), 0..0);
+            }
+            Node::Start("table-cell" | "covered-table-cell", cell) => {
+                self.columns = following(&self.columns, cell.number("number-columns-repeated"));
+                (self.text, self.value) = (String::new(), cell.get("value"));
+            }
+            Node::Start("p", _) => self.is_in_paragraph = true,
+            Node::End("p") => {
+                self.is_in_paragraph = false;
+                self.text.push(' ');
+            }
+            Node::Start("s" | "tab" | "line-break", _) => self.text.push(' '),
+            Node::Text(text) if self.is_in_paragraph => self.text += text,
+            Node::End("table-cell") if self.name.is_some() => self.finish_cell(workbook)?,
+            Node::End("table") => self.name.take().map_or(Ok(()), |name| workbook.finish_sheet(name))?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn finish_cell(&self, workbook: &mut WorkbookBuilder) -> Result<(), String> {
+        let texts = [&self.text].into_iter().chain(&self.value);
+        // Empty cells are repeated up to the end of the sheet.
+        let Some(text) = texts.map(|text| text.trim()).find(|text| !text.is_empty()) else { return Ok(()) };
+        for row in self.rows.clone().take_while(|_| !self.columns.is_empty()) {
+            self.columns.clone().try_for_each(|column| workbook.set_cell(row, column, text))?;
+        }
+        Ok(())
+    }
+}
