@@ -8,6 +8,8 @@ use lightcone_scenario::Scenario;
 /// A lesson or an assignment.
 #[derive(Clone, Debug, Default)]
 pub struct Guide {
+    /// The title as it is written, with any quotation marks. A student's work is stored under it.
+    pub id: String,
     pub title: String,
     /// A one-sentence summary.
     pub description: String,

@@ -1,5 +1,7 @@
 //! Parses the Markdown of a guide.
 
+mod front_matter;
+mod handout;
 mod program_blocks;
 
 use crate::guide::{CommonMistake, Guide, GuideQuestion, GuideStep, LocatedCommand, check_known_name, load_scenario};
@@ -7,6 +9,7 @@ use crate::language::{Query, StepCommand};
 use crate::markdown::{render_block, render_inline};
 use crate::task::{ACTION_KINDS, TaskCheck, TaskCondition};
 use crate::{GuideError, error_at, fail_at};
+use front_matter::{FrontMatter, Introduction};
 use lightcone_base::json::repair;
 use program_blocks::ProgramBlocks;
 use std::collections::BTreeSet;
@@ -26,9 +29,12 @@ struct SourceLine<'a> {
     text: &'a str,
 }
 
-/// Whether a text starts with front matter and has a step.
+/// Whether a text has a step, and starts with front matter or, if it has instructions, with a `#` heading.
 pub fn looks_like_guide(text: &str) -> bool {
-    text.trim_start().starts_with("---") && text.contains("\ntitle:") && text.contains("\n## ")
+    let has_block = || BLOCK_TAGS.iter().any(|tag| text.contains(&format!("\n{FENCE}{tag}")));
+    let start = text.trim_start();
+    (start.starts_with("---") && (text.contains("\ntitle:") || has_block()) || start.starts_with("# ") && has_block())
+        && text.contains("\n## ")
 }
 
 impl Guide {
@@ -39,9 +45,10 @@ impl Guide {
         }
         let numbered = (1..).zip(source.trim_start_matches('\u{feff}').lines());
         let lines: Vec<SourceLine<'_>> = numbered.map(|(line, text)| SourceLine { line, text }).collect();
-        let (mut parser, mut errors) = (GuideParser::default(), Vec::new());
-        let body = parser.parse_front_matter(&lines).map_err(|e| vec![e])?;
-        let (preamble, body) = body.split_at(body.iter().take_while(|l| !l.text.starts_with("## ")).count());
+        let (front_matter, body) = FrontMatter::read(&lines).map_err(|e| vec![e])?;
+        let (introduction, body) = Introduction::read(body);
+        let mut parser = GuideParser::new(front_matter, introduction.heading).map_err(|e| vec![e])?;
+        let mut errors = Vec::new();
         let sections = split_sections(body, lines.len()).map_err(|e| vec![e])?;
         parser.lab = parser.lab.or_else(|| implied_lab(&sections));
         for section in sections {
@@ -50,33 +57,20 @@ impl Guide {
                 Err(e) => errors.push(e),
             }
         }
-        if let Some(Err(e)) = parser.guide.steps.first_mut().map(|first_step| prepend_preamble(first_step, preamble)) {
+        if let Some(Err(e)) = parser.guide.steps.first_mut().map(|first_step| introduction.prepend_to(first_step)) {
             errors.insert(0, e);
+        }
+        if !errors.is_empty() {
+            return Err(errors);
         }
         let GuideParser { mut guide, private_lines: private, .. } = parser;
         let public = lines.iter().filter(|l| !guide.is_assignment || !private.contains(&l.line));
+        if guide.is_assignment {
+            public.clone().try_for_each(handout::check_public_line).map_err(|e| vec![e])?;
+        }
         guide.handout = public.flat_map(|l| [l.text, "\n"]).collect();
-        if errors.is_empty() { Ok(guide) } else { Err(errors) }
+        Ok(guide)
     }
-}
-
-/// Puts the text before the first step at the top of that step. A `#` heading is left out, since the title is shown.
-fn prepend_preamble(first_step: &mut GuideStep, preamble: &[SourceLine<'_>]) -> Result<(), GuideError> {
-    let is_block = |text: &str| text.strip_prefix(FENCE).is_some_and(|tag| BLOCK_TAGS.contains(&tag.trim()));
-    if let Some(SourceLine { line, .. }) = preamble.iter().find(|l| is_block(l.text) || is_solution_line(l.text)) {
-        return fail_at(*line, "this belongs in a step; put a ## heading above it");
-    }
-    let text: Vec<&str> =
-        preamble.iter().map(|&SourceLine { text, .. }| if text.starts_with("# ") { "" } else { text }).collect();
-    let html = render_block(&text.join("\n"), preamble.first().map_or(1, |first| first.line), &mut first_step.links)?;
-    first_step.html.insert_str(0, &html);
-    Ok(())
-}
-
-/// Whether a line looks like `show: COMMAND`, however it is indented.
-fn is_solution_line(text: &str) -> bool {
-    text.split_once(':')
-        .is_some_and(|(key, value)| key.trim().eq_ignore_ascii_case("show") && StepCommand::parse(value.trim()).is_ok())
 }
 
 /// The only lab that has all the scenarios named by `load ID`, for a guide whose front matter names none.
@@ -198,7 +192,6 @@ fn take_required<'a>(fields: &mut Vec<Field<'a>>, key: &str) -> Field<'a> {
     )
 }
 
-#[derive(Default)]
 struct GuideParser {
     guide: Guide,
     /// The lab of `load` commands that name none.
@@ -208,27 +201,14 @@ struct GuideParser {
 }
 
 impl GuideParser {
-    /// Reads the front matter and returns the lines after it.
-    fn parse_front_matter<'a>(&mut self, lines: &'a [SourceLine<'a>]) -> Result<&'a [SourceLine<'a>], GuideError> {
-        let mut parts = lines.splitn(3, |l| l.text.trim_end() == "---");
-        let is_first = parts.next().is_some_and(|before| before.iter().all(|l| l.text.trim().is_empty()));
-        let (true, Some(head), Some(body)) = (is_first, parts.next(), parts.next()) else {
-            return fail_at(1, "a guide must begin with title: … between two lines of ---");
+    fn new(front_matter: FrontMatter, heading: Option<&str>) -> Result<GuideParser, GuideError> {
+        let FrontMatter { title, description, lab, is_assignment } = front_matter;
+        let Some(id) = title.or(heading.map(String::from)) else {
+            return fail_at(1, "a guide must begin with title: … between two lines of ---, or with a # heading");
         };
-        for Field { line, key, value, .. } in parse_fields(1, head, &["title"])? {
-            match key {
-                "title" => self.guide.title = value,
-                "says" => self.guide.description = value,
-                "lab" if lightcone_labs::find(&value).is_some() => self.lab = Some(value),
-                "lab" => check_known_name("lab", &value, lightcone_labs::native_lab_ids()).map_err(error_at(line))?,
-                "kind" => {
-                    check_known_name("kind", &value, ["guide", "assignment"]).map_err(error_at(line))?;
-                    self.guide.is_assignment = value == "assignment";
-                }
-                _ => return fail_at(line, format!("the front matter takes title, says, lab and kind, not {key}")),
-            }
-        }
-        Ok(body)
+        let title = front_matter::unquoted(&id);
+        let guide = Guide { id, title, description, is_assignment, ..Guide::default() };
+        Ok(GuideParser { guide, lab, private_lines: BTreeSet::new() })
     }
 
     fn parse_step(&mut self, section: StepSection<'_>) -> Result<GuideStep, GuideError> {
@@ -299,10 +279,7 @@ impl GuideParser {
         lines: &[SourceLine<'_>],
         step: &mut GuideStep,
     ) -> Result<TaskCheck, GuideError> {
-        // It would continue the value above, and so stay in the students' copy.
-        if let Some(SourceLine { line, .. }) =
-            lines.iter().find(|l| l.text.starts_with([' ', '\t']) && is_solution_line(l.text))
-        {
+        if let Some(SourceLine { line, .. }) = lines.iter().find(|l| handout::is_indented_show(l.text)) {
             return fail_at(*line, "remove the indentation before show:");
         }
         let mut fields = parse_fields(first_line, lines, &["until"])?;

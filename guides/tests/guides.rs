@@ -128,6 +128,50 @@ fn a_heading_and_an_introduction_may_precede_the_first_step() {
 }
 
 #[test]
+fn front_matter_for_other_tools_is_ignored_and_a_heading_can_be_the_title() {
+    for (head, is_assignment) in [
+        (
+            "---\n# Week 3\nlayout: page\ntitle: \"Lab 3: Raft\"\ntags:\n- raft\nauthor:\n  title: Dr\n\
+             kind: 'assignment' # graded\n...\n",
+            true,
+        ),
+        ("---\ndate: 2026-10-01\nKind: assignment\n---\nLab 3: Raft\n===\n\nHello.\n\n---\n", true),
+        ("---\ntitle: >\n  Lab 3:\n  Raft\nsubtitle: Assignment 3\n---\n", false),
+        ("# Lab 3: Raft\n\n```sh\n# build\n## run\n```\n", false),
+    ] {
+        let text = format!("{head}\n## A\n```do\nload vector-clocks/textbook\n```\n");
+        let guide = Guide::parse(&text).expect(head);
+        assert_eq!(
+            (&*guide.title, guide.is_assignment, guide.steps.len()),
+            ("Lab 3: Raft", is_assignment, 1),
+            "{head}"
+        );
+        assert_eq!(guide.steps[0].html.contains("# build"), head.contains("# build"));
+        assert!(lightcone_guides::looks_like_guide(&text), "{head}");
+    }
+}
+
+#[test]
+fn no_slip_leaves_a_solution_in_the_handout() {
+    let (head, check) = ("---\ntitle: T\nkind: assignment\n---\n## A\n", "```check\nuntil: crash\nhint: Try.\n");
+    let solved = format!("## A\n{check}show: act crash P1\n```\n");
+    for (text, line) in [
+        (format!("{head}{check}\tshow: crash P1\n```"), 9),
+        (format!("{head}{check}  - show: act crash P1\n```"), 9),
+        (format!("{head}{check}```\n  show: act crash P1"), 10),
+        (format!("{head}```\nshow: act crash P1\n```"), 7),
+        (format!("{head}\n    ```notes\n    Crash P1.\n    ```"), 7),
+        (format!("{head}```ask\nquestion: q\nanswer: count send\nright: r\n  show: act crash P1\n```"), 10),
+        (format!("---\ntitle: T\ntype: assignment\n---\n{solved}"), 3),
+        (format!("---\ntitle: T\n  kind: assignment\n---\n{solved}"), 3),
+        (format!("# T\n---\nkind: assignment\n---\n{solved}"), 3),
+    ] {
+        assert_eq!(Guide::parse(&text).expect_err(&text)[0].line, line, "{text}");
+    }
+    assert!(Guide::parse(&format!("{head}Show: a crash loses messages.\n{check}```")).is_ok());
+}
+
+#[test]
 fn a_misspelt_label_is_an_error_but_one_that_does_not_occur_counts_as_zero() {
     let body = |query: &str| {
         format!("## A\n```do\nload textbook\n```\n```ask\nanswer: {query}\nquestion: q\nright: r\nwrong: w\n```")

@@ -101,7 +101,7 @@ impl GuideResults {
 
     /// The storage key under which a corrected version of an assignment finds the solutions so far.
     pub(crate) fn storage_key_by_title(guide: &Guide) -> Option<String> {
-        guide.is_assignment.then(|| format!("lightcone.assignment.{}", guide.title))
+        guide.is_assignment.then(|| format!("lightcone.assignment.{}", guide.id))
     }
 
     /// From the stored form: the number of completed steps, and the index of the first step that is not.
