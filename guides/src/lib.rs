@@ -8,6 +8,7 @@ mod guide;
 pub mod language;
 pub mod link_packing;
 pub mod log_help_page;
+mod mail;
 mod markdown;
 mod parse;
 mod programming;

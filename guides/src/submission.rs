@@ -2,12 +2,14 @@
 
 use crate::programming::first_scenario_json;
 use crate::task::{DiagramSelection, TaskCheck, TaskVerdict};
-use crate::{Guide, GuideTask, ProgrammingTask, RECORDS_MAX, link_packing, load_scenario};
+use crate::{Guide, GuideTask, ProgrammingTask, RECORDS_MAX, link_packing, load_scenario, mail};
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::json::{InputError, JsonObject, JsonValue};
 use lightcone_engine::Run;
 use lightcone_protocol::Lab;
 use lightcone_scenario::{PROGRAM_KEY, Scenario, TESTS_KEY, UNTIL_US_DEFAULT};
+use std::collections::BTreeSet;
+use xxhash_rust::xxh64::xxh64;
 
 const FORMAT: &str = "lightcone-answer/1";
 const MISSING_SOLUTION: &str = "No solution was handed in.";
@@ -251,8 +253,34 @@ pub enum AnswerCandidate {
 }
 
 impl AnswerCandidate {
-    /// The text itself if it is an answer file, or else its links.
+    /// The text itself if it is an answer file, or else its links and, in mail, the attached answer files.
     pub fn find_all(text: &str) -> Vec<AnswerCandidate> {
+        match mail::split_messages(text) {
+            Some(messages) => messages.iter().flat_map(|parts| AnswerCandidate::find_in_message(parts)).collect(),
+            None => AnswerCandidate::find_in_text(text),
+        }
+    }
+
+    /// A message has its link both as text and as HTML, and may quote the link to the assignment.
+    fn find_in_message(parts: &[String]) -> Vec<AnswerCandidate> {
+        let (mut answers, mut others, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for candidate in parts.iter().flat_map(|part| AnswerCandidate::find_in_text(part)) {
+            let json = match &candidate {
+                AnswerCandidate::File(json) => Some(json.clone()),
+                AnswerCandidate::Link(packed) => link_packing::unpack(packed),
+            };
+            match json {
+                Some(json) if Submission::is_answer_file(&json) => {
+                    answers.extend(seen.insert(Some(xxh64(json.trim().as_bytes(), 0))).then_some(candidate));
+                }
+                Some(_) => others.push(candidate),
+                None => answers.extend(seen.insert(None).then_some(candidate)),
+            }
+        }
+        if answers.is_empty() { others.into_iter().take(1).collect() } else { answers }
+    }
+
+    fn find_in_text(text: &str) -> Vec<AnswerCandidate> {
         if Submission::is_answer_file(text) {
             return vec![AnswerCandidate::File(text.into())];
         }

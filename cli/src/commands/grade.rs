@@ -29,7 +29,7 @@ const REMARK_CHARS_MAX: usize = 400;
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-Reads answer files, and answer links in text, HTML and CSV files. An unreadable file gets a row with the reason.
+Reads answer files, and answer links in text, HTML, mail and tables. An unreadable file gets a row with the reason.
 
 With --tests, it tests every Python program instead.
 

@@ -1,6 +1,6 @@
 //! `lightcone guide` and `lightcone grade`.
 
-use crate::common::{lightcone, stderr, stdout, temp_file, temp_path, zip_archive};
+use crate::common::{lightcone, stderr, stdout, temp_file, temp_path, xlsx_workbook, zip_archive};
 use lightcone_core::trace::{ActionTime, PlannedAction};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
 use lightcone_guides::task::DiagramSelection;
@@ -140,6 +140,8 @@ fn every_row_of_a_form_and_every_copied_link_gets_a_row() {
         "Line 10 (g): This row contains no",
     ];
     assert_rows(&grade("form", &[("form.csv", form.as_bytes())]), &expected);
+    let workbook = xlsx_workbook(&[&["Who", "Link"], &["a", &format!("{start}\n{end}")], &["b", "too hard"]]);
+    assert_rows(&grade("form", &[("form.xlsx", &workbook)]), &[",5,5,", "Line 3 (b, too hard): This row contains no"]);
     let page = format!("<p>{start}<br>{end}</p><p>{link}</p><p>{start}</p><p>{start}</p>");
     assert_rows(&grade("form", &[("all.html", page.as_bytes())]), &[",5,5,", "same name", "damaged", "damaged"]);
 }

@@ -1,6 +1,7 @@
 //! Tests of the command line. They are one program, because linking one per file takes minutes.
 
 mod assignment;
+mod classes;
 mod common;
 mod conventions;
 mod doc_examples;

@@ -1,23 +1,26 @@
 //! Finds the answers in a file.
 
 use super::files::{Content, HandedIn, Unpacker, has_extension};
-use crate::input::read_text;
+use crate::input::{read_bytes, read_text};
 use crate::terminal::Failure;
 use lightcone_core::base::decode::decode;
 use lightcone_core::base::format::shorten;
 use lightcone_core::base::table::{CsvRow, read_csv};
+use lightcone_core::exercises::spreadsheet::read_workbook;
 use lightcone_guides::submission::AnswerCandidate;
 
 /// Enough of a table's row to recognise the student.
 const EXCERPT_CHARS_MAX: usize = 60;
 
-const WORD_PROCESSOR_EXTENSIONS: [&str; 4] = ["doc", "docx", "odt", "pages"];
+const WORD_PROCESSOR_EXTENSIONS: [&str; 6] = ["doc", "docm", "docx", "odt", "pages", "rtf"];
+const PICTURE_EXTENSIONS: [&str; 4] = ["png", "jpg", "jpeg", "heic"];
+const WORKBOOK_EXTENSIONS: [&str; 2] = ["xlsx", "ods"];
 const NO_ANSWER: &str = "This is not an answer file, and it contains no answer link.";
 
 /// Documents and pictures are often large, and have no answer that could be found.
 pub(super) const UNPACKER: Unpacker = Unpacker {
     is_wanted: |name| {
-        !has_extension(name, &WORD_PROCESSOR_EXTENSIONS) && !has_extension(name, &["pdf", "png", "jpg", "jpeg"])
+        ![&WORD_PROCESSOR_EXTENSIONS[..], &PICTURE_EXTENSIONS, &["pdf"]].iter().any(|known| has_extension(name, known))
     },
     file_bytes_max: 16 << 20,
 };
@@ -32,26 +35,49 @@ pub(super) struct AnswerEntry {
 /// Never empty: a file without an answer gets an entry that says why.
 pub(super) fn find_entries(file: &HandedIn) -> Vec<AnswerEntry> {
     let entry = |answer| AnswerEntry { location: None, answer };
+    if let Some(entries) = workbook_entries(file) {
+        return entries.unwrap_or_else(|problem| vec![entry(Err(problem))]);
+    }
     let text = match read(file) {
         Ok(text) => text,
         Err(problem) => return vec![entry(Err(problem))],
     };
     let found = AnswerCandidate::find_all(&text);
     match found.first() {
-        Some(AnswerCandidate::Link(_)) if has_extension(&file.name, &["csv", "tsv"]) => table_entries(&text),
+        Some(AnswerCandidate::Link(_)) if has_extension(&file.name, &["csv", "tsv"]) => table_entries(&text, b",;\t"),
         Some(_) => found.into_iter().map(Ok).map(entry).collect(),
         None => vec![entry(Err(NO_ANSWER.into()))],
     }
 }
 
+/// The entries of the sheets that have links, as in the export of a form. `None` for other files than workbooks.
+fn workbook_entries(file: &HandedIn) -> Option<Result<Vec<AnswerEntry>, String>> {
+    let sheets = match &file.content {
+        _ if !has_extension(&file.name, &WORKBOOK_EXTENSIONS) => return None,
+        Content::OnDisk(path) if path.is_file() => read_workbook(&read_bytes(path).ok()?.1),
+        Content::Unpacked(bytes) => read_workbook(bytes),
+        _ => return None,
+    };
+    Some(sheets.map_err(|reason| unreadable(&reason)).and_then(|sheets| {
+        let with_links = sheets.iter().filter(|sheet| !AnswerCandidate::find_all(&sheet.text).is_empty());
+        let entries: Vec<_> = with_links.flat_map(|sheet| table_entries(&sheet.text, b"\t")).collect();
+        if entries.is_empty() { Err(NO_ANSWER.into()) } else { Ok(entries) }
+    }))
+}
+
+fn unreadable(reason: &str) -> String {
+    format!("Unreadable: {reason}.")
+}
+
 /// The text of a file, or a sentence that says why it has none.
 fn read(file: &HandedIn) -> Result<String, String> {
-    let unreadable = |reason: &str| format!("Unreadable: {reason}.");
+    let ask_again =
+        |kind: &str| Err(format!("This is {kind}. Ask for the answer file, or for the link as plain text."));
     match &file.content {
         Content::OnDisk(path) if !path.is_file() => Err("There is no readable file here.".into()),
-        _ if has_extension(&file.name, &WORD_PROCESSOR_EXTENSIONS) => {
-            Err("This is a word processor's file. Ask for the answer file, or for the link as plain text.".into())
-        }
+        _ if has_extension(&file.name, &WORD_PROCESSOR_EXTENSIONS) => ask_again("a word processor's file"),
+        _ if has_extension(&file.name, &["pdf"]) => ask_again("a PDF document"),
+        _ if has_extension(&file.name, &PICTURE_EXTENSIONS) => ask_again("a picture"),
         Content::OnDisk(path) => read_text(path).map_err(|failure| match failure {
             Failure::Input(message) => format!("Unreadable{}.", message.trim_start_matches(&*path.to_string_lossy())),
             _ => "Unreadable.".into(),
@@ -63,10 +89,10 @@ fn read(file: &HandedIn) -> Result<String, String> {
 }
 
 /// At least one entry for each row below the header, as in the export of a form.
-fn table_entries(text: &str) -> Vec<AnswerEntry> {
+fn table_entries(text: &str, delimiters: &[u8]) -> Vec<AnswerEntry> {
     // A wrong delimiter leaves rows whole, and splits those whose quoted cells span several lines.
     let rank = |rows: &Vec<CsvRow<'_>>| (rows.iter().all(|row| row.cells.len() == 1), rows.len());
-    let rows = b",;\t".map(|delimiter| read_csv(text, delimiter)).into_iter().min_by_key(rank).unwrap_or_default();
+    let rows = delimiters.iter().map(|&delimiter| read_csv(text, delimiter)).min_by_key(rank).unwrap_or_default();
     let mut entries = Vec::new();
     for row in &rows[count_header_rows(&rows)..] {
         let mut found: Vec<AnswerCandidate> =
