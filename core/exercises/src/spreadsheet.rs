@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 /// Several times a gradebook of 2,000 students with 200 columns.
 const TEXT_BYTES_MAX: usize = 16 << 20;
 const DAMAGED: &str = "this spreadsheet is damaged; save it again, or as CSV";
-const TOO_LARGE: &str = "this spreadsheet is too large; save only the sheet and the columns that you need";
+const TOO_LARGE: &str = "this spreadsheet is too large; save only the worksheet and the columns that you need";
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// Starts Office files from before 2007, and newer ones that have a password.
 const COMPOUND_FILE_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";

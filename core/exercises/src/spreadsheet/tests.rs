@@ -48,7 +48,7 @@ fn excel_cells_keep_their_place_and_lose_their_markup() {
     assert_eq!(sheets[0].text, "Networks");
     assert_eq!(sheets[1].text, "\n\tName\tID\n\t\"Zoë \"\"Z\"\" Li\"\t12345678\t\t8.2\t2001-02-03");
     let list = decode_class_list(&file).expect("a list");
-    assert!(list.notes[0].contains("only the sheet “A & B”"), "{:?}", list.notes);
+    assert!(list.notes[0].contains("only the worksheet “A & B”"), "{:?}", list.notes);
     let student = parse_students(&list.text).expect("a list").remove(0);
     assert_eq!((&*student.name, student.seed), ("Zoë \"Z\" Li", 12_345_678));
 }

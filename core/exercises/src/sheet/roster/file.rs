@@ -50,7 +50,7 @@ fn select_worksheet(mut sheets: Vec<Worksheet>) -> DecodedText {
     let has_several = sheets.len() > 1;
     let selected = if has_several { sheets.iter().position(has_students) } else { None };
     let Worksheet { name, text } = sheets.swap_remove(selected.unwrap_or(0));
-    let note = format!("only the sheet “{name}” was read; to use another one, save it as CSV");
+    let note = format!("only the worksheet “{name}” was read; to use another one, save it as CSV");
     DecodedText { text, notes: Vec::from_iter(has_several.then_some(note)) }
 }
 

@@ -110,6 +110,8 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
     let roles: Vec<ColumnRole> = row.cells.iter().filter_map(|cell| likely_column_role(cell)).collect();
     let is_likely_header = match roles[..] {
         [role] => i == 0 && role == ColumnRole::FullName && known == 0,
+        // Such short words are also names.
+        _ if row.cells.iter().all(|cell| cell.len() <= 3) => false,
         _ => roles.len() > 1 && (is_widest_yet || row.cells.len() >= TABLE_COLUMNS_MIN),
     };
     if is_header && known + named > 0 || is_likely_header && !has_data(row) {

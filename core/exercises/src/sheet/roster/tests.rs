@@ -73,7 +73,7 @@ fn further_headers_do_not_change_lists_that_were_read_correctly() {
         "Bo,Li,n/a\nCy,Ng,502\nDi,Wu,503",
         "Team 1\nTeam 2,5\nTeam 3,6",
         "Name,ID\nBo,1\nMark Date\nSpare 1",
-        "Bo,Li\nIme,Ten\nCy,Ng",
+        "Ime,Ten\nBo,Li\nCy,Ng",
     ] {
         assert_eq!(read_roster(list).students.len(), 3, "{list}");
     }
