@@ -1,4 +1,5 @@
 // Reports, sheets for a class, and explanations in exercises.
+import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, place, ready, records, start, text } from '../helpers.ts';
@@ -69,6 +70,32 @@ test('a class gets a sheet each and one key, and a wrong file loses nothing', as
   expect(JSON.parse(await saved(page, 'Save sheet file')).seed, 'students cannot guess the seed').toBeGreaterThan(0);
   expect((await saved(page, 'Moodle XML')).match(/type="cloze"/g)).toHaveLength(4);
   expect(await saved(page, 'Save sheets (PDF)')).toMatch(/^%PDF/);
+});
+
+test('a workbook is a class list, and its columns can be chosen even after an error', async ({ page }) => {
+  await start(page, '#lab=vector-clocks');
+  await headerCommand(page, 'Exercise…');
+  await page.getByRole('button', { name: 'Make sheets for a class…' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Sheets for a class' });
+  const preview = dialog.getByRole('region', { name: 'Preview' });
+  const load = (name: string, buffer: Buffer) => dialog.getByLabel('Load names…').setInputFiles({ name, mimeType: '', buffer });
+  await dialog.getByLabel('Load names…').setInputFiles(join(import.meta.dirname, 'class.xlsx'));
+  await expect(dialog).toContainText('Only the worksheet “Students” was read');
+  await expect(dialog).toContainText('Line 3 is the header; using names from “Vorname” and “Name”, and seeds from “Matrikelnummer”; skipping line 6.');
+  await expect(preview).toContainText('Jörg Müller');
+  await expect(dialog.getByRole('alert')).toHaveCount(0);
+
+  await load('old.xls', Buffer.from('d0cf11e0a1b11ae1', 'hex'));
+  await expect(dialog.getByRole('alert')).toContainText('save it as .xlsx or CSV');
+  expect(await saved(page, 'Key (CSV)')).toMatch(/\nJörg Müller,1234567,.*\nZoë Weiß,1234568,/s);
+
+  await load('marks.csv', Buffer.from('Li,Bo,501,8.5\nNg,Cy,502,7'));
+  await expect(dialog.getByRole('alert')).toContainText('the seed 8.5');
+  await dialog.getByRole('combobox', { name: 'Name column' }).selectOption('Column 2');
+  await dialog.getByRole('combobox', { name: 'Followed by' }).selectOption('Column 1');
+  await dialog.getByRole('combobox', { name: 'Seed column' }).selectOption('Column 3');
+  await expect(dialog).not.toContainText('Only the worksheet');
+  expect(await saved(page, 'Key (CSV)')).toMatch(/\nBo Li,501,.*\nCy Ng,502,/s);
 });
 
 test('typed arrows are accepted, and wrong answers are explained', async ({ page }) => {

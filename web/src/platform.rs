@@ -27,7 +27,9 @@ pub(crate) use download::{
     copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png, download_text, fetch_files,
 };
 pub(crate) use editor::Editor;
-pub(crate) use files::{file_name_and_size, read_chunk, read_texts, register_file, release_file};
+pub(crate) use files::{
+    Decode, file_name_and_size, read_and_decode, read_chunk, read_texts, register_file, release_file,
+};
 pub(crate) use focus::{
     blur_button, focus_element, focus_selector, handle_menu_arrow_key, install_focus_recovery, is_check_box,
     is_form_field, is_keyboard_focused_button, is_scrollable, is_text_input, nothing_has_focus, select_text_area,

@@ -42,16 +42,28 @@ async fn read_bytes(id: FileId, from: f64, to: f64) -> Option<Vec<u8>> {
     Some(js_sys::Uint8Array::new(&buffer).to_vec())
 }
 
-/// Reads, decodes and releases files. Passes on their names and texts, or the first error.
+/// Turns the bytes of a file into text.
+pub(crate) type Decode = fn(&[u8]) -> Result<DecodedText, String>;
+
+/// Reads, decodes and releases text files. Passes on their names and texts, or the first error.
 pub(crate) fn read_texts(ids: Vec<FileId>, on_done: impl FnOnce(Result<Vec<(String, DecodedText)>, String>) + 'static) {
+    read_and_decode(ids, decode, on_done);
+}
+
+/// Like [`read_texts`], for files that need not be text.
+pub(crate) fn read_and_decode(
+    ids: Vec<FileId>,
+    decode: Decode,
+    on_done: impl FnOnce(Result<Vec<(String, DecodedText)>, String>) + 'static,
+) {
     spawn_local(async move {
-        let texts = decode_files(&ids).await;
+        let texts = decode_files(&ids, decode).await;
         ids.into_iter().for_each(release_file);
         on_done(texts);
     });
 }
 
-async fn decode_files(ids: &[FileId]) -> Result<Vec<(String, DecodedText)>, String> {
+async fn decode_files(ids: &[FileId], decode: Decode) -> Result<Vec<(String, DecodedText)>, String> {
     let (mut texts, mut total) = (Vec::new(), 0);
     for &id in ids {
         let (name, size) = file_name_and_size(id);

@@ -12,9 +12,10 @@ use crate::model::memory_trace::FileId;
 use crate::platform;
 use crate::ui::controls::ControlProps;
 use gloo_timers::callback::Timeout;
+use lightcone_core::base::decode::decode;
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_core::exercises::sheet::{ClassSheets, SheetSpec};
+use lightcone_core::exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
 use lightcone_core::labs;
 use yew::prelude::*;
 
@@ -39,12 +40,21 @@ const OUTPUTS: [(SheetOutput, &str); 5] = [
     (SheetOutput::Qti, "QTI 2.1"),
 ];
 
-/// Changes the plan according to a text: that of a field, or of a file.
-type ApplyText = fn(&mut SheetSpec, String) -> Result<(), String>;
+/// How a kind of file is read, and how it changes the plan.
+#[derive(Clone, Copy)]
+pub(crate) struct FileKind {
+    decode: platform::Decode,
+    apply: fn(&mut SheetSpec, String) -> Result<(), String>,
+}
+
+const SHEET_FILE: FileKind = FileKind { decode, apply: parse_spec_into };
+const CLASS_LIST: FileKind = FileKind { decode: decode_class_list, apply: form::load_names };
 
 pub(crate) enum Msg {
     Edit(Box<dyn FnOnce(&mut SheetSpec)>),
-    ReadFiles(Vec<FileId>, ApplyText),
+    ReadFiles(Vec<FileId>, FileKind),
+    /// What had to be guessed about a file.
+    FileNotes(Vec<String>),
     /// A change that discards something, and can therefore be undone.
     Replace(SheetSpec),
     Undo,
@@ -65,6 +75,8 @@ pub(crate) struct SheetDialog {
     preview: Html,
     timer: Option<Timeout>,
     error: Option<String>,
+    /// Shown until the names change.
+    file_notes: Vec<String>,
 }
 
 impl SheetDialog {
@@ -77,6 +89,9 @@ impl SheetDialog {
         // Never store what could not be read back.
         let json = spec.to_json();
         SheetSpec::parse(&json).map_err(|error| error.to_string())?;
+        if spec.names != self.spec.names {
+            self.file_notes.clear();
+        }
         self.undo_spec = Some(std::mem::replace(&mut self.spec, spec)).filter(|_| can_undo);
         (self.sheets, self.is_saving) = (None, false);
         self.error = (!platform::save(SHEET_STORAGE_KEY, &json)).then(|| NOT_SAVED_WARNING.into());
@@ -105,9 +120,10 @@ impl SheetDialog {
                 edit(&mut spec);
                 self.set_spec(ctx, spec, false)?;
             }
-            Msg::ReadFiles(files, change) => {
-                apply_picked_file(files, self.spec.clone(), change, ctx.link().callback(|msg: Msg| msg))
+            Msg::ReadFiles(files, kind) => {
+                apply_picked_file(files, self.spec.clone(), kind, ctx.link().callback(|msg: Msg| msg))
             }
+            Msg::FileNotes(notes) => self.file_notes = notes,
             Msg::Replace(spec) => self.set_spec(ctx, spec, true)?,
             Msg::Undo => self.undo_spec.take().map_or(Ok(()), |spec| self.set_spec(ctx, spec, false))?,
             Msg::UpdatePreview => _ = self.ensure_sheets()?,
@@ -176,7 +192,7 @@ impl Component for SheetDialog {
             ctx.props().on_command.reform(|()| Command::Exercise(ExerciseCommand::ClassSheets { open: false }));
         html! {
             <DocumentEditor name="Sheets for a class" preview={self.preview.clone()} error={self.error.clone()} {buttons} {on_close}>
-                { form::render_form(&self.spec, &ctx.props().model, &on_message) }
+                { form::render_form(&self.spec, &self.file_notes, &ctx.props().model, &on_message) }
             </DocumentEditor>
         }
     }
@@ -188,13 +204,13 @@ fn parse_spec_into(spec: &mut SheetSpec, text: String) -> Result<(), String> {
 }
 
 /// Applies the text of a picked file to the plan.
-fn apply_picked_file(files: Vec<FileId>, mut spec: SheetSpec, change: ApplyText, on_message: Callback<Msg>) {
-    platform::read_texts(files, move |texts| match texts.map(|mut texts| texts.pop()) {
-        Ok(Some((name, file))) => match change(&mut spec, file.text) {
+fn apply_picked_file(files: Vec<FileId>, mut spec: SheetSpec, kind: FileKind, on_message: Callback<Msg>) {
+    platform::read_and_decode(files, kind.decode, move |texts| match texts.map(|mut texts| texts.pop()) {
+        Ok(Some((name, file))) => match (kind.apply)(&mut spec, file.text) {
             Ok(()) => {
                 on_message.emit(Msg::Replace(spec));
                 // A guessed encoding may have changed someone's name.
-                file.notes.iter().for_each(|note| on_message.emit(Msg::Failed(format!("{name}: {note}"))));
+                on_message.emit(Msg::FileNotes(file.notes));
             }
             Err(error) => on_message.emit(Msg::Failed(format!("{name}: {error}"))),
         },

@@ -1,6 +1,6 @@
 //! The form for a sheet's heading, tasks and names.
 
-use super::{ApplyText, Msg, parse_spec_into};
+use super::{CLASS_LIST, FileKind, Msg, SHEET_FILE};
 use crate::model::Model;
 use crate::model::session::Session;
 use crate::model::share_link::lab_id_in_json;
@@ -42,11 +42,13 @@ fn edit_callback<T: 'static>(on_message: &Callback<Msg>, change: impl Fn(&mut Sh
     })
 }
 
-pub(super) fn render_form(spec: &SheetSpec, model: &Model, on_message: &Callback<Msg>) -> Html {
+pub(super) fn render_form(spec: &SheetSpec, file_notes: &[String], model: &Model, on_message: &Callback<Msg>) -> Html {
     let session = model.clone();
     let add = edit_callback(on_message, move |spec, _| spec.tasks.push(new_task(&session.get(), spec.tasks.len())));
     let roster = spec.roster().ok();
     let count = roster.as_ref().map(|roster| pluralize(roster.students.len().max(1) as u64, "sheet.", "sheets."));
+    let headers = roster.as_ref().map_or_else(|| Roster::column_choices(&spec.names), |roster| roster.headers.clone());
+    let notes = file_notes.iter().chain(roster.iter().flat_map(|roster| roster.summary.iter().chain(&roster.warnings)));
     let duplex = edit_callback(on_message, |spec, duplex| spec.duplex = duplex).reform(|e: Event| is_checked(&e));
     html! { <>
         { text_input_field("Heading", &spec.title, "Exercise sheet", &edit_callback(on_message, |spec, title| spec.title = title)) }
@@ -54,15 +56,16 @@ pub(super) fn render_form(spec: &SheetSpec, model: &Model, on_message: &Callback
         { for (0..spec.tasks.len()).map(|i| render_task(spec, i, model, on_message)) }
         if spec.tasks.len() < TASKS_MAX { { button("Add task", false, add) } }
         { text_area_field("Names", &spec.names, "Ada Lovelace\nAlan Turing, 1912", &edit_callback(on_message, set_names)) }
-        <p>{ "A table with headers, or one student per line with an optional seed after a comma. " }{ count.unwrap_or_default() }</p>
-        { render_column_selects(&spec.columns, &roster.unwrap_or_default(), on_message) }
+        <p>{ "One student per line, with an optional seed after a comma, or a table from a CSV or Excel file. " }{ count.unwrap_or_default() }</p>
+        <div class="document-notes" aria-live="polite">{ for notes.map(|note| html! { <p>{ format!("{}.", capitalised(note)) }</p> }) }</div>
+        { render_column_selects(&spec.columns, &headers, on_message) }
         <div class="document-row">
-            { file_picker("Load names…", load_names, on_message) }
+            { file_picker("Load names…", CLASS_LIST, on_message) }
             { button("Generate other exercises", false, undoable_edit_callback(spec, on_message, |spec| spec.seed = secret_seed())) }
         </div>
         <label class="switch"><input type="checkbox" checked={spec.duplex} onchange={duplex} />{ "Add blank pages for double-sided printing" }</label>
         <div class="document-row">
-            { file_picker("Open sheet file…", parse_spec_into, on_message) }
+            { file_picker("Open sheet file…", SHEET_FILE, on_message) }
             { button("Save sheet file", false, on_message.reform(|_| Msg::SaveSpec)) }
         </div>
     </> }
@@ -79,36 +82,52 @@ fn set_names(spec: &mut SheetSpec, names: String) {
     }
 }
 
-fn load_names(spec: &mut SheetSpec, names: String) -> Result<(), String> {
+pub(super) fn load_names(spec: &mut SheetSpec, names: String) -> Result<(), String> {
     (spec.names, spec.columns) = (names, RosterColumns::default());
-    spec.roster().map(drop)
+    match spec.roster() {
+        Ok(roster) if roster.students.is_empty() => Err("this file contains no names".into()),
+        // A table is loaded despite an error, so that other columns can be chosen.
+        Err(error) if Roster::column_choices(&spec.names).is_empty() => Err(error),
+        _ => Ok(()),
+    }
 }
 
-/// How the class list was read, and the controls for choosing other columns.
-fn render_column_selects(selected_columns: &RosterColumns, roster: &Roster, on_message: &Callback<Msg>) -> Html {
-    let options: Vec<String> = std::iter::once("Automatic".into()).chain(roster.headers.iter().cloned()).collect();
-    let column_select = |label, current: Option<&String>, set: fn(&mut RosterColumns, Option<String>)| {
-        let selected =
-            current.and_then(|current| roster.headers.iter().position(|header| header == current)).map_or(0, |i| i + 1);
-        let headers = roster.headers.clone();
+/// The controls for choosing other columns of the class list.
+fn render_column_selects(selected: &RosterColumns, headers: &[String], on_message: &Callback<Msg>) -> Html {
+    let select = |label, unset: &str, current: Option<&String>, set: fn(&mut RosterColumns, Option<String>)| {
+        let options: Vec<String> = std::iter::once(unset.into()).chain(headers.iter().cloned()).collect();
+        let index =
+            current.and_then(|current| headers.iter().position(|header| header == current)).map_or(0, |i| i + 1);
+        let headers = headers.to_vec();
         let header = move |n: usize| n.checked_sub(1).map(|i| headers[i].clone());
         select_field(
             label,
             &options,
-            selected,
+            index,
             &edit_callback(on_message, move |spec, n| set(&mut spec.columns, header(n))),
         )
     };
-    let notes = roster.summary.iter().chain(&roster.warnings);
-    html! { <>
-        <div aria-live="polite">{ for notes.map(|note| html! { <p>{ format!("{}.", capitalised(note)) }</p> }) }</div>
-        if !roster.headers.is_empty() {
+    html! {
+        if !headers.is_empty() {
             <div class="document-row">
-                { column_select("Name column", selected_columns.name.first(), |columns, header| columns.name = Vec::from_iter(header)) }
-                { column_select("Seed column", selected_columns.seed.as_ref(), |columns, header| columns.seed = header) }
+                { select("Name column", "Automatic", selected.name.first(), |columns, header| set_name_part(columns, 0, header)) }
+                if !selected.name.is_empty() {
+                    { select("Followed by", "Nothing", selected.name.get(1), |columns, header| set_name_part(columns, 1, header)) }
+                }
+                { select("Seed column", "Automatic", selected.seed.as_ref(), |columns, header| columns.seed = header) }
             </div>
         }
-    </> }
+    }
+}
+
+/// Chooses the column for a part of the name. Without one, the name ends there.
+fn set_name_part(columns: &mut RosterColumns, part: usize, header: Option<String>) {
+    match header {
+        Some(header) if part < columns.name.len() => columns.name[part] = header,
+        Some(header) => columns.name.push(header),
+        None => columns.name.truncate(part),
+    }
+    columns.name.dedup();
 }
 
 /// Students who could guess the seed could generate the key.
@@ -127,8 +146,8 @@ fn undoable_edit_callback(
     on_message.reform(move |_| Msg::Replace(spec.clone()))
 }
 
-fn file_picker(text: &'static str, change: ApplyText, on_message: &Callback<Msg>) -> Html {
-    let onchange = on_message.reform(move |e: Event| Msg::ReadFiles(picked_files(&e), change));
+fn file_picker(text: &'static str, kind: FileKind, on_message: &Callback<Msg>) -> Html {
+    let onchange = on_message.reform(move |e: Event| Msg::ReadFiles(picked_files(&e), kind));
     html! { <label class="document-file">{ text }<input type="file" {onchange} /></label> }
 }
 
