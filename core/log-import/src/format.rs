@@ -52,6 +52,8 @@ pub enum LogFormat {
     Embedded(LineTemplate),
     /// An error trace of the TLA+ model checker.
     Tlc,
+    /// Spans from OpenTelemetry, Jaeger or Zipkin, as JSON.
+    Spans,
 }
 
 /// An expression to start from for a log that seems to have vector clocks but is in no known form.
@@ -71,6 +73,9 @@ impl LogFormat {
     /// Detects the form of a log.
     pub fn detect(text: &str) -> Option<LogFormat> {
         let start = truncate_to_bytes(text, DETECTION_BYTES);
+        if crate::has_spans(text) {
+            return Some(LogFormat::Spans);
+        }
         if has_json_events(start) {
             return Some(LogFormat::JsonLines);
         }
@@ -237,7 +242,7 @@ impl LogFormat {
             LogFormat::PrefixedPlain => without_vectors::parse_prefixed_lines(text).into_iter().for_each(on_event),
             LogFormat::Embedded(template) => template.for_each_event(text, on_event),
             LogFormat::Tlc => tlc::for_each_event(text, on_event),
-            LogFormat::JsonLines => {}
+            LogFormat::JsonLines | LogFormat::Spans => {}
         }
     }
 }

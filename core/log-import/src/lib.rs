@@ -31,6 +31,6 @@ pub use happened_before::{PAIRS_EVENTS_MAX, PairCounts, Relation};
 pub use matches::{ExecutionMatches, LogMatches, UNMATCHED};
 pub use messages::EventPlacement;
 pub use pattern::PATTERN_LANES_MAX;
-pub use read::{ParsedLog, is_json_event, read_log, read_matches, read_split_log, read_with_format};
+pub use read::{ParsedLog, has_spans, is_json_event, read_log, read_matches, read_split_log, read_with_format};
 pub use regex::{EXPRESSION_BYTES_MAX, LogParser, Regex, is_log_expression, validated_group_names};
 pub use shiviz_file::{ShivizFile, equivalent_format};

@@ -2,8 +2,10 @@
 
 mod builder;
 mod json;
+mod spans;
 
 pub use json::is_json_event;
+pub use spans::has_spans;
 
 use self::builder::{ExecutionBuilder, RawEvent};
 use super::execution::Execution;
@@ -97,6 +99,9 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
 
 /// Reads a log in a built-in format that is already split into executions.
 pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut parts: Vec<ExecutionMatches>) -> ParsedLog {
+    if format == LogFormat::Spans {
+        return spans::read(text, first_line);
+    }
     if format == LogFormat::JsonLines {
         let mut lines = LineCounter { text, offset: 0, line: first_line };
         let mut log = ParsedLog::default();

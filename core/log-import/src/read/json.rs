@@ -104,6 +104,6 @@ fn add_event(fields: &JsonFields<'_>, line: usize, builder: &mut ExecutionBuilde
 }
 
 /// A string without its quotes, or any other value as JSON.
-fn value_text(raw: &RawValue) -> String {
+pub(super) fn value_text(raw: &RawValue) -> String {
     serde_json::from_str(raw.get()).unwrap_or_else(|_| raw.get().to_string())
 }

@@ -1,0 +1,125 @@
+//! Decides which references between spans are calls or messages between services.
+
+use super::span::{Kind, Span};
+use super::tree::{Node, SpanTree, intern};
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+// Attributes from the semantic conventions of OpenTelemetry and OpenTracing, with the current name first.
+const PEER_SERVICE_KEYS: [&str; 2] = ["service.peer.name", "peer.service"];
+const PEER_HOST_KEYS: [&str; 4] = ["server.address", "net.peer.name", "net.sock.peer.name", "peer.hostname"];
+const PEER_PORT_KEYS: [&str; 3] = ["server.port", "net.peer.port", "peer.port"];
+const DATABASE_KEYS: [&str; 5] = ["db.system.name", "db.system", "db.type", "db.namespace", "db.name"];
+
+/// A request or message from a span in one service to a span in another.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Call {
+    pub(super) from: usize,
+    pub(super) to: usize,
+    pub(super) kind: CallKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CallKind {
+    /// The caller receives a reply.
+    Answered,
+    /// The caller expects a reply, but did not wait long enough or never finished.
+    Unanswered,
+    /// A message that starts the span.
+    Message,
+    /// A message that arrives at any time during the span, as when a consumer polls for a batch.
+    Linked,
+}
+
+/// The calls of a trace, from the top down.
+pub(super) fn find(tree: &SpanTree) -> Vec<Call> {
+    let mut calls = Vec::new();
+    for &to in &tree.top_down {
+        let (span, node) = (&tree.spans[to], &tree.nodes[to]);
+        let is_remote = |from: &usize| tree.nodes[*from].lane != node.lane;
+        if let Some(from) = node.parent.filter(is_remote) {
+            calls.push(Call { from, to, kind: kind_of_call(&tree.spans[from], span) });
+        }
+        for from in node.links.iter().copied().filter(is_remote) {
+            // A link may also point to an effect, as from a client to the server that answered it.
+            let is_cause = span.kind == Kind::Consumer
+                || tree.spans[from].kind == Kind::Producer
+                || node.parent.is_none() && !span.kind.sends()
+                || tree.nodes[from].start < node.start;
+            if is_cause {
+                calls.push(Call { from, to, kind: CallKind::Linked });
+            }
+        }
+    }
+    calls
+}
+
+fn kind_of_call(caller: &Span, callee: &Span) -> CallKind {
+    if caller.kind == Kind::Producer || callee.kind == Kind::Consumer {
+        return CallKind::Message;
+    }
+    // Durations can be compared even if the clocks disagree. A database's error is a reply.
+    let outlasts_caller =
+        if callee.is_inferred { caller.tag(&DATABASE_KEYS).is_none() } else { callee.duration > caller.duration };
+    let has_http_status = caller.status().is_some_and(|status| status.len() == 3);
+    let gave_up = caller.error.is_some() && !has_http_status && outlasts_caller;
+    if caller.kind == Kind::Client && (gave_up || caller.duration.is_none()) {
+        CallKind::Unanswered
+    } else {
+        CallKind::Answered
+    }
+}
+
+/// Adds a span for each named service that was called but recorded nothing.
+pub(super) fn add_untraced_peers(tree: &mut SpanTree) {
+    let mut lanes: BTreeMap<String, usize> = tree.services.iter().cloned().zip(0..).collect();
+    // Whether the other side is known, also through a nested span: an SDK's client span often wraps an HTTP client's.
+    let mut has_receiver = vec![false; tree.spans.len()];
+    tree.nodes.iter().flat_map(|node| &node.links).for_each(|link| has_receiver[*link] = true);
+    let mut peers = Vec::new();
+    for &n in tree.top_down.iter().rev() {
+        let (span, node) = (&tree.spans[n], &tree.nodes[n]);
+        let peer = (span.kind.sends() && !has_receiver[n]).then(|| peer_name(span)).flatten();
+        if let Some(peer) = peer.filter(|peer| !peer.eq_ignore_ascii_case(&span.service)) {
+            peers.push((n, peer));
+            has_receiver[n] = true;
+        }
+        if let Some(parent) = node.parent {
+            has_receiver[parent] |= has_receiver[n] || span.kind.receives() || tree.nodes[parent].lane != node.lane;
+        }
+    }
+    for (n, service) in peers.into_iter().rev() {
+        let lane = intern(&mut lanes, service.clone());
+        if lane == tree.services.len() {
+            tree.services.push(service.clone());
+        }
+        let caller = &tree.spans[n];
+        let kind = if caller.kind == Kind::Client { Kind::Server } else { Kind::Consumer };
+        let span = Span { service, kind, is_inferred: true, ..caller.clone() };
+        tree.top_down.push(tree.spans.len());
+        tree.spans.push(span);
+        tree.nodes.push(Node { parent: Some(n), links: Vec::new(), lane, ..tree.nodes[n] });
+    }
+}
+
+/// The best name for the service that a span calls. `postgresql` says more than `localhost` or an IP address.
+fn peer_name(span: &Span) -> Option<String> {
+    if let Some(service) = span.tag(&PEER_SERVICE_KEYS) {
+        return Some(service.into());
+    }
+    let url = || span.tag(&["url.full", "http.url"]).and_then(host_and_port);
+    let address = span.tag(&PEER_HOST_KEYS).map(|host| (host, span.tag(&PEER_PORT_KEYS))).or_else(url);
+    let is_name = |host: &&str| *host != "localhost" && host.parse::<IpAddr>().is_err();
+    let name = address.map(|(host, _)| host).filter(is_name);
+    match (name.or_else(|| span.tag(&DATABASE_KEYS)).or_else(|| span.tag(&["messaging.system"])), address) {
+        (Some(name), _) | (None, Some((name, None))) => Some(name.into()),
+        (None, Some((host, Some(port)))) => Some(format!("{host}:{port}")),
+        (None, None) => None,
+    }
+}
+
+fn host_and_port(url: &str) -> Option<(&str, Option<&str>)> {
+    let authority = url.split_once("://")?.1.split(['/', '?', '#']).next()?.rsplit('@').next()?;
+    let split = authority.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok());
+    Some(split.map_or((authority, None), |(host, port)| (host, Some(port)))).filter(|(host, _)| !host.is_empty())
+}
