@@ -4,6 +4,7 @@ use crate::terminal::{Failure, did_you_mean, input_error, shell_quote, warn};
 use lightcone_core::base::decode::{Decoder, check_size};
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::svg::extract_scenario;
+use lightcone_core::file_kind::FileKind;
 use lightcone_core::labs::{self, PROGRAMMABLE, find};
 use lightcone_core::protocol::{Lab, Language};
 use lightcone_core::scenario::Scenario;
@@ -54,6 +55,15 @@ pub(crate) fn read_text(path: impl AsRef<Path>) -> Result<String, Failure> {
             warn_about(&name, decoder.notes());
             return Ok(text);
         }
+    }
+}
+
+/// The failure for a text that could not be read as the `expected` kind. If it is of another kind, says so instead.
+pub(crate) fn parse_failure(name: &str, text: &str, expected: FileKind, error: impl std::fmt::Display) -> Failure {
+    // For JSON of no known shape, the parser knows best which key is missing.
+    match FileKind::detect(text).filter(|kind| *kind != expected && *kind != FileKind::Json) {
+        Some(kind) => input_error(format!("{name}: {}", kind.explain())),
+        None => input_error(format!("{name}: {error}")),
     }
 }
 
@@ -148,11 +158,12 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
     };
     if source.trim_start().starts_with('<') {
         source = extract_scenario(&source).ok_or_else(|| {
-            input_error(format!("{name}: this file contains no scenario; only SVG diagrams of a Lightcone run do"))
+            let message = "this file contains no scenario; only SVG diagrams of a Lightcone run do";
+            parse_failure(name, &source, FileKind::Svg, message)
         })?;
     }
-    let repaired = repair(&source).map_err(|e| input_error(format!("{name}: {e}")))?;
-    let scenario = labs::parse(&repaired.text).map_err(|e| input_error(format!("{name}: {e}")))?;
+    let repaired = repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
+    let scenario = labs::parse(&repaired.text).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     warn_about(name, repaired.notes);
     Ok(scenario)
 }

@@ -6,6 +6,7 @@
 //! Each module is a crate that depends only on those before it:
 //! [`base`] → [`coherence`], [`consistency`], [`log_import`] → [`spec`] → [`trace`] → [`protocol`] → [`scenario`] →
 //! [`labs`], [`engine`] → [`diagram`] → [`export`] → [`exercises`], [`grading`]. Read [`protocol`] first.
+//! [`file_kind`] tells the inputs of all of them apart.
 //!
 //! # Running a scenario
 //!
@@ -138,6 +139,7 @@
 //! ```
 
 mod compat;
+pub mod file_kind;
 
 #[doc(inline)]
 pub use compat::{base, coherence, engine, labs, protocol, scenario, trace};

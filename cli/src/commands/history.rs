@@ -1,6 +1,6 @@
 //! `lightcone history`.
 
-use crate::input::{file_name, find_builtin, load_program, read_scenario, read_text, warn_about};
+use crate::input::{file_name, find_builtin, load_program, parse_failure, read_scenario, read_text, warn_about};
 use crate::option_parsers::{number, one_of, theme};
 use crate::output::check_outputs;
 use crate::picture;
@@ -14,6 +14,7 @@ use lightcone_core::diagram::{lay_out_history, svg, trim_judgements};
 use lightcone_core::engine::run;
 use lightcone_core::export::history::ClientHistory;
 use lightcone_core::export::picture::add_caption;
+use lightcone_core::file_kind::FileKind;
 use std::path::{Path, PathBuf};
 
 /// Upper limit of `--states`, since entry indices have 32 bits.
@@ -100,7 +101,7 @@ fn read_history(name: &str, model: Option<Model>) -> Result<(Model, History), Fa
     } else {
         (read_text(name)?, Vec::new())
     };
-    let to_failure = |e: LineError| input_error(format!("{name}: {e}"));
+    let to_failure = |e: LineError| parse_failure(name, &text, FileKind::History, e);
     let (detected, mut history) = match model {
         Some(model) => (model, parse_history(&text, model).map_err(to_failure)?),
         None => {

@@ -9,6 +9,7 @@ use lightcone_core::base::decode::{normalize_lines, strip_ansi_escapes};
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{Axis, lay_out_log, svg};
+use lightcone_core::file_kind::FileKind;
 use lightcone_core::log_import::{ClockKind, Execution, LogParser, ParsedLog, Regex, ShivizFile, Warning, read_log};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -17,6 +18,7 @@ use std::{process, thread};
 
 /// Maximum number of warnings per kind and execution. Further ones usually have the same cause.
 const WARNINGS_MAX: usize = 20;
+const ORDER_FROM_MESSAGES: &str = "no vector clocks, so the order is inferred only from messages with ids";
 /// Time limit for a user's regular expression.
 const REGEX_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -27,7 +29,8 @@ Prints one JSON object per execution. Timestamps and other prefixes are skipped,
 Example:
   lightcone import server.log -o server.svg")]
 pub(crate) struct Options {
-    /// A log in the style of ShiViz or GoVector, JSON lines with host, clock and event, or - for standard input
+    /// A log in the style of ShiViz or GoVector, JSON lines with host, clock and event, a trace from OpenTelemetry,
+    /// Jaeger or Zipkin, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
     log: String,
     /// A JavaScript regular expression with the groups host, clock and event [default: detected]
@@ -67,8 +70,13 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if let Some((line, count)) = log.left_over {
         warn(format!("{name}: line {line}: {} not part of any event", format_line_count(count)));
     }
+    // A file of traces may have thousands of executions.
+    let has_only_messages = log.executions.iter().all(|execution| execution.clocks == ClockKind::Messages);
+    if has_only_messages {
+        warn_about(name, [ORDER_FROM_MESSAGES]);
+    }
     for (n, execution) in log.executions.iter().enumerate() {
-        print_warnings(name, n + 1, log.executions.len(), execution);
+        print_warnings(name, n + 1, log.executions.len(), execution, has_only_messages);
     }
     if let Some(out) = &options.output {
         let count = log.executions.len();
@@ -119,6 +127,10 @@ fn with_timeout<T>(work: impl FnOnce() -> T) -> T {
 /// Reads the log without its colours, unless the user's expression matches only with them.
 fn load_log(name: &str, options: &Options) -> Result<ParsedLog, Failure> {
     let text = read_text(name)?;
+    // With an expression, the user has said what the file is.
+    if let Some(kind) = FileKind::detect(&text).filter(|kind| *kind != FileKind::Spans && options.parser.is_none()) {
+        return Err(input_error(format!("{name}: {}", kind.explain())));
+    }
     let text = normalize_lines(&text);
     let Some(plain) = strip_ansi_escapes(&text) else { return parse_log(name, &text, options) };
     let log = parse_log(name, &plain, options)?;
@@ -157,7 +169,7 @@ fn summary_json(execution: &Execution) -> String {
 }
 
 /// Warns about missing events and impossible clocks.
-fn print_warnings(name: &str, number: usize, total: usize, execution: &Execution) {
+fn print_warnings(name: &str, number: usize, total: usize, execution: &Execution, is_order_explained: bool) {
     let prefix = match (total, execution.label.as_str()) {
         (1, _) => String::new(),
         (_, "") => format!("execution {number}: "),
@@ -173,9 +185,8 @@ fn print_warnings(name: &str, number: usize, total: usize, execution: &Execution
     };
     match execution.clocks {
         ClockKind::Vector => {}
-        ClockKind::Messages => {
-            warn(format!("{name}: {prefix}no vector clocks, so the order is inferred only from messages with ids"))
-        }
+        ClockKind::Messages if is_order_explained => {}
+        ClockKind::Messages => warn(format!("{name}: {prefix}{ORDER_FROM_MESSAGES}")),
         ClockKind::Lamport => warn(format!(
             "{name}: {prefix}Lamport clocks alone leave happened-before undecided for {} of the event pairs",
             execution.pairs().open

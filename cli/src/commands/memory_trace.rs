@@ -4,12 +4,14 @@ use crate::input::{self, CHUNK_BYTES, warn_about};
 use crate::option_parsers::{count, one_of};
 use crate::output::{Sink, check_outputs};
 use crate::terminal::{Failure, input_error};
+use lightcone_core::base::decode::Decoder;
 use lightcone_core::base::json::list;
 use lightcone_core::base::table::csv_line;
 use lightcone_core::coherence::{
     Access, AccessRow, CacheGeometry, PROTOCOLS, SUPPLIERS, SnoopingBus, TraceError, TraceFile, TraceReader,
     WRITE_POLICIES, access_table, config_from_names,
 };
+use lightcone_core::file_kind::FileKind;
 use std::collections::VecDeque;
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -156,18 +158,19 @@ struct TraceSource {
     name: String,
     file: Box<dyn Read>,
     trace: TraceFile,
+    started: bool,
     ended: bool,
 }
 
 impl TraceSource {
     fn open(file: &Path, reader: TraceReader) -> Result<TraceSource, Failure> {
         let (name, file) = input::open(file)?;
-        Ok(TraceSource { name, file, trace: TraceFile::new(reader), ended: false })
+        Ok(TraceSource { name, file, trace: TraceFile::new(reader), started: false, ended: false })
     }
 
     /// Calls `on_access` for every access in the next piece. Returns false at the end.
     fn read_next_chunk(&mut self, on_access: impl FnMut(Access)) -> Result<bool, Failure> {
-        let TraceSource { name, file, trace, ended } = self;
+        let TraceSource { name, file, trace, started, ended } = self;
         if *ended {
             return Ok(false);
         }
@@ -176,8 +179,15 @@ impl TraceSource {
         *ended = chunk.len() < CHUNK_BYTES;
         trace.push(&chunk, *ended, on_access).map_err(|e| match e {
             TraceError::File(message) => to_failure(message),
-            TraceError::Line(error) => to_failure(format!("line {}: {}", error.number, error.what)),
+            TraceError::Line(error) => {
+                // Only the first piece of a file shows its kind.
+                let mut head = String::new();
+                let is_head = !*started && Decoder::default().push(&chunk, *ended, &mut head).is_ok();
+                let message = format!("line {}: {}", error.number, error.what);
+                input::parse_failure(name, if is_head { &head } else { "" }, FileKind::MemoryTrace, message)
+            }
         })?;
+        *started = true;
         if *ended {
             warn_about(name, trace.notes());
         }

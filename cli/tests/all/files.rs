@@ -6,10 +6,6 @@ use std::process::Output;
 
 const MEMORY_TRACE_COMMAND: &str = "memory-trace --cpus 1 --size 8192 --ways 8 --line 64";
 
-/// Files in formats that Lightcone does not support.
-const UNSUPPORTED: [&str; 5] =
-    ["maelstrom-broadcast.txt", "maelstrom-node.log", "no-clocks.log", "raft-debug.log", "zipkin.json"];
-
 fn run(command: &str, path: &str) -> Output {
     lightcone(&command.split(' ').chain([path]).collect::<Vec<_>>())
 }
@@ -34,7 +30,7 @@ fn every_example_file_gives_its_expected_result() {
         // A history's commas and `None` are part of its syntax and need no note.
         let has_note = note.contains(cause) || command == "history";
         let is_right = output.status.code() == status.parse().ok() && stdout(&output).contains(expected) && has_note;
-        if is_right == UNSUPPORTED.contains(&name) {
+        if !is_right {
             failures.push(format!("{name}: {}: {note}", output.status));
         }
     }
@@ -86,6 +82,34 @@ fn empty_archived_and_oversized_files_are_refused_in_one_sentence() {
         }
     }
     std::fs::remove_file(sparse).expect("it exists");
+}
+
+#[test]
+fn a_file_for_another_command_or_tool_is_named_in_one_sentence() {
+    let spans = r#"[{"traceId":"1","id":"2","name":"a","localEndpoint":{"serviceName":"shop"}}]"#;
+    for (text, own_command, advice) in [
+        (spans, "import", "lightcone import"),
+        ("0 :invoke :write 1\n0 :ok :write 1\n", "history", "lightcone history"),
+        ("0 r 1000\n0 w 1004\n", MEMORY_TRACE_COMMAND, "lightcone memory-trace"),
+        (r#"{"format":"lightcone/1","lab":"vector-clocks"}"#, "run", "lightcone run"),
+        ("<!DOCTYPE html>\n<p>S1 starts</p>\n", "", "web page"),
+        (r#"{"traceEvents":[]}"#, "", "Chrome trace"),
+    ] {
+        let path = temp_file("misplaced.txt", text);
+        for command in ["import", "history", "run", MEMORY_TRACE_COMMAND] {
+            let output = run(command, &path);
+            let message = stderr(&output);
+            let is_named = output.status.code() == Some(2) && message.contains(advice) && message.lines().count() == 1;
+            assert!(if command == own_command { output.status.success() } else { is_named }, "{command}: {message}");
+        }
+    }
+}
+
+#[test]
+fn many_traces_are_many_executions_with_one_note() {
+    let span = |n| format!(r#"{{"traceId":"{n}","id":"2","name":"a","localEndpoint":{{"serviceName":"shop"}}}}"#);
+    let output = run("import", &temp_file("traces.json", &format!("[{},{}]", span(1), span(2))));
+    assert_eq!((stdout(&output).lines().count(), stderr(&output).lines().count()), (2, 1));
 }
 
 #[test]

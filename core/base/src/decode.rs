@@ -1,5 +1,6 @@
 //! Turns the bytes of a file into text. The page and the command line read every input through this module.
 
+mod binary;
 mod encoding;
 mod lines;
 

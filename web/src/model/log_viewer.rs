@@ -17,6 +17,7 @@ use lightcone_core::base::decode::{normalize_lines, strip_ansi_escapes, truncate
 use lightcone_core::diagram::LogCutReport;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::export::ExportFormat;
+use lightcone_core::file_kind::is_scenario;
 use lightcone_core::log_import::{
     ClockKind, Execution, LogFormat, LogMatches, ParsedLog, ShivizFile, equivalent_format, has_json_events,
     is_json_event, read_matches, read_split_log, read_with_format, suggested_expression, validated_group_names,
@@ -162,12 +163,6 @@ pub(crate) type LogViewerModel = Model<LogViewerState>;
 
 /// Bytes at the start of a text that show what kind of text it is.
 const SNIFF_BYTES: usize = 4_000;
-
-/// Whether a text is meant as a scenario, even if it has a comment, curly quotes or a Markdown fence.
-pub(crate) fn is_scenario(text: &str) -> bool {
-    let quoted = || truncate_to_bytes(text, SNIFF_BYTES).split(['"', '“', '”', '„', '\'']);
-    quoted().any(|word| word == "lightcone/1") || ["format", "lab"].iter().all(|key| quoted().any(|word| word == *key))
-}
 
 /// Whether a text is a log in a known form, or starts with its expression.
 pub(crate) fn is_log(text: &str) -> bool {

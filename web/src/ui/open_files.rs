@@ -3,13 +3,14 @@
 use crate::model::command::Command;
 use crate::model::guide::GuideCommand;
 use crate::model::history_check::HistoryCommand;
-use crate::model::log_viewer::{self, is_log, is_scenario, may_be_log};
+use crate::model::log_viewer::{self, is_log, may_be_log, to_sentence};
 use crate::model::memory_trace::{self, FileId, SNIFF_BYTES, looks_like_trace};
 use crate::model::program::ProgramCommand;
 use crate::platform;
 use crate::ui::app::{App, Msg};
 use crate::ui::context::AppContext;
 use lightcone_core::consistency::is_history;
+use lightcone_core::file_kind::{FileKind, is_scenario};
 use lightcone_core::labs::program::PYTHON;
 use lightcone_core::scenario::FORMAT;
 use lightcone_guides::looks_like_guide;
@@ -29,29 +30,38 @@ pub(crate) fn install_paste_listener(link: html::Scope<App>) {
             || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|is| is(&text))
         {
             e.prevent_default();
-            link.send_message(Msg::Command(open_command_for_text("pasted.log".into(), text)));
+            link.send_message(open_command_for_text("pasted.log".into(), text).map_or_else(refusal, Msg::Command));
         }
     });
 }
 
 /// The command that opens a text as a program, a guide, an answer, a history, a log or a scenario.
-fn open_command_for_text(name: String, text: String) -> Command {
+///
+/// # Errors
+/// If it is none of these, says what it seems to be.
+fn open_command_for_text(name: String, text: String) -> Result<Command, String> {
     let has_extension =
         |wanted| name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted));
     // A Markdown file may also be a scenario in a fenced block.
     let is_guide =
         looks_like_guide(&text) || (has_extension("md") && (text.starts_with("---") || !text.contains(FORMAT)));
     if has_extension(PYTHON.extension) {
-        Command::Program(ProgramCommand::Open(text))
-    } else if is_guide || Submission::is_answer_file(&text) {
-        Command::Guide(GuideCommand::Loaded { source: None, text, step: 0, restored: false })
-    } else if is_history(&text) {
-        Command::History(HistoryCommand::Open(name, text))
-    } else if may_be_log(&text) || is_log(&text) {
-        Command::Log(log_viewer::LogCommand::Open(vec![(name, text)]))
-    } else {
-        Command::OpenText(text)
+        return Ok(Command::Program(ProgramCommand::Open(text)));
     }
+    if is_guide || Submission::is_answer_file(&text) {
+        return Ok(Command::Guide(GuideCommand::Loaded { source: None, text, step: 0, restored: false }));
+    }
+    Ok(match FileKind::detect(&text) {
+        Some(FileKind::History) => Command::History(HistoryCommand::Open(name, text)),
+        Some(FileKind::Scenario | FileKind::Svg) => Command::OpenText(text),
+        Some(kind) if kind != FileKind::Spans => return Err(to_sentence(&kind.explain())),
+        _ if may_be_log(&text) || is_log(&text) => Command::Log(log_viewer::LogCommand::Open(vec![(name, text)])),
+        _ => Command::OpenText(text),
+    })
+}
+
+fn refusal(sentence: String) -> Msg {
+    Msg::Notice { text: format!("The file cannot be opened. {sentence}"), is_error: true }
 }
 
 /// Opens one file as whatever it contains, or several as one log.
@@ -59,12 +69,7 @@ fn open_text_files(link: html::Scope<App>, files: Vec<FileId>) {
     platform::read_texts(files, move |files| {
         let files = match files {
             Ok(files) => files,
-            Err(error) => {
-                return link.send_message(Msg::Notice {
-                    text: format!("The file cannot be opened. {error}."),
-                    is_error: true,
-                });
-            }
+            Err(error) => return link.send_message(refusal(format!("{error}."))),
         };
         let (mut texts, mut warnings) = (Vec::new(), Vec::new());
         for (name, decoded) in files {
@@ -73,9 +78,10 @@ fn open_text_files(link: html::Scope<App>, files: Vec<FileId>) {
         }
         let command = match <[_; 1]>::try_from(texts) {
             Ok([(name, text)]) => open_command_for_text(name, text),
-            Err(texts) => Command::Log(log_viewer::LogCommand::Open(texts)),
+            Err(texts) => Ok(Command::Log(log_viewer::LogCommand::Open(texts))),
         };
-        link.send_message(Msg::Command(Command::WithWarnings(Box::new(command), warnings)));
+        let with_warnings = |command| Msg::Command(Command::WithWarnings(Box::new(command), warnings));
+        link.send_message(command.map_or_else(refusal, with_warnings));
     });
 }
 
@@ -106,4 +112,23 @@ pub(crate) fn drop_handler(cx: &AppContext) -> Callback<DragEvent> {
             link.send_message(Msg::Command(Command::OpenFiles(files)));
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn traces_open_as_logs_and_other_formats_are_named() {
+        let open = |text: &str| open_command_for_text("file.json".into(), text.into());
+        for text in [
+            r#"[{"traceId":"1","id":"2","localEndpoint":{"serviceName":"shop"}}]"#,
+            r#"{"data":[{"spans":[{"traceID":"1","spanID":"2","operationName":"a"}]}]}"#,
+            r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"1","spanId":"2"}]}]}]}"#,
+        ] {
+            assert!(matches!(open(text), Ok(Command::Log(_))) && !looks_like_trace(text.as_bytes()), "{text}");
+        }
+        assert!(matches!(open("0 :invoke :read nil\n0 :ok :read 1\n"), Ok(Command::History(_))));
+        assert!(open(r#"{"traceEvents":[]}"#).is_err_and(|sentence| sentence.contains("Chrome trace")));
+    }
 }

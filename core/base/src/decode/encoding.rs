@@ -3,49 +3,13 @@
 //! The standard library decodes UTF-8 and UTF-16. A general encoding library would add its East Asian tables to the
 //! page.
 
+use super::binary::{check_control_bytes, check_signature};
+
 /// Bytes that are needed to identify a file: the size of a tar header.
 const HEAD_BYTES: usize = 512;
 
 /// Bytes 0x80 to 0x9f of Windows-1252. All other bytes equal their code points.
 const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
-
-const ADVICE_UNPACK: &str = "unpack it first";
-const ADVICE_SAVE_AS_UTF8: &str = "save it as plain text in UTF-8";
-const ADVICE_TEXT_ONLY: &str = "only text files can be read";
-
-/// A file format that is recognised only to tell the user what to do instead.
-struct UnsupportedFormat {
-    /// Where `magic` is in the file.
-    offset: usize,
-    magic: &'static [u8],
-    name: &'static str,
-    advice: &'static str,
-}
-
-const UNSUPPORTED_FORMATS: [UnsupportedFormat; 17] = [
-    UnsupportedFormat { offset: 0, magic: b"PK\x03\x04", name: "a zip archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"PK\x05\x06", name: "a zip archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 4, magic: b"1AY&SY", name: "a bzip2 archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"\xfd7zXZ\0", name: "an xz archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat {
-        offset: 0,
-        magic: b"\x28\xb5\x2f\xfd",
-        name: "a Zstandard (zstd) archive",
-        advice: ADVICE_UNPACK,
-    },
-    UnsupportedFormat { offset: 0, magic: b"\x04\x22\x4d\x18", name: "an lz4 archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"7z\xbc\xaf", name: "a 7z archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"Rar!\x1a", name: "a rar archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"\x1f\x9d", name: "a compress (.Z) archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"\x1f\x8b", name: "a gzip file inside a gzip file", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 257, magic: b"ustar\0", name: "a tar archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 257, magic: b"ustar  \0", name: "a tar archive", advice: ADVICE_UNPACK },
-    UnsupportedFormat { offset: 0, magic: b"\xff\xfe\0\0", name: "UTF-32", advice: ADVICE_SAVE_AS_UTF8 },
-    UnsupportedFormat { offset: 0, magic: b"\0\0\xfe\xff", name: "UTF-32", advice: ADVICE_SAVE_AS_UTF8 },
-    UnsupportedFormat { offset: 0, magic: b"{\\rtf", name: "an RTF document", advice: ADVICE_SAVE_AS_UTF8 },
-    UnsupportedFormat { offset: 0, magic: b"%PDF-", name: "a PDF document", advice: ADVICE_TEXT_ONLY },
-    UnsupportedFormat { offset: 0, magic: b"\x89PNG", name: "a PNG image", advice: ADVICE_TEXT_ONLY },
-];
 
 #[derive(Clone, Copy, Debug)]
 enum Encoding {
@@ -121,23 +85,17 @@ impl Transcoder {
 
 /// The encoding of a file, and the length of its byte order mark.
 fn detect_encoding(head: &[u8]) -> Result<(Encoding, usize), String> {
-    let matches =
-        |format: &&UnsupportedFormat| head.get(format.offset..).is_some_and(|rest| rest.starts_with(format.magic));
-    if let Some(UnsupportedFormat { name, advice, .. }) = UNSUPPORTED_FORMATS.iter().find(matches) {
-        return Err(format!("this is {name}: {advice}"));
-    }
+    check_signature(head)?;
     let (little, big) = (Encoding::Utf16(u16::from_le_bytes), Encoding::Utf16(u16::from_be_bytes));
     let pairs = head.as_chunks::<2>().0;
     let mostly_latin =
         |high: usize| 2 * pairs.iter().filter(|p| p[high] == 0 && p[1 - high] != 0).count() > pairs.len();
-    let invalid = std::str::from_utf8(head).is_err_and(|e| e.error_len().is_some());
     match head {
         [0xef, 0xbb, 0xbf, ..] => Ok((Encoding::Utf8, 3)),
         [0xff, 0xfe, ..] => Ok((little, 2)),
         [0xfe, 0xff, ..] => Ok((big, 2)),
         _ if mostly_latin(1) => Ok((little, 0)),
         _ if mostly_latin(0) => Ok((big, 0)),
-        _ if invalid && head.iter().any(|byte| *byte < 7) => Err(format!("this is a binary file: {ADVICE_TEXT_ONLY}")),
-        _ => Ok((Encoding::Utf8, 0)),
+        _ => check_control_bytes(head).map(|()| (Encoding::Utf8, 0)),
     }
 }

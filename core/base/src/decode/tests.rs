@@ -21,6 +21,14 @@ fn other_formats_and_damaged_files_are_named() {
     let complete = gzip(b"one line\nand another\n");
     for (bytes, expected) in [
         (&b"PK\x03\x04abc"[..], "zip archive"),
+        (&[&b"PK\x03\x04"[..], &[0; 26], b"[Content_Types].xml"].concat(), "Word"),
+        (b"\xd4\xc3\xb2\xa1\x02\0\x04\0", "packet capture"),
+        (b"\n\r\r\n\x1c\0\0\0\x4d\x3c\x2b\x1a", "packet capture"),
+        (b"\xff\xd8\xff\xe0", "JPEG"),
+        (b"\n\x1a\n\x18\n\x16\n\x0cservice.name\x12\x06\n\x04shop", "OTLP JSON"),
+        (b"\xef\xdcev\x04\0", "Fressian"),
+        (b"JEPSEN\0\0\0\x01", "history.edn"),
+        (&b"\x08\x01\x12\x02ab".repeat(20), "binary"),
         (b"BZh91AY&SY", "bzip2"),
         (&gzip(&tar), "tar archive"),
         (b"\x7fELF\x02\x01\xff\xff", "binary"),
