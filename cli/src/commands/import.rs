@@ -13,6 +13,7 @@ use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{Axis, lay_out_log, svg};
+use lightcone_core::file_kind::FileKind;
 use lightcone_core::log_import::{
     ClockKind, ClocklessOptions, Execution, LogFormat, LogParser, ParsedLog, ProcessRule, Regex, ShivizFile, Warning,
     read_log, read_without_clocks,
@@ -24,6 +25,7 @@ use std::{process, thread};
 
 /// Maximum number of warnings per kind and execution. Further ones usually have the same cause.
 const WARNINGS_MAX: usize = 20;
+const ORDER_FROM_MESSAGES: &str = "no vector clocks, so the order is inferred only from messages with ids or recorded calls";
 /// Time limit for a user's regular expression.
 const REGEX_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -94,6 +96,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     warn_about(name, log.prefix_warning().into_iter().chain(log.ignored_clocks_warning()).chain(guess_notes(&log)));
     if let Some((line, count)) = log.left_over {
         warn(format!("{}: {} not part of any event", files.locate(line, ""), format_line_count(count)));
+    }
+    // A file of traces may have thousands of executions.
+    if log.executions.iter().any(|execution| execution.clocks == ClockKind::Messages) {
+        warn_about(name, [ORDER_FROM_MESSAGES]);
     }
     for (n, execution) in log.executions.iter().enumerate() {
         print_warnings(&files, n + 1, log.executions.len(), execution);
@@ -176,6 +182,11 @@ fn with_timeout<T>(work: impl FnOnce() -> T) -> T {
 /// Reads the log without its colours, unless the user's expression matches only with them.
 fn load_log(files: &JoinedFiles, options: &Options) -> Result<ParsedLog, Failure> {
     let (name, text) = (&options.log, &files.text);
+    // With an expression or a word for the process, the user has said what the file is.
+    let is_described = options.parser.is_some() || options.process.is_some();
+    if let Some(kind) = FileKind::detect(text).filter(|kind| *kind != FileKind::Spans && !is_described) {
+        return Err(input_error(format!("{name}: {}", kind.explain())));
+    }
     let Some(plain) = strip_ansi_escapes(text) else { return parse_log(files, text, options) };
     let log = parse_log(files, &plain, options)?;
     if !log.has_events() {
@@ -242,10 +253,7 @@ fn print_warnings(files: &JoinedFiles, number: usize, total: usize, execution: &
         }
     };
     match execution.clocks {
-        ClockKind::Vector | ClockKind::Inferred => {}
-        ClockKind::Messages => {
-            warn(format!("{name}: {prefix}no vector clocks, so the order is inferred only from messages with ids"))
-        }
+        ClockKind::Vector | ClockKind::Messages | ClockKind::Inferred => {}
         ClockKind::Lamport => warn(format!(
             "{name}: {prefix}Lamport clocks alone leave happened-before undecided for {} of the event pairs",
             execution.pairs().open

@@ -61,6 +61,8 @@ pub enum LogFormat {
     WithoutClocks,
     /// The `Sent` and `Received` lines of Maelstrom's nodes.
     Maelstrom,
+    /// Spans from OpenTelemetry, Jaeger or Zipkin, as JSON.
+    Spans,
 }
 
 /// An expression for a log whose vector clocks have no brackets. Lightcone cannot tell them from other numbers unasked.
@@ -93,6 +95,9 @@ impl LogFormat {
     /// Detects the form of a log.
     pub fn detect(text: &str) -> Option<LogFormat> {
         let start = truncate_to_bytes(text, DETECTION_BYTES);
+        if crate::has_spans(text) {
+            return Some(LogFormat::Spans);
+        }
         if crate::read::maelstrom::is_node_log(start) {
             return Some(LogFormat::Maelstrom);
         }
@@ -294,7 +299,7 @@ impl LogFormat {
             LogFormat::PrefixedPlain => without_vectors::parse_prefixed_lines(text).into_iter().for_each(on_event),
             LogFormat::Embedded(template) => template.for_each_event(text, on_event),
             LogFormat::Tlc => tlc::for_each_event(text, on_event),
-            LogFormat::JsonLines | LogFormat::WithoutClocks | LogFormat::Maelstrom => {}
+            LogFormat::JsonLines | LogFormat::WithoutClocks | LogFormat::Maelstrom | LogFormat::Spans => {}
         }
     }
 }

@@ -4,9 +4,11 @@ mod builder;
 mod clockless;
 mod json;
 pub(crate) mod maelstrom;
+mod spans;
 
 pub use clockless::{ClocklessOptions, read_without_clocks};
 pub use json::is_json_event;
+pub use spans::has_spans;
 
 use self::builder::{ExecutionBuilder, RawEvent};
 use super::clockless::{ProcessChoice, ProcessRule};
@@ -120,6 +122,9 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
 pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut parts: Vec<ExecutionMatches>) -> ParsedLog {
     if format == LogFormat::Maelstrom {
         return maelstrom::read(text, first_line, parts);
+    }
+    if format == LogFormat::Spans {
+        return spans::read(text, first_line);
     }
     if format == LogFormat::JsonLines {
         let mut lines = LineCounter { text, offset: 0, line: first_line };
