@@ -15,7 +15,7 @@ mod lightcone;
 mod value;
 
 use super::model::Model;
-use super::operation::{Call, History};
+use super::operation::{Call, History, Operation, Value};
 use lightcone_base::decode::{normalize_lines, strip_ansi_escapes, truncate_to_bytes};
 use std::fmt;
 
@@ -125,12 +125,23 @@ pub fn parse_with_best_model(text: &str) -> Result<(Model, History), LineError> 
         (Some((Model::Register, history)), _) if history.operations.iter().any(|o| o.key.is_some()) => {
             Ok((Model::Kv, history))
         }
+        (Some((Model::Register, history)), _) if is_workload_without_updates(text, &history) => {
+            let parse = |model| Some((model, parse_history(text, model).ok()?));
+            Ok([Model::Broadcast, Model::Counter].into_iter().find_map(parse).unwrap_or((Model::Register, history)))
+        }
         // A simulated queue delivers at least once, so it makes no claim to be FIFO.
         (Some((Model::Queue, history)), _) if history.undrained => Ok((Model::TotalQueue, history)),
         (Some(best), _) => Ok(best),
         (None, Some(error)) => Err(error),
         (None, None) => Err(LineError::new(0, "this history is empty")),
     }
+}
+
+/// Whether a history has only reads, which fit a register too, and shows signs of Maelstrom. Short tests may have no more.
+fn is_workload_without_updates(text: &str, history: &History) -> bool {
+    let reads_list = |o: &Operation| matches!(&o.call, Call::Read(Value::Plain(value)) if value.starts_with('['));
+    history.operations.iter().all(|o| matches!(o.call, Call::Read(_)))
+        && (history.operations.iter().any(reads_list) || text.contains(":final?") || text.contains(":net-timeout"))
 }
 
 /// Reads the history of a Maelstrom test, to check it at the first of the model's consistency levels.
@@ -145,7 +156,7 @@ pub fn parse_maelstrom_history(text: &str) -> Result<(Model, History), LineError
             "Maelstrom checks transactions for an isolation level, which Lightcone cannot do",
         ));
     }
-    // Reads alone fit a register, whatever the workload was.
+    // The operations of `lin-kv` have keys.
     if !model.is_workload() && history.operations.iter().all(|o| o.returned.is_none() || o.key.is_none()) {
         return Err(LineError::new(0, "no successful operation shows which workload this is"));
     }

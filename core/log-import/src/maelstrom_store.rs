@@ -23,6 +23,9 @@ pub struct MaelstromTest {
 }
 
 impl MaelstromTest {
+    pub const NO_HISTORY: &str = "The test has no history; it may have crashed.";
+    pub const NO_MESSAGES: &str = "there is no diagram, because no node logs the messages that it sends and receives";
+
     /// Whether to list a folder. Paths start at the folder that the user chose, and have `/` as their separator.
     pub fn may_be_in(folder: &str) -> bool {
         // `independent` has a history for each key.
@@ -52,6 +55,11 @@ impl MaelstromTest {
             (test.history.is_some(), is_timed(folder), split_name(folder).1, std::cmp::Reverse(folder.len()))
         })?;
         Some(MaelstromTest { folder: folder.into(), test_count, ..test })
+    }
+
+    /// The node logs, then the history.
+    pub fn files(&self) -> impl Iterator<Item = usize> {
+        self.node_logs.iter().copied().chain(self.history)
     }
 
     /// Says which test this is, if there was a choice.

@@ -12,8 +12,6 @@ use lightcone_core::consistency::{
 use lightcone_core::log_import::{Execution, LogFormat, MaelstromTest, read_with_format};
 use std::path::{Path, PathBuf};
 
-const NO_MESSAGES: &str = "there is no diagram, because no node logs the messages that it sends and receives";
-
 /// The result of checking the history.
 struct Judgement {
     model: Option<Model>,
@@ -36,8 +34,7 @@ pub(super) fn command(options: &Options) -> Result<(), Failure> {
     let test = MaelstromTest::find(&names).ok_or_else(|| {
         input_error(format!("{name}: this folder has no Maelstrom test (node-logs or history.edn); name a log file"))
     })?;
-    let inputs: Vec<String> =
-        test.node_logs.iter().chain(&test.history).map(|n| paths[*n].display().to_string()).collect();
+    let inputs: Vec<String> = test.files().map(|n| paths[n].display().to_string()).collect();
     let stream = check_outputs(&inputs, &[options.output.as_ref()])?;
     warn_about(name, test.choice_note());
     let execution = read_node_logs(name, test.node_logs.iter().map(|n| paths[*n].as_path()))?;
@@ -46,9 +43,9 @@ pub(super) fn command(options: &Options) -> Result<(), Failure> {
     match (&execution, &options.output) {
         (Some(execution), Some(out)) => write_figure(execution, &test.folder, out, options)?,
         (None, out) if out.is_some() || judgement.verdict.is_none() => {
-            return Err(input_error(format!("{name}: {NO_MESSAGES}")));
+            return Err(input_error(format!("{name}: {}", MaelstromTest::NO_MESSAGES)));
         }
-        (None, _) => warn_about(name, [NO_MESSAGES]),
+        (None, _) => warn_about(name, [MaelstromTest::NO_MESSAGES]),
         (Some(_), None) => {}
     }
     let execution = execution.unwrap_or_default();
@@ -110,7 +107,7 @@ fn read_node_logs<'a>(name: &str, paths: impl Iterator<Item = &'a Path>) -> Resu
 
 fn judge(path: Option<&Path>) -> Result<Judgement, Failure> {
     let unchecked = |evidence: String| Judgement { model: None, verdict: None, words: "not checked".into(), evidence };
-    let Some(path) = path else { return Ok(unchecked("The test has no history; it may have crashed.".into())) };
+    let Some(path) = path else { return Ok(unchecked(MaelstromTest::NO_HISTORY.into())) };
     let checked = parse_maelstrom_history(&read_text(path)?).and_then(|(model, history)| {
         let result = check_history(&history, model, model.consistencies()[0], SearchLimits::default())?;
         let (words, evidence) = (format_verdict(&result), format_summary(&history, &result));

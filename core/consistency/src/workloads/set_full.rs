@@ -69,7 +69,10 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
         element.last_present.is_some_and(|n| latest_returns[n + 1] <= operations[element.add].invoked.place)
     };
     match elements.values().filter(is_stable).count() as u64 {
-        0 => Finding::new(Verdict::Unknown, "No value is lost, but the last read returns none that a client sent"),
+        0 => Finding::new(
+            Verdict::Unknown,
+            "No value is lost, but the last read returns none of those that clients sent",
+        ),
         stable => {
             let remark = stale_final_read(operations, &reads, &elements).unwrap_or_default();
             Finding::new(Verdict::Yes, format!("Of {}, none is lost{remark}", pluralize(stable, "value", "values")))

@@ -44,6 +44,8 @@ fn a_broadcast_is_lost_if_the_last_read_lacks_it() {
             ("0 broadcast 1; 1 :invoke :read nil; 0 broadcast 2; 1 :ok :read [1]", Yes, ""),
             ("0 read []; 0 broadcast 1", Unknown, "returns none"),
             ("0 broadcast 1", Unknown, "No read"),
+            ("0 read []; 1 read []", Unknown, "returns none"),
+            ("0 read :net-timeout fail", No, "No read operation succeeded."),
             ("0 broadcast 1; 0 read nil fail", No, "No read operation succeeded."),
             ("0 broadcast 1 info; 1 read [1]", No, "No broadcast operation succeeded."),
             ("0 broadcast [1 2]; 0 read [[1 2] 3]", Yes, ""),

@@ -50,32 +50,37 @@ pub(super) fn read(text: &str, first_line: usize, parts: Vec<ExecutionMatches>) 
     log
 }
 
-/// A lane. The order is that of the diagram.
+/// The order of the kinds is that of the diagram.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Lane<'a> {
-    Node(Name<'a>),
-    Service(Name<'a>),
-    Client(Name<'a>),
-    ClientsOf(Name<'a>),
+enum ProcessKind {
+    Node,
+    Service,
+    Client,
 }
 
-/// A name after its length, so that `n2` comes before `n10`.
-type Name<'a> = (usize, &'a str);
+/// The order of the fields is that of the diagram.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Lane<'a> {
+    kind: ProcessKind,
+    /// Puts `n2` before `n10`.
+    name_length: usize,
+    name: &'a str,
+    /// Whether it is for the clients of this node. Next to the node, their arrows cross no other lane.
+    is_for_clients: bool,
+}
 
 impl<'a> Lane<'a> {
     fn of(name: &'a str) -> Lane<'a> {
-        match (name.len(), name) {
-            key if is_node(name) => Lane::Node(key),
-            key if is_client(name) => Lane::Client(key),
-            key => Lane::Service(key),
-        }
+        let kind = match name {
+            _ if is_node(name) => ProcessKind::Node,
+            _ if is_client(name) => ProcessKind::Client,
+            _ => ProcessKind::Service,
+        };
+        Lane { kind, name_length: name.len(), name, is_for_clients: false }
     }
 
     fn title(self) -> String {
-        match self {
-            Lane::Node((_, name)) | Lane::Service((_, name)) | Lane::Client((_, name)) => name.into(),
-            Lane::ClientsOf((_, node)) => format!("{node}'s clients"),
-        }
+        if self.is_for_clients { format!("{}'s clients", self.name) } else { self.name.into() }
     }
 }
 
@@ -123,8 +128,8 @@ impl<'a> Traffic<'a> {
         let mut is_inferred = vec![false; self.messages.len()];
         for n in merge_logs(self.messages, &self.partners) {
             let message = &self.messages[n];
-            let (node, peer) = ((message.node.len(), message.node.as_str()), message.peer());
-            lanes.entry(Lane::of(&message.node)).or_default().push(End::Logged(n));
+            let (node, peer) = (Lane::of(&message.node), message.peer());
+            lanes.entry(node).or_default().push(End::Logged(n));
             if self.has_log(peer) || self.partners[n].is_some() {
                 continue;
             }
@@ -135,8 +140,11 @@ impl<'a> Traffic<'a> {
                 continue;
             }
             let is_shared = is_client(peer) && clients.len() > CLIENT_LANES_MAX;
-            let lane =
-                *peer_lanes.entry(peer).or_insert(if is_shared { Lane::ClientsOf(node) } else { Lane::of(peer) });
+            let lane = *peer_lanes.entry(peer).or_insert(if is_shared {
+                Lane { is_for_clients: true, ..node }
+            } else {
+                Lane::of(peer)
+            });
             let new = [Some(n), reply].into_iter().flatten().filter(|n| !std::mem::replace(&mut is_inferred[*n], true));
             lanes.entry(lane).or_default().extend(new.map(End::Inferred));
         }
@@ -151,7 +159,6 @@ impl<'a> Traffic<'a> {
                 has_arrow[*n] = true;
             }
         }
-        let hosts: BTreeMap<Lane<'_>, u32> = lanes.keys().copied().zip(0..).collect();
         let (mut builder, mut lost) = (ExecutionBuilder::default(), Vec::new());
         for (lane, ends) in &lanes {
             let title = lane.title();
@@ -160,13 +167,14 @@ impl<'a> Traffic<'a> {
                     && self.messages[n].is_sent
                     && self.lacks_partner(n)
                 {
-                    lost.push((builder.events.len() as u32, hosts[&Lane::of(&self.messages[n].dest)]));
+                    lost.push((builder.events.len() as u32, &self.messages[n].dest));
                 }
                 self.add_event(&mut builder, &title, end, &has_arrow);
             }
         }
         let mut execution = builder.finish(label);
-        execution.lost = lost;
+        let hosts: BTreeMap<&String, u32> = execution.hosts.iter().zip(0..).collect();
+        execution.lost = lost.into_iter().map(|(send, dest)| (send, hosts[dest])).collect();
         execution.gaps.extend(self.gaps());
         execution
     }

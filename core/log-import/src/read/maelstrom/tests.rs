@@ -111,9 +111,9 @@ fn many_clients_share_lanes_without_ordering_the_nodes() {
         received(0, &client, &node, r#""type":"read","msg_id":1"#) + &sent(0, &node, &client, r#""type":"read_ok""#)
     };
     let execution = parse(&(0..12).map(call).collect::<String>());
-    assert_eq!(execution.hosts, ["n0", "n1", "n0's clients", "n1's clients"]);
+    assert_eq!(execution.hosts, ["n0", "n0's clients", "n1", "n1's clients"]);
     let events = execution.by_host();
-    assert!(events[0].iter().all(|a| events[1].iter().all(|b| execution.relation(*a, *b) == Relation::Concurrent)));
+    assert!(events[0].iter().all(|a| events[2].iter().all(|b| execution.relation(*a, *b) == Relation::Concurrent)));
 }
 
 #[test]
