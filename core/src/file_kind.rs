@@ -49,11 +49,11 @@ impl FileKind {
         if ShivizFile::parse(head).is_some() {
             return None;
         }
-        if let Some(kind) = text::markup(head).or_else(|| text::source_code(head)) {
+        if let Some(kind) = text::markup(head) {
             return Some(kind);
         }
-        let kind = is_scenario(text)
-            .then_some(FileKind::Scenario)
+        let kind = text::source_code(head)
+            .or_else(|| is_scenario(text).then_some(FileKind::Scenario))
             .or_else(|| has_spans(text).then_some(FileKind::Spans))
             .or_else(|| is_history(text).then_some(FileKind::History))
             .or_else(|| json::detect(text, head))
@@ -83,7 +83,7 @@ impl FileKind {
             FileKind::Spans => ("a trace from OpenTelemetry, Jaeger or Zipkin", "draw it with lightcone import"),
             FileKind::Json => (
                 "JSON, but not a log, trace, history or scenario",
-                "convert it to OTLP JSON, or to objects with the keys host, clock and event",
+                "convert it to OTLP JSON, or to objects with the keys host and event",
             ),
             FileKind::Unsupported { name, advice } => (name, advice),
         };

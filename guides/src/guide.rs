@@ -11,6 +11,9 @@ pub struct Guide {
     /// The title as it is written, with any quotation marks. A student's work is stored under it.
     pub id: String,
     pub title: String,
+    /// The first line that would give a solution away. Such a guide must not be handed out, but students who have it can
+    /// still open it.
+    pub leak: Option<crate::GuideError>,
     /// A one-sentence summary.
     pub description: String,
     /// Whether readers hand in their solutions to the tasks.

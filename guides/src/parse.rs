@@ -61,12 +61,14 @@ impl Guide {
             errors.insert(0, e);
         }
         if !errors.is_empty() {
+            // An indented line continues the value above it, which is then the first to be invalid.
+            errors.splice(..0, parser.guide.leak);
             return Err(errors);
         }
         let GuideParser { mut guide, private_lines: private, .. } = parser;
         let public = lines.iter().filter(|l| !guide.is_assignment || !private.contains(&l.line));
-        if guide.is_assignment {
-            public.clone().try_for_each(handout::check_public_line).map_err(|e| vec![e])?;
+        if guide.is_assignment && guide.leak.is_none() {
+            guide.leak = public.clone().try_for_each(handout::check_public_line).err();
         }
         guide.handout = public.flat_map(|l| [l.text, "\n"]).collect();
         Ok(guide)
@@ -280,7 +282,7 @@ impl GuideParser {
         step: &mut GuideStep,
     ) -> Result<TaskCheck, GuideError> {
         if let Some(SourceLine { line, .. }) = lines.iter().find(|l| handout::is_indented_show(l.text)) {
-            return fail_at(*line, "remove the indentation before show:");
+            self.guide.leak.get_or_insert_with(|| error_at(*line)("remove the indentation before show:".into()));
         }
         let mut fields = parse_fields(first_line, lines, &["until"])?;
         let until = take_required(&mut fields, "until");

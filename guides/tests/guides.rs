@@ -93,7 +93,7 @@ fn the_dry_run_names_the_line_of_the_command_or_link() {
         ("```\n![x](a.png)", 10, "nothing else"),
         ("```\n```chek\nuntil: crash\n```", 10, "```check"),
         ("```\n```check\nuntil: violated nothing\n```", 11, "no rule nothing"),
-        ("```\n```check\nuntil: crash\nhint: Try.\n  show: act crash P1\n```", 13, "indentation"),
+        ("```\n```check\nuntil: crash\n  show: act crash P1\n```", 12, "indentation"),
         ("```\n```check\nuntil: crash P9\n```", 11, "no process P9"),
         ("```\n```check\nuntil: crash\nhint: <i>x</i>\n```", 12, "HTML"),
         ("```\n```check\nuntil: crash P1\nshow: act crash P2\n```", 12, "do not solve"),
@@ -166,9 +166,12 @@ fn no_slip_leaves_a_solution_in_the_handout() {
         (format!("---\ntitle: T\n  kind: assignment\n---\n{solved}"), 3),
         (format!("# T\n---\nkind: assignment\n---\n{solved}"), 3),
     ] {
-        assert_eq!(Guide::parse(&text).expect_err(&text)[0].line, line, "{text}");
+        let first = Guide::parse(&text).map_or_else(|mut errors| errors.remove(0), |guide| guide.leak.expect(&text));
+        assert_eq!(first.line, line, "{text}");
     }
-    assert!(Guide::parse(&format!("{head}Show: a crash loses messages.\n{check}```")).is_ok());
+    let leaks = |text: String| Guide::parse(&text).expect("students can open it").leak.is_some();
+    assert!(leaks(format!("{head}{check}  show: act crash P1\n```")));
+    assert!(!leaks(format!("{head}Show: a crash loses messages.\n{check}```")));
 }
 
 #[test]

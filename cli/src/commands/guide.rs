@@ -29,6 +29,9 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let stream = check_outputs([&options.file], &[options.output.as_ref()])?;
     let (guide, answers) = read_and_check(&options.file)?;
+    if let Some(leak) = &guide.leak {
+        return Err(input_error(format!("{}:{}: {}", options.file.display(), leak.line, leak.message)));
+    }
     if let Some(path) = &options.output {
         write_file(path, guide.handout.as_bytes())?;
     }

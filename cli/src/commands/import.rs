@@ -25,7 +25,8 @@ use std::{process, thread};
 
 /// Maximum number of warnings per kind and execution. Further ones usually have the same cause.
 const WARNINGS_MAX: usize = 20;
-const ORDER_FROM_MESSAGES: &str = "no vector clocks, so the order is inferred only from messages with ids or recorded calls";
+const ORDER_FROM_MESSAGES: &str =
+    "no vector clocks, so the order is inferred only from messages with ids or recorded calls";
 /// Time limit for a user's regular expression.
 const REGEX_TIMEOUT: Duration = Duration::from_secs(60);
 

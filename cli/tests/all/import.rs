@@ -143,7 +143,9 @@ fn a_log_without_clocks_says_what_was_guessed() {
     let output = lightcone(&["import", &log, "--band", "view", "-o", "-"]);
     let notes = stderr(&output);
     let summary = r#"{"hosts":3,"events":4,"happens_before_pairs":2,"concurrent_pairs":0,"undecided_pairs":4,"inferred_messages":1}"#;
-    for part in ["follows the times and is not causal", "are S1, S2, S3; --process shard would give shard 7, shard 8", summary] {
+    for part in
+        ["follows the times and is not causal", "are S1, S2, S3; --process shard would give shard 7, shard 8", summary]
+    {
         assert!(notes.contains(part), "{notes}");
     }
     for part in ["S1 to S2 (inferred)", ">view 4<", "Dashed arrows are inferred"] {
@@ -155,7 +157,9 @@ fn a_log_without_clocks_says_what_was_guessed() {
 #[test]
 fn several_files_are_one_log_and_keep_their_line_numbers() {
     let (ann, bob) = (temp_file("ann.log", "got pong from bob\nrests"), temp_file("bob.log", "sent pong to ann\n"));
-    assert!(stdout(&lightcone(&["import", &ann, &bob])).starts_with(r#"{"hosts":2,"events":3,"happens_before_pairs":3,"#));
+    assert!(
+        stdout(&lightcone(&["import", &ann, &bob])).starts_with(r#"{"hosts":2,"events":3,"happens_before_pairs":3,"#)
+    );
     let (a, b) = (temp_file("a.log", "A {\"A\":1} x\n"), temp_file("b.log", "B {\"B\":1} y\nB {\"B\":3} z\n"));
     assert!(stderr(&lightcone(&["import", &a, &b])).contains("b.log: line 2: event 2 of B is missing"));
 }

@@ -77,8 +77,9 @@ pub struct Execution {
     pub gaps: Vec<Warning>,
     /// Invalid lines, and clocks that no correct run could produce.
     pub impossible: Vec<Warning>,
-    /// For [`ClockKind::Inferred`]: what orders the events, and the messages, including those with only one end.
+    /// What orders the events of a log without clocks, or of a trace.
     pub order: EventOrder,
+    /// For [`ClockKind::Inferred`]: the messages, including those with only one end.
     pub inferred: Vec<InferredMessage>,
     /// The word whose values the bands show, and the bands in the order of their events.
     pub band_word: String,

@@ -17,10 +17,11 @@ use self::position::{EventRanges, lines_with_offsets};
 use self::without_vectors::parse_plain_line;
 use super::clock::{ParsedClock, find_clocks};
 use super::clockless::{ProcessChoice, ProcessRule, guess_processes};
-use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND, has_json_events};
+use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND, has_json_events, is_json_document};
 use super::matches::UNMATCHED;
 use super::read::is_json_event;
 use lightcone_base::decode::truncate_to_bytes;
+use lightcone_base::json::split_records;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -112,7 +113,8 @@ impl LogFormat {
             return with_clocks;
         }
         let is_json = text.trim_start().starts_with('{');
-        if is_json && text.trim_start().lines().next().is_some_and(is_json_event) {
+        let first_record = || split_records(start).next().and_then(|(_, record)| record.ok());
+        if (is_json || is_json_document(start)) && first_record().is_some_and(is_json_event) {
             return Some(LogFormat::JsonLines);
         }
         // An entry of a vector clock would pass for the number of a process.

@@ -1,5 +1,6 @@
 //! Infers messages from clocks, and orders events for drawing.
 
+use super::clockless::EventOrder;
 use super::execution::{ClockKind, Execution, LogEvent};
 
 /// An event's position in the diagram, and its incoming messages.
@@ -37,7 +38,7 @@ impl Execution {
                 return placements;
             }
         }
-        if self.clocks == ClockKind::Inferred {
+        if self.clocks == ClockKind::Inferred || self.order == EventOrder::Times {
             self.assign_steps_in_order(&mut placements);
         } else {
             self.assign_steps(&host_events, &mut placements);

@@ -173,6 +173,7 @@ pub(crate) type LogViewerModel = Model<LogViewerState>;
 
 /// Bytes at the start of a text that show what kind of text it is.
 const SNIFF_BYTES: usize = 4_000;
+const SHOWN_LINE_BYTES: usize = 2_000;
 
 /// Whether a text is a log in a known form, or starts with its expression.
 pub(crate) fn is_log(text: &str) -> bool {
@@ -486,14 +487,19 @@ impl LogViewerState {
 
     /// The first lines with their numbers.
     pub(crate) fn first_lines(&self, count: usize) -> impl Iterator<Item = (usize, &str)> {
-        self.text.lines().enumerate().take(count).map(|(n, text)| (n + 1, text))
+        self.text.lines().enumerate().take(count).map(numbered_line)
     }
 
     /// A line of the log and its neighbours.
     pub(crate) fn lines_around(&self, line: usize) -> Vec<(usize, &str)> {
         let first = line.saturating_sub(2);
-        self.text.lines().enumerate().skip(first).take(line + 1 - first).map(|(n, text)| (n + 1, text)).collect()
+        self.text.lines().enumerate().skip(first).take(line + 1 - first).map(numbered_line).collect()
     }
+}
+
+/// A line with its number. A minified trace is one line of megabytes, so only the start is shown.
+fn numbered_line((index, text): (usize, &str)) -> (usize, &str) {
+    (index + 1, truncate_to_bytes(text, SHOWN_LINE_BYTES))
 }
 
 /// Whether a cut is inconsistent, and an explanation.

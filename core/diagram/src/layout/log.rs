@@ -422,7 +422,8 @@ impl<'a, 'b> ScreenGeometry<'a, 'b> {
         let end = (self.x(geometry.length()) + 0.5 * self.viewport.step_px).min(self.viewport.size.0).max(self.plot.x);
         let (top, bottom) = (self.clip.y, self.clip.y + self.clip.h);
         let label_ranges = self.draw_gaps(scene, geometry);
-        let has_times = execution.order == EventOrder::Times;
+        // The times of a trace come from clocks that may disagree.
+        let has_times = execution.order == EventOrder::Times && execution.clocks == ClockKind::Inferred;
         let distance_px = if has_times { TIME_TICK_DISTANCE_PX } else { TICK_DISTANCE_PX };
         let every = TICK_STEPS * (distance_px / (TICK_STEPS as f32 * self.viewport.step_px)).ceil().max(1.0) as u32;
         for step in steps.filter(|step| *step > 0 && step.is_multiple_of(every)) {

@@ -248,6 +248,13 @@ fn each_go_test_is_an_execution() {
 }
 
 #[test]
+fn a_json_array_needs_no_clocks() {
+    let text = "[\n{\n\"host\": \"a\", \"event\": \"sent hi to b\", \"role\": \"leader\"},\n{\"host\": \"b\", \"event\": \"got hi\"}]";
+    let execution = execution(text);
+    assert_eq!((messages(&execution), bands(&execution)), (vec!["hi a:2>b:4".into()], vec!["a: Leader".into()]));
+}
+
+#[test]
 fn an_expression_needs_no_clock() {
     let parser = LogParser::new(r"^(?<event>.*) @(?<host>\w+) (?<time>\d+)$").expect("valid");
     let log = read_log("got hi from ann @bob 9\nsent hi to bob @ann 5\n", 1, &parser, None);

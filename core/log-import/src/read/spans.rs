@@ -23,6 +23,7 @@ use self::span::{Nanos, Span};
 use self::tree::SpanTree;
 use super::ParsedLog;
 use super::builder::{ExecutionBuilder, RawEvent};
+use crate::clockless::EventOrder;
 use crate::execution::{Execution, Warning};
 use lightcone_base::format::with_thousands;
 
@@ -77,7 +78,11 @@ fn read_trace(spans: Vec<Span>) -> Trace {
             ..RawEvent::default()
         });
     }
-    Trace { execution: builder.finish(label), orphan_lines: tree.orphan_lines, skew: skew.largest }
+    let mut execution = builder.finish(label);
+    if execution.messages.iter().all(|(send, receive)| send < receive) {
+        execution.order = EventOrder::Times;
+    }
+    Trace { execution, orphan_lines: tree.orphan_lines, skew: skew.largest }
 }
 
 /// Adds each warning to the first trace that it applies to. A file may have thousands with the same cause.

@@ -178,6 +178,7 @@ pub(super) fn open_guide_text(
 pub(super) fn copy_guide_link(cx: &mut AppContext) {
     let link = with_player(cx, |player, _| match &player.source {
         GuideSource::File(path) => Ok(format!("{}#guide={}", platform::base_url(), percent_encode(path))),
+        _ if let Some(leak) = &player.guide.leak => Err(format!("line {}: {}", leak.line, leak.message)),
         _ => link_packing::link_with_content(&platform::base_url(), &player.guide.handout),
     });
     copy_or_save_link(cx, link);

@@ -17,8 +17,8 @@ pub(super) fn render_warnings(
     let ordering_note = match execution.clocks {
         ClockKind::Vector => None,
         ClockKind::Messages => Some(
-            "This log has no vector clocks, so events are ordered by matching the message ids of sends and receives. \
-             “Happened before” is certain, but events shown as concurrent may be linked by messages without an id.",
+            "This log has no vector clocks, so only its messages order the events of different hosts. \
+             Events shown as concurrent may be linked by messages that it does not identify.",
         ),
         ClockKind::Lamport => Some(
             "This log has only Lamport clocks, so there are no arrows. Across hosts, these clocks show only that an \
@@ -48,7 +48,7 @@ pub(super) fn render_warnings(
             if execution.clocks == ClockKind::Inferred { { render_guesses(viewer, execution, on_command) } }
             if !skipped.is_empty() { <p class="says">{ skipped }</p> }
             { render_warning_list("Inconsistent clocks", "bad", &execution.impossible, viewer, execution, on_command) }
-            { render_warning_list("Missing from this log", "", &execution.gaps, viewer, execution, on_command) }
+            { render_warning_list("Missing or uncertain", "", &execution.gaps, viewer, execution, on_command) }
             if let Some(unparsed_note) = unparsed_note {
                 <p class="says">{ unparsed_note }{ " " }<button class="link" onclick={on_command.reform(|_: MouseEvent| LogCommand::RegexForm { open: true })}>{ "Log format…" }</button></p>
             }

@@ -52,7 +52,7 @@ pub(super) fn kind_hues(execution: &Execution) -> BTreeMap<String, Hue> {
     let kinds = execution.inferred.iter().map(|message| message.kind.as_str()).chain(sends);
     let mut hues = BTreeMap::new();
     for kind in kinds.filter(|kind| !kind.is_empty()) {
-        let next = Hue::of_kind(hues.len());
+        let next = if kind == "error" { Hue::Red } else { Hue::of_kind(hues.len()) };
         hues.entry(request_kind(kind).0).or_insert(next);
     }
     hues
@@ -105,8 +105,10 @@ impl LogGeometry {
 
     /// A solid arrow in the colour of its kind, with that as its label.
     fn plain_line(&self, origin: u32, end: Option<u32>, [from, to]: [Point; 2], kind: &str) -> ArrowLine {
-        let label = (!kind.is_empty()).then(|| truncate_to_width(kind, LABEL_FONT, true, LABEL_WIDTH_MAX_PX));
         let (request, is_reply) = request_kind(kind);
+        // A reply has the colour of its request, and needs no label of its own.
+        let label =
+            (!kind.is_empty() && !is_reply).then(|| truncate_to_width(kind, LABEL_FONT, true, LABEL_WIDTH_MAX_PX));
         ArrowLine {
             hitbox: ArrowHitbox { message: 0, copy: 1, origin, end, from, to, in_flight: false, link: false },
             end: ArrowEnd::Head(MARK_RADIUS + 0.8),

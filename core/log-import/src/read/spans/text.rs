@@ -67,8 +67,16 @@ pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String,
     let is_inferred = event.is_inferred;
     let is_end = matches!(action, Action::End | Action::Return | Action::Result);
     let time = span.start.map(|start| start + span.duration.filter(|_| is_end).unwrap_or(0));
+    // The diagram labels and colours arrows by this.
+    let message_kind = match action {
+        Action::Call | Action::Send => Some(operation(span)),
+        Action::Return if span.error.is_some() => Some("error".into()),
+        Action::Return => Some(format!("{} reply", operation(span))),
+        _ => None,
+    };
     let standard = [
         ("inferred", is_inferred.then(|| "only the other service recorded this".into())),
+        ("type", message_kind),
         ("span", Some(span.name.clone()).filter(|name| !name.is_empty())),
         ("time", time.filter(|_| !is_inferred).map(timestamp)),
         ("duration", span.duration.map(duration)),
