@@ -9,6 +9,7 @@ mod download;
 mod editor;
 mod files;
 mod focus;
+mod folders;
 mod paint;
 mod python;
 mod regex_worker;
@@ -33,6 +34,7 @@ pub(crate) use focus::{
     is_form_field, is_keyboard_focused_button, is_scrollable, is_text_input, nothing_has_focus, select_text_area,
     use_focus,
 };
+pub(crate) use folders::{dropped_with_folders, file_of, list_files};
 pub(crate) use paint::paint;
 pub(crate) use python::{
     NonBlockingGuard, allow_unfinished_program, install_python, is_python_loaded, load_python, on_python_resume,

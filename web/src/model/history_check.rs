@@ -13,10 +13,12 @@ use crate::model::Store;
 use crate::model::jobs::Job;
 use crate::model::saved_file::SavedFile;
 use lightcone_core::consistency::{
-    CheckResult, Consistency, History, LineError, Model, Verdict, format_summary, parse_history, parse_with_best_model,
+    CheckResult, Consistency, History, LineError, Model, Verdict, format_summary, parse_history,
+    parse_maelstrom_history, parse_with_best_model,
 };
 use lightcone_core::diagram::HistoryGeometry;
 use lightcone_core::export::history::ClientHistory;
+use lightcone_core::log_import::MaelstromTest;
 use lightcone_core::trace::RecordId;
 use std::rc::Rc;
 
@@ -26,6 +28,15 @@ pub(crate) enum HistoryCommand {
     CheckOpenRun,
     /// File name and text.
     Open(String, String),
+    /// The files of a Maelstrom test, each with its name and text.
+    OpenTest {
+        node_logs: Vec<(String, String)>,
+        history: Option<(String, String)>,
+    },
+    /// Switches between a test's diagram and its history.
+    ShowDiagram {
+        shown: bool,
+    },
     SetModel(Model),
     ShowConsistency(Consistency),
     /// Shows one key or lock, by its index among the results.
@@ -45,10 +56,15 @@ pub(crate) enum HistoryCommand {
 /// With more operations than this, keys are shown one at a time.
 const COMBINED_OPERATIONS_MAX: usize = 60;
 
+/// Stored instead of the model's name if the history belongs to the open log.
+const TEST_SETTINGS: &str = "maelstrom";
+
 /// The open history and its results.
 pub(crate) struct HistoryCheckState {
     /// `None` for the open run's history.
     pub file_name: Option<String>,
+    /// Whether the log viewer has the messages of the same Maelstrom test.
+    pub has_diagram: bool,
     pub history: Rc<History>,
     pub model: Model,
     /// One result per consistency level of the model.
@@ -79,6 +95,7 @@ impl Default for HistoryCheckState {
     fn default() -> HistoryCheckState {
         HistoryCheckState {
             file_name: None,
+            has_diagram: false,
             history: Rc::default(),
             model: Model::Register,
             results: Vec::new(),
@@ -103,7 +120,7 @@ impl HistoryCheckState {
             return;
         }
         let parsed = if operations.text.is_empty() {
-            Ok((self.model, History::default()))
+            Ok((if self.model.is_workload() { Model::Register } else { self.model }, History::default()))
         } else {
             parse_with_best_model(&operations.text)
         };
@@ -118,13 +135,29 @@ impl HistoryCheckState {
         self.load_history(Some(name), text, parsed);
     }
 
+    /// Opens the history of a Maelstrom test, which has none if it crashed.
+    pub(crate) fn open_test(&mut self, history: Option<(String, String)>, has_diagram: bool) {
+        let (name, text) = history.unwrap_or_else(|| ("history.edn".into(), String::new()));
+        let parsed = parse_maelstrom_history(&text);
+        self.load_history(Some(name.clone()), text, parsed);
+        self.error = self.error.take().map(|error| match self.text.as_str() {
+            "" => MaelstromTest::NO_HISTORY.into(),
+            _ => format!("{name}: {error}"),
+        });
+        self.has_diagram = has_diagram;
+    }
+
     /// The opened file and its model, to store for a reload.
     pub(crate) fn to_saved_file(&self) -> Option<SavedFile> {
         let name = self.file_name.clone()?;
-        Some(SavedFile { name, settings: self.model.name().into(), text: Some(self.text.clone()) })
+        let settings = if self.has_diagram { TEST_SETTINGS } else { self.model.name() };
+        Some(SavedFile { name, settings: settings.into(), text: Some(self.text.clone()) })
     }
 
     pub(crate) fn restore(&mut self, name: String, model_name: &str, text: String) {
+        if model_name == TEST_SETTINGS {
+            return self.open_test(Some((name, text)), true);
+        }
         self.open(name, text);
         if let Some(model) = Model::ALL.into_iter().find(|model| model.name() == model_name && *model != self.model) {
             self.set_model(model);
@@ -222,6 +255,14 @@ impl HistoryCheckState {
             Some(part) => all.get(part..=part).unwrap_or_default(),
             None if self.history.operations.len() <= COMBINED_OPERATIONS_MAX => all,
             None => all.get(..1).unwrap_or_default(),
+        }
+    }
+
+    /// The verdict on the whole history at the model's default level, once it is known.
+    pub(crate) fn worst_result(&self) -> Option<&CheckResult> {
+        match self.results.first()? {
+            ConsistencyResult::Parts(all) => all.first(),
+            ConsistencyResult::Inapplicable(_) => None,
         }
     }
 

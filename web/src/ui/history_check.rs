@@ -3,7 +3,9 @@
 mod chart;
 mod controller;
 mod panel;
+mod verdict_bar;
 
 pub(crate) use chart::paint_history;
-pub(crate) use controller::{HISTORY_STORAGE_KEY, HistoryCheckController};
+pub(crate) use controller::{HISTORY_STORAGE_KEY, HistoryCheckController, detach_from_log};
 pub(crate) use panel::HistoryPanel;
+pub(crate) use verdict_bar::VerdictBar;

@@ -8,5 +8,5 @@ mod pattern;
 mod regex_form;
 mod warnings;
 
-pub(crate) use controller::{LogViewer, close, command_for_key, handle, paint_log, restore, view};
+pub(crate) use controller::{LogViewer, close, command_for_key, handle, paint_log, restore, set_shown, view};
 pub(crate) use page::LogPage;

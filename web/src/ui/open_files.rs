@@ -1,5 +1,7 @@
 //! Files that are picked or dropped, and pasted text: decodes them and opens each as what it is.
 
+mod maelstrom;
+
 use crate::model::command::Command;
 use crate::model::guide::GuideCommand;
 use crate::model::history_check::HistoryCommand;
@@ -56,6 +58,18 @@ fn open_command_for_text(name: String, text: String) -> Command {
 
 /// Opens one file as whatever it contains, or several as one log.
 fn open_text_files(link: html::Scope<App>, files: Vec<FileId>) {
+    read_and_open(link, files, |texts, _| match <[_; 1]>::try_from(texts) {
+        Ok([(name, text)]) => open_command_for_text(name, text),
+        Err(texts) => Command::Log(log_viewer::LogCommand::Open(texts)),
+    });
+}
+
+/// Reads files and sends the command for their names and texts. `to_command` may add warnings.
+fn read_and_open(
+    link: html::Scope<App>,
+    files: Vec<FileId>,
+    to_command: impl FnOnce(Vec<(String, String)>, &mut Vec<String>) -> Command + 'static,
+) {
     platform::read_texts(files, move |files| {
         let files = match files {
             Ok(files) => files,
@@ -71,10 +85,7 @@ fn open_text_files(link: html::Scope<App>, files: Vec<FileId>) {
             warnings.extend(decoded.notes.iter().map(|note| format!("{name}: {note}.")));
             texts.push((name, decoded.text));
         }
-        let command = match <[_; 1]>::try_from(texts) {
-            Ok([(name, text)]) => open_command_for_text(name, text),
-            Err(texts) => Command::Log(log_viewer::LogCommand::Open(texts)),
-        };
+        let command = to_command(texts, &mut warnings);
         link.send_message(Msg::Command(Command::WithWarnings(Box::new(command), warnings)));
     });
 }
@@ -83,6 +94,9 @@ fn open_text_files(link: html::Scope<App>, files: Vec<FileId>) {
 pub(crate) fn open(cx: &mut AppContext, files: Vec<FileId>) {
     let Some(&first) = files.first() else { return };
     let link = cx.link.clone();
+    if maelstrom::open_if_test(&link, &files) {
+        return;
+    }
     platform::read_chunk(first, 0.0, SNIFF_BYTES, move |head| {
         if head.is_some_and(|head| looks_like_trace(&head)) {
             link.send_message(Msg::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
@@ -96,6 +110,9 @@ pub(crate) fn drop_handler(cx: &AppContext) -> Callback<DragEvent> {
     let link = cx.link.clone();
     Callback::from(move |e: DragEvent| {
         e.prevent_default();
+        if let Some(entries) = e.data_transfer().and_then(|data| platform::dropped_with_folders(&data)) {
+            return maelstrom::open_folders(link.clone(), entries);
+        }
         let files = e.data_transfer().and_then(|data| data.files());
         let files: Vec<FileId> = files
             .iter()

@@ -19,6 +19,9 @@ enum ConsistencyDef {
     Sequential,
     Causal,
     TotalQueue,
+    SetFull,
+    Counter,
+    UniqueIds,
 }
 
 #[derive(Serialize, Deserialize)]

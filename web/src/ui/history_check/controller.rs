@@ -2,6 +2,7 @@
 
 use crate::model::history_check::{HistoryCheckModel, HistoryCheckStore, HistoryCommand};
 use crate::model::jobs::WorkerMessage;
+use crate::model::log_viewer::LogCommand;
 use crate::model::screen::Tool;
 use crate::platform::{self, WorkerHandle};
 use crate::ui::context::{AppContext, RestoredFile};
@@ -23,6 +24,14 @@ pub(crate) struct HistoryCheckController {
     worker: Option<WorkerHandle>,
 }
 
+/// Ends the link between a test's history and its diagram, because the log is closed or replaced.
+pub(crate) fn detach_from_log(cx: &AppContext) {
+    if cx.history_checker.read().has_diagram {
+        cx.history_checker.change(|checker| checker.has_diagram = false);
+        cx.save_opened_file(HISTORY_STORAGE_KEY, cx.history_checker.read().to_saved_file());
+    }
+}
+
 impl HistoryCheckController {
     pub(crate) fn new(state: HistoryCheckStore) -> HistoryCheckController {
         HistoryCheckController { state, worker: None }
@@ -33,8 +42,13 @@ impl HistoryCheckController {
     }
 
     pub(crate) fn handle(&mut self, cx: &mut AppContext, command: HistoryCommand) {
-        let changes_history =
-            matches!(command, HistoryCommand::CheckOpenRun | HistoryCommand::Open(..) | HistoryCommand::SetModel(_));
+        let changes_history = matches!(
+            command,
+            HistoryCommand::CheckOpenRun
+                | HistoryCommand::Open(..)
+                | HistoryCommand::OpenTest { .. }
+                | HistoryCommand::SetModel(_)
+        );
         match command {
             HistoryCommand::CheckOpenRun => {
                 cx.store.change(|s| s.simulate_ahead());
@@ -48,6 +62,20 @@ impl HistoryCheckController {
                 log_viewer::close(cx);
                 self.state.change(|checker| checker.open(name, text));
                 cx.open_tool(Some(Tool::History));
+            }
+            HistoryCommand::OpenTest { node_logs, history } => {
+                let has_diagram = !node_logs.is_empty();
+                if has_diagram {
+                    log_viewer::handle(cx, LogCommand::Open(node_logs));
+                } else {
+                    log_viewer::close(cx);
+                    cx.open_tool(Some(Tool::History));
+                }
+                self.state.change(|checker| checker.open_test(history, has_diagram));
+            }
+            HistoryCommand::ShowDiagram { shown } => {
+                log_viewer::set_shown(cx, shown);
+                return cx.open_tool((!shown).then_some(Tool::History));
             }
             HistoryCommand::SetModel(model) => self.state.change(|checker| checker.set_model(model)),
             HistoryCommand::ShowConsistency(consistency) => {
@@ -86,6 +114,10 @@ impl HistoryCheckController {
 
     /// Runs the pending check on the page, or in a worker if it is slow.
     fn run_check(&mut self, cx: &mut AppContext) {
+        // The result of an earlier history's worker must not become this one's verdict.
+        if self.state.read().worker_progress.is_none() {
+            self.worker = None;
+        }
         let deadline_ms = platform::now_ms() + MAIN_THREAD_BUDGET_MS;
         let job = self.state.change(|checker| checker.check_or_delegate(|| platform::now_ms() >= deadline_ms));
         if let Some(job) = job {

@@ -6,7 +6,7 @@ use crate::model::command::Command;
 use crate::model::history_check::{ConsistencyResult, HistoryCheckModel, HistoryCheckState, HistoryCommand};
 use crate::ui::controls::{Dropdown, close_dropdown, event_value, picked_files, select_option};
 use lightcone_core::base::format::pluralize;
-use lightcone_core::consistency::{self, Consistency, KNOSSOS_DIFFERENCES, Verdict};
+use lightcone_core::consistency::{self, Consistency, KNOSSOS_DIFFERENCES, Verdict, format_verdict};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -42,14 +42,16 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
             { render_header(&checker, lab_has_history, &props.on_command) }
             if let Some(error) = &checker.error { <p class="why bad" role="alert">{ error }</p> }
             { render_progress(&checker, &on_command) }
-            if checker.history.operations.is_empty() {
+            if checker.history.operations.is_empty() && checker.model.is_workload() {
+                { render_verdicts(&checker, &on_command) }
+            } else if checker.history.operations.is_empty() {
                 if checker.error.is_none() { <p class="empty">{ empty_text(lab_has_history && checker.file_name.is_none()) }</p> }
             } else {
                 { render_verdicts(&checker, &on_command) }
                 <HistoryChart checker={props.checker.clone()} canvas={props.canvas.clone()} dark={props.dark} {on_command} />
                 if checker.file_name.is_some() {
                     { for checker.history.notes.iter().map(|note| html! { <p class="says">{ format!("Note: {note}.") }</p> }) }
-                    if !matches!(checker.model, consistency::Model::Queue | consistency::Model::TotalQueue) { <p class="says">{ KNOSSOS_DIFFERENCES }</p> }
+                    if !checker.model.is_workload() && !matches!(checker.model, consistency::Model::Queue | consistency::Model::TotalQueue) { <p class="says">{ KNOSSOS_DIFFERENCES }</p> }
                 }
             }
         </div>
@@ -98,7 +100,8 @@ fn render_header(checker: &HistoryCheckState, lab_has_history: bool, on_command:
                         { for consistency::Model::ALL.map(|model| select_option(model.name(), model == checker.model, model_display_name(model))) }
                     </select>
                 </label>
-                if lab_has_history { <button onclick={on_history_command.reform(|_| HistoryCommand::CheckOpenRun)}>{ "Back to this run" }</button> }
+                if checker.has_diagram { <button onclick={on_history_command.reform(|_| HistoryCommand::ShowDiagram { shown: true })}>{ "Back to diagram" }</button> }
+                else if lab_has_history { <button onclick={on_history_command.reform(|_| HistoryCommand::CheckOpenRun)}>{ "Back to this run" }</button> }
             }
             <label class="button">{ "Open a history…" }<input type="file" class="sr" onchange={on_file} /></label>
             { render_paste_menu(&on_history_command) }
@@ -116,6 +119,10 @@ fn model_display_name(model: consistency::Model) -> &'static str {
         consistency::Model::Lock => "locks",
         consistency::Model::Queue => "a FIFO queue",
         consistency::Model::TotalQueue => "an unordered queue (total queue)",
+        consistency::Model::Broadcast => "a broadcast (Maelstrom)",
+        consistency::Model::Counter => "a counter (Maelstrom)",
+        consistency::Model::GSet => "a grow-only set (Maelstrom)",
+        consistency::Model::UniqueIds => "unique ids (Maelstrom)",
     }
 }
 
@@ -134,7 +141,7 @@ fn render_paste_menu(on_command: &Callback<HistoryCommand>) -> Html {
     };
     html! {
         <Dropdown text="Paste">
-            <p class="says">{ "Paste a Jepsen history (EDN, history.txt or log), JSON, or the output of " }<code>{ "lightcone run --history" }</code>{ ", with one line per call or return:" }</p>
+            <p class="says">{ "Paste a Jepsen or Maelstrom history (EDN, history.txt or log), JSON, or the output of " }<code>{ "lightcone run --history" }</code>{ ", with one line per call or return:" }</p>
             <textarea aria-label="History text" rows="8" spellcheck="false" defaultvalue={EXAMPLE_HISTORY} />
             <button class="make" {onclick}>{ "Check history" }</button>
         </Dropdown>
@@ -179,7 +186,11 @@ fn render_verdicts(checker: &HistoryCheckState, on_command: &Callback<HistoryCom
         let pressed = (consistency == checker.shown_consistency).to_string();
         html! {
             <button {class} aria-pressed={pressed} title={consistency.definition()} onclick={on_command.reform(move |_| HistoryCommand::ShowConsistency(consistency))}>
-                { consistency.adjective() }{ " " }<b>{ label }</b>
+                if let Some(worst) = checker.worst_result().filter(|_| consistency.is_workload()) {
+                    <b>{ format_verdict(worst) }</b>
+                } else {
+                    { consistency.adjective() }{ " " }<b>{ label }</b>
+                }
             </button>
         }
     };

@@ -11,6 +11,7 @@ use crate::ui::app::Msg;
 use crate::ui::context::AppContext;
 use crate::ui::diagram::SceneRef;
 use crate::ui::export::{self, PNG_SCALE};
+use crate::ui::history_check::{VerdictBar, detach_from_log};
 use crate::ui::open_files;
 use lightcone_core::diagram::svg;
 use lightcone_core::export::ExportFormat;
@@ -57,6 +58,9 @@ pub(crate) fn handle(cx: &mut AppContext, command: LogCommand) {
         | LogCommand::SetDelimiterRegex(_) => cx.log_viewer.regex_worker = None,
         _ => {}
     }
+    if matches!(command, LogCommand::Open(_) | LogCommand::Close) {
+        detach_from_log(cx);
+    }
     let should_save = command.changes_saved_state();
     let match_job = cx.log_viewer.state.change(|viewer| viewer.handle(command));
     if should_save {
@@ -73,11 +77,14 @@ pub(crate) fn handle(cx: &mut AppContext, command: LogCommand) {
 }
 
 pub(crate) fn close(cx: &mut AppContext) {
-    if cx.log_viewer.state.read().is_open {
-        cx.log_viewer.regex_worker = None;
-        cx.log_viewer.state.change(|viewer| viewer.handle(LogCommand::Close));
-        save_log_for_reload(cx);
+    if !cx.log_viewer.state.read().files.is_empty() {
+        handle(cx, LogCommand::Close);
     }
+}
+
+/// Hides the log without closing it, or shows it again.
+pub(crate) fn set_shown(cx: &AppContext, shown: bool) {
+    cx.log_viewer.state.change(|viewer| viewer.is_open = shown);
 }
 
 /// Stores the log for a reload, or removes it if none is open.
@@ -94,6 +101,9 @@ pub(crate) fn restore(cx: &mut AppContext) {
         Some(SavedLog::TooLong(name)) => cx.report_file_too_large(&name),
         None => {}
     }
+    if !cx.log_viewer.is_open() {
+        detach_from_log(cx);
+    }
 }
 
 /// The log page, which replaces the simulator while a log is open.
@@ -102,7 +112,9 @@ pub(crate) fn view(cx: &AppContext) -> Option<Html> {
     cx.log_viewer.state.read().is_open.then(|| {
         html! {
             <div class="page logs" ondragover={|e: DragEvent| e.prevent_default()} ondrop={open_files::drop_handler(cx)}>
-                <LogPage viewer={cx.log_viewer.state.model()} canvases={[cx.canvases.diagram.clone(), cx.canvases.compared.clone()]} scenes={cx.canvases.scenes()} on_command={on_command.clone()} />
+                <LogPage viewer={cx.log_viewer.state.model()} canvases={[cx.canvases.diagram.clone(), cx.canvases.compared.clone()]} scenes={cx.canvases.scenes()} on_command={on_command.clone()}>
+                    <VerdictBar checker={cx.history_checker.model()} on_command={on_command.clone()} />
+                </LogPage>
                 { cx.notices.view(&on_command) }
             </div>
         }

@@ -33,6 +33,8 @@ pub(crate) struct Props {
     pub canvases: [NodeRef; 2],
     pub scenes: [SceneRef; 2],
     pub on_command: Callback<Command>,
+    /// Shown below the header.
+    pub children: Html,
 }
 
 #[component]
@@ -43,6 +45,7 @@ pub(crate) fn LogPage(props: &Props) -> Html {
     html! {
         <>
             { render_header(&viewer, &props.on_command, &on_command) }
+            { props.children.clone() }
             if let Some(execution) = shown {
                 { render_toolbar(&viewer, &on_command) }
                 { render_cut_bar(&viewer, &on_command) }

@@ -1,0 +1,38 @@
+//! The verdict on a Maelstrom test, above the diagram of its messages.
+
+use crate::model::command::Command;
+use crate::model::history_check::{HistoryCheckModel, HistoryCommand};
+use lightcone_core::consistency::{Verdict, format_summary, format_verdict};
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub checker: HistoryCheckModel,
+    pub on_command: Callback<Command>,
+}
+
+#[component]
+pub(crate) fn VerdictBar(props: &Props) -> Html {
+    let checker = props.checker.get();
+    if !checker.has_diagram {
+        return html! {};
+    }
+    let worst = checker.worst_result();
+    let (verdict, evidence) = match (worst, &checker.error) {
+        (Some(worst), _) => (format_verdict(worst), format_summary(&checker.history, worst)),
+        (None, Some(error)) => ("not checked".into(), error.clone()),
+        (None, None) => ("checking…".into(), String::new()),
+    };
+    let class = match worst.map(|worst| worst.verdict) {
+        Some(Verdict::Yes) => "yes",
+        Some(Verdict::No) => "no",
+        _ => "open",
+    };
+    let show_history = props.on_command.reform(|_| Command::History(HistoryCommand::ShowDiagram { shown: false }));
+    html! {
+        <div class={classes!("test-verdict", class)}>
+            <p role="status"><b>{ format!("History: {verdict}") }</b>{ " " }{ evidence }</p>
+            if !checker.history.operations.is_empty() { <button onclick={show_history}>{ "Show history" }</button> }
+        </div>
+    }
+}
