@@ -137,12 +137,8 @@ fn guess_notes(log: &ParsedLog) -> Vec<String> {
         "no clocks, so the order across processes follows {} and is not causal; arrows are inferred from the text",
         execution.order.source()
     )];
-    let (used, others): (Vec<_>, Vec<_>) =
-        log.process_choices.iter().partition(|choice| log.process_rule.as_ref() == Some(&choice.rule));
-    if let Some(used) = used.first() {
-        let other = others.first().map(|other| format!("; --process {} would give {}", other.rule, other.examples));
-        notes.push(format!("the processes are {}{}", used.examples, other.unwrap_or_default()));
-    }
+    let used = log.process_choices.iter().find(|choice| log.process_rule.as_ref() == Some(&choice.rule));
+    notes.extend(used.map(|used| format!("took {} for the processes; --process chooses another word", used.examples)));
     notes
 }
 

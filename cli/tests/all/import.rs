@@ -143,9 +143,7 @@ fn a_log_without_clocks_says_what_was_guessed() {
     let output = lightcone(&["import", &log, "--band", "view", "-o", "-"]);
     let notes = stderr(&output);
     let summary = r#"{"hosts":3,"events":4,"happens_before_pairs":2,"concurrent_pairs":0,"undecided_pairs":4,"inferred_messages":1}"#;
-    for part in
-        ["follows the times and is not causal", "are S1, S2, S3; --process shard would give shard 7, shard 8", summary]
-    {
+    for part in ["follows the times and is not causal", "took S1, S2, S3 for the processes", summary] {
         assert!(notes.contains(part), "{notes}");
     }
     for part in ["S1 to S2 (inferred)", ">view 4<", "Dashed arrows are inferred"] {

@@ -3,6 +3,9 @@
 use super::clockless::EventOrder;
 use super::execution::{ClockKind, Execution, LogEvent};
 
+/// Up to this many events without clocks get a step each. In longer logs, consecutive events of different hosts share one.
+const SEQUENTIAL_EVENTS_MAX: usize = 20;
+
 /// An event's position in the diagram, and its incoming messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EventPlacement {
@@ -48,10 +51,11 @@ impl Execution {
 
     /// Assigns steps so that no event is to the left of an earlier one.
     fn assign_steps_in_order(&self, placements: &mut [EventPlacement]) {
-        let (mut last, mut previous) = (vec![0; self.hosts.len()], 1);
+        let (mut last, mut previous) = (vec![0; self.hosts.len()], 0_u32);
+        let shares_steps = self.clocks != ClockKind::Inferred || self.events.len() > SEQUENTIAL_EVENTS_MAX;
         for (n, event) in (0..).zip(&self.events) {
             let last = &mut last[event.host as usize];
-            *last = (*last).max(previous - 1);
+            *last = (*last).max(previous.saturating_sub(u32::from(shares_steps)));
             assign_step(placements, n, last);
             previous = *last;
         }

@@ -217,7 +217,7 @@ impl LogGeometry {
         for &n in &visible {
             self.draw_event(&mut painter, execution, &screen, n);
         }
-        bands.iter().for_each(|band| painter.label_band(band));
+        bands.iter().for_each(|band| bands::label_band(&mut painter, band));
         if viewport.step_px >= LABELLED_STEP_MIN_PX {
             visible.iter().for_each(|&n| self.label_event(&mut painter, execution, &screen, n));
         } else {

@@ -1,13 +1,17 @@
 //! The bands of a log: roles, terms or whatever word the user chose.
 
 use super::{LogGeometry, ScreenGeometry};
-use crate::painter::BandSpan;
+use crate::label_placer::FORBIDDEN;
+use crate::painter::{BandSpan, Painter, SMALL_FONT, TextStyle};
+use crate::theme::ColourRole;
 use lightcone_log_import::{Band, BandTone, Execution};
 use lightcone_trace::hints::{BandHint, Hue};
 use std::rc::Rc;
 
 /// How far a band starts before the mark of its first event.
 const LEAD_PX: f32 = 9.0;
+/// A band this wide has room for words, so a letter is not enough.
+const WIDE_PX: f32 = 110.0;
 
 impl LogGeometry {
     /// The visible parts of the bands.
@@ -23,13 +27,26 @@ impl LogGeometry {
             let (from, y) = (start(band), screen.lanes[host as usize]);
             let to = std::mem::replace(&mut ends[host as usize], from);
             if to > left && from < right && screen.clip.contains((left, y)) && !screen.is_collapsed(host) {
-                let hint = BandHint { wordings: band.wordings.clone(), hue: hue(band.tone), ..BandHint::default() };
                 let (from, to) = (from.max(left - lead_px), to.min(right + lead_px));
+                let mut wordings = band.wordings.clone();
+                wordings.pop_if(|last| to - from >= WIDE_PX && last.len() == 1 && band.wordings.len() > 1);
+                let hint = BandHint { wordings, hue: hue(band.tone), ..BandHint::default() };
                 spans.push(BandSpan { y, from, to, hint: Rc::new(hint), is_darker: false });
             }
         }
         spans.reverse();
         spans
+    }
+}
+
+/// Writes a band's words into it or, if a wide band is full of marks, beside it.
+pub(super) fn label_band(painter: &mut Painter, span: &BandSpan) {
+    let count = painter.scene.items.len();
+    painter.label_band(span);
+    if painter.scene.items.len() == count && span.to - span.from >= WIDE_PX {
+        let ink = if span.hint.hue == Hue::Grey { ColourRole::Muted } else { ColourRole::ink(span.hint.hue) };
+        let at = (span.from.max(painter.placer.bounds.x) + WIDE_PX / 2.0, span.y);
+        painter.write_beside(at, &span.hint.wordings[0], TextStyle::bold(SMALL_FONT, ink), FORBIDDEN);
     }
 }
 
