@@ -11,14 +11,17 @@ pub(super) struct RecordStats {
     /// The number of records of each kind.
     counts: [u64; RecordKind::ALL.len()],
     replies: Vec<String>,
+    deliveries: Vec<String>,
 }
 
 impl RecordStats {
     pub(super) fn add(&mut self, run: &Run, id: RecordId) {
         let kind = run.trace().record(id).kind;
         self.counts[kind as usize] += 1;
-        if kind == RecordKind::Reply {
-            self.replies.push(reply_json(run, id));
+        match kind {
+            RecordKind::Reply => self.replies.push(output_json(run, id)),
+            RecordKind::Deliver => self.deliveries.push(output_json(run, id)),
+            _ => {}
         }
     }
 }
@@ -51,6 +54,7 @@ pub(super) fn result_json(run: &Run, stats: &RecordStats) -> String {
         }),
     );
     o.raw("metrics", &metrics_json(run, stats)).list("replies", stats.replies.iter().map(String::as_str));
+    o.list("deliveries", stats.deliveries.iter().map(String::as_str));
     o.raw("state", &state_json(run)).end()
 }
 
@@ -74,7 +78,7 @@ fn metrics_json(run: &Run, stats: &RecordStats) -> String {
     o.end()
 }
 
-fn reply_json(run: &Run, id: u32) -> String {
+fn output_json(run: &Run, id: u32) -> String {
     let record = run.trace().record(id);
     let mut o = JsonObject::new();
     o.int("id", id).int("at_us", record.at_us).text("node", &run.names()[usize::from(record.node)]);
