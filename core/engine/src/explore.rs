@@ -87,6 +87,17 @@ fn searched_operations(spec: &'static LabSpec) -> Vec<&'static Operation> {
 /// Says which operations random runs request, if they leave some out.
 fn describe_searched_operations(spec: &'static LabSpec) -> Option<String> {
     let searched: Vec<&str> = searched_operations(spec).iter().map(|operation| operation.name).collect();
+    if spec.program.is_some_and(|program| program.takes_any_request() && program.requested_operations.is_none()) {
+        let requested = match searched[..] {
+            [] => "The search sends no local messages, because on_local_message names no type".into(),
+            _ => format!(
+                "The search sends {} in any order and guesses their fields, so an error may come from input that your \
+                 program never gets",
+                searched.join(", ")
+            ),
+        };
+        return Some(format!("{requested}. Add a scenario, and it uses the messages of that scenario instead."));
+    }
     let omitted: Vec<&str> = spec.operations.iter().map(|o| o.name).filter(|name| !searched.contains(name)).collect();
     let requested = match searched[..] {
         [] => "The search makes no requests, because the scenarios make none".into(),

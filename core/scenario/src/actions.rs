@@ -1,10 +1,10 @@
 //! Strict parsing of actions.
 
-use super::http;
+use super::{http, local_messages};
 use lightcone_base::json::{InputError, JsonValue, ObjectReader, quote};
 use lightcone_protocol::InvalidValue;
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_spec::{DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, Param, TIME_US_MAX, read_node};
+use lightcone_spec::{DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, TIME_US_MAX, read_node};
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction, Workload};
 
 /// Maximum number of requests in a workload.
@@ -96,11 +96,7 @@ pub fn read_action(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
             let due_in_us = inner.need("due_in_ms")?.millis(DELAY_US_MIN, TIME_US_MAX)?;
             Action::Timer { node, timer, due_in_us }
         }
-        "request" => {
-            let operation = cx.read_operation(&inner.need("op")?)?;
-            let node = cx.read_node_for(&inner.need("node")?, operation)?;
-            Action::Request(RequestAction { node, operation, args: read_args(&mut inner, operation.args, cx)? })
-        }
+        "request" => read_request(&mut inner, cx)?,
         "workload" => read_workload(&mut inner, cx)?,
         _ => {
             return inner_doc.error(
@@ -122,15 +118,17 @@ fn args_object<'a>(inner: &mut ObjectReader<'a>) -> Result<ObjectReader<'a>, Inp
     }
 }
 
-fn read_args(
-    inner: &mut ObjectReader<'_>,
-    params: &'static [Param],
-    cx: &ParseContext<'_>,
-) -> Result<Fields, InputError> {
-    let mut object = args_object(inner)?;
-    let fields = Fields::take(&mut object, params, cx.names, cx.roles)?;
+fn read_request(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
+    let name = inner.need("op")?;
+    let (listed, node, object) = (cx.read_operation(&name), inner.need("node"), args_object(inner));
+    let keys = object.as_ref().map(ObjectReader::keys).unwrap_or_default();
+    let role = node.iter().find_map(|node| cx.read_any_node(node).ok()).map(|node| cx.roles[usize::from(node)]);
+    let operation = local_messages::for_request(cx.spec, &name.string()?, &keys, role).map_or(listed, Ok)?;
+    let node = cx.read_node_for(&node?, operation)?;
+    let mut object = object?;
+    let args = Fields::take(&mut object, operation.args, cx.names, cx.roles)?;
     object.finish()?;
-    Ok(fields)
+    Ok(Action::Request(RequestAction { node, operation, args }))
 }
 
 fn read_groups(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Vec<Vec<NodeId>>, InputError> {
@@ -197,7 +195,10 @@ fn read_timer(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<&'static str
 }
 
 fn read_workload(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
-    let operation = cx.read_operation(&inner.need("op")?)?;
+    let (name, object) = (inner.need("op")?, args_object(inner));
+    let keys = object.as_ref().map(ObjectReader::keys).unwrap_or_default();
+    let unlisted = local_messages::with_added_arguments(cx.spec, &name.string()?, &keys);
+    let operation = unlisted.map_or_else(|| cx.read_operation(&name), Ok)?;
     let nodes_doc = inner.need("nodes")?;
     let mut nodes = Vec::new();
     for node in nodes_doc.list()? {
@@ -213,7 +214,7 @@ fn read_workload(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<
         (None, Some(rate)) => WORKLOAD_RATE_MAX.div_ceil(rate.int(1, WORKLOAD_RATE_MAX)?),
         _ => return Err(InputError::new(inner.path(), "exactly one of every_ms and rate must be given")),
     };
-    let mut object = args_object(inner)?;
+    let mut object = object?;
     // All arguments are optional here: missing ones are generated.
     let mut args = Fields::default();
     for param in operation.args {

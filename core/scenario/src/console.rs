@@ -147,10 +147,16 @@ fn translate_request<'a>(
     translator.path_columns.push(("$.request.args".into(), end));
     let mut inner = JsonObject::new();
     inner.text("node", node.text).raw("op", &to_json_string(name.text));
-    if let Some(operation) = cx.spec.operation(name.text) {
+    if let Some(operation) = find_operation(name.text, values, cx) {
         inner.raw("args", &translate_args(&mut translator, operation, values, "$.request.args", true)?.end());
     }
     Ok(translator.finish("request", inner))
+}
+
+/// A listed operation. If the lab takes any request, it also has the arguments that are named in `tokens`.
+fn find_operation(name: &str, tokens: &[Token<'_>], cx: &ParseContext<'_>) -> Option<&'static Operation> {
+    let keys: Vec<String> = tokens.iter().filter_map(|token| token.key.map(String::from)).collect();
+    crate::local_messages::with_added_arguments(cx.spec, name, &keys).or_else(|| cx.spec.operation(name))
 }
 
 /// The operations that a process accepts.
@@ -303,7 +309,12 @@ fn translate_command<'a>(
         inner.raw(key, value);
     }
     let operation = match command.positional_args {
-        [PositionalArg { arg_type: PositionalArgType::Operation, .. }] => cx.spec.operation(positional[0].text),
+        [PositionalArg { arg_type: PositionalArgType::Operation, .. }] => {
+            let is_own = |key: &str| command.named_args.iter().any(|own| own.name == key || own.json_key == key);
+            let others: Vec<Token<'a>> =
+                named.iter().filter(|t| !t.key.is_some_and(is_own)).copied().cloned().collect();
+            find_operation(positional[0].text, &others, cx)
+        }
         _ => None,
     };
     let (mut arguments, mut given_keys): (Vec<Token<'a>>, Vec<&'static str>) = (Vec::new(), Vec::new());

@@ -11,6 +11,7 @@ mod actions;
 mod compat;
 pub mod console;
 pub mod http;
+mod local_messages;
 mod setup;
 mod steps;
 mod suggest;

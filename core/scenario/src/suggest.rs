@@ -1,5 +1,6 @@
 //! Suggests values for arguments.
 
+use lightcone_base::json::Payload;
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_spec::{Operation, Param, ParamType, RequestTarget, Value, random_argument, to_form_text};
 use lightcone_trace::{Action, NO_NODE, PlannedAction};
@@ -16,11 +17,16 @@ pub(super) fn suggestions(machine: &dyn DynProtocol, operation: &Operation, para
         |number: u64| machine.random_argument(operation.name, param.name, number.wrapping_mul(GOLDEN_RATIO_MULTIPLIER));
     let target = RequestTarget { roles: machine.roles(), node: NO_NODE };
     let first = lab_value(0).or_else(|| random_argument(param, target, 0, 0));
-    let mut found: Vec<String> = first.iter().map(|value| to_form_text(param, value, machine.names())).collect();
+    let form_text = |value: &Value| match value {
+        // Without its quotes, the process name "0" would become a number.
+        Value::Json(payload) if Payload::from_json(&payload.display_text()).is_ok() => payload.json().to_string(),
+        _ => to_form_text(param, value, machine.names()),
+    };
+    let mut found: Vec<String> = first.iter().map(form_text).collect();
     for number in 1..=SAMPLE_COUNT {
         // One numeric suggestion is enough.
         let text = lab_value(number).filter(|value| !matches!(value, Value::Int(_)));
-        let text = text.map(|value| to_form_text(param, &value, machine.names()));
+        let text = text.map(|value| form_text(&value));
         found.extend(text.filter(|text| found.len() < SUGGESTIONS_MAX && !found.contains(text)));
     }
     if let Some((_, others)) = found.split_first_mut() {

@@ -38,9 +38,21 @@ impl std::fmt::Display for DisabledScenario {
 }
 
 impl Program {
+    /// The operation of a program that [takes any request](Program::takes_any_request), with the type and the data of a
+    /// local message as its arguments.
+    pub const ANY_REQUEST: &'static str = "local";
+
+    /// Whether its operations are only guesses, as for anysystem. Then a request may have any name and any arguments.
+    pub fn takes_any_request(&self) -> bool {
+        self.processes.is_some()
+    }
+
     /// Whether a search may invent requests for an operation.
     pub fn is_searched(&self, operation: &str) -> bool {
-        self.requested_operations.is_none_or(|requested| requested.contains(&operation))
+        match self.requested_operations {
+            Some(requested) => requested.contains(&operation),
+            None => !(self.takes_any_request() && operation == Program::ANY_REQUEST),
+        }
     }
 }
 

@@ -41,7 +41,7 @@ pub(crate) fn default_text(param: &Param) -> String {
 /// Converts input to JSON, quoting it unless it is JSON already.
 fn input_to_json(text: &str) -> String {
     let looks_like_json = text.starts_with(['{', '[', '"', '-']) || text.starts_with(|c: char| c.is_ascii_digit());
-    if looks_like_json && Payload::from_json(text).is_ok() { text.to_string() } else { quote(text) }
+    if text == "null" || (looks_like_json && Payload::from_json(text).is_ok()) { text.to_string() } else { quote(text) }
 }
 
 /// The arguments as JSON, omitting empty optional ones. With `omit_all_empty`, any empty argument is left to chance.
