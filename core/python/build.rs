@@ -6,10 +6,11 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 /// The modules that programs may import (see `runtime/_importer.py`), and those that they import in turn.
-const STDLIB_MODULES: &str = "__future__ _ast_unparse _collections_abc _weakrefset abc annotationlib ast bisect codecs \
-    collections collections._defaultdict contextlib copy copyreg dataclasses enum fractions functools graphlib heapq \
-    json json.decoder json.encoder json.scanner keyword numbers operator pprint random re re._casefix re._compiler \
-    re._constants re._parser reprlib string textwrap types typing weakref";
+const STDLIB_MODULES: &str = "__future__ _ast_unparse _collections_abc _pydatetime _weakrefset abc annotationlib ast \
+    base64 bisect codecs collections collections._defaultdict contextlib copy copyreg dataclasses datetime enum \
+    fractions functools graphlib heapq hmac json json.decoder json.encoder json.scanner keyword numbers operator pprint \
+    random re re._casefix re._compiler re._constants re._parser reprlib secrets statistics string textwrap types typing \
+    weakref";
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut table = String::new();

@@ -153,7 +153,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 
 fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Scene, Failure> {
     let is_summary = options.detail.map_or(options.preset.is_some(), |detail| detail == Detail::Summary);
-    let axis = options.axis.unwrap_or(if options.preset.is_some() || is_summary { Axis::Story } else { Axis::Time });
+    // The timers of anysystem take seconds, and its messages milliseconds.
+    let is_anysystem = run.scenario().lab.spec().program.is_some_and(|program| program.takes_any_request());
+    let is_compressed = options.preset.is_some() || is_summary || is_anysystem;
+    let axis = options.axis.unwrap_or(if is_compressed { Axis::Story } else { Axis::Time });
     let shows_steps = options.preset.is_some() || is_summary;
     if shows_steps {
         ResolvedSteps::of(run).problems.into_iter().for_each(warn);

@@ -93,10 +93,21 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         write_file(path, run.summary_table().ok_or_else(missing)?.csv().as_bytes())?;
     }
     print_result(&run, &stats, options, stream)?;
+    if let Some(advice) = advice_without_scenarios(&run) {
+        print_message(advice);
+    }
     let result = if run.violations().is_empty() { Ok(()) } else { Err(Failure::Violated) };
     // Exiting frees a million small allocations faster than dropping them.
     std::mem::forget(run);
     result
+}
+
+/// What to do next with homework for anysystem that has no scenario. The page shows the same text.
+fn advice_without_scenarios(run: &Run) -> Option<&'static str> {
+    let (scenario, spec) = (run.scenario(), run.scenario().lab.spec());
+    let program = spec.program.filter(|program| program.requested_operations.is_none() && program.tests.is_none())?;
+    let is_waiting = scenario.acts.is_empty() && program.takes_any_request();
+    spec.scenarios.first().filter(|_| is_waiting).map(|stand_in| stand_in.watch)
 }
 
 /// Plays the run to its end and writes the trace along the way.

@@ -14,6 +14,7 @@ mod interrupt;
 mod memory_trace;
 mod programming_task;
 mod programs;
+mod programs_data;
 mod released;
 mod render;
 mod run;

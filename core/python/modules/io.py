@@ -1,5 +1,5 @@
-"""What `pprint` needs of `io`. Programs cannot import it."""
+"""The streams of `io` that need no files."""
 
-from _io import StringIO
+from _io import BytesIO, StringIO
 
-__all__ = ["StringIO"]
+__all__ = ["BytesIO", "StringIO"]

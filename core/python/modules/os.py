@@ -1,4 +1,4 @@
-"""What `random` and `contextlib` need of `os`. Programs cannot import it."""
+"""What `random`, `secrets` and `contextlib` need of `os`. Programs cannot import it."""
 
 import _native
 

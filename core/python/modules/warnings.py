@@ -1,7 +1,7 @@
-"""Ignores the library's warnings, since a simulation has nowhere to show them."""
+"""Ignores warnings, since a simulation has nowhere to show them."""
 
 
 def warn(*args: object, **options: object) -> None: ...
 
 
-_deprecated = warn
+_deprecated = filterwarnings = simplefilter = warn

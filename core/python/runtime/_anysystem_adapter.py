@@ -5,49 +5,30 @@ import re
 from typing import Any
 
 import _native
-from _loader import parameters
+from _anysystem_processes import constructor_parameters, guess_processes
+from _anysystem_source import Source, example_values, local_messages
+from _errors import at_line
+from _scenarios import local_operation, local_parameter
 from anysystem import Context, Message
 
 QUOTED = r"""["']([\w-]+)["']"""
-
-
-def constructor_parameters(kind: Any) -> list[dict[str, Any]]:
-    return parameters(kind.__init__) if hasattr(kind.__init__, "__code__") else []
-
-
-def guess_processes(classes: list[type], given_names: list[str] | None = None) -> list[dict[str, Any]]:
-    """Three processes of a single class, or one of each class, with arguments that fit the parameters' names."""
-    classes = [kind for kind in classes if not any(kind in other.__mro__[1:] for other in classes)]
-    names = [re.sub(r".*[a-z](?=[A-Z])", "", kind.__name__).lower() for kind in classes]
-    if len(classes) == 1:
-        names = given_names or ["0", "1", "2"]
-        classes = classes * len(names)
-    elif len(set(names)) < len(names):
-        names = [kind.__name__ for kind in classes]
-
-    def argument(me: int, position: int, parameter: str) -> Any:
-        named = [name for name in names[me + 1 :] + names[:me] if parameter.split("_")[0] in name.lower()]
-        if parameter.endswith(("count", "size")) or parameter.startswith(("num", "n_")):
-            return len(names)
-        if parameter.endswith("s"):
-            return names
-        if position == 0:
-            return names[me]
-        return named[0] if named else names[me - 1] if parameter.endswith("id") else 1
-
-    processes = []
-    for me, kind in enumerate(classes):
-        required = [p["name"] for p in constructor_parameters(kind) if p["default"] is None]
-        args = [argument(me, position, parameter) for position, parameter in enumerate(required)]
-        processes.append({"name": names[me], "class": kind.__name__, "args": args})
-    return processes
+SIGNATURES = {
+    "on_start": ("self", "ctx"),
+    "on_local_message": ("self", "msg", "ctx"),
+    "on_message": ("self", "msg", "sender", "ctx"),
+    "on_timer": ("self", "timer_name", "ctx"),
+}
+HAS_VARARGS = 4
+# How long a run with timers lasts after the last action, unless a timer would expire more often than the limit.
+USUAL_SECONDS, EXPIRIES_MAX = 30, 500
+SECONDS_MAX = 3600
 
 
 class AnysystemAdapter:
     """The processes of such a program, and the mapping of inputs to its three handlers."""
 
-    def __init__(self, source: str, classes: list[type], processes: Any) -> None:
-        self.source = source
+    def __init__(self, source: str, classes: list[type], processes: Any, names: dict[str, Any]) -> None:
+        self.source, self.names = source, names
         self.classes = {kind.__name__: kind for kind in classes}
         self.processes = guess_processes(classes) if processes is None else processes
         if not isinstance(self.processes, list) or not all(map(is_process, self.processes)):
@@ -57,45 +38,74 @@ class AnysystemAdapter:
                 known = ", ".join(self.classes)
                 raise NameError(f"setup.processes names the class {process['class']!r}, but the program has {known}")
         self.members = [(p["name"], p["class"], self.classes[p["class"]]) for p in self.processes]
+        self.length_ms = 1000
 
     def start(self, process: Any, node: int) -> None:
-        process.__init__(*copy.deepcopy(self.processes[node].get("args", ())))
-        process.on_start(Context())
+        args = copy.deepcopy(self.processes[node].get("args", []))
+        count = process.__init__.__code__.co_argcount - 1 if hasattr(process.__init__, "__code__") else 0
+        keyword_only = [parameter["name"] for parameter in constructor_parameters(type(process))][count:]
+        named = dict(zip(keyword_only, args[count:], strict=False))
+        process.__init__(*args[: len(args) - len(named)], **named)
+        checked_handler(process, "on_start")(Context())
 
-    def bind(self, process: Any, prefix: str, name: str, sender: str | None, fields: Any) -> tuple[Any, ...]:
+    def bind(self, process: Any, prefix: str, name: str, sender: str | None, data: Any) -> tuple[Any, ...]:
         """The method for an input, followed by its arguments."""
         if prefix == "on_":
-            return process.on_message, Message(name, fields), sender, Context()
+            return checked_handler(process, "on_message"), Message(name, data), sender, Context()
         if prefix == "after_":
-            return process.on_timer, name, Context()
-        message = Message(fields["type"], fields.get("data") or {}) if name == "local" else Message(name, fields)
-        return process.on_local_message, message, Context()
+            return checked_handler(process, "on_timer"), name, Context()
+        if name == "local" and "type" in data:
+            name, value = data.pop("type"), data.pop("data", None)
+            data = data if value is None else value | data if isinstance(value, dict) else value
+        return checked_handler(process, "on_local_message"), Message(name, data), Context()
 
-    def quoted_names_after(self, pattern: str, text: str | None = None) -> list[str]:
-        return list(dict.fromkeys(re.findall(pattern + QUOTED, self.source if text is None else text)))
+    def quoted_names_after(self, pattern: str) -> list[str]:
+        return list(dict.fromkeys(re.findall(pattern + QUOTED, self.source)))
 
     def interface(self) -> tuple[dict[str, Any], list[str], dict[str, str]]:
-        """One operation for each local message type that the source mentions, and `local` for any other."""
-        operations: dict[str, Any] = {}
-
-        def add(name: str, description: str, fields: list[tuple[str, str | None, list[str]]]) -> Any:
-            listed = [{"name": field, "default": default, "examples": examples} for field, default, examples in fields]
-            return operations.setdefault(name, {"name": name, "says": description, "roles": [], "parameters": listed})
-
-        field = r"\b(?:msg|message)(?:\[|\.get\()"
-        for role, kind in {role: kind for _, role, kind in self.members}.items():
-            handler: Any = vars(next(k for k in kind.__mro__ if "on_local_message" in vars(k)))["on_local_message"]
-            rest = self.source.split("\n")[handler.__code__.co_firstlineno :]
-            body = re.split(r"\n\s*def ", "\n".join(rest))[0] if handler.__module__ == "program" else ""
-            keys = self.quoted_names_after(field, body) or self.quoted_names_after(field)
-            for name in self.quoted_names_after(r"(?:\.type\s*==|\bcase)\s*", body):
-                fields: Any = [(key, "null", ['"a"', '"b"']) for key in keys]
-                add(name, f"Sends the local message {name}.", fields)["roles"].append(role)
-        data = _native.to_json(dict.fromkeys(self.quoted_names_after(field), "a"))
-        types = [_native.to_json(name) for name in operations or ["MESSAGE"]]
-        add("local", "Sends any local message.", [("type", None, types), ("data", "null", [data])])
+        """One operation for each type of local message that the source shows, and `local` for any other."""
+        try:
+            source = Source(self.source, self.names)
+            self.length_ms = length_ms(source.delays())
+            operations = self.guess_operations(source)
+        except Exception:  # A program must run even if its source defeats the guesses, as by deep nesting.
+            operations = {}
+        first = next(iter(operations.values()), local_operation("MESSAGE", []))
+        data = ",".join(f"{_native.to_json(field['name'])}:{field['guesses'][0]}" for field in first["parameters"])
+        parameters = [local_parameter("type", False, [first["name"]]), local_parameter("data", False, [])]
+        parameters[1]["guesses"] = ["{" + data + "}"]
+        operations["local"] = local_operation("local", parameters)
+        operations["local"].update(says="Sends any local message.", is_catch_all=True)
         timers = dict.fromkeys(self.quoted_names_after(r"set_timer(?:_once)?\(\s*"), "")
         return operations, self.quoted_names_after(r"Message\(\s*"), timers
+
+    def guess_operations(self, source: Source) -> dict[str, Any]:
+        operations: dict[str, Any] = {}
+        uses, names = source.uses(), [name for name, _, _ in self.members]
+        classes = {role: kind for _, role, kind in self.members}
+        for role, kind in classes.items():
+            for name, fields in local_messages(source, kind, list(classes.values())).items():
+                operation = operations.setdefault(name, local_operation(name, []))
+                operation["roles"].append(role)
+                known = [field["name"] for field in operation["parameters"]]
+                for field in (field for field in fields if field not in known):
+                    values = example_values(field, uses.get(field), names)
+                    operation["parameters"].append(local_parameter(field, fields[field], values))
+        operations.pop("local", None)
+        return operations
+
+    def next_step(self, operations: dict[str, Any]) -> str:
+        """What to do with a file without scenarios."""
+        operation = next((known for known in operations.values() if known["name"] != "local"), None)
+        operation = operation or local_operation("MESSAGE", [])
+        process = next(name for name, role, _ in self.members if role in operation["roles"] or not operation["roles"])
+        fields = [field for field in operation["parameters"] if field["name"].isidentifier()]
+        arguments = [_native.to_json(process), _native.to_json(operation["name"])]
+        arguments += [f"{field['name']}={field['guesses'][0].replace('null', 'None')}" for field in fields]
+        return (
+            "This file has no scenario, so no process gets a local message. Send one under Requests in the page, or "
+            f"add a scenario to the end of the file: def scenario_first(): at(10, {', '.join(arguments)})"
+        )
 
     def describe(self) -> dict[str, Any]:
         classes = [(name, [p["name"] for p in constructor_parameters(kind)]) for name, kind in self.classes.items()]
@@ -108,3 +118,22 @@ def is_process(entry: Any) -> bool:
         and {"name", "class"} <= set(entry) <= {"name", "class", "args"}
         and isinstance(entry.get("args", []), list)
     )
+
+
+def length_ms(delays: list[float | None]) -> int:
+    """Enough for the longest timer to expire three times."""
+    if not delays:
+        return 1000
+    known = [delay for delay in delays if delay]
+    usual = min([USUAL_SECONDS, *(EXPIRIES_MAX * delay for delay in known if delay > 0 and None not in delays)])
+    return round(1000 * min(max(1, usual, 3 * max(known, default=0) + 1), SECONDS_MAX))
+
+
+def checked_handler(process: Any, name: str) -> Any:
+    """Python's own error for a wrong number of parameters would not say which ones anysystem passes."""
+    handler, wanted = getattr(process, name), SIGNATURES[name]
+    code = handler.__func__.__code__ if hasattr(getattr(handler, "__func__", None), "__code__") else None
+    if code and not code.co_flags & HAS_VARARGS:
+        if not code.co_argcount - len(handler.__defaults__ or ()) <= len(wanted) <= code.co_argcount:
+            raise at_line(TypeError(f"{name}() must have the parameters ({', '.join(wanted)})"), code.co_firstlineno)
+    return handler

@@ -11,12 +11,13 @@ TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
 if TYPE_CHECKING:
     from typing import Any
 
-COUNTED_RANGE = 1_000_000
+# Values of these modules are equal if they print alike.
+VALUE_MODULES = ("datetime", "_pydatetime")
 
 
 def choose(items: Any) -> Any:
     """One of the items, picked by the engine."""
-    items = list(items)
+    items = items if isinstance(items, range) else list(items)
     if not items:
         raise IndexError("choose() needs at least one item")
     return items[_native.random_bits() % len(items)]
@@ -45,6 +46,8 @@ def stable_hash(value: Any) -> int:
         return own
     elif isinstance(value, str | bytes | range | complex) or hasattr(value, "_name_"):
         data = repr(value)
+    elif type(value).__module__ in VALUE_MODULES:
+        data = repr(value.timestamp() if hasattr(value, "timestamp") else value)
     elif hasattr(value, "__dataclass_fields__") and type(value).__hash__ is not object.__hash__ and not callable(value):
         fields = sys.modules["dataclasses"].fields(value)
         return stable_hash(tuple(getattr(value, f.name) for f in fields if (f.compare if f.hash is None else f.hash)))
@@ -73,26 +76,33 @@ class Counted:
         return next(self.items)
 
 
-class LongRange:
-    """A range whose iteration counts as steps."""
+class CountedRange:
+    """Like `Counted`, for a long range. A process can keep it."""
 
     def __init__(self, numbers: range) -> None:
-        self.numbers = numbers
+        self.next, self.step, self.left = numbers.start, numbers.step, unlimited_length(numbers)
 
-    def __iter__(self) -> Counted:
-        return Counted(self.numbers)
+    def __iter__(self) -> CountedRange:
+        return self
 
-    def __contains__(self, value: object) -> bool:
-        return isinstance(value, int) and value in self.numbers
+    def __next__(self) -> int:
+        _native.step()
+        if not self.left:
+            raise StopIteration
+        value, self.next, self.left = self.next, self.next + self.step, self.left - 1
+        return value
 
-    def __getitem__(self, index: Any) -> Any:
-        return limited_range(self.numbers[index])
+
+def unlimited_length(numbers: range) -> int:
+    return max(0, -((numbers.start - numbers.stop) // numbers.step))
 
 
-def limited_range(value: Any) -> Any:
-    """Wraps the result of every call of `range`."""
-    is_long = type(value) is range and (value.stop - value.start) // value.step > COUNTED_RANGE
-    return LongRange(value) if is_long else value
+def range_length(numbers: range) -> int:
+    """As on a 64-bit machine."""
+    length = unlimited_length(numbers)
+    if length >= 2**63:
+        raise OverflowError("Python int too large to convert to C ssize_t")
+    return length
 
 
 def limited_pow(base: Any, exp: Any, mod: Any = None) -> Any:
@@ -111,6 +121,7 @@ def evaluator(names: dict[str, Any], is_expression: bool) -> Any:
         code = _native.compile_snippet(source.strip() if is_expression else source, is_expression)
         return eval(code, globals, locals)
 
+    evaluate.__qualname__ = "eval" if is_expression else "exec"
     return evaluate
 
 
@@ -132,7 +143,6 @@ def names() -> dict[str, Any]:
     result.update(
         __line__=_native.note_line,
         __state__=_native.report_state,
-        __range__=limited_range,
         __import__=_importer.program_import,
         choose=choose,
         chance=chance,
@@ -158,3 +168,5 @@ class Output:
 
 
 sys.stdout = Output()
+# A TypeError about the arguments names the function.
+record.__qualname__, stable_hash.__qualname__, limited_pow.__qualname__ = "print", "hash", "pow"

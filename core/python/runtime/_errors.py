@@ -17,6 +17,14 @@ NAME_HINTS = {
     "sleep": "use timer() to do something later",
     "compile": "pass the text to eval() or exec() instead",
 }
+ANYSYSTEM_ADVICE = {
+    "use timer()": "use ctx.set_timer()",
+    "use send()": "use ctx.send()",
+    "use self.disk to store data": "keep data in attributes of self",
+    "so use self.disk": "so keep data in attributes of self",
+    "add a parameter to an operation": "handle a local message",
+    "; a handler's parameters are self, sender and the fields of the message": "",
+}
 
 
 def at_line(error: BaseException, line: int | None) -> BaseException:
@@ -41,6 +49,12 @@ def name_hint(name: str, frame: Any) -> str:
     return suggestion(name, [*frame.f_locals, *frame.f_globals, *frame.f_builtins])
 
 
+def without_self(message: str) -> str:
+    """Programs call a scenario's methods as functions, so Python's counts of arguments are one too high."""
+    is_count = " positional argument" in message and " takes " in message
+    return " ".join(str(int(word) - 1) if is_count and word.isdigit() else word for word in message.split(" "))
+
+
 def explain(error: Any, line: int) -> tuple[int, str]:
     """The innermost line of the program in the traceback, or else `line`, and the error's message."""
     frame, entry = None, error.__traceback__
@@ -59,6 +73,11 @@ def explain(error: Any, line: int) -> tuple[int, str]:
         message += "; a handler's parameters are self, sender and the fields of the message"
     elif isinstance(error, RecursionError) and message.startswith("maximum"):
         message = "maximum recursion depth exceeded"
+    elif isinstance(error, TypeError) and message.startswith("Scenario."):
+        message = without_self(message.removeprefix("Scenario."))
+    if frame and any(hasattr(value, "_anysystem_") for value in frame.f_globals.values()):
+        for advice, replacement in ANYSYSTEM_ADVICE.items():
+            message = message.replace(advice, replacement)
     kind = type(error).__name__
     return getattr(error, "program_line", None) or line, f"{kind}: {message}" if message else kind
 

@@ -11,21 +11,22 @@ if TYPE_CHECKING:
     from typing import Any
 
 AVAILABLE = (
-    "abc anysystem bisect collections contextlib copy dataclasses dslabmp enum fractions functools graphlib hashlib "
-    "heapq itertools json logging math numbers operator pprint random re string sys textwrap time types typing uuid"
-)
+    "abc anysystem array ast base64 binascii bisect collections contextlib copy dataclasses datetime dslabmp enum "
+    "fractions functools gc graphlib hashlib heapq hmac io itertools json logging math numbers operator pprint queue "
+    "random re secrets statistics string struct sys textwrap threading time traceback types typing uuid warnings zlib"
+).split()
+# Lightcone has only the parts of these that make sense in a simulation.
+PARTIAL = "binascii gc io logging sys threading time traceback warnings zlib".split()
 # Programs get these in place of the modules that the library uses.
-REPLACED = {"dslabmp": "anysystem", "itertools": "_program_itertools", "sys": "_program_sys"}
+REPLACED = {"dslabmp": "anysystem"} | {name: f"_program_{name}" for name in ("gc", "itertools", "sys", "threading")}
 WORKAROUNDS = {
-    "asyncio threading multiprocessing concurrent sched": "use timer() to do something later",
+    "asyncio threading multiprocessing concurrent sched signal": "use timer() to do something later",
     "socket http urllib requests": "use send() to reach other processes",
     "os pathlib io shutil tempfile sqlite3": "use self.disk to store data",
-    "datetime": "use now() for the time",
-    "warnings traceback": "use print()",
+    "traceback": "use print()",
     "lightcone": "write 'from lightcone import *' instead",
-    "queue": "use collections.deque or heapq",
     "pickle": "use copy.deepcopy or json",
-    "secrets": "use random",
+    "decimal": "use fractions",
 }
 PACKAGES = ("collections", "json", "re")
 ModuleSpec = sys.modules["_frozen_importlib"].ModuleSpec
@@ -65,17 +66,42 @@ def checked_import(name: str, globals: Any = None, locals: Any = None, fromlist:
     """Replaces `__import__`. Only library modules have a `__spec__`."""
     if globals is None or globals.get("__spec__") or name in ("copyreg", "__future__"):
         return untimed_import(name, globals, locals, fromlist, level)
-    return program_import(name, fromlist=fromlist)
+    return program_import(name, globals, fromlist=fromlist)
+
+
+def missing_message(name: str, is_module: bool) -> str:
+    top = name.partition(".")[0]
+    hints = [hint for names, hint in WORKAROUNDS.items() if top in names.split()]
+    if not is_module:
+        return "; ".join([f"{name} is not available in the simulation", *hints])
+    hint = hints[0] if hints else "copy what you need into this file"
+    return f"No module named {top!r} in the simulation; {hint}"
 
 
 def program_import(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
-    """Imports a module for a program."""
-    top = name.partition(".")[0]
-    if top not in AVAILABLE.split():
-        hints = [hint for names, hint in WORKAROUNDS.items() if top in names.split()]
-        hint = hints[0] if hints else "copy what you need into this file, or use " + AVAILABLE.replace(" ", ", ")
-        raise ModuleNotFoundError(f"No module named {top!r} in the simulation; {hint}")
-    return untimed_import(REPLACED.get(name, name), None, None, fromlist)
+    """Imports a module for a program. What cannot be imported is an error only when it is used."""
+    top, wanted = name.partition(".")[0], list(fromlist or ())
+    is_submodule = top in PARTIAL and name != top
+    if top in AVAILABLE and not is_submodule:
+        module = untimed_import(REPLACED.get(name, name), None, None, fromlist)
+        missing = [part for part in wanted if top in PARTIAL and part != "*" and not hasattr(module, part)]
+        if not missing:
+            return module
+        parts = {part: getattr(module, part) for part in wanted if part not in missing}
+        messages = {part: missing_message(f"{name}.{part}", is_module=False) for part in missing}
+    elif is_submodule and not wanted:
+        return program_import(top)
+    else:
+        message = missing_message(name, is_module=not is_submodule)
+        parts, messages = {}, dict.fromkeys(wanted, message)
+    # Code under `try` expects an ImportError. After `from helpers import *`, a NameError would hide the cause.
+    is_expected = globals is None or name in globals["__builtins__"].get("__optional_modules__", ())
+    if is_expected or ("*" in wanted and top not in sys.stdlib_module_names):
+        raise ModuleNotFoundError(next(iter(messages.values())) if messages else message)
+    unavailable = untimed_import("_unavailable").Unavailable
+    if wanted:
+        return type(sys.implementation)(**parts, **{part: unavailable(part, messages[part]) for part in messages})
+    return unavailable(name, message)
 
 
 sys.meta_path.insert(0, Finder())

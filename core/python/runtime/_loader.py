@@ -69,6 +69,7 @@ class Program:
         self.source, self.argument, self.facts = source, argument, facts
         self.builtins = _builtins.names()
         self.builtins.update(broken=self.broken, __processes__=self.choose_processes)
+        self.builtins["__optional_modules__"] = facts["optional_modules"]
         if is_traced:
             from _tracer import Tracer
 
@@ -120,6 +121,9 @@ class Program:
         """A module-level list of strings, or a dict with strings as keys."""
         value = self.globals.get(name, kind())
         if not isinstance(value, kind) or not all(isinstance(key, str) for key in value):
+            if self.anysystem_classes():
+                # Homework was not written for Lightcone, so the name means something else there.
+                return kind()
             raise self.wrong(name, f"must be a {kind.__name__} such as {example}")
         return kind(value)
 
@@ -136,7 +140,7 @@ class Program:
         if classes:
             from _anysystem_adapter import AnysystemAdapter
 
-            return AnysystemAdapter(self.source, classes, processes)
+            return AnysystemAdapter(self.source, classes, processes, self.globals)
         if processes is not None:
             raise ValueError("setup.processes is only for anysystem programs; set PROCESSES in the program instead")
         return None
@@ -262,10 +266,12 @@ class Program:
             function()
         self.close_scenario()
         last_ms = max((act.get("at_ms", 0) for act in scenario.file["acts"]), default=0)
-        scenario.file.setdefault("until_ms", 1000 if last_ms < 1000 else round(last_ms + 1000, 3))
+        length_ms = self.anysystem.length_ms if self.anysystem else 1000
+        is_short = last_ms < 1000 and length_ms == 1000
+        scenario.file.setdefault("until_ms", 1000 if is_short else round(last_ms + length_ms, 3))
         return {
             "id": name,
-            "says": summary(function) if function else "",
+            "says": summary(function) if function else self.anysystem.next_step(operations) if self.anysystem else "",
             "line": line,
             "lines": scenario.lines,
             "file": [(key, _native.to_json(value)) for key, value in scenario.file.items()],
@@ -324,6 +330,9 @@ class Program:
     def faults_and_history(self) -> dict[str, Any]:
         # Programs may already use these names for something else, such as the number of tolerated faults.
         faults, history = self.globals.get("FAULTS"), self.globals.get("HISTORY")
+        if self.anysystem:
+            faults = faults if isinstance(faults, list) and all(fault in FAULTS for fault in faults) else None
+            history = history if history in HISTORIES else None
         if isinstance(faults, list) and any(fault not in FAULTS for fault in faults):
             raise self.wrong("FAULTS", "can only contain " + ", ".join(FAULTS))
         if isinstance(history, str) and history not in HISTORIES:

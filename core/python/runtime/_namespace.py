@@ -11,6 +11,7 @@ if TYPE_CHECKING:
 
 UNSET = object()
 DATA_MODULES = ("program", "collections", "anysystem", "random", "types", "hashlib", "logging")
+DATA_MODULES += ("array", "hmac", "queue", "_program_threading")
 CUSTOM_COPY = ("__slots__", "__reduce__", "__reduce_ex__", "__getstate__", "__setstate__")
 
 

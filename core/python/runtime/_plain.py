@@ -4,6 +4,9 @@ TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
 if TYPE_CHECKING:
     from typing import Any
 
+# A shorter range becomes a list, so that a rule can compare it with one.
+RANGE_ITEMS_MAX = 100_000
+
 
 def take_apart(value: Any) -> tuple[Any, ...]:
     """A tag and the arguments of its entry in `STAND_INS`."""
@@ -19,6 +22,8 @@ def take_apart(value: Any) -> tuple[Any, ...]:
         return "same", dict(value)
     if isinstance(value, tuple):
         return "tuple", list(value), list(getattr(value, "_fields", ()))
+    if isinstance(value, range) and len(value) > RANGE_ITEMS_MAX:
+        return "range", hex(value.start), hex(value.stop), hex(value.step)
     if isinstance(value, list | range) or type(value).__name__ == "deque":
         return "same", list(value)
     if isinstance(value, str | float):
@@ -75,6 +80,7 @@ STAND_INS: dict[str, Any] = {
     "set": set,
     "frozenset": frozenset,
     "int": lambda digits: int(digits, 16),
+    "range": lambda *bounds: range(*(int(digits, 16) for digits in bounds)),
     "bytes": bytes,
     "same": lambda value: value,
     "tuple": NamedTuple,

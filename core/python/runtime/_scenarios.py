@@ -21,6 +21,7 @@ class Scenario:
     def __init__(self, operations: dict[str, Any], network: dict[str, Any], is_own: bool, on_configure: Any) -> None:
         """`is_own` is false if the operations are those of another file."""
         self.operations, self.is_own, self.on_configure = operations, is_own, on_configure
+        self.takes_any_request = any(operation.get("is_catch_all") for operation in operations.values())
         self.file: dict[str, Any] = {"network": dict(network), "acts": []}
         self.lines: list[int] = []
         self.settings: dict[str, Any] = {}
@@ -43,6 +44,8 @@ class Scenario:
         return {"after_event": number}
 
     def at(self, ms: Any, process: Any, operation: str, /, *values: Any, **named: Any) -> None:
+        if self.takes_any_request:
+            self.learn(operation, values, named)
         parameters = self.operations[operation]["parameters"] if operation in self.operations else None
         if parameters is not None and len(values) > len(parameters):
             if self.is_own:
@@ -56,7 +59,18 @@ class Scenario:
         for node in as_list(process):
             self.act(ms, {"request": {"node": node, "op": operation, "args": args}})
 
+    def learn(self, name: str, values: tuple[Any, ...], fields: dict[str, Any]) -> None:
+        """Adds a local message of anysystem to the guessed operations, so that the page and searches offer it."""
+        operation = self.operations.setdefault(name, local_operation(name, []))
+        parameters = operation["parameters"]
+        if len(values) > len(parameters) and self.is_own:
+            raise TypeError(f'at() needs the names of the fields, as in at(10, process, {name!r}, key="a")')
+        added = [field for field in fields if all(field != parameter["name"] for parameter in parameters)]
+        parameters += [local_parameter(field, False, [fields[field]]) for field in added]
+
     def workload(self, ms: Any, processes: Any, operation: str, /, count: int, every_ms: float, **args: Any) -> None:
+        if self.takes_any_request:
+            self.learn(operation, (), args)
         load = {"op": operation, "nodes": as_list(processes), "count": count, "every_ms": every_ms, "args": args}
         self.act(ms, {"workload": load})
 
@@ -149,6 +163,15 @@ class Scenario:
         if len(text) > STEP_CHARS_MAX or len(self.steps) == STEPS_MAX:
             raise ValueError(f"a scenario can have {STEPS_MAX} steps of up to {STEP_CHARS_MAX} characters")
         self.steps.append({"event": f"{process} at {round(ms, 3)} ms".strip(), "says": " ".join(text.split())})
+
+
+def local_operation(name: str, parameters: list[dict[str, Any]]) -> dict[str, Any]:
+    return {"name": name, "says": f"Sends the local message {name}.", "roles": [], "parameters": parameters}
+
+
+def local_parameter(name: str, is_optional: bool, guesses: list[Any]) -> dict[str, Any]:
+    listed = [_native.to_json(value) for value in guesses]
+    return {"name": name, "default": "null" if is_optional else None, "examples": [], "guesses": listed}
 
 
 def as_list(processes: Any) -> list[Any]:

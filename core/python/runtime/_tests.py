@@ -64,7 +64,7 @@ class TestedProgram(Program):
         if is_anysystem_list(wanted) and not classes:
             raise at_line(TypeError("the tests need a program for anysystem"), 1)
         if classes and not is_anysystem_list(wanted):
-            from _anysystem_adapter import guess_processes
+            from _anysystem_processes import guess_processes
 
             wanted = guess_processes(classes, [name for name, _ in self.argument["roles"]])
         return super().find_anysystem_adapter(wanted) if classes else None

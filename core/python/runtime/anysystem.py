@@ -5,14 +5,16 @@ from typing import Any
 
 import _native
 
-__all__ = ["JSON", "Context", "Message", "Process"]
+__all__ = ["JSON", "Context", "Message", "Process", "StateMember"]
 JSON = Any
+# As in `src/api.rs`. anysystem itself allows 50.
+NAME_CHARS_MAX = 100
 
 
 class Message:
-    """A type and a dict of fields. Programs often read `_type` and `_data` directly."""
+    """A type and any JSON value, usually a dict. Programs often read `_type` and `_data` directly."""
 
-    def __init__(self, message_type: str, data: dict[str, Any]) -> None:
+    def __init__(self, message_type: str, data: Any) -> None:
         self._type, self._data = message_type, data
 
     type = property(lambda self: self._type)
@@ -49,26 +51,67 @@ def as_json(value: Any) -> Any:
     return value if type(value) in (str, int, float, bool) else json.loads(json.dumps(value))
 
 
+def check_name(function: str, what: str, name: object) -> None:
+    if not isinstance(name, str):
+        raise TypeError(f"ctx.{function}() needs a string as the {what}, not {name!r}")
+    if len(name) > NAME_CHARS_MAX:
+        raise ValueError(f"ctx.{function}() got a {what} of {len(name)} characters, but the limit is {NAME_CHARS_MAX}")
+
+
+def checked_data(function: str, msg: Any) -> Any:
+    if not hasattr(msg, "_data"):
+        raise TypeError(f"the first argument of ctx.{function}() must be a Message, not {type(msg).__name__}")
+    check_name(function, "message type", msg.type)
+    try:
+        return as_json(msg._data)
+    except TypeError as error:
+        raise TypeError(f"ctx.{function}() sends JSON: {error}") from None
+
+
+def checked_ms(function: str, timer_name: object, delay: Any) -> float:
+    check_name(function, "timer name", timer_name)
+    if not hasattr(delay, "__float__"):
+        raise TypeError(f"ctx.{function}() needs a number of seconds as the delay, not {delay!r}")
+    if not delay >= 0:
+        raise ValueError(f"ctx.{function}() needs a delay of at least 0, not {delay!r}")
+    return delay * 1000
+
+
 class Context:
     """What a handler can do. Times are in seconds."""
 
     def send(self, msg: Message, to: str) -> None:
-        _native.send(to, msg.type, **as_json(msg._data))
+        data = checked_data("send", msg)
+        if not hasattr(to, "__iter__"):
+            raise TypeError(f"ctx.send() needs a string as the receiver, not {to!r}")
+        if isinstance(data, dict):
+            _native.send(to, msg.type, **data)
+        else:
+            _native.send_value(to, msg.type, data)
 
     def send_local(self, msg: Message) -> None:
-        _native.reply({"type": msg.type, "data": as_json(msg._data)})
+        data = checked_data("send_local", msg)
+        _native.reply({"type": as_json(msg.type), "data": data})
 
     def set_timer(self, timer_name: str, delay: float) -> None:
-        _native.timer(timer_name, delay * 1000)
+        _native.timer(timer_name, checked_ms("set_timer", timer_name, delay))
 
     def set_timer_once(self, timer_name: str, delay: float) -> None:
-        _native.timer_once(timer_name, delay * 1000)
+        _native.timer_once(timer_name, checked_ms("set_timer_once", timer_name, delay))
 
     def cancel_timer(self, timer_name: str) -> None:
+        check_name("cancel_timer", "timer name", timer_name)
         _native.cancel(timer_name)
 
     def time(self) -> float:
         return _native.own_time() / 1000
+
+    _time = property(time)
+
+
+def StateMember(value: Any) -> Any:
+    """Early versions of dslab-mp saved only the attributes that were marked with this."""
+    return value
 
 
 class Process:

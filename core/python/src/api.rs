@@ -85,6 +85,7 @@ pub(crate) fn current_line(vm: &VirtualMachine) -> u32 {
 
 pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()> {
     define_function(module, "send", send, vm)?;
+    define_function(module, "send_value", send_value, vm)?;
     define_function(module, "timer", |args: FuncArgs, vm: &VirtualMachine| set_timer(args, true, vm), vm)?;
     define_function(module, "timer_once", |args: FuncArgs, vm: &VirtualMachine| set_timer(args, false, vm), vm)?;
     define_function(module, "cancel", cancel_timer, vm)?;
@@ -147,10 +148,10 @@ fn take_argument(args: &mut FuncArgs, name: &str) -> Option<PyObjectRef> {
     if args.args.is_empty() { args.kwargs.shift_remove(name) } else { Some(args.args.remove(0)) }
 }
 
-/// The name of a message kind or a timer, if `value` is one.
-fn to_valid_name(value: Option<PyObjectRef>) -> Option<String> {
+/// The name of a message kind or a timer, if `value` is one. It is part of a method's name, except in anysystem.
+fn to_valid_name(value: Option<PyObjectRef>, program: &Program) -> Option<String> {
     let name = value?.downcast_ref::<PyStr>()?.to_string_lossy().into_owned();
-    (1..=NAME_CHARS_MAX).contains(&name.chars().count()).then_some(name)
+    (usize::from(!program.has_adapter())..=NAME_CHARS_MAX).contains(&name.chars().count()).then_some(name)
 }
 
 fn collect_fields(args: FuncArgs, program: &Program, vm: &VirtualMachine) -> PyResult<KeywordArgs> {
@@ -164,7 +165,7 @@ fn collect_fields(args: FuncArgs, program: &Program, vm: &VirtualMachine) -> PyR
 
 fn send(mut args: FuncArgs, vm: &VirtualMachine) -> PyResult<()> {
     let program = &running_handler("send", vm)?.program;
-    let (to, kind) = (take_argument(&mut args, "to"), to_valid_name(take_argument(&mut args, "kind")));
+    let (to, kind) = (take_argument(&mut args, "to"), to_valid_name(take_argument(&mut args, "kind"), program));
     let (Some(to), Some(kind), true) = (to, kind, args.args.is_empty()) else {
         let usage = "send() takes a receiver, a kind and named fields, as in send(\"P2\", \"vote\", term=3)";
         return Err(vm.new_type_error(usage));
@@ -175,9 +176,17 @@ fn send(mut args: FuncArgs, vm: &VirtualMachine) -> PyResult<()> {
     if to.is_empty() { Ok(()) } else { emit(Effect::Send { to, kind, fields: collect_fields(args, program, vm)? }, vm) }
 }
 
+/// Sends a message of anysystem whose data is not a dict. The trace shows it as the field `data`.
+fn send_value(to: PyObjectRef, kind: String, data: PyObjectRef, vm: &VirtualMachine) -> PyResult<()> {
+    let program = &running_handler("send", vm)?.program;
+    let json = vec![("data".into(), json::to_json(&data, vm)?)];
+    let fields = KeywordArgs { pickle: program.pickler.dump(&data, vm)?, json };
+    emit(Effect::Send { to: vec![program.node_index(&to, vm)?], kind, fields }, vm)
+}
+
 fn set_timer(mut args: FuncArgs, restart: bool, vm: &VirtualMachine) -> PyResult<()> {
     let handler = running_handler("timer", vm)?;
-    let name = to_valid_name(take_argument(&mut args, "name"));
+    let name = to_valid_name(take_argument(&mut args, "name"), &handler.program);
     let min_ms = take_argument(&mut args, "ms").or_else(|| take_argument(&mut args, "least"));
     let max_ms = take_argument(&mut args, "most");
     let (Some(name), Some(min_ms), true) = (name, min_ms, args.args.is_empty()) else {
@@ -194,7 +203,8 @@ fn set_timer(mut args: FuncArgs, restart: bool, vm: &VirtualMachine) -> PyResult
 
 fn cancel_timer(mut args: FuncArgs, vm: &VirtualMachine) -> PyResult<()> {
     let handler = running_handler("cancel", vm)?;
-    let (Some(name), true) = (to_valid_name(take_argument(&mut args, "name")), args.args.is_empty()) else {
+    let name = to_valid_name(take_argument(&mut args, "name"), &handler.program);
+    let (Some(name), true) = (name, args.args.is_empty()) else {
         return Err(vm.new_type_error("cancel() takes the name of a timer, as in cancel(\"retry\")"));
     };
     emit(Effect::Cancel { name, fields: collect_fields(args, &handler.program, vm)? }, vm)

@@ -2,7 +2,6 @@
 
 use crate::trace_markers::TraceMarkers;
 use lightcone_python_rpc::Failure;
-use ruff_python_ast::token::TokenKind;
 use ruff_python_ast::visitor::transformer::{self, Transformer};
 use ruff_python_ast::{self as ast, AtomicNodeIndex, CmpOp, Expr, ExprContext, Operator, Stmt};
 use ruff_text_size::{Ranged, TextRange};
@@ -35,6 +34,8 @@ pub(crate) struct SourceFacts {
     pub(crate) states: Vec<String>,
     /// Those of [`OBSERVERS`] that it uses.
     pub(crate) observers: Vec<String>,
+    /// The modules that it imports under `try`, so that it can do without them.
+    pub(crate) optional_modules: Vec<String>,
 }
 
 /// Compiles a module, for ordinary runs or for the debugger.
@@ -51,27 +52,12 @@ pub(crate) fn compile_program(
             // RustPython reduces this most common mistake to "invalid syntax".
             let message = if error.to_string().starts_with("Expected `:`") { "expected ':'".into() } else { message };
             let line = error.python_location().0.clamp(1, source.lines().count().max(1)) as u32;
-            if let Some((line, bracket)) =
-                on_large_stack(|| unclosed_bracket(source)).filter(|(opened, _)| *opened <= line)
-            {
-                return Failure { line, error: format!("SyntaxError: '{bracket}' was never closed") };
+            if let Some(cause) = on_large_stack(|| crate::syntax_errors::find_cause(source, line, &message)) {
+                return cause;
             }
             Failure { line, error: format!("{}: {}", exception.class().name(), crate::json::one_line(&message)) }
         })?;
     Ok((vm.ctx.new_code(code), facts))
-}
-
-/// The innermost bracket that is never closed, with its line. RustPython blames a later line instead.
-fn unclosed_bracket(source: &str) -> Option<(u32, &str)> {
-    let mut open = Vec::new();
-    for token in parser::parse_unchecked(source, parser::Mode::Module.into()).tokens() {
-        match token.kind() {
-            TokenKind::Lpar | TokenKind::Lsqb | TokenKind::Lbrace => open.push(token.range()),
-            TokenKind::Rpar | TokenKind::Rsqb | TokenKind::Rbrace => drop(open.pop()),
-            _ => {}
-        }
-    }
-    open.pop().map(|range| (source[..range.end().to_usize()].lines().count() as u32, &source[range]))
 }
 
 /// Compiles the argument of `eval` or `exec`.
@@ -180,6 +166,14 @@ fn evaluates_expression(stmt: &Stmt) -> bool {
     }
 }
 
+fn imported_modules(stmt: &Stmt) -> Vec<String> {
+    match stmt {
+        Stmt::Import(import) => import.names.iter().map(|alias| alias.name.to_string()).collect(),
+        Stmt::ImportFrom(import) => import.module.iter().map(ToString::to_string).collect(),
+        _ => Vec::new(),
+    }
+}
+
 pub(crate) fn take_expr(expr: &mut Expr) -> Expr {
     std::mem::replace(expr, ast::ExprNoneLiteral::default().into())
 }
@@ -205,6 +199,11 @@ impl Instrumenter {
 
 impl Transformer for Instrumenter {
     fn visit_stmt(&self, stmt: &mut Stmt) {
+        if let Stmt::Try(ast::StmtTry { body, handlers, .. }) = stmt
+            && !handlers.is_empty()
+        {
+            self.facts.borrow_mut().optional_modules.extend(body.iter().flat_map(imported_modules));
+        }
         transformer::walk_stmt(self, stmt);
         let (range, sets_state) = (stmt.range(), self.sets_state.take());
         match stmt {
@@ -270,9 +269,6 @@ impl Transformer for Instrumenter {
                     _ => return,
                 };
                 *expr = call_expr(function, vec![take_expr(left), take_expr(right)], range);
-            }
-            Expr::Call(ast::ExprCall { func, .. }) if matches!(&**func, Expr::Name(name) if name.id == "range") => {
-                *expr = call_expr("__range__", vec![take_expr(expr)], range);
             }
             Expr::Call(ast::ExprCall { func, arguments, .. }) => match (&mut **func, &mut *arguments.args) {
                 (Expr::Attribute(method), _) if SEARCH_METHODS.contains(&method.attr.as_str()) => {

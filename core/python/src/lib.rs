@@ -9,11 +9,13 @@ mod compile;
 #[cfg(not(target_arch = "wasm32"))]
 mod isolation;
 mod json;
+mod library;
 mod limits;
 mod native;
 mod pickle;
 mod plain;
 mod program;
+mod syntax_errors;
 mod trace_markers;
 pub mod watchdog;
 

@@ -2,9 +2,10 @@
 //!
 //! Work that cannot be counted, such as a regular expression, is left to the [watchdog](crate::watchdog).
 
+use crate::native::runtime_function;
 use crate::watchdog;
 use lightcone_python_rpc::Failure;
-use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyFloat, PyInt, PyList, PySet, PyTuple};
+use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyFloat, PyInt, PyList, PyRange, PySet, PyTuple};
 use rustpython_vm::common::hash::PyHash;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::cell::Cell;
@@ -127,6 +128,31 @@ pub(crate) fn limit_hashing(vm: &VirtualMachine) {
         HASHING.set(TupleHashing { depth, ..HASHING.get() });
         hash
     }));
+}
+
+type IterFunction = fn(PyObjectRef, &VirtualMachine) -> PyResult;
+
+/// Makes each item of a long range count as a step, even inside `sum` or `list`.
+pub(crate) fn limit_ranges(vm: &VirtualMachine) {
+    static UNLIMITED: OnceLock<IterFunction> = OnceLock::new();
+    let slot = &vm.ctx.types.range_type.slots.iter;
+    let unlimited = slot.load().expect("ranges are iterable");
+    UNLIMITED.get_or_init(|| unlimited);
+    slot.store(Some(|range, vm| {
+        let is_long = range.length(vm).map_or(true, |length| length > STEPS_MAX as usize);
+        if is_long {
+            return runtime_function("_builtins", "CountedRange", vm)?.call((range,), vm);
+        }
+        UNLIMITED.get().expect("the original function is saved before its slot is replaced")(range, vm)
+    }));
+}
+
+/// Replaces `len`, which stops at 2³¹ in the browser. Only a range can be longer.
+pub(crate) fn length(value: PyObjectRef, vm: &VirtualMachine) -> PyResult {
+    if value.downcastable::<PyRange>() {
+        return runtime_function("_builtins", "range_length", vm)?.call((value,), vm);
+    }
+    value.length(vm).map(|length| vm.new_pyobj(length))
 }
 
 /// A non-negative integer, saturating; 0 for anything else.

@@ -1,12 +1,11 @@
 //! Starts the interpreter, and provides the module `_native` on which `runtime/` and `modules/` build.
 
-use crate::{api, compile, json, limits, watchdog};
-use rustpython_vm::builtins::{PyBytesRef, PyCode};
+use crate::{api, compile, json, library, limits, watchdog};
+use rustpython_vm::builtins::PyCode;
 use rustpython_vm::common::rc::PyRc;
 use rustpython_vm::compiler::Mode;
 use rustpython_vm::function::IntoPyNativeFn;
-use rustpython_vm::{Interpreter, PyObject, PyObjectRef, PyRef, PyResult, Settings, VirtualMachine, import};
-use sha2::Digest;
+use rustpython_vm::{AsObject, Interpreter, PyObject, PyObjectRef, PyRef, PyResult, Settings, VirtualMachine, import};
 
 /// Names and sources, from `build.rs`.
 const MODULES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/modules.rs"));
@@ -24,6 +23,7 @@ pub(crate) fn new_interpreter() -> Interpreter {
     interpreter.enter(|vm| {
         vm.recursion_limit.set(limits::CALL_DEPTH_MAX);
         limits::limit_hashing(vm);
+        limits::limit_ranges(vm);
         vm.expect_pyresult(install_runtime(vm), "the runtime starts");
     });
     interpreter
@@ -48,6 +48,7 @@ pub(crate) fn define_function<Kind>(
 fn install_runtime(vm: &VirtualMachine) -> PyResult<()> {
     let module: PyObjectRef = vm.new_module("_native", vm.ctx.new_dict(), None).into();
     api::define_all(&module, vm)?;
+    library::define_all(&module, vm)?;
     define_function(&module, "step", limits::count_step, vm)?;
     define_function(&module, "multiply", limits::checked_multiply, vm)?;
     define_function(&module, "power", limits::checked_power, vm)?;
@@ -60,8 +61,7 @@ fn install_runtime(vm: &VirtualMachine) -> PyResult<()> {
     define_function(&module, "compile_module", compile_module, vm)?;
     define_function(&module, "to_json", |value: PyObjectRef, vm: &VirtualMachine| json::to_json(&value, vm), vm)?;
     define_function(&module, "distance", |a: String, b: String| strsim::osa_distance(&a, &b), vm)?;
-    define_function(&module, "digest", digest, vm)?;
-    define_function(&module, "libm", call_libm, vm)?;
+    define_function(vm.builtins.as_object(), "len", limits::length, vm)?;
     vm.sys_module.get_attr("modules", vm)?.set_item("_native", module, vm)?;
     let importer = compile_module("_importer".into(), vm)?.expect("build.rs embeds runtime/_importer.py");
     import::import_code_obj(vm, "_importer", importer, false)?;
@@ -72,39 +72,4 @@ fn compile_module(name: String, vm: &VirtualMachine) -> PyResult<Option<PyRef<Py
     let Some((_, source)) = MODULES.iter().find(|(module_name, _)| *module_name == name) else { return Ok(None) };
     let code = rustpython_vm::compiler::compile(source, Mode::Exec, &name, vm.compile_opts());
     Ok(Some(vm.ctx.new_code(code.map_err(|error| vm.new_syntax_error(&error, Some(source)))?)))
-}
-
-fn digest(algorithm: String, data: PyBytesRef) -> Option<Vec<u8>> {
-    let data = data.as_bytes();
-    Some(match algorithm.as_str() {
-        "md5" => md5::Md5::digest(data).to_vec(),
-        "sha1" => sha1::Sha1::digest(data).to_vec(),
-        "sha256" => sha2::Sha256::digest(data).to_vec(),
-        "sha512" => sha2::Sha512::digest(data).to_vec(),
-        _ => return None,
-    })
-}
-
-/// Unlike the platform's functions, these give the same digits everywhere.
-fn call_libm(function: String, x: f64, y: f64) -> Option<f64> {
-    Some(match function.as_str() {
-        "sqrt" => libm::sqrt(x),
-        "exp" => libm::exp(x),
-        "log" => libm::log(x),
-        "log2" => libm::log2(x),
-        "log10" => libm::log10(x),
-        "sin" => libm::sin(x),
-        "cos" => libm::cos(x),
-        "tan" => libm::tan(x),
-        "asin" => libm::asin(x),
-        "acos" => libm::acos(x),
-        "atan" => libm::atan(x),
-        "erf" => libm::erf(x),
-        "lgamma" => libm::lgamma(x),
-        "atan2" => libm::atan2(x, y),
-        "copysign" => libm::copysign(x, y),
-        "fmod" => libm::fmod(x, y),
-        "pow" => libm::pow(x, y),
-        _ => return None,
-    })
 }

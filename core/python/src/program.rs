@@ -161,9 +161,14 @@ impl Program {
         }
     }
 
+    /// Whether it was written for another framework.
+    pub(crate) fn has_adapter(&self) -> bool {
+        self.adapter.is_some()
+    }
+
     /// Fails if a process has no handler for a timer.
     pub(crate) fn require_timer(&self, process: &PyObject, name: &str, vm: &VirtualMachine) -> PyResult<()> {
-        if self.adapter.is_some() { Ok(()) } else { self.find_handler(process, "after_", name, vm).map(drop) }
+        if self.has_adapter() { Ok(()) } else { self.find_handler(process, "after_", name, vm).map(drop) }
     }
 
     fn find_handler(&self, process: &PyObject, prefix: &str, name: &str, vm: &VirtualMachine) -> PyResult {

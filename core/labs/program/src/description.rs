@@ -103,6 +103,9 @@ pub(crate) struct Operation {
     pub(crate) help: String,
     pub(crate) roles: Vec<String>,
     pub(crate) parameters: Vec<Parameter>,
+    /// Whether it sends any local message of anysystem. Then scenarios may add operations and parameters.
+    #[serde(default)]
+    pub(crate) is_catch_all: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -112,6 +115,9 @@ pub(crate) struct Parameter {
     pub(crate) default: Option<String>,
     /// The values that the program's scenarios pass, as JSON.
     pub(crate) examples: Vec<String>,
+    /// Values that fit the way in which an anysystem program uses it, as JSON. They stand in for missing examples.
+    #[serde(default)]
+    pub(crate) guesses: Vec<String>,
 }
 
 #[derive(Debug, Deserialize)]

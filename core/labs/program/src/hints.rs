@@ -1,6 +1,6 @@
 //! Hints for the diagram, derived from a program: `self.state` is the band, and repeated messages are bookkeeping.
 
-use crate::labels::{format_call, format_call_with_names};
+use crate::labels::{format_call, format_call_with_names, visible_name};
 use crate::protocol::{Message, Python};
 use lightcone_protocol::{Context, DiagramHints, HintContext};
 use lightcone_trace::frame::Band;
@@ -103,7 +103,7 @@ impl Hints {
         let hue = Hue::of_kind(self.kinds.iter().position(|kind| *kind == message.kind).unwrap_or_default());
         let label = format_call(message.kind, &message.fields);
         let with_names = format_call_with_names(message.kind, &message.fields);
-        let hint = MessageHint::new(hue).saying(&[&with_names, &label, message.kind]);
+        let hint = MessageHint::new(hue).saying(&[&with_names, &label, visible_name(message.kind)]);
         let channel = (cx.record.node, cx.history.trace.message(id).to, message.kind);
         if cx.ctx.setup.lab.description.routine.iter().any(|kind| kind == message.kind) {
             hint.faint().hidden_as("routine messages")

@@ -44,14 +44,21 @@ pub(crate) fn format_value(mut json: &str) -> String {
     shorten(&text, LABEL_CHARS_MAX)
 }
 
+/// anysystem allows empty names.
+pub(crate) fn visible_name(name: &str) -> &str {
+    if name.is_empty() { "\"\"" } else { name }
+}
+
 /// A message, timer or request with its values, such as `vote(3, P1)`.
 pub(crate) fn format_call(name: &str, fields: &[(String, String)]) -> String {
+    let name = visible_name(name);
     let values: Vec<String> = fields.iter().map(|(_, json)| format_value(json)).collect();
     if values.is_empty() { name.into() } else { format!("{name}({})", shorten(&values.join(", "), LABEL_CHARS_MAX)) }
 }
 
 /// Like [`format_call`], with the names of the fields: `vote(term=3, by=P1)`.
 pub(crate) fn format_call_with_names(name: &str, fields: &[(String, String)]) -> String {
+    let name = visible_name(name);
     let values: Vec<String> = fields.iter().map(|(field, json)| format!("{field}={}", format_value(json))).collect();
     if values.is_empty() { name.into() } else { format!("{name}({})", shorten(&values.join(", "), VALUE_CHARS_MAX)) }
 }
@@ -81,7 +88,8 @@ pub(crate) fn describe_output(description: &Description, json: &str, data: &mut 
         _ => data,
     };
     match &description.anysystem.as_ref().map(|_| json_entries(json)).unwrap_or_default()[..] {
-        [(_, kind), (_, fields)] => format_call(&format_value(kind), &json_entries(fields)),
+        [(_, kind), (_, fields)] if fields.starts_with('{') => format_call(&format_value(kind), &json_entries(fields)),
+        [(_, kind), data] => format_call(&format_value(kind), std::slice::from_ref(data)),
         _ => format_value(json),
     }
 }

@@ -16,6 +16,10 @@ use std::rc::Rc;
 /// Parameters with these names get a process in random requests.
 const PROCESS_PARAMETERS: [&str; 8] = ["to", "dest", "destination", "node", "peer", "process", "receiver", "target"];
 
+fn names_process(param: &str, source: &str) -> bool {
+    PROCESS_PARAMETERS.contains(&param) || source.contains(&format!("send({param},"))
+}
+
 impl Presentation for Python {
     const EXTENSIONS: Extensions<Self> = Extensions {
         notes_progress: |note| note.is_progress,
@@ -100,11 +104,12 @@ impl Presentation for Python {
     fn random_argument(ctx: &Context<Self>, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
         let operation = ctx.setup.lab.description.operations.iter().find(|known| known.name == operation)?;
         let parameter = operation.parameters.iter().find(|known| known.name == param)?;
-        let default = parameter.default.iter().filter(|json| *json != "null" || parameter.examples.is_empty());
-        let mut values: Vec<String> = parameter.examples.iter().chain(default).cloned().collect();
+        let examples = if parameter.examples.is_empty() { &parameter.guesses } else { &parameter.examples };
+        let default = parameter.default.iter().filter(|json| *json != "null" || examples.is_empty());
+        let mut values: Vec<String> = examples.iter().chain(default).cloned().collect();
         if let Some("true" | "false") = parameter.default.as_deref() {
             return Some(Value::Bool(bits & 1 == 1));
-        } else if values.is_empty() && PROCESS_PARAMETERS.contains(&param) {
+        } else if values.is_empty() && names_process(param, &ctx.setup.lab.source.text) {
             values.extend(ctx.names.iter().map(|name| quote(name)));
         } else if values.is_empty() {
             values.extend((1..=9).map(|number: u8| number.to_string()));

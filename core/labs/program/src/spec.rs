@@ -162,7 +162,7 @@ fn build_param(name: &'static str, default: Option<&'static str>, help: &'static
 }
 
 fn build_operation(operation: &'static description::Operation) -> Operation {
-    let description::Operation { name, help, roles, parameters } = operation;
+    let description::Operation { name, help, roles, parameters, .. } = operation;
     let args =
         parameters.iter().map(|p| build_param(&p.name, p.default.as_deref(), "A number, a text or any JSON value."));
     Operation {

@@ -35,6 +35,18 @@ fn mistakes_in_handlers_are_explained() {
         ("1 / 0", "line 3: ZeroDivisionError: division by zero"),
         ("if me", "line 3: SyntaxError: expected ':'"),
         ("print(me", "line 3: SyntaxError: '(' was never closed"),
+        ("print(“a”)", "line 3: SyntaxError: invalid character '“' (U+201C); replace this curly quotation mark"),
+        ("print('it’s', 'a’)", "line 3: SyntaxError: invalid character '’' (U+2019); replace this curly"),
+        ("x\u{a0}= 1", "line 3: SyntaxError: invalid non-printable character U+00A0; replace this non-breaking space"),
+        ("pass\n```python", "line 4: SyntaxError: ``` is a Markdown fence"),
+        ("print('“', '```') 1", "line 3: SyntaxError: invalid syntax"),
+        ("print(1, colour=2)", "line 3: TypeError: print() got an unexpected keyword argument 'colour'"),
+        (
+            "from threading import Thread\n        Thread()",
+            "line 4: ModuleNotFoundError: threading.Thread is not available",
+        ),
+        ("from names import PING\n        me == PING", "line 4: ModuleNotFoundError: No module named 'names'"),
+        ("import queue; queue.Queue().get()", "line 3: RuntimeError: get() would wait for ever"),
         ("sned(me, 'ping')", "line 3: NameError: name 'sned' is not defined. Did you mean: 'send'?"),
         ("self.dsik", "line 3: AttributeError: 'Process' object has no attribute 'dsik'. Did you mean: 'disk'?"),
         ("send('P9', 'ping')", "line 3: ValueError: there is no process 'P9'; the processes are P1, P2, P3"),
@@ -50,9 +62,12 @@ fn mistakes_in_handlers_are_explained() {
         ("yield", "line 2: TypeError: a handler cannot use yield or async"),
         ("raise SystemExit", "line 3: SystemExit"),
         ("open('x')", "line 3: NameError: name 'open' is not defined; programs have no files"),
-        ("import os", "line 3: ModuleNotFoundError: No module named 'os' in the simulation; use self.disk"),
+        (
+            "import os; os.getcwd()",
+            "line 3: ModuleNotFoundError: No module named 'os' in the simulation; use self.disk",
+        ),
         ("__import__('socket')", "line 3: ModuleNotFoundError: No module named 'socket'"),
-        ("from _io import FileIO", "line 3: ModuleNotFoundError"),
+        ("from _io import FileIO; FileIO('x')", "line 3: ModuleNotFoundError"),
     ];
     assert_errors(cases.map(|(statement, prefix)| (with_statement(statement), prefix)));
 }
@@ -127,6 +142,8 @@ fn mistakes_outside_handlers_are_explained() {
         ),
         ("def always_x(processes):\n    1 < 0", "line 2: TypeError: always_x() has no return statement"),
         ("def always_x(processes):\n    return False, 'why'", "line 2: TypeError: a rule returns True, False or"),
+        ("def scenario_x():\n    heal(1, 2)", "line 3: TypeError: heal() takes 1 positional argument"),
+        ("from names import *", "line 2: ModuleNotFoundError: No module named 'names'"),
         ("del Process", "line 1: NameError: the program needs a class named Process"),
     ];
     assert_errors(cases.map(|(rest, prefix)| (format!("class Process: pass\n{rest}"), prefix)));
