@@ -16,6 +16,7 @@ mod maelstrom;
 mod memory_trace;
 mod programming_task;
 mod programs;
+mod programs_data;
 mod released;
 mod render;
 mod run;
