@@ -6,6 +6,8 @@ The guesses fill the page's forms and feed searches. They never limit what a pro
 import _ast
 from typing import Any
 
+import _native
+
 TYPE_ATTRIBUTES = ("type", "_type")
 PROCESS_WORDS = ("to", "dest", "destination", "id", "node", "peer", "process", "receiver", "seed", "target")
 NUMBER_WORDS = ("amount", "by", "count", "delay", "delta", "n", "num", "number", "quorum", "seq", "timeout", "ttl")
@@ -15,12 +17,15 @@ OPAQUE_WORDS = ("context", "cursor")
 TEXT_METHODS = ("encode", "endswith", "lower", "split", "startswith", "strip", "upper")
 ARITHMETIC = (_ast.Sub, _ast.Mult, _ast.Div, _ast.FloorDiv, _ast.Pow)
 CALL_DEPTH_MAX = 8
+HELPERS_MAX = 1000
 
 # The message types under which some code runs; `None` stands for all.
 Types = list[str] | None
 
 
 def children(node: Any) -> list[Any]:
+    # Otherwise the watchdog would take the reading of a long file for one slow operation.
+    _native.note_line(0)
     values = [getattr(node, name, None) for name in node._fields]
     items = [item for value in values for item in (value if isinstance(value, list) else [value])]
     return [item for item in items if isinstance(item, _ast.AST) and item._fields]
@@ -49,17 +54,51 @@ def argument(call: Any, position: int, name: str) -> Any:
     return call.args[position] if position < len(call.args) else named[0] if named else None
 
 
+def first_line(function: Any) -> int | None:
+    """Where the program defines a function, if it does."""
+    function = getattr(function, "__func__", function)
+    code: Any = getattr(getattr(function, "__wrapped__", function), "__code__", None)
+    is_own = getattr(code, "co_filename", None) == "<program>" and code.co_name not in ("<lambda>", "__annotate__")
+    return code.co_firstlineno if is_own else None
+
+
+def definition_lines(names: dict[str, Any]) -> list[int]:
+    """Where the global functions and the methods begin."""
+    members = [member for value in names.values() if isinstance(value, type) for member in vars(value).values()]
+    return sorted({line for value in [*names.values(), *members] if (line := first_line(value))})
+
+
+def parse_in_pieces(text: str, starts: list[int]) -> list[Any]:
+    """All nodes of a program. RustPython takes quadratic time to build a tree, so it gets one function at a time."""
+    lines, nodes = [*text.replace("\r\n", "\n").split("\n"), ""], []
+    for start, end in zip([1, *starts], [*starts, len(lines)], strict=True):
+        piece, following = lines[start - 1 : end - 1], lines[end - 1]
+        # A method needs a block around it, and a class that begins in this piece needs a body.
+        head = "if 1:" if piece and piece[0].lstrip()[:1] in ("d", "@") and piece[0][0].isspace() else ""
+        tail = following[: len(following) - len(following.lstrip())] + "pass"
+        found = descendants(compile("\n".join([head, *piece, tail]), "<piece>", "exec", _ast.PyCF_ONLY_AST))
+        for function in (node for node in found if isinstance(node, _ast.FunctionDef)):
+            function.lineno += start - 2
+        nodes += found
+    return nodes
+
+
 class Source:
     """A program's syntax tree, and the values of its constants."""
 
     def __init__(self, text: str, names: dict[str, Any]) -> None:
         self.names = names
-        self.nodes = descendants(compile(text, "<program>", "exec", _ast.PyCF_ONLY_AST))
-        self.functions = [node for node in self.nodes if isinstance(node, _ast.FunctionDef)]
+        try:
+            self.nodes = parse_in_pieces(text, definition_lines(names))
+        except SyntaxError:  # A definition is in an unusual place.
+            self.nodes = parse_in_pieces(text, [])
+        self.functions: dict[str, list[Any]] = {}
         self.calls = [node for node in self.nodes if isinstance(node, _ast.Call)]
         self.assignments: dict[str | None, list[Any]] = {}
         for node in self.nodes:
-            if isinstance(node, _ast.Assign | _ast.AnnAssign) and node.value:
+            if isinstance(node, _ast.FunctionDef):
+                self.functions.setdefault(node.name, []).append(node)
+            elif isinstance(node, _ast.Assign | _ast.AnnAssign) and node.value:
                 for target in node.targets if isinstance(node, _ast.Assign) else [node.target]:
                     self.assignments.setdefault(last_name(target), []).append(node.value)
         self.assignments.pop(None, None)
@@ -67,11 +106,8 @@ class Source:
     def function(self, kind: type, name: Any) -> Any:
         """The definition of a method of a class, or else of a global function."""
         found = next((vars(base)[name] for base in kind.__mro__ if name in vars(base)), self.names.get(name or ""))
-        found = getattr(found, "__func__", found)
-        code = getattr(getattr(found, "__wrapped__", found), "__code__", None)
-        if code is None or code.co_filename != "<program>":
-            return None
-        return next((f for f in self.functions if f.name == name and f.lineno >= code.co_firstlineno), None)
+        line = first_line(found)
+        return next((f for f in self.functions.get(name, ()) if line and f.lineno >= line), None)
 
     def values(self, node: Any, depth: int = 0) -> list[Any]:
         """The strings and numbers that an expression may be or contain, as far as the source shows."""
@@ -117,6 +153,7 @@ class Source:
 
     def fields_behind(self, node: Any, depth: int = 0) -> list[str]:
         """The fields whose value an expression may have."""
+        _native.note_line(0)
         name = self.field_name(node)
         assigned = self.assignments.get(last_name(node), []) if depth < 2 else []
         return [name] if name else [field for value in assigned for field in self.fields_behind(value, depth + 1)]
@@ -184,7 +221,7 @@ class Reading:
     def follow(self, function: Any, roles: dict[str, str], types: Types) -> None:
         """`roles` says which variables hold the `message` (or its data), and which its `type`."""
         key = function.lineno, repr(roles), repr(types)
-        if key not in self.visited and len(self.visited) < 200:
+        if key not in self.visited and len(self.visited) < HELPERS_MAX:
             self.visited.add(key)
             self.visit_all(function.body, roles, types)
 
@@ -288,6 +325,8 @@ def local_messages(source: Source, kind: type, classes: list[type]) -> dict[str,
     names = local.types or (["MESSAGE"] if local.has_code and not local.has_unknown_types else [])
     remote = [Reading(source, other, "on_message") for other in classes] if local.escapes else []
     messages: dict[str, dict[str, bool]] = {}
+    # All types list their fields in the same order. Trace hashes cover it.
+    order = {field: i for i, field in enumerate(dict(local.fields(None)))}
     for name in names:
         fields = local.fields(name)
         if any(types is None or name in types for types in local.escapes):
@@ -295,5 +334,6 @@ def local_messages(source: Source, kind: type, classes: list[type]) -> dict[str,
             forwarded = [field for reading in same for field in reading.fields(name)]
             forwarded = forwarded or [field for reading in remote for field in reading.fields(None)]
             fields += [field for field in forwarded if field[0] not in local.written]
+        fields.sort(key=lambda field: order.get(field[0], len(order)))
         messages[name] = {field: (field, False) not in fields for field, _ in fields}
     return messages

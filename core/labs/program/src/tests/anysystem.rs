@@ -165,7 +165,8 @@ const ROUTER: &str = "    def __init__(self, name):
             case 'STORE': msg['title'].upper()
 AMOUNT = 'step'
 UPDATES = ('UP', 'DOWN')
-class Kind: CALL = 'CALL'";
+class Kind: CALL = 'CALL'
+from typing import *";
 
 #[test]
 fn a_search_makes_up_messages_that_the_program_can_handle() {
