@@ -25,6 +25,11 @@ pub(crate) fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
         return Ok(("standard input".into(), Box::new(std::io::stdin().lock())));
     }
     let name = path.display().to_string();
+    if path.is_dir() {
+        return Err(input_error(format!(
+            "{name}: this is a folder; name a file, or give Maelstrom's results alone to import"
+        )));
+    }
     let file = std::fs::File::open(path).map_err(|e| input_error(format!("{name}: {e}")))?;
     Ok((name, Box::new(file)))
 }

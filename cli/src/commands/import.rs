@@ -75,10 +75,10 @@ pub(crate) struct Options {
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let name = &options.log;
-    if Path::new(name).is_dir() {
-        return store::command(options);
-    }
     let paths: Vec<&String> = std::iter::once(name).chain(&options.more).collect();
+    if let Some(files) = store::test_files(&paths)? {
+        return store::command(options, files);
+    }
     let stream = check_outputs(&paths, &[options.output.as_ref()])?;
     let files = JoinedFiles::read(name, &paths)?;
     let mut log = load_log(&files, options)?;

@@ -38,6 +38,10 @@ fn a_store_gives_the_diagram_and_verdict_of_its_latest_test() {
         "{notes}"
     );
     assert_eq!(import(&new).1["evidence"], json["evidence"]);
+    assert_eq!(import(&new.join("node-logs")).1["evidence"], json["evidence"]);
+    let [n0, history] = ["node-logs/n0.log", "history.txt"].map(|name| new.join(name).display().to_string());
+    assert_eq!(lightcone(&["import", &n0, &history]).status.code(), Some(1));
+    assert!(stderr(&lightcone(&["history", &new.display().to_string()])).contains("this is a folder"));
 
     let (status, json, notes) = import(&old);
     assert_eq!((status, &json["verdict"]), (Some(0), &"not checked".into()));

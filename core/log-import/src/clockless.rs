@@ -2,6 +2,7 @@
 //! the wording, so the front ends mark it as inferred and let the user correct it.
 
 mod bands;
+mod fields;
 mod message_text;
 mod order;
 mod process;
@@ -12,10 +13,11 @@ mod tokens;
 mod vocabulary;
 
 pub use bands::{Band, BandTone};
+pub(crate) use fields::TableColumns;
 pub use order::{EventOrder, InferredMessage};
 pub use process::{ProcessChoice, ProcessRule};
 pub(crate) use process::{ProcessFinder, guess_processes};
-pub(crate) use tokens::message_range;
+pub(crate) use tokens::{is_logger_word, message_range};
 pub(crate) use vocabulary::{is_process_noun, is_role};
 
 /// The field for a line's timestamp.

@@ -16,7 +16,7 @@ use self::line_template::HostPosition;
 use self::position::{EventRanges, lines_with_offsets};
 use self::without_vectors::parse_plain_line;
 use super::clock::{ParsedClock, find_clocks};
-use super::clockless::{ProcessChoice, ProcessRule, guess_processes};
+use super::clockless::{ProcessChoice, ProcessRule, TableColumns, guess_processes};
 use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND, has_json_events, is_json_document};
 use super::matches::UNMATCHED;
 use super::read::is_json_event;
@@ -126,7 +126,8 @@ impl LogFormat {
         let is_usable = |choice: &ProcessChoice| {
             choice.is_likely && !(choice.rule == ProcessRule::Position(1) && starts_with_clocks())
         };
-        let has_processes = || guess_processes(text).first().is_some_and(is_usable);
+        let is_table = TableColumns::from_header(start.lines().next().unwrap_or_default(), None).is_some();
+        let has_processes = || is_table || guess_processes(text).first().is_some_and(is_usable);
         if !without_vectors::has_bare_vectors(start) && has_processes() {
             return Some(LogFormat::WithoutClocks);
         }

@@ -5,6 +5,7 @@ mod clockless;
 mod json;
 pub(crate) mod maelstrom;
 mod spans;
+mod table;
 
 pub use clockless::{ClocklessOptions, read_without_clocks};
 pub use json::is_json_event;

@@ -2,7 +2,7 @@
 
 use super::files::JoinedFiles;
 use super::{Options, WARNINGS_MAX, summary_json, write_figure};
-use crate::input::{read_text, warn_about};
+use crate::input::{file_name, read_text, warn_about};
 use crate::output::check_outputs;
 use crate::terminal::{Failure, file_error, input_error, warn};
 use lightcone_core::base::decode::strip_ansi_escapes;
@@ -21,15 +21,32 @@ struct Judgement {
     evidence: String,
 }
 
-pub(super) fn command(options: &Options) -> Result<(), Failure> {
+/// The files that the arguments stand for, each with its name, if they are a folder or a history with node logs.
+pub(super) fn test_files(arguments: &[&String]) -> Result<Option<Vec<(String, PathBuf)>>, Failure> {
+    let first = Path::new(arguments[0]);
+    if let ([_], true) = (arguments, first.is_dir()) {
+        let root = first.canonicalize().map_err(|e| file_error(first, e))?;
+        // The history is beside this folder.
+        let (folder, root) =
+            if root.ends_with("node-logs") { (first.join(".."), root.parent()) } else { (first.into(), Some(&*root)) };
+        let mut files = Vec::new();
+        list_files(&folder, &root.and_then(Path::file_name).unwrap_or_default().to_string_lossy(), &mut files)?;
+        return Ok(Some(files));
+    }
+    let names: Vec<String> = arguments.iter().map(|path| file_name(path)).collect();
+    let is_test =
+        |test: MaelstromTest| names.len() > 1 && test.history.is_some() && test.files().count() == names.len();
+    Ok(MaelstromTest::find(&names)
+        .is_some_and(is_test)
+        .then(|| names.iter().cloned().zip(arguments.iter().map(PathBuf::from)).collect()))
+}
+
+pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Result<(), Failure> {
     let name = &options.log;
     let file_options = [&options.parser, &options.delimiter, &options.process, &options.band];
-    if file_options.into_iter().any(Option::is_some) || options.execution != 1 || !options.more.is_empty() {
-        return Err(input_error(format!("{name}: a folder takes no further logs, and only the options for pictures")));
+    if file_options.into_iter().any(Option::is_some) || options.execution != 1 {
+        return Err(input_error(format!("{name}: a Maelstrom test takes only the options for pictures")));
     }
-    let root = Path::new(name).canonicalize().map_err(|e| file_error(Path::new(name), e))?;
-    let mut files = Vec::new();
-    list_files(Path::new(name), &root.file_name().unwrap_or_default().to_string_lossy(), &mut files)?;
     let (names, paths): (Vec<String>, Vec<PathBuf>) = files.into_iter().unzip();
     let test = MaelstromTest::find(&names).ok_or_else(|| {
         input_error(format!("{name}: this folder has no Maelstrom test (node-logs or history.edn); name a log file"))

@@ -49,6 +49,13 @@ impl HostNames {
                 hosts.entry((String::new(), id)).or_insert(host);
             }
         }
+        // The only "leader-1" is also "leader".
+        for (noun, host) in hosts.clone().into_iter().map(|((noun, _), host)| (noun, host)) {
+            let same = hosts.range((noun.clone(), String::new())..).take_while(|((other, _), _)| *other == noun);
+            if noun.len() > 2 && same.take(2).count() == 1 {
+                hosts.entry((String::new(), noun)).or_insert(host);
+            }
+        }
         HostNames { hosts }
     }
 
@@ -64,7 +71,11 @@ impl HostNames {
         }
         // "a" is an article unless the name is written like it, and "2 peers" is a count.
         let is_count = first.is_number && tokens.get(1).is_some_and(|next| EVERYBODY.contains(next.text));
-        if let Some(host) = get("", first).filter(|_| !is_count && (first.text != "a" || tokens.len() == 1)) {
+        let is_other_number =
+            is_process_noun(first.text) && tokens.get(1).is_some_and(|next| next.is_number && next.is_attached());
+        if let Some(host) =
+            get("", first).filter(|_| !is_count && !is_other_number && (first.text != "a" || tokens.len() == 1))
+        {
             return Some((host, 1));
         }
         // As in "the leader S1" and "raft.ProcessID@2".
@@ -123,7 +134,8 @@ impl Sentence<'_> {
     fn by_words(&self) -> Option<Direction> {
         let verb = self.verb();
         let start = &self.tokens[..verb.map_or(VERB_POSITION_MAX, |(at, _)| at + 2).min(self.tokens.len())];
-        let has_failed = self.tokens.last().is_some_and(|last| last.is("failed") || last.is("timeout"));
+        let has_failed = self.tokens.last().is_some_and(|last| last.is("failed") || last.is("timeout"))
+            || self.tokens.first().is_some_and(|first| first.is("no"));
         if has_failed || start.iter().any(|token| FAILURES.contains(token.text)) {
             return None;
         }
@@ -183,7 +195,10 @@ impl Sentence<'_> {
             let is_named = QUANTITIES.contains(token.text) || ["idx", "index", "term"].iter().any(is_position);
             next.is_number && next.is_attached() && (is_named || next.gap.contains([':', '=']))
         });
-        !token.is_number && !is_value && !FILLERS.contains(token.text) && !is_process_noun(token.text)
+        !token.is_number
+            && !is_value
+            && (!FILLERS.contains(token.text) || token.text == "NO")
+            && !is_process_noun(token.text)
     }
 
     /// The one or two words next to the verb that say what is sent.

@@ -1,14 +1,15 @@
 //! Orders the events of a log without clocks, and pairs sends with receives.
 
-use super::TIME_FIELD;
+use super::fields::complete_text;
 use super::message_text::{HostNames, MessageEnd, read_message_end};
 use super::timestamp::{SECOND, parse_time, shorten_time};
 use super::tokens::tokenize;
+use super::vocabulary::Words;
 use crate::execution::{Execution, LogEvent};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The keys for a time in JSON and in expressions.
-const TIME_KEYS: [&str; 6] = [TIME_FIELD, "timestamp", "ts", "@timestamp", "date", "asctime"];
+const TIME_KEYS: Words = Words("time t timestamp ts @timestamp date asctime time_ms");
 /// How many messages to a host are remembered. Older ones count as never received.
 const INBOX_MAX: usize = 64;
 /// Every broadcast is offered to every host, so more hosts than this get no arrows.
@@ -53,6 +54,7 @@ impl Execution {
     /// Sorts hosts and events, and infers the messages.
     pub(crate) fn infer_order(&mut self) {
         self.sort_hosts();
+        self.events.iter_mut().for_each(complete_text);
         let times = comparable_times(&self.events, self.hosts.len());
         let names = HostNames::new(&self.hosts);
         let ends = self
@@ -106,7 +108,7 @@ impl Execution {
 impl LogEvent {
     /// The event's timestamp as the log writes it.
     pub fn time(&self) -> Option<&str> {
-        self.fields.iter().find(|(name, _)| TIME_KEYS.contains(&name.as_str())).map(|(_, value)| value.as_str())
+        self.fields.iter().find(|(name, _)| TIME_KEYS.contains(name)).map(|(_, value)| value.as_str())
     }
 
     /// The timestamp without its date and time zone, to the millisecond.

@@ -84,6 +84,12 @@ struct Mention<'a> {
 }
 
 impl Mention<'_> {
+    /// Whether its number is apart from those of the servers, as with "Client 1" and the container "leader-1".
+    fn is_own_kind(&self, line: &str) -> bool {
+        let is_container = ROLES.contains(self.noun) && line[self.range.end..].trim_start().starts_with('|');
+        self.id.is_empty() || OTHER_NOUNS.contains(self.noun) || is_container
+    }
+
     /// What the lane's name has before the id: "S" for `S1`, "Raft " for `Raft[1]`, and nothing for `node=anna`.
     fn name_prefix(&self, line: &str) -> String {
         let source = &line[self.range.start..self.range.end - self.id.len()];
@@ -107,6 +113,8 @@ pub(crate) struct ProcessFinder {
     names: BTreeMap<(String, String), String>,
     /// For [`ProcessRule::Numbered`]: what most lines write before the id.
     usual_prefix: Option<String>,
+    /// Whether "Server" without a number is a process, because no line numbers the servers.
+    has_single_peer: bool,
 }
 
 impl ProcessFinder {
@@ -116,20 +124,27 @@ impl ProcessFinder {
 
     fn from_sample(sample: &[&str], rule: ProcessRule) -> ProcessFinder {
         let timestamps = TimestampFinder::new(sample);
-        let mut finder =
-            ProcessFinder { rule, timestamps, shape: NameShape::Word, names: BTreeMap::new(), usual_prefix: None };
+        let mut finder = ProcessFinder {
+            rule,
+            timestamps,
+            shape: NameShape::Word,
+            names: BTreeMap::new(),
+            usual_prefix: None,
+            has_single_peer: false,
+        };
         match finder.rule {
             ProcessRule::Position(position) => {
                 let words = sample.iter().filter_map(|line| finder.word_at(line, position));
                 finder.shape = NameShape::of_most(&words.collect::<Vec<_>>());
             }
             ProcessRule::Numbered => {
+                let found = sample.iter().filter_map(|line| Some((*line, finder.find_mention(line)?)));
+                let peers: Vec<_> = found.filter(|(line, mention)| !mention.is_own_kind(line)).collect();
                 let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-                for (line, mention) in sample.iter().filter_map(|line| Some((line, finder.find_mention(line)?))) {
-                    if !ROLES.contains(mention.noun) && !OTHER_NOUNS.contains(mention.noun) {
-                        *counts.entry(mention.name_prefix(line)).or_default() += 1;
-                    }
+                for (line, mention) in peers.iter().filter(|(_, mention)| !ROLES.contains(mention.noun)) {
+                    *counts.entry(mention.name_prefix(line)).or_default() += 1;
                 }
+                finder.has_single_peer = peers.is_empty();
                 let usual = counts.into_iter().max_by_key(|(_, count)| *count);
                 finder.usual_prefix = Some(usual.map_or_else(|| "Server ".into(), |(prefix, _)| prefix));
             }
@@ -141,9 +156,10 @@ impl ProcessFinder {
     /// Where a line names its process, and the name of the lane.
     pub(crate) fn find(&mut self, line: &str) -> Option<(Range<usize>, &str)> {
         let mention = self.find_mention(truncate_to_bytes(line, EXAMINED_BYTES))?;
-        let kind = if OTHER_NOUNS.contains(mention.noun) { mention.noun.to_lowercase() } else { String::new() };
+        let is_own_kind = mention.is_own_kind(line);
+        let kind = if is_own_kind { mention.noun.to_lowercase() } else { String::new() };
         let name = self.names.entry((kind, mention.id.into())).or_insert_with(|| {
-            let usual = self.usual_prefix.clone().filter(|_| !OTHER_NOUNS.contains(mention.noun));
+            let usual = self.usual_prefix.clone().filter(|_| !is_own_kind);
             usual.unwrap_or_else(|| mention.name_prefix(line)) + mention.id
         });
         Some((mention.range, name))
@@ -151,9 +167,13 @@ impl ProcessFinder {
 
     fn find_mention<'a>(&self, line: &'a str) -> Option<Mention<'a>> {
         match &self.rule {
+            // Docker Compose lists its containers first.
+            _ if line.starts_with("Attaching to ") => None,
             ProcessRule::Numbered => {
                 let tokens = self.tokens(line);
-                let bare = self.word_at(line, 1).filter(|word| word.len() > 1 && OTHER_NOUNS.contains(word));
+                let is_single =
+                    |word: &&str| OTHER_NOUNS.contains(word) || self.has_single_peer && is_process_noun(word);
+                let bare = self.word_at(line, 1).filter(|word| word.len() > 2).filter(is_single);
                 let bare = bare.map(|noun| Mention { range: range_in(line, noun), noun, id: "" });
                 let numbered = mentions(line, &tokens).find(|mention| is_process_noun(mention.noun));
                 numbered.into_iter().chain(bare).min_by_key(|mention| mention.range.start)
@@ -161,7 +181,12 @@ impl ProcessFinder {
             ProcessRule::After(word) => mentions(line, &self.tokens(line)).find(|m| m.noun.to_lowercase() == *word),
             ProcessRule::Position(position) => {
                 let id = self.word_at(line, *position)?;
-                self.shape.fits(id).then(|| Mention { range: range_in(line, id), noun: "", id })
+                let range = range_in(line, id);
+                // "Client" is only half of the name "Client 1".
+                let is_half = is_process_noun(id)
+                    && id.len() > 2
+                    && line[range.end..].trim_start().starts_with(|c: char| c.is_ascii_digit());
+                (self.shape.fits(id) && !is_half).then_some(Mention { range, noun: "", id })
             }
             ProcessRule::File => None,
         }
@@ -219,13 +244,24 @@ fn mentions<'a>(line: &'a str, tokens: &[Token<'a>]) -> impl Iterator<Item = Men
         let [noun, value] = [pair[0], pair[1]];
         let is_peer = n > 0 && ["to", "from", "for"].iter().any(|word| tokens[n - 1].is(word));
         let is_file_extension = noun.gap == "." && value.gap == ":";
-        let has_unit =
-            value.is_number && line[value.start + value.text.len()..].starts_with(|c: char| c.is_ascii_lowercase());
-        if noun.is_number || !value.is_attached() || is_peer || is_file_extension || has_unit {
+        let after = &line[value.start + value.text.len()..];
+        let has_unit = value.is_number && after.starts_with(|c: char| c.is_ascii_lowercase());
+        let is_key = after.starts_with("\":");
+        // Akka writes an actor's path: `akka://system/user/anna`.
+        let is_actor = noun.text == "user" && noun.gap == "/" && value.gap == "/";
+        let is_inside_word = noun.gap.is_empty() && n > 0 && noun.text.is_ascii() && tokens[n - 1].text.is_ascii();
+        if noun.is_number
+            || is_inside_word
+            || !(value.is_attached() || is_actor)
+            || is_peer
+            || is_file_extension
+            || has_unit
+            || is_key
+        {
             return None;
         }
         let is_letter = value.text.len() == 1 && value.text.starts_with(char::is_uppercase) && value.text != "I";
-        let is_assigned = value.gap.contains(['=', '"']) || value.gap == ":";
+        let is_assigned = value.gap.contains(['=', '"']);
         let rest = &line[value.start..];
         let name = rest.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)).next().unwrap_or(rest);
         // "node n1" and "Process A" have a name instead of a number.
@@ -233,7 +269,7 @@ fn mentions<'a>(line: &'a str, tokens: &[Token<'a>]) -> impl Iterator<Item = Men
         let id = match value.is_number {
             true => value.text,
             false if is_process_noun(noun.text) && (is_letter || is_assigned || is_numbered_name) => name,
-            false if value.gap == "=" => name,
+            false if value.gap == "=" || is_actor => name,
             false => return None,
         };
         Some(Mention { range: noun.start..value.start + id.len(), noun: noun.text, id })
@@ -307,29 +343,28 @@ impl Trial {
         let named_as_peer = names.iter().filter(|name| peers.contains(name.as_str())).count();
         let repeats = 3 * names.len() <= 2 * found;
         let is_capitalised = |name: &String| name.starts_with(char::is_uppercase) && name.chars().count() < 3;
+        // A leader and a follower are two processes only if they start the lines and mention each other.
+        let are_named = named_as_peer > 0 && matches!(rule, ProcessRule::Position(1) | ProcessRule::Numbered);
+        let are_states = names.len() > 1 && !are_named && names.iter().all(|name| ROLES.contains(name));
         let confidence = match rule {
             _ if names.len() > PROCESSES_MAX => 0,
-            _ if names.len() > 1
-                && names.iter().all(|name| ROLES.contains(name))
-                && names.iter().any(|name| name.eq_ignore_ascii_case("follower")) =>
-            {
-                10
-            }
-            _ if is_noun => {
-                if names.len() > 1 {
-                    100
-                } else {
-                    45
-                }
-            }
+            _ if are_states => 10,
+            _ if is_noun && names.len() > 1 => 100,
+            _ if is_noun && names.len() == 1 && names[0].ends_with(|c: char| c.is_ascii_digit()) => 45,
             _ if names.len() < 2 => 0,
             ProcessRule::Position(1) if 2 * named_as_peer >= names.len() => 99,
             ProcessRule::Position(_) if 2 * named_as_peer >= names.len() => 85,
             ProcessRule::Position(1) if names.iter().all(is_capitalised) => 70,
             _ if !repeats => 0,
+            // Such a number may be a port, but also an operating system's id for a thread.
+            ProcessRule::Position(1) if finder.shape == NameShape::Number && names[0].len() > 3 => 65,
             ProcessRule::Position(1) if finder.shape != NameShape::Word => 95,
             ProcessRule::Position(_) if 10 * delimited >= 9 * found => 55,
-            ProcessRule::Position(1) if found == sample.len() && names.len() <= USUAL_PROCESSES_MAX => 30,
+            ProcessRule::Position(1)
+                if found == sample.len() && 2 * names.len() <= found.min(2 * USUAL_PROCESSES_MAX) =>
+            {
+                30
+            }
             ProcessRule::After(_) if 2 * found > sample.len() && names.len() <= USUAL_PROCESSES_MAX => 60,
             _ if names.len() > USUAL_PROCESSES_MAX => 0,
             ProcessRule::Position(_) if finder.shape != NameShape::Word => 30,

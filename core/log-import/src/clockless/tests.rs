@@ -52,6 +52,11 @@ const STYLES: &[(&str, &str)] = &[
     ("node%p_1  | 2025-03-01T10:00:%tZ %e", "node%p"),
     ("[t=1%t.5] 127.0.0.1:500%p %e", "127.0.0.1:500%p"),
     ("[800%p] %e", "800%p"),
+    ("[2025-03-01 10:00:%t.001] [replica%p] [info] %e", "replica%p"),
+    ("[S%p] [Follower] %e", "S%p"),
+    ("I0301 10:00:%t.000100 1234%p raft.cc:88] Server %p %e", "server %p"),
+    ("2025-03-01T10:00:%tZ  INFO node{id=%p}: kv::server: %e", "%p"),
+    ("raft2025/03/01 10:00:%t INFO: 8e9e05c5216469%pd [term: 1] %e", "8e9e05c5216469%pd"),
     ("INFO:root:replica_%p: %e", "replica_%p"),
     ("time=2025-03-01T10:00:%t+01:00 level=INFO msg=\"%e\" node=%p", "node %p"),
     ("{\"ts\":1%t,\"node\":%p,\"msg\":\"%e\"}", "node %p"),
@@ -123,6 +128,7 @@ fn structs_and_indices_are_not_vector_clocks() {
         "S1 {Term:1 Vote:1} saved\nS2 {Term:1 Vote:1} saved\nS1 {Term:2 Vote:2} saved\n",
         "N1 saves {Term:1 Vote:1}\nN2 saves {Term:2 Vote:1}\nN1 saves {Term:3 Vote:2}\n",
         "S0 matchIndex [1 0 0]\nS1 appends\nS2 appends\nS0 matchIndex [2 1 1]\nS1 appends\nS2 appends\n",
+        "S1 starts\nS1 votes {S1:1}\nS2 agrees\nS3 agrees\n",
         "S0 log [1 1]\nS1 log [1 1]\nS0 log [1 1]\nS1 log [1 1]\nS0 log [1 1]\nS1 log [1 1]\n",
     ] {
         assert_eq!(execution(text).events.len(), text.lines().count(), "{text}");
@@ -142,6 +148,13 @@ fn names_need_evidence() {
             "Client 1, Coordinator, Participant 1",
         ),
         ("Node 0(follower) waits\nNode 0(follower) waits\nNode 0(leader) beats\nNode 0(leader) beats\n", "Node 0"),
+        ("[Server] listens\n[Client 1] asks\n[Client 2] asks\n", "Client 1, Client 2, Server"),
+        ("INFO:server:listening\nINFO:client:sent GET to server\n", "client, server"),
+        ("leader-1 | sending SET to follower\nfollower-1 | got SET from leader\n", "follower-1, leader-1"),
+        (
+            &"[x-dispatcher-3] [akka://x/user/ann] asks\n[x-dispatcher-4] [akka://x/user/bo] answers\n".repeat(2),
+            "ann, bo",
+        ),
         ("Starting election on node 10\nTimer fired on node 2\n", "node 2, node 10"),
     ] {
         assert_eq!(execution(text).hosts.join(", "), hosts, "{text}");
@@ -179,6 +192,10 @@ fn wordings_of_messages() {
             &[" Node 1:1>Node 2:4", " Node 1:2>Node 2:3"],
         ),
         ("Client 1 sends Put to server 1\nServer 1 got Put from client 1\n", &["Put Client 1:1>Server 1:2"]),
+        (
+            "Participant 1 sends NO to Coordinator\nCoordinator got NO from participant 1\n",
+            &["NO Participant 1:1>Coordinator:2"],
+        ),
         ("S1 failed to send vote to S2\nS2 moves its index from 1 to 2\nS2 index 0->1\nS1 votes for S1\n", &[]),
     ] {
         assert_eq!(messages(&execution(text)), expected, "{text}");
@@ -206,7 +223,7 @@ fn events_follow_their_times_unless_a_clock_starts_again() {
 #[test]
 fn files_without_names_or_times_are_interleaved_along_their_messages() {
     let text = "sent ping to b\ngot pong from b\ngot ping from a\nsent pong to a\n";
-    let files = [("logs/a.log".to_string(), 1), ("logs/b.log".to_string(), 3)];
+    let files = [("logs/a/out.log".to_string(), 1), ("logs/b/out.log".to_string(), 3)];
     assert_eq!(LogFormat::detect_in_files(text, 2), Some(LogFormat::WithoutClocks));
     let log = read_without_clocks(text, &ClocklessOptions { process: None, files: &files });
     assert_eq!(messages(&log.executions[0]), ["ping a:1>b:3", "pong b:4>a:2"]);
@@ -252,6 +269,20 @@ fn a_json_array_needs_no_clocks() {
     let text = "[\n{\n\"host\": \"a\", \"event\": \"sent hi to b\", \"role\": \"leader\"},\n{\"host\": \"b\", \"event\": \"got hi\"}]";
     let execution = execution(text);
     assert_eq!((messages(&execution), bands(&execution)), (vec!["hi a:2>b:4".into()], vec!["a: Leader".into()]));
+}
+
+#[test]
+fn named_fields_and_columns_describe_messages() {
+    for text in [
+        "\n{\"t\":1,\"node\":\"A\",\"event\":\"send\",\"dst\":\"B\",\"type\":\"PING\"}\n\
+         {\"t\":2,\"node\":\"B\",\"event\":\"recv\",\"src\":\"A\",\"type\":\"PING\"}\n",
+        "timestamp,node,event,peer,message\n0.1,A,send,B,PING\n0.2,B,receive,A,PING\n",
+        "Time;Event;From;To;Type\n0.1;send;A;B;PING\n0.2;recv;A;B;PING\n",
+        "time\tnode_id\tmessage\n1\tA\t\"sent PING to B, again\"\n2\tB\tgot PING\n",
+    ] {
+        let execution = execution(text);
+        assert_eq!((messages(&execution), execution.order), (vec!["PING A:2>B:3".into()], EventOrder::Times), "{text}");
+    }
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Splits a line into words and numbers, and finds its message.
 
-use super::vocabulary::LOGGER_WORDS;
+use super::vocabulary::{LOGGER_WORDS, is_process_noun};
 use std::ops::Range;
 
 /// Only the start of a line says who did what. The rest is often a dump of a whole log.
@@ -72,11 +72,12 @@ fn word_length(text: &str) -> usize {
     text[..prefix_length(text, is_letter)].trim_end_matches('_').len()
 }
 
-/// Whether a word is a level, a source position such as `raft.go:12` or a logger such as `com.example.Node`.
-pub(super) fn is_logger_word(word: &str) -> bool {
+/// Whether a word is a level, a thread of a pool, a source position such as `raft.go:12` or a logger such as `com.example.Node`.
+pub(crate) fn is_logger_word(word: &str) -> bool {
     let name = word.split(':').next().unwrap_or(word);
     let is_dotted = name.rsplit_once('.').is_some_and(|(_, last)| last.starts_with(char::is_alphabetic));
-    is_dotted || LOGGER_WORDS.contains(word.trim_end_matches('-'))
+    let is_pool_thread = ["-dispatcher-", "-thread-", "-exec-"].iter().any(|part| word.contains(part));
+    is_dotted || is_pool_thread || LOGGER_WORDS.contains(word.trim_end_matches('-'))
 }
 
 /// The message of a line that names its process in `name`. The line's timestamp ends at `from`.
@@ -119,7 +120,7 @@ fn scan_header(text: &str) -> (usize, bool) {
         }
     }
     let is_prose = |word: &str| word.chars().all(char::is_alphabetic) && word.ends_with(char::is_lowercase);
-    (depth, outside.split_whitespace().any(|word| is_prose(word) && !is_logger_word(word)))
+    (depth, outside.split_whitespace().any(|word| is_prose(word) && !is_logger_word(word) && !is_process_noun(word)))
 }
 
 fn closing_bracket_end(text: &str, mut depth: usize) -> Option<usize> {
@@ -137,7 +138,8 @@ fn skip_logger_fields(line: &str, from: usize) -> usize {
         rest = rest.trim_start_matches([' ', '\t', ':', ',', ';', '|', ']', ')', '}', '"']);
         let word = &rest[..prefix_length(rest, |c| !c.is_whitespace())];
         // "error" and "time" may start a sentence, so a level needs capitals.
-        let is_logger = is_logger_word(word) && (word.contains('.') || !word.contains(char::is_lowercase));
+        let is_module = word.contains("::") && word.ends_with(':');
+        let is_logger = is_module || is_logger_word(word) && (word.contains('.') || !word.contains(char::is_lowercase));
         let length = match rest.chars().next() {
             Some('[' | '(') => closing_bracket_end(&rest[1..], 1).map(|end| end + 1),
             _ if matches!(word, "-" | "--" | "'s") || is_logger && !word.contains('(') => Some(word.len()),

@@ -2,7 +2,7 @@
 
 /// A list of words, separated by spaces.
 #[derive(Clone, Copy)]
-pub(super) struct Words(&'static str);
+pub(super) struct Words(pub(super) &'static str);
 
 impl Words {
     pub(super) fn contains(self, word: &str) -> bool {
@@ -35,7 +35,7 @@ pub(super) const OTHER_NOUNS: Words =
 pub(super) const QUANTITIES: Words = Words(
     "t term currentterm index idx log entry entries commit commitindex view epoch round ballot slot seq step time ts at \
      in of for by to from after on with is as and or len length size count line test key value val cmd command msg m \
-     message version v port thread pool goroutine timeout timer vote votes ms lab part debug info",
+     message version v port thread pool dispatcher exec goroutine timeout timer vote votes ms lab part debug info",
 );
 /// What loggers write, apart from the time.
 pub(super) const LOGGER_WORDS: Words = Words(
@@ -63,7 +63,7 @@ pub(super) const ANSWER_STEMS: Words = Words("vot grant reply deni deny reject r
 pub(super) const ASKING_VERBS: Words = Words("requests requesting requested asks asking asked");
 /// A line with one of these describes no message that travelled.
 pub(super) const FAILURES: Words =
-    Words("failed fail fails unable cannot couldn timeout timed waiting wait waits connect connected connection no");
+    Words("failed fail fails unable cannot couldn timeout timed waiting wait waits connect connected connection");
 pub(super) const ELECTION_STEMS: Words = Words("rv elect grant deni deny");
 pub(super) const REPLIES: Words = Words("reply replies response resp ack result");
 /// Words before the id of a message.

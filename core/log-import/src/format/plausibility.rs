@@ -5,7 +5,7 @@ use super::LogFormat;
 use super::position::EventRanges;
 use crate::clock::ParsedClock;
 use crate::clock::columns::{ListClockEvent, assign_columns};
-use crate::clockless::{guess_processes, is_process_noun, is_role};
+use crate::clockless::{guess_processes, is_logger_word, is_process_noun, is_role};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A number this large is a time.
@@ -30,7 +30,7 @@ impl LogFormat {
         let rising = count_rising(own_counters(&clocks));
         let has_other_processes =
             || guess_processes(text).first().is_some_and(|choice| choice.is_likely && choice.has_several());
-        if is_lonely && clocks[0].1.is_list() && has_other_processes() {
+        if hosts.len() == 1 && matches!(self, LogFormat::Embedded(_)) && has_other_processes() {
             return false;
         }
         // A program with a bug in its clocks still prints them with most events.
@@ -72,8 +72,10 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges]) -> bool {
     let distinct: BTreeSet<&str> = sent.iter().copied().collect();
     // "sends RequestVote to S2" names a kind of message, which repeats.
     let has_ids = 4 * distinct.len() >= 3 * sent.len() && received.iter().any(|id| distinct.contains(id));
+    let are_numbered = distinct.iter().any(|id| id.contains(|c: char| c.is_ascii_digit()));
     if 2 * clocks.len() <= rows.len() {
-        return has_ids && !clocks.iter().any(|(host, _)| is_process_noun(host) && host.len() > 1);
+        let has_process_numbers = clocks.iter().any(|(host, _)| is_process_noun(host) && host.len() > 1);
+        return has_ids && !has_process_numbers && are_hosts(text, rows, are_numbered);
     }
     let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
     let rising = count_rising(clocks.iter().copied());
@@ -94,5 +96,17 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges]) -> bool {
         && 2 * hosts.len() > clocks.len() + 2;
     !are_times
         && clocks.iter().all(|(_, value)| *value < LAMPORT_CLOCK_MAX)
-        && (has_ids || 3 * rising > 2 * clocks.len() - 2)
+        && (has_ids && are_numbered || 3 * rising > 2 * clocks.len() - 2)
+}
+
+/// Whether the words before "send" and "receive" are hosts. They may also be levels or roles.
+fn are_hosts(text: &str, rows: &[EventRanges], has_numbered_ids: bool) -> bool {
+    let name = |row: &EventRanges| text[row.host.clone()].trim_matches(|c: char| !c.is_alphanumeric());
+    let hosts: BTreeSet<&str> = rows.iter().map(name).collect();
+    let Some(guess) = guess_processes(text).into_iter().next().filter(|guess| guess.is_likely) else {
+        return !hosts.iter().all(|host| is_role(host));
+    };
+    // A word such as "PREPARE" is weak evidence of an id, so the lines must not name other processes as well.
+    let is_guessed = |host: &&str| guess.examples.split(", ").any(|example| example == *host);
+    hosts.iter().any(is_guessed) || has_numbered_ids && !hosts.iter().any(|host| is_role(host) || is_logger_word(host))
 }

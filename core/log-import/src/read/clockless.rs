@@ -3,10 +3,11 @@
 use super::builder::{ExecutionBuilder, RawEvent};
 use super::{ParsedLog, push_execution};
 use crate::clockless::{
-    PREFIX_FIELD, ProcessChoice, ProcessFinder, ProcessRule, TIME_FIELD, guess_processes, message_range,
+    PREFIX_FIELD, ProcessChoice, ProcessFinder, ProcessRule, TIME_FIELD, TableColumns, guess_processes, message_range,
 };
 use crate::format::{clock_like_value, parse_separator, range_in};
 use crate::matches::ExecutionMatches;
+use std::collections::BTreeSet;
 
 /// What the user can say about a log without clocks.
 #[derive(Clone, Debug, Default)]
@@ -18,16 +19,24 @@ pub struct ClocklessOptions<'a> {
 }
 
 /// The rules that fit a log, best first.
-fn process_choices(text: &str, files: &[(String, usize)]) -> Vec<ProcessChoice> {
+fn process_choices(text: &str, files: &[&str]) -> Vec<ProcessChoice> {
     let mut choices = guess_processes(text);
     if files.len() > 1 {
-        let names: Vec<&str> = files.iter().take(3).map(|(name, _)| file_stem(name)).collect();
-        let examples = names.join(", ") + if files.len() > 3 { ", …" } else { "" };
+        let examples = files[..files.len().min(3)].join(", ") + if files.len() > 3 { ", …" } else { "" };
         // A rule that finds only one name in several files has probably found a peer.
         let better = choices.iter().take_while(|choice| choice.is_likely && choice.has_several()).count();
         choices.insert(better, ProcessChoice { rule: ProcessRule::File, examples, is_likely: true });
     }
     choices
+}
+
+/// A name for each file's process: the file's own, or its folder's if two are equal, as with `n1/out.log` and `n2/out.log`.
+fn file_names(files: &[(String, usize)]) -> Vec<&str> {
+    let parent = |path| str::rsplit(path, ['/', '\\']).nth(1).unwrap_or(path);
+    let are_distinct = |names: &Vec<&str>| names.iter().collect::<BTreeSet<_>>().len() == names.len();
+    let stems = || files.iter().map(|(path, _)| file_stem(path)).collect();
+    let parents = files.iter().map(|(path, _)| parent(path)).collect();
+    [stems(), parents].into_iter().find(are_distinct).unwrap_or_else(stems)
 }
 
 fn file_stem(path: &str) -> &str {
@@ -47,7 +56,12 @@ pub(super) fn read_parts(
     options: &ClocklessOptions<'_>,
     parts: Option<Vec<ExecutionMatches>>,
 ) -> ParsedLog {
-    let mut choices = process_choices(text, options.files);
+    let (header, column) = (text.lines().next().unwrap_or_default(), options.process.as_ref().map(ToString::to_string));
+    if let Some(columns) = TableColumns::from_header(header, column.as_deref()) {
+        return super::table::read(text, first_line, columns);
+    }
+    let file_names = file_names(options.files);
+    let mut choices = process_choices(text, &file_names);
     let Some(rule) = options.process.clone().or_else(|| Some(choices.first()?.rule.clone())) else {
         return ParsedLog::default();
     };
@@ -60,12 +74,8 @@ pub(super) fn read_parts(
         for line in text[part.range].lines().filter(|line| line.contains(char::is_alphanumeric)) {
             let number = lines.line_at(range_in(text, line).start);
             let time = finder.timestamps.find(line);
-            let file = || options.files[..options.files.partition_point(|(_, first)| *first <= number)].last();
-            let found = if rule == ProcessRule::File {
-                file().map(|(name, _)| (0..0, file_stem(name)))
-            } else {
-                finder.find(line)
-            };
+            let file = || file_names[..options.files.partition_point(|(_, first)| *first <= number)].last();
+            let found = if rule == ProcessRule::File { file().map(|name| (0..0, *name)) } else { finder.find(line) };
             let Some((name, host)) = found else {
                 if test_boundary(line).is_none() && parse_separator(line).is_none() {
                     log.left_over.get_or_insert((number, 0)).1 += 1;

@@ -10,6 +10,8 @@ pub(super) enum ColumnRole {
     /// The whole name, or the part that no other column has: "Name" is the last name beside "Vorname".
     Name,
     FirstName,
+    /// As in Dutch names: "van der".
+    LastNamePrefix,
     LastName,
     /// As in Spanish names.
     SecondLastName,
@@ -69,7 +71,7 @@ const HEADERS: [(ColumnRole, &str); 8] = [
 
 /// Headers that only count where [`HEADERS`] would give an incomplete name or miss the header row. Most are from Moodle's
 /// language packs. Unlike there, a spelling may have accents, and `_` stands for a space.
-const FURTHER_HEADERS: [(ColumnRole, &str); 8] = [
+const FURTHER_HEADERS: [(ColumnRole, &str); 9] = [
     (
         ColumnRole::FullName,
         "apellidos_y_nombres nombres_y_apellidos nom_complet_de_l_utilisateur nominativo họ_và_tên họ_tên nama_lengkap \
@@ -81,7 +83,7 @@ const FURTHER_HEADERS: [(ColumnRole, &str); 8] = [
     (ColumnRole::Name, "nume meno ime име نام ชื่อ नाम nom_d_usage"),
     (
         ColumnRole::FirstName,
-        "fname rufname vardas vārds eesnimi izena emri fornafn krstné_meno nama_depan nama_pertama pangalan tên \
+        "fname rufname roepnaam vardas vārds eesnimi izena emri fornafn krstné_meno nama_depan nama_pertama pangalan tên \
          tên_đệm_và_tên enw_cyntaf céadainm imiona primer_nombre Անուն სახელი аты שם_פרטי الاسم_الأول \
          प्रथम_नाम",
     ),
@@ -89,9 +91,10 @@ const FURTHER_HEADERS: [(ColumnRole, &str); 8] = [
         ColumnRole::LastName,
         "lname family_names primer_apellido apellido_paterno apellido_1 primer_cognom último_nome apelidos pavardė \
          uzvārds perekonnanimi deitura mbiemri eftirnafn etternamn priezvisko priimek prezime nama_akhir nama_belakang \
-         apelyido họ họ_đệm họ_lót cyfenw sloinne familiya nom_patronymique презиме прозвішча тегі Ազգանուն გვარი \
+         apelyido họ họ_đệm họ_lót họ_và_tên_đệm họ_và_tên_lót cyfenw sloinne familiya nom_patronymique презиме прозвішча тегі Ազգանուն გვარი \
          שם_משפחה الاسم_الأخير اسم_العائلة نام_خانوادگی นามสกุล सरनेम",
     ),
+    (ColumnRole::LastNamePrefix, "tussenvoegsel tussenvoegsels voorvoegsel voorvoegsels"),
     (ColumnRole::SecondLastName, "segundo_apellido apellido_materno apellido_2 segon_cognom"),
     (
         ColumnRole::StudentNumber,

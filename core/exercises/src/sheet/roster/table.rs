@@ -103,11 +103,11 @@ impl<'a> RosterTable<'a> {
     }
 
     fn name_columns_by(&self, roles: &Roles) -> Vec<usize> {
-        use ColumnRole::{FirstName, FullName, LastName, Name, SecondLastName};
+        use ColumnRole::{FirstName, FullName, LastName, LastNamePrefix, Name, SecondLastName};
         let find = |role| self.find_column(roles, role, |cell| !is_number_or_email(cell));
         match [FullName, Name, FirstName, LastName].map(find) {
             [_, _, Some(first), Some(last)] | [None, Some(first), None, Some(last)] => {
-                [first, last].into_iter().chain(find(SecondLastName)).collect()
+                [Some(first), find(LastNamePrefix), Some(last), find(SecondLastName)].into_iter().flatten().collect()
             }
             [Some(full), ..] => vec![full],
             [_, Some(last), Some(first), _] => vec![first, last],
@@ -125,6 +125,7 @@ impl<'a> RosterTable<'a> {
             [] if likely.is_empty() => self.fallback_name_columns(),
             [] => likely,
             [part] if completes(part) => likely,
+            [first, last] if matches!(likely[..], [a, _, c] if (a, c) == (first, last)) => likely,
             _ => known,
         }
     }
@@ -215,9 +216,13 @@ impl<'a> RosterTable<'a> {
     /// The rows that are students, each with its name.
     fn student_rows(&self, names: &[usize], id: Option<usize>) -> Result<Vec<Listed<'_, 'a>>, String> {
         let mut listed = Vec::new();
+        // In GitHub Classroom, `name` is empty unless the student's profile has one.
+        let identifier = header_position(&self.header, "identifier").filter(|_| !names.is_empty());
         for row in &self.rows {
-            let name =
-                names.iter().flat_map(|&column| cell(row, column).split_whitespace()).collect::<Vec<_>>().join(" ");
+            let words = |column: usize| cell(row, column).split_whitespace();
+            let is_nameless = names.iter().all(|&column| words(column).next().is_none());
+            let columns = names.iter().copied().chain(identifier.filter(|_| is_nameless));
+            let name = columns.flat_map(words).collect::<Vec<_>>().join(" ");
             // The open quotation would swallow the students below.
             if row.source.contains('\n') && row.source.matches('"').count() % 2 == 1 {
                 return Err(format!("line {}: a quotation mark is not closed", row.line));

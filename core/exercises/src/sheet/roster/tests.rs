@@ -124,6 +124,11 @@ fn seeds_from_student_numbers_names_and_seed_columns_stay_as_released() {
         ("ID,Name,Seed\n501,Bo,3\n502,Cy,", "Bo=3 / Cy=502".into()),
         ("Name,ID\nLi, Bo,501\nCy;502", "Li, Bo=501 / Cy=502".into()),
         ("Sid\nStudent, 2", format!("Sid={} / Student=2", seed_from_text("Sid"))),
+        (
+            "Studentnummer;Voornaam;Tussenvoegsel;Achternaam\n1;Jan;van der;Berg\n2;Eva;;Smit",
+            "Jan van der Berg=1 / Eva Smit=2".into(),
+        ),
+        ("identifier,name,seed\nAda Li,,1\nBo Ng,Bo,2", "Ada Li=1 / Bo=2".into()),
         ("Bo, 1\nNimi, 2\nAd, Li, 3", "Bo=1 / Nimi=2 / Ad, Li=3".into()),
     ] {
         assert_eq!(format_roster(&read_roster(list)), expected, "{list}");
