@@ -16,7 +16,7 @@ impl LogFormat {
     pub(super) fn is_plausible(self, text: &str) -> bool {
         let rows = self.event_ranges(text);
         if self.has_message_ids() {
-            return are_lamport_clocks_or_ids(text, &rows);
+            return are_lamport_clocks_or_ids(text, &rows, self.skips_prefixes());
         }
         let clocks: Vec<(&str, ParsedClock<'_>)> = rows
             .iter()
@@ -60,7 +60,7 @@ pub(super) fn count_rising<'a>(counters: impl IntoIterator<Item = (&'a str, u64)
     counters.into_iter().filter(rises).count()
 }
 
-fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges]) -> bool {
+fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: bool) -> bool {
     let clock =
         |row: &EventRanges| Some((&text[row.host.clone()], text[row.clock.clone()?].parse().unwrap_or(u64::MAX)));
     let clocks: Vec<(&str, u64)> = rows.iter().filter_map(clock).collect();
@@ -75,7 +75,7 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges]) -> bool {
     let are_numbered = distinct.iter().any(|id| id.contains(|c: char| c.is_ascii_digit()));
     if 2 * clocks.len() <= rows.len() {
         let has_process_numbers = clocks.iter().any(|(host, _)| is_process_noun(host) && host.len() > 1);
-        return has_ids && !has_process_numbers && are_hosts(text, rows, are_numbered);
+        return has_ids && !has_process_numbers && are_hosts(text, rows, are_numbered, has_prefixes);
     }
     let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
     let rising = count_rising(clocks.iter().copied());
@@ -100,13 +100,17 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges]) -> bool {
 }
 
 /// Whether the words before "send" and "receive" are hosts. They may also be levels or roles.
-fn are_hosts(text: &str, rows: &[EventRanges], has_numbered_ids: bool) -> bool {
+fn are_hosts(text: &str, rows: &[EventRanges], has_numbered_ids: bool, has_prefixes: bool) -> bool {
     let name = |row: &EventRanges| text[row.host.clone()].trim_matches(|c: char| !c.is_alphanumeric());
     let hosts: BTreeSet<&str> = rows.iter().map(name).collect();
     let Some(guess) = guess_processes(text).into_iter().next().filter(|guess| guess.is_likely) else {
         return !hosts.iter().all(|host| is_role(host));
     };
     // A word such as "PREPARE" is weak evidence of an id, so the lines must not name other processes as well.
+    // After a logger's prefix, it is far more often a kind of message.
+    if has_prefixes && !has_numbered_ids {
+        return false;
+    }
     let is_guessed = |host: &&str| guess.examples.split(", ").any(|example| example == *host);
     hosts.iter().any(is_guessed) || has_numbered_ids && !hosts.iter().any(|host| is_role(host) || is_logger_word(host))
 }
