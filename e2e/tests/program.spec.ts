@@ -201,6 +201,7 @@ test('the search finds a switch of a program', async ({ page }) => {
 });
 
 test('programs have the same hash as on the command line', async ({ page }) => {
+  test.slow();
   const cli = buildCli();
   const files = readdirSync(PROGRAMS).filter((name) => name.endsWith('.py'));
   const scenarios: unknown[] = files.flatMap((name) =>
