@@ -32,6 +32,16 @@ test("a run's history shows verdicts and links operations to events", async ({ p
   await expect(page.locator('.because')).toContainText('without its causes');
 });
 
+test('the chart is painted again when the window changes its size', async ({ page }) => {
+  await start(page, '#lab=causal-kv&scenario=concurrent');
+  await openTool(page, 'History');
+  const canvas = page.locator('.history-chart canvas');
+  const stretch = () => canvas.evaluate((chart: HTMLCanvasElement) => (chart.clientWidth * devicePixelRatio) / chart.width);
+  await expect.poll(stretch).toBeCloseTo(1, 1);
+  await page.setViewportSize({ width: 1000, height: 720 });
+  await expect.poll(stretch).toBeCloseTo(1, 1);
+});
+
 test('switching to a lab without histories closes the History tool', async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=concurrent');
   await openTool(page, 'History');

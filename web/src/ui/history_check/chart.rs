@@ -1,7 +1,7 @@
 //! The history chart. Only the visible part is painted, so its length does not matter.
 
 use crate::model::history_check::{HistoryCheckModel, HistoryCheckState, HistoryCommand};
-use crate::platform::{self, Surface, paint};
+use crate::platform::{self, ResizeWatcher, Surface, paint};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::consistency::describe_operation;
 use lightcone_core::diagram::HistoryViewport;
@@ -106,7 +106,12 @@ pub(super) fn HistoryChart(props: &Props) -> Html {
     }
     {
         let repaint = repaint.clone();
-        use_effect_with((model.clone(), props.dark), move |_| repaint());
+        use_effect_with((model.clone(), props.dark, canvas.clone()), move |(_, _, canvas)| {
+            repaint();
+            let watcher = ResizeWatcher::new(repaint);
+            watcher.observe(canvas.cast());
+            move || watcher.observe(None)
+        });
     }
     let on_click = {
         let (on_command, canvas, model) = (props.on_command.clone(), canvas.clone(), model.clone());
