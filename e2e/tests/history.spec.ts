@@ -1,6 +1,6 @@
 // Consistency checks of a run's history and of imported histories.
 import { expect, test } from '../fixtures.ts';
-import { start } from '../helpers.ts';
+import { openFile, start } from '../helpers.ts';
 import { openTool, region } from '../screen.ts';
 
 /** Concurrent writes and a read of an unwritten value, which forces the checker to try every order. */
@@ -32,15 +32,18 @@ test("a run's history shows verdicts and links operations to events", async ({ p
   await expect(page.locator('.because')).toContainText('without its causes');
 });
 
-test('the chart is painted again when the window changes its size', async ({ page }) => {
-  await start(page, '#lab=causal-kv&scenario=concurrent');
-  await openTool(page, 'History');
-  const canvas = page.locator('.history-chart canvas');
-  const stretch = () => canvas.evaluate((chart: HTMLCanvasElement) => (chart.clientWidth * devicePixelRatio) / chart.width);
-  await expect.poll(stretch).toBeCloseTo(1, 1);
-  await page.setViewportSize({ width: 1000, height: 720 });
-  await expect.poll(stretch).toBeCloseTo(1, 1);
-});
+for (const source of ['run', 'file']) {
+  test(`the chart of a ${source} is painted again when the window changes its size`, async ({ page }) => {
+    await start(page, '#lab=causal-kv&scenario=concurrent');
+    // A file's chart replaces the diagram, whose frames would otherwise paint it.
+    await (source === 'run' ? openTool(page, 'History') : openFile(page, 'history.edn', hard(2)));
+    const canvas = page.locator('.history-chart canvas');
+    const stretch = () => canvas.evaluate((chart: HTMLCanvasElement) => (chart.clientWidth * devicePixelRatio) / chart.width);
+    await expect.poll(stretch).toBeCloseTo(1, 1);
+    await page.setViewportSize({ width: 1000, height: 720 });
+    await expect.poll(stretch).toBeCloseTo(1, 1);
+  });
+}
 
 test('switching to a lab without histories closes the History tool', async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=concurrent');
