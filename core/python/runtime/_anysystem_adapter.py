@@ -1,17 +1,16 @@
 """Runs programs that were written for anysystem or dslab-mp."""
 
-import copy
-import re
-from typing import Any
-
 import _native
 from _anysystem_processes import constructor_parameters, guess_processes
 from _anysystem_source import Source, example_values, local_messages
 from _errors import at_line
 from _scenarios import local_operation, local_parameter
-from anysystem import Context, Message
+from anysystem import Context, Message, as_json
 
-QUOTED = r"""["']([\w-]+)["']"""
+TYPE_CHECKING = False  # Importing `typing` or `re` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
 SIGNATURES = {
     "on_start": ("self", "ctx"),
     "on_local_message": ("self", "msg", "ctx"),
@@ -39,9 +38,10 @@ class AnysystemAdapter:
                 raise NameError(f"setup.processes names the class {process['class']!r}, but the program has {known}")
         self.members = [(p["name"], p["class"], self.classes[p["class"]]) for p in self.processes]
         self.length_ms = 1000
+        self.is_patched = getattr(Message.__init__, "__module__", "") != "anysystem" or "__init__" in vars(Context)
 
     def start(self, process: Any, node: int) -> None:
-        args = copy.deepcopy(self.processes[node].get("args", []))
+        args = as_json(self.processes[node].get("args", []))
         count = process.__init__.__code__.co_argcount - 1 if hasattr(process.__init__, "__code__") else 0
         keyword_only = [parameter["name"] for parameter in constructor_parameters(type(process))][count:]
         named = dict(zip(keyword_only, args[count:], strict=False))
@@ -59,8 +59,14 @@ class AnysystemAdapter:
             data = data if value is None else value | data if isinstance(value, dict) else value
         return checked_handler(process, "on_local_message"), Message(name, data), Context()
 
-    def quoted_names_after(self, pattern: str) -> list[str]:
-        return list(dict.fromkeys(re.findall(pattern + QUOTED, self.source)))
+    def quoted_arguments(self, function: str) -> list[str]:
+        """The names in quotes that follow `function(` in the source."""
+        names = []
+        for rest in self.source.replace("set_timer_once(", "set_timer(").split(f"{function}(")[1:]:
+            parts = rest.lstrip().replace("'", '"').split('"', 2)
+            if len(parts) == 3 and not parts[0] and parts[1].replace("-", "a").replace("_", "a").isalnum():
+                names.append(parts[1])
+        return list(dict.fromkeys(names))
 
     def interface(self) -> tuple[dict[str, Any], list[str], dict[str, str]]:
         """One operation for each type of local message that the source shows, and `local` for any other."""
@@ -76,8 +82,8 @@ class AnysystemAdapter:
         parameters[1]["guesses"] = ["{" + data + "}"]
         operations["local"] = local_operation("local", parameters)
         operations["local"].update(says="Sends any local message.", is_catch_all=True)
-        timers = dict.fromkeys(self.quoted_names_after(r"set_timer(?:_once)?\(\s*"), "")
-        return operations, self.quoted_names_after(r"Message\(\s*"), timers
+        timers = dict.fromkeys(self.quoted_arguments("set_timer"), "")
+        return operations, self.quoted_arguments("Message"), timers
 
     def guess_operations(self, source: Source) -> dict[str, Any]:
         operations: dict[str, Any] = {}

@@ -1,9 +1,10 @@
 """Guesses which classes of an anysystem program to run, and with which arguments."""
 
-import re
-from typing import Any
-
 from _loader import parameters
+
+TYPE_CHECKING = False  # Importing `typing` or `re` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
 
 GROUP_SIZE = 3
 # A first parameter that starts with one of these is the process's own name, whatever the classes are called.
@@ -13,6 +14,16 @@ QUANTITIES = ("attempts", "hops", "ms", "retries", "rounds", "s", "seconds", "se
 DURATIONS = ("delay", "duration", "interval", "period", "timeout")
 LEADERS = ("coordinator", "leader", "master", "primary", "root", "seed", "sequencer", "server")
 COLLECTIONS = {"collection", "frozenset", "iterable", "list", "sequence", "set", "tuple"}
+
+
+def words_in(text: str) -> list[str]:
+    return "".join(c if c.isalnum() or c == "_" else " " for c in text).split()
+
+
+def last_word(name: str) -> str:
+    """`Server` for `PingServer`."""
+    starts = [i for i in range(1, len(name)) if "a" <= name[i - 1] <= "z" and "A" <= name[i] <= "Z"]
+    return name[max(starts, default=0) :]
 
 
 def constructor_parameters(kind: Any) -> list[dict[str, Any]]:
@@ -27,7 +38,7 @@ def required_parameters(kind: Any) -> list[tuple[str, list[str]]]:
         annotations = {}
     ignored = ("class", "typing", "collections", "abc", "optional", "union", "none", "any")
     required = [parameter["name"] for parameter in constructor_parameters(kind) if parameter["default"] is None]
-    words = [re.findall(r"\w+", str(annotations.get(name, "")).lower()) for name in required]
+    words = [words_in(str(annotations.get(name, "")).lower()) for name in required]
     return [(name, [word for word in words[i] if word not in ignored]) for i, name in enumerate(required)]
 
 
@@ -50,7 +61,7 @@ class Cast:
 
     def __init__(self, classes: list[type], given_names: list[str] | None) -> None:
         self.is_uniform = len(classes) == 1
-        roles = [re.sub(r".*[a-z](?=[A-Z])", "", kind.__name__).lower()[:30] for kind in classes]
+        roles = [last_word(kind.__name__).lower()[:30] for kind in classes]
         if len(set(roles)) < len(roles):
             roles = [kind.__name__[-30:] for kind in classes]
         required = [required_parameters(kind) for kind in classes]

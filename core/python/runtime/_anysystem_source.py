@@ -4,9 +4,12 @@ The guesses fill the page's forms and feed searches. They never limit what a pro
 """
 
 import _ast
-from typing import Any
 
 import _native
+
+TYPE_CHECKING = False  # Importing `typing` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
 
 TYPE_ATTRIBUTES = ("type", "_type")
 PROCESS_WORDS = ("to", "dest", "destination", "id", "node", "peer", "process", "receiver", "seed", "target")

@@ -57,7 +57,7 @@ def stable_hash(value: Any) -> int:
     elif callable(value) and hasattr(value, "__qualname__"):
         data = value.__qualname__
     else:
-        # An object is copied for every event, so it has no address that could stand for it.
+        # An object may be copied between two events, so it has no address that could stand for it.
         data = type(value).__name__
     return int.from_bytes(_native.digest("md5", data.encode())[:7])
 
@@ -143,6 +143,10 @@ def names() -> dict[str, Any]:
     result.update(
         __line__=_native.note_line,
         __state__=_native.report_state,
+        __identity__=_native.note_identity,
+        __write__=_native.note_write,
+        __update_attribute__=_native.note_attribute_update,
+        __update_item__=_native.note_item_update,
         __import__=_importer.program_import,
         choose=choose,
         chance=chance,

@@ -88,7 +88,6 @@ class Program:
         self.switches = self.option("BREAK", dict, '{"no-wait": "Enters without waiting."}')
         self.rule_functions = [rule for prefix in RULE_PREFIXES for rule in self.functions(prefix).values()]
         self.anysystem = self.find_anysystem_adapter(argument)
-        self.adapter = self.anysystem and self.anysystem.bind
         self.members = self.anysystem.members if self.anysystem else self.find_members()
         self.names = [name for name, _, _ in self.members]
         self.check_names()
@@ -97,6 +96,7 @@ class Program:
         if "random" in source and ("seed" in source or "setstate" in source):
             namespace.variables.append((_builtins.SeededRandom(), "_state"))
         self.constants, self.plain_classes = namespace.constants, namespace.plain_classes
+        self.has_exact_copies = namespace.has_exact_copies
         self.save, self.restore, self.attach = namespace.save, namespace.restore, namespace.attach
 
     def choose_processes(self, declared: Any) -> Any:

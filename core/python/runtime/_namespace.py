@@ -12,7 +12,8 @@ if TYPE_CHECKING:
 UNSET = object()
 DATA_MODULES = ("program", "collections", "anysystem", "random", "types", "hashlib", "logging")
 DATA_MODULES += ("array", "hmac", "queue", "_program_threading")
-CUSTOM_COPY = ("__slots__", "__reduce__", "__reduce_ex__", "__getstate__", "__setstate__")
+COPY_HOOKS = ("__reduce__", "__reduce_ex__", "__getstate__", "__setstate__", "__getnewargs__", "__getnewargs_ex__")
+CUSTOM_COPY = ("__slots__", *COPY_HOOKS[:4])
 
 
 def code_objects(code: CodeType) -> list[CodeType]:
@@ -38,6 +39,14 @@ def is_plain(kind: type) -> bool:
     )
 
 
+def has_exact_copy(kind: type) -> bool:
+    """Whether an instance behaves like its copy. A copy of a set finds a key again even if its hash has changed."""
+    if issubclass(kind, tuple) or hasattr(kind, "_member_map_"):
+        return True
+    is_frozen = getattr(getattr(kind, "__dataclass_params__", None), "frozen", False)
+    return is_frozen or not any(vars(kind).get(name) for name in (*COPY_HOOKS, "__hash__"))
+
+
 class Namespace:
     """Walks a module in the order of its definitions, so that every interpreter numbers the constants alike."""
 
@@ -50,6 +59,7 @@ class Namespace:
         self.plain_classes: list[type] = []
         self.variables: list[tuple[Any, str]] = []
         self.caches: list[Any] = []
+        self.has_exact_copies = True
         self.seen = {id(constant) for constant in self.constants}
         self.attributes = attributes
         used = {name for inner in codes[1:] for name in inner.co_names}
@@ -76,8 +86,9 @@ class Namespace:
 
     def visit_class(self, kind: Any) -> None:
         if "__del__" in vars(kind):
-            # Objects are copied and freed after every event.
+            # Objects are copied and freed at times that depend on the user's seeks.
             del kind.__del__
+        self.has_exact_copies &= has_exact_copy(kind)
         members = {name: value for name, value in vars(kind).items() if not name[0] == "_" == name[-1]}
         if not hasattr(kind, "_member_map_") and not issubclass(kind, tuple):
             names = [name for name, value in members.items() if is_mutable(value)] + self.attributes
@@ -114,11 +125,14 @@ class Namespace:
         for function in self.caches:
             function.cache_clear()
 
-    def attach(self, process: object, values: list[Any]) -> None:
-        """Turns a process's class variables into attributes, for code that reads several processes."""
+    def attach(self, process: object, values: list[Any]) -> list[str]:
+        """Turns class variables into attributes, for code that reads several processes. Returns their names."""
+        added = []
         for (holder, name), value in reversed(list(zip(self.variables, values, strict=True))):
-            if holder in type(process).__mro__ and value is not UNSET:
-                vars(process).setdefault(name, value)
+            if holder in type(process).__mro__ and value is not UNSET and name not in vars(process):
+                vars(process)[name] = value
+                added.append(name)
+        return added
 
 
 def read(holder: Any, name: str) -> Any:

@@ -1,14 +1,24 @@
 """The interface of the teaching framework anysystem (formerly dslab-mp), on Lightcone's engine."""
 
-import json
-from typing import Any
-
 import _native
 
+TYPE_CHECKING = False  # Importing `typing` or `json` would double the start-up time.
+if TYPE_CHECKING:
+    from typing import Any
+
+    JSON = Any
+
 __all__ = ["JSON", "Context", "Message", "Process", "StateMember"]
-JSON = Any
 # As in `src/api.rs`. anysystem itself allows 50.
 NAME_CHARS_MAX = 100
+
+
+def __getattr__(name: str) -> Any:
+    if name == "JSON":
+        from typing import Any
+
+        return Any
+    raise AttributeError(f"module 'anysystem' has no attribute {name!r}")
 
 
 class Message:
@@ -21,6 +31,8 @@ class Message:
 
     @classmethod
     def from_json(cls, message_type: str, json_str: str) -> Message:
+        import json
+
         return cls(message_type, json.loads(json_str))
 
     def __repr__(self) -> str:
@@ -30,7 +42,7 @@ class Message:
         return self._data[field]
 
     def __setitem__(self, field: str, value: Any) -> None:
-        self._data[field] = value
+        _native.note_write(self._data)[field] = value
 
     def __contains__(self, field: str) -> bool:
         return field in self._data
@@ -39,16 +51,26 @@ class Message:
         return self._data.get(field, default)
 
     def remove(self, field: str) -> None:
-        self._data.pop(field, None)
+        _native.note_write(self._data).pop(field, None)
 
 
 def as_json(value: Any) -> Any:
     """The framework sends JSON, so tuples arrive as lists and keys as strings."""
-    if isinstance(value, dict):
-        return {as_json(k) if isinstance(k, str) else json.dumps(k): as_json(item) for k, item in value.items()}
-    if isinstance(value, list | tuple):
+    if value is None or type(value) in (str, int, float, bool):
+        return value
+    if isinstance(value, (list, tuple)):
         return [as_json(item) for item in value]
-    return value if type(value) in (str, int, float, bool) else json.loads(json.dumps(value))
+    if isinstance(value, dict):
+        return {as_json(k) if isinstance(k, str) else to_text(k): as_json(item) for k, item in value.items()}
+    import json
+
+    return json.loads(json.dumps(value))
+
+
+def to_text(key: Any) -> str:
+    import json
+
+    return json.dumps(key)
 
 
 def check_name(function: str, what: str, name: object) -> None:
@@ -81,6 +103,8 @@ class Context:
     """What a handler can do. Times are in seconds."""
 
     def send(self, msg: Message, to: str) -> None:
+        if _native.send_plain_message(msg, to):
+            return
         data = checked_data("send", msg)
         if not hasattr(to, "__iter__"):
             raise TypeError(f"ctx.send() needs a string as the receiver, not {to!r}")

@@ -2,9 +2,9 @@
 
 use crate::native::define_function;
 use crate::program::Program;
-use crate::{compile, json};
+use crate::{anysystem, compile, json};
 use lightcone_python_rpc::{Effect, Environment, KeywordArgs, Observations};
-use rustpython_vm::builtins::{PyBaseExceptionRef, PyStr};
+use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyStr};
 use rustpython_vm::function::FuncArgs;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::cell::RefCell;
@@ -40,6 +40,8 @@ struct CallState {
     effect_bytes: usize,
     /// The objects that `id` has numbered.
     numbered_objects: Vec<PyObjectRef>,
+    /// Whether `is` or `id` was applied to a value whose identity a pickle does not keep, such as a string.
+    has_read_identity: bool,
     observations: Rc<Observations>,
     /// The processes' names, while a rule is evaluated.
     names: Vec<String>,
@@ -57,6 +59,11 @@ pub(crate) fn begin_call(environment: Environment, random: u64) {
 /// Lets rules see what has happened.
 pub(crate) fn set_observations(observations: Observations, names: Vec<String>) {
     CALL_STATE.with_borrow_mut(|current| (current.observations, current.names) = (Rc::new(observations), names));
+}
+
+/// Makes a rule independent of those before it, and of earlier attempts to evaluate it.
+pub(crate) fn begin_rule() {
+    CALL_STATE.with_borrow_mut(|current| (current.random_state, current.numbered_objects) = (0, Vec::new()));
 }
 
 /// Lets the program send and set timers. `state` is its last reported state.
@@ -86,6 +93,7 @@ pub(crate) fn current_line(vm: &VirtualMachine) -> u32 {
 pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()> {
     define_function(module, "send", send, vm)?;
     define_function(module, "send_value", send_value, vm)?;
+    define_function(module, "send_plain_message", send_plain_message, vm)?;
     define_function(module, "timer", |args: FuncArgs, vm: &VirtualMachine| set_timer(args, true, vm), vm)?;
     define_function(module, "timer_once", |args: FuncArgs, vm: &VirtualMachine| set_timer(args, false, vm), vm)?;
     define_function(module, "cancel", cancel_timer, vm)?;
@@ -116,6 +124,7 @@ pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()>
         |state: PyObjectRef| CALL_STATE.with_borrow_mut(|c| c.seeded_state = Some(state)),
         vm,
     )?;
+    define_function(module, "note_identity", note_identity, vm)?;
     define_function(module, "identity", stable_id, vm)
 }
 
@@ -176,12 +185,26 @@ fn send(mut args: FuncArgs, vm: &VirtualMachine) -> PyResult<()> {
     if to.is_empty() { Ok(()) } else { emit(Effect::Send { to, kind, fields: collect_fields(args, program, vm)? }, vm) }
 }
 
-/// Sends a message of anysystem whose data is not a dict. The trace shows it as the field `data`.
+/// Sends a message of anysystem, if it needs no conversion or error message from `Context.send`. Returns whether it did.
+fn send_plain_message(message: PyObjectRef, to: PyObjectRef, vm: &VirtualMachine) -> PyResult<bool> {
+    let program = &running_handler("send", vm)?.program;
+    let attributes = message.dict().filter(|_| program.is_plain_message(&message) && to.downcastable::<PyStr>());
+    let attribute = |name: &'static str| attributes.as_ref()?.get_item_opt(name, vm).ok()?;
+    let data = attribute("_data").and_then(|data| anysystem::copy_json(&data, 0, vm));
+    let (Some(kind), Some(data)) = (to_valid_name(attribute("_type"), program), data) else { return Ok(false) };
+    send_value(to, kind, data, vm).map(|()| true)
+}
+
+/// Sends a message of anysystem. The trace shows data that is not a dict as the field `data`.
 fn send_value(to: PyObjectRef, kind: String, data: PyObjectRef, vm: &VirtualMachine) -> PyResult<()> {
     let program = &running_handler("send", vm)?.program;
-    let json = vec![("data".into(), json::to_json(&data, vm)?)];
-    let fields = KeywordArgs { pickle: program.pickler.dump(&data, vm)?, json };
-    emit(Effect::Send { to: vec![program.node_index(&to, vm)?], kind, fields }, vm)
+    let to = vec![program.node_index(&to, vm)?];
+    let field = |(name, value): (PyObjectRef, PyObjectRef)| Ok((name.try_into_value(vm)?, json::to_json(&value, vm)?));
+    let json = match data.downcast_ref::<PyDict>() {
+        Some(dict) => dict.into_iter().map(field).collect::<PyResult<_>>()?,
+        None => vec![("data".into(), json::to_json(&data, vm)?)],
+    };
+    emit(Effect::Send { to, kind, fields: KeywordArgs { pickle: program.pickler.dump(&data, vm)?, json } }, vm)
 }
 
 fn set_timer(mut args: FuncArgs, restart: bool, vm: &VirtualMachine) -> PyResult<()> {
@@ -338,8 +361,26 @@ fn random_bits() -> u64 {
     })
 }
 
+/// Whether code has read the identity of an immutable value since this was last asked. Only copies of the processes
+/// then give the same result on every replay.
+pub(crate) fn take_has_read_identity() -> bool {
+    CALL_STATE.with_borrow_mut(|current| std::mem::take(&mut current.has_read_identity))
+}
+
+/// Returns the right operand of `is`.
+fn note_identity(value: PyObjectRef, vm: &VirtualMachine) -> PyObjectRef {
+    let types = &vm.ctx.types;
+    let classes =
+        [types.list_type, types.dict_type, types.set_type, types.none_type, types.bool_type, types.object_type];
+    if !(classes.iter().any(|class| value.class().is(*class)) || value.dict().is_some() || value.is_callable()) {
+        CALL_STATE.with_borrow_mut(|current| current.has_read_identity = true);
+    }
+    value
+}
+
 /// Replaces `id`, since addresses differ between runs.
-fn stable_id(value: PyObjectRef) -> usize {
+fn stable_id(value: PyObjectRef, vm: &VirtualMachine) -> usize {
+    let value = note_identity(value, vm);
     CALL_STATE.with_borrow_mut(|current| {
         1 + current.numbered_objects.iter().position(|object| object.is(&value)).unwrap_or_else(|| {
             current.numbered_objects.push(value.clone());

@@ -1,6 +1,7 @@
-//! Compiles a program, with added calls that enforce the limits, track the line and report changes of `self.state`.
+//! Compiles a program, with added calls that enforce the limits, track the line and report writes.
 
 use crate::trace_markers::TraceMarkers;
+use crate::write_barrier;
 use lightcone_python_rpc::Failure;
 use ruff_python_ast::visitor::transformer::{self, Transformer};
 use ruff_python_ast::{self as ast, AtomicNodeIndex, CmpOp, Expr, ExprContext, Operator, Stmt};
@@ -36,6 +37,8 @@ pub(crate) struct SourceFacts {
     pub(crate) observers: Vec<String>,
     /// The modules that it imports under `try`, so that it can do without them.
     pub(crate) optional_modules: Vec<String>,
+    /// Whether it can change objects without the [`write_barrier`].
+    pub(crate) has_unseen_writes: bool,
 }
 
 /// Compiles a module, for ordinary runs or for the debugger.
@@ -137,8 +140,8 @@ fn replace_with_block(stmt: &mut Stmt, block: impl FnOnce(Stmt) -> Vec<Stmt>) {
     *stmt = ast::StmtIf { node_index: node_index(), range, test, body, elif_else_clauses: vec![] }.into();
 }
 
-/// Passes a value through a function that counts its items.
-fn wrap_in_item_counter(function: &str, value: &mut Expr) {
+/// Passes a value through a function that looks at it and returns it.
+pub(crate) fn wrap_in_call(function: &str, value: &mut Expr) {
     let range = value.range();
     *value = call_expr(function, vec![take_expr(value)], range);
 }
@@ -204,7 +207,9 @@ impl Transformer for Instrumenter {
         {
             self.facts.borrow_mut().optional_modules.extend(body.iter().flat_map(imported_modules));
         }
+        self.facts.borrow_mut().has_unseen_writes |= write_barrier::imports_unseen_writer(stmt);
         transformer::walk_stmt(self, stmt);
+        let write_note = stmt.as_aug_assign_stmt_mut().and_then(write_barrier::instrument_update);
         let (range, sets_state) = (stmt.range(), self.sets_state.take());
         match stmt {
             Stmt::While(ast::StmtWhile { body, .. }) | Stmt::For(ast::StmtFor { body, .. }) => {
@@ -238,12 +243,17 @@ impl Transformer for Instrumenter {
             }
             _ => {}
         }
+        if let Some(note) = write_note {
+            let note = ast::StmtExpr { node_index: AtomicNodeIndex::NONE, range, value: Box::new(note) };
+            replace_with_block(stmt, |update| vec![note.into(), update]);
+        }
         if let Some(marker) = self.line_marker(range).filter(|_| evaluates_expression(stmt)) {
             replace_with_block(stmt, |stmt| vec![marker, stmt]);
         }
     }
 
     fn visit_expr(&self, expr: &mut Expr) {
+        self.facts.borrow_mut().has_unseen_writes |= write_barrier::names_unseen_writer(expr);
         transformer::walk_expr(self, expr);
         let range = expr.range();
         match expr {
@@ -272,21 +282,28 @@ impl Transformer for Instrumenter {
             }
             Expr::Call(ast::ExprCall { func, arguments, .. }) => match (&mut **func, &mut *arguments.args) {
                 (Expr::Attribute(method), _) if SEARCH_METHODS.contains(&method.attr.as_str()) => {
-                    wrap_in_item_counter("__search__", &mut method.value);
+                    wrap_in_call("__search__", &mut method.value);
                 }
                 (Expr::Name(name), [items])
                     if SCAN_FUNCTIONS.contains(&name.id.as_str()) && !items.is_starred_expr() =>
                 {
-                    wrap_in_item_counter("__scan__", items);
+                    wrap_in_call("__scan__", items);
                 }
                 _ => {}
             },
             Expr::Compare(ast::ExprCompare { ops, comparators, .. }) => {
-                let searched = ops.iter().zip(comparators).filter(|(op, _)| matches!(op, CmpOp::In | CmpOp::NotIn));
-                searched.for_each(|(_, items)| wrap_in_item_counter("__search__", items));
+                for (op, right) in ops.iter().zip(comparators) {
+                    let is_singleton = right.is_none_literal_expr() || right.is_boolean_literal_expr();
+                    match op {
+                        CmpOp::In | CmpOp::NotIn => wrap_in_call("__search__", right),
+                        CmpOp::Is | CmpOp::IsNot if !is_singleton => wrap_in_call("__identity__", right),
+                        _ => {}
+                    }
+                }
             }
             _ => {}
         }
+        write_barrier::instrument_expr(expr);
     }
 
     fn visit_comprehension(&self, comprehension: &mut ast::Comprehension) {

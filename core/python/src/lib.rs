@@ -4,6 +4,7 @@
 //! What runs for every event is written in Rust. What runs once per program or per error is Python, in `runtime/`.
 //! `modules/` replaces the standard modules that need a host.
 
+mod anysystem;
 mod api;
 mod compile;
 #[cfg(not(target_arch = "wasm32"))]
@@ -18,8 +19,10 @@ mod program;
 mod syntax_errors;
 mod trace_markers;
 pub mod watchdog;
+mod write_barrier;
 
-use lightcone_python_rpc::{Call, Request, Response, Step, decode, encode};
+use borsh::BorshSerialize;
+use lightcone_python_rpc::{Call, Failure, Request, Response, decode, encode};
 use program::Program;
 use rustpython_vm::{Interpreter, VirtualMachine};
 use std::cell::RefCell;
@@ -71,21 +74,22 @@ fn handle_request(Request { program: program_id, call, .. }: Request, vm: &Virtu
             encode(&Response::from(loaded))
         }
         (_, None) => encode(&Response::<()>::NotLoaded),
-        (Call::Step(Step { environment, node, random, input, memory }), Some(program)) => {
-            api::begin_call(environment, random);
-            encode(&Response::Done(program.step(node, &input, &memory, vm)))
-        }
-        (Call::Trace(step), Some(program)) => encode(&Response::from(program.trace(step, vm))),
+        (Call::Step(step), Some(program)) => encode_answer(program.step(step, vm).map(Ok)),
+        (Call::Trace(step), Some(program)) => encode_answer(program.trace(step, vm)),
         (Call::Check { environment, rules, processes, observations }, Some(program)) => {
             api::begin_call(environment, 0);
             api::set_observations(observations, program.names());
-            encode(&Response::Done(program.check_rules(&rules, &processes, vm)))
+            encode_answer(program.check_rules(&rules, &processes, vm).map(Ok))
         }
         (Call::Export { environment, node, process }, Some(program)) => {
-            api::begin_call(environment, 0);
-            encode(&Response::from(program.export(node, &process, vm)))
+            encode_answer(program.export(environment, node, &process, vm))
         }
-        (Call::Variables(saved), Some(program)) => encode(&Response::from(program.variables(&saved, vm))),
-        (Call::Inspect(saved), Some(program)) => encode(&Response::from(program.inspect(&saved, vm))),
+        (Call::Variables(saved), Some(program)) => encode_answer(program.variables(&saved, vm)),
+        (Call::Inspect(saved), Some(program)) => encode_answer(program.inspect(&saved, vm)),
     }
+}
+
+/// `None` means that a pickle is missing.
+fn encode_answer<T: BorshSerialize>(answer: Option<Result<T, Failure>>) -> Vec<u8> {
+    encode(&answer.map_or(Response::MemoryNeeded, Response::from))
 }

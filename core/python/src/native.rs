@@ -1,6 +1,6 @@
 //! Starts the interpreter, and provides the module `_native` on which `runtime/` and `modules/` build.
 
-use crate::{api, compile, json, library, limits, watchdog};
+use crate::{api, compile, json, library, limits, watchdog, write_barrier};
 use rustpython_vm::builtins::PyCode;
 use rustpython_vm::common::rc::PyRc;
 use rustpython_vm::compiler::Mode;
@@ -56,6 +56,9 @@ fn install_runtime(vm: &VirtualMachine) -> PyResult<()> {
     define_function(&module, "search", limits::count_searched_items, vm)?;
     define_function(&module, "scan", limits::count_scanned_items, vm)?;
     define_function(&module, "note_line", watchdog::record_line, vm)?;
+    define_function(&module, "note_write", write_barrier::note_write, vm)?;
+    define_function(&module, "note_attribute_update", write_barrier::note_attribute_update, vm)?;
+    define_function(&module, "note_item_update", write_barrier::note_item_update, vm)?;
     define_function(&module, "set_clock", watchdog::set_clock_running, vm)?;
     define_function(&module, "compile_snippet", compile::compile_snippet, vm)?;
     define_function(&module, "compile_module", compile_module, vm)?;

@@ -1,21 +1,22 @@
-//! A loaded program: restores a process, runs one of its handlers or a rule, and saves the process again.
+//! A loaded program, and the global names that its code sees.
 
 mod debugger;
 mod export;
+mod handlers;
+mod memory;
+mod rules;
 
-use crate::api::{self, RunningHandler};
+use crate::anysystem::Adapter;
 use crate::native::runtime_function;
 use crate::pickle::Pickler;
-use crate::{compile, json, limits};
-use lightcone_python_rpc::{Effect, Failure, HandlerResult, Input, Pickle, Role, RuleVerdict, SavedProcess};
+use crate::{api, compile, json, limits};
+use lightcone_python_rpc::{Effect, Failure, Pickle, Role};
+use memory::LiveProcess;
 use rustpython_vm::builtins::{PyBaseExceptionRef, PyDictRef, PyStr, PyStrRef};
-use rustpython_vm::function::{FuncArgs, IntoFuncArgs};
+use rustpython_vm::function::IntoFuncArgs;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
-
-/// Effects that are kept of a handler that fails, which may have made thousands in a loop.
-const FAILED_EFFECTS_MAX: usize = 100;
 
 /// The parts of `Program` in `runtime/_loader.py` that every event needs.
 pub(crate) struct Program {
@@ -26,7 +27,7 @@ pub(crate) struct Program {
     names: Vec<PyStrRef>,
     rules: Vec<Rule>,
     /// Handles all inputs of a program that was written for another framework.
-    adapter: Option<PyObjectRef>,
+    adapter: Option<Adapter>,
     settings: Pickle,
     /// The initial values of global and class variables, if the program has any. Each process has its own copy.
     variables: Option<Pickle>,
@@ -34,6 +35,12 @@ pub(crate) struct Program {
     printed: Vec<(u32, String)>,
     /// The properties and class variables of the processes, if a tests file reads them.
     class_attributes: Vec<PyStrRef>,
+    /// False if a class customises how its instances are copied or hashed.
+    has_exact_copies: bool,
+    /// Whether it can change objects without the write barrier.
+    has_unseen_writes: bool,
+    /// By process.
+    live: RefCell<Vec<Option<LiveProcess>>>,
     source: String,
     role: Role,
     /// The debugger's copy, which is loaded when it is first needed.
@@ -43,20 +50,6 @@ pub(crate) struct Program {
 struct Rule {
     function: PyObjectRef,
     takes_disks: bool,
-}
-
-/// The call that handles an input.
-struct BoundHandler {
-    handler: PyObjectRef,
-    args: FuncArgs,
-    /// The program's own method that `handler` is or calls. Errors without a line are reported at its first one.
-    user_method: PyObjectRef,
-}
-
-/// A process's object and its copy of the global and class variables.
-struct RestoredProcess {
-    object: PyObjectRef,
-    variables: Option<PyObjectRef>,
 }
 
 /// Runs Python code, and turns an exception or an exceeded limit into a failure. `line` is the fallback.
@@ -127,11 +120,15 @@ impl Program {
         let pickler = Pickler::new(list("plain_classes")?, list("constants")?);
         let variables = vm.option_if_none(vm.call_method(&object, "save", ())?);
         let print = |(line, effect)| if let Effect::Print { text } = effect { Some((line, text)) } else { None };
+        let names: Vec<PyStrRef> = get("names")?.try_into_value(vm)?;
         Ok(Program {
             builtins: get("builtins")?.try_into_value(vm)?,
-            names: get("names")?.try_into_value(vm)?,
+            has_exact_copies: get("has_exact_copies")?.is_true(vm)?,
+            has_unseen_writes: get("facts")?.get_item("has_unseen_writes", vm)?.is_true(vm)?,
+            live: RefCell::new(names.iter().map(|_| None).collect()),
+            names,
             rules: vm.extract_elements_with(&*get("rule_functions")?, rule)?,
-            adapter: vm.option_if_none(get("adapter")?),
+            adapter: vm.option_if_none(get("anysystem")?).map(|adapter| Adapter::new(&adapter, vm)).transpose()?,
             settings: pickler.dump(&*get("settings")?, vm)?,
             variables: variables.map(|values| pickler.dump(&values, vm)).transpose()?,
             printed: api::end_call().into_iter().filter_map(print).collect(),
@@ -164,6 +161,11 @@ impl Program {
     /// Whether it was written for another framework.
     pub(crate) fn has_adapter(&self) -> bool {
         self.adapter.is_some()
+    }
+
+    /// Whether an object is a `Message` of anysystem, and not of a subclass.
+    pub(crate) fn is_plain_message(&self, object: &PyObject) -> bool {
+        self.adapter.as_ref().is_some_and(|adapter| object.class().is(&adapter.message_class))
     }
 
     /// Fails if a process has no handler for a timer.
@@ -199,211 +201,5 @@ impl Program {
         }
         let Some(initial) = &self.variables else { return Ok(()) };
         self.call_method("restore", (variables.map_or_else(|| self.pickler.load(initial, vm), Ok)?,), vm).map(drop)
-    }
-
-    fn restore_process(&self, memory: &[u8], vm: &VirtualMachine) -> PyResult<RestoredProcess> {
-        let loaded = self.pickler.load(memory, vm)?;
-        if self.variables.is_none() {
-            return Ok(RestoredProcess { object: loaded, variables: None });
-        }
-        Ok(RestoredProcess { object: loaded.get_item(&0, vm)?, variables: Some(loaded.get_item(&1, vm)?) })
-    }
-
-    fn save_process(&self, process: &PyObject, handler_line: u32, vm: &VirtualMachine) -> PyResult<Pickle> {
-        let memory = match self.variables {
-            Some(_) => vm.new_pyobj((process.to_owned(), self.call_method("save", (), vm)?)),
-            None => process.to_owned(),
-        };
-        self.pickler.dump(&memory, vm).or_else(|error| {
-            let attributes = process.dict().map(|dict| dict.items_vec()).unwrap_or_default();
-            let culprit = attributes.into_iter().find(|(_, value)| self.pickler.dump(value, vm).is_err());
-            Err(self
-                .call_method("cannot_save", (culprit.map(|(name, _)| name), error, handler_line), vm)?
-                .try_into_value(vm)?)
-        })
-    }
-
-    fn load_disk(&self, disk: &[u8], vm: &VirtualMachine) -> PyResult {
-        match self.role {
-            Role::Tests { .. } => export::import(disk, vm),
-            _ if disk.is_empty() => Ok(vm.ctx.new_dict().into()),
-            _ => self.pickler.load(disk, vm),
-        }
-    }
-
-    /// Runs one handler.
-    pub(crate) fn step(self: &Rc<Self>, node: u16, input: &Input, memory: &[u8], vm: &VirtualMachine) -> HandlerResult {
-        // Until a handler is found, an error belongs to the line that sent the message.
-        let mut line = if let Input::Message { line, .. } = input { *line } else { 1 };
-        let mut disk = None;
-        let result = self.activate_process(node, input, memory, vm).and_then(|process| {
-            let handled = self.bind_handler(&process, node, input, vm).and_then(|bound| {
-                line = first_line(&bound.user_method, vm).unwrap_or(line);
-                let result = bound.handler.call(bound.args, vm)?;
-                if !vm.is_none(&result) {
-                    runtime_function("_errors", "check_result", vm)?.call((result,), vm)?;
-                }
-                api::report_state(vm)
-            });
-            if limits::exceeded_limit().is_none() {
-                disk = process.get_attr("disk", vm).and_then(|disk| self.pickler.dump(&disk, vm)).ok();
-            }
-            handled.and_then(|()| self.save_process(&process, line, vm))
-        });
-        let memory = catch_failure(result, line, vm);
-        let mut effects = api::end_call();
-        effects
-            .iter_mut()
-            .filter(|(effect_line, _)| *effect_line == 0)
-            .for_each(|(effect_line, _)| *effect_line = line);
-        if memory.is_err() {
-            effects.truncate(FAILED_EFFECTS_MAX);
-        }
-        if node == 0 && matches!(input, Input::Start { disk } if disk.is_empty()) {
-            effects.splice(..0, self.printed.iter().cloned().map(|(line, text)| (line, Effect::Print { text })));
-        }
-        HandlerResult { line, effects, disk, memory }
-    }
-
-    /// Creates or restores a process and makes it the current one.
-    fn activate_process(self: &Rc<Self>, node: u16, input: &Input, memory: &[u8], vm: &VirtualMachine) -> PyResult {
-        let is_start = matches!(input, Input::Start { .. });
-        let RestoredProcess { object, variables } = match input {
-            Input::Start { disk } => RestoredProcess {
-                object: self.call_method("create", (node, self.load_disk(disk, vm)?), vm)?,
-                variables: None,
-            },
-            _ => self.restore_process(memory, vm)?,
-        };
-        self.reset_globals(Some(node.into()), variables, vm)?;
-        let state = if is_start { "null".into() } else { api::state_json(&object, vm)? };
-        let request = if let Input::Request { id, .. } = input { Some(*id) } else { None };
-        api::begin_handler(RunningHandler { program: Rc::clone(self), process: object.clone(), node, request }, state);
-        Ok(object)
-    }
-
-    fn bind_handler(
-        &self,
-        process: &PyObjectRef,
-        node: u16,
-        input: &Input,
-        vm: &VirtualMachine,
-    ) -> PyResult<BoundHandler> {
-        let (prefix, name, sender, fields) = match input {
-            Input::Start { .. } => {
-                let user_method = self.call_method("start_method", (node,), vm)?;
-                let handler = self.object.get_attr("start", vm)?;
-                return Ok(BoundHandler { handler, args: (process.clone(), node).into_args(vm), user_method });
-            }
-            Input::Message { from, kind, fields, .. } => {
-                ("on_", kind, Some(self.names[usize::from(*from)].clone()), self.pickler.load(fields, vm)?)
-            }
-            Input::Timeout { name, fields } => ("after_", name, None, self.pickler.load(fields, vm)?),
-            Input::Request { operation, args, .. } => ("", operation, None, json::from_json(args, vm)?),
-        };
-        if let Some(adapter) = &self.adapter {
-            let bound = adapter.call((process.clone(), prefix, name.as_str(), sender, fields), vm)?;
-            let mut args = vm.extract_elements_with(&bound, Ok)?;
-            let handler = args.remove(0);
-            return Ok(BoundHandler { user_method: handler.clone(), handler, args: args.into() });
-        }
-        let mut args = FuncArgs::from(Vec::from_iter(sender.map(PyObjectRef::from)));
-        for (name, value) in fields.try_into_value::<PyDictRef>(vm)? {
-            args.kwargs.insert(name.try_into_value(vm)?, value);
-        }
-        let handler = self.find_handler(process, prefix, name, vm)?;
-        Ok(BoundHandler { user_method: handler.clone(), handler, args })
-    }
-
-    /// Evaluates rules. Each gets its own copy of the processes, so it cannot change anything.
-    pub(crate) fn check_rules(
-        &self,
-        rules: &[u32],
-        processes: &[SavedProcess],
-        vm: &VirtualMachine,
-    ) -> Vec<RuleVerdict> {
-        let verdict = |rule: &Rule| {
-            limits::reset_usage();
-            let result = self.evaluate_rule(rule, processes, vm);
-            let line = if result.is_err() { first_line(&rule.function, vm) } else { None };
-            catch_failure(result, line.unwrap_or(1), vm).unwrap_or_else(RuleVerdict::Failed)
-        };
-        let verdicts = rules.iter().filter_map(|index| self.rules.get(*index as usize)).map(verdict).collect();
-        api::end_call();
-        verdicts
-    }
-
-    fn evaluate_rule(&self, rule: &Rule, saved: &[SavedProcess], vm: &VirtualMachine) -> PyResult<RuleVerdict> {
-        self.reset_globals(None, None, vm)?;
-        let (processes, disks) = (vm.ctx.new_dict(), rule.takes_disks.then(|| vm.ctx.new_dict()));
-        for (name, saved) in self.names.iter().zip(saved) {
-            match saved {
-                SavedProcess::Up { memory } => {
-                    let process = self.read_only_process(memory, vm)?;
-                    if let Some(disks) = &disks {
-                        disks.set_item(&**name, process.get_attr("disk", vm)?, vm)?;
-                    }
-                    processes.set_item(&**name, process, vm)?;
-                }
-                SavedProcess::Down { disk } if let Some(disks) = &disks => {
-                    disks.set_item(&**name, self.load_disk(disk, vm)?, vm)?
-                }
-                SavedProcess::Down { .. } => {}
-            }
-        }
-        let args: Vec<PyObjectRef> = [processes.clone()].into_iter().chain(disks).map(Into::into).collect();
-        let result = match rule.function.call(args, vm) {
-            Ok(result) => result,
-            Err(error) => {
-                match self.call_method("missing_process", (error.clone(), processes), vm)?.try_into_value(vm)? {
-                    Some(name) => return Ok(RuleVerdict::Skipped(name)),
-                    None => self.call_method("rule_raised", (error,), vm)?,
-                }
-            }
-        };
-        // These are true whatever they contain, as in `return False, "why"` or a generator without `all`.
-        if [vm.ctx.types.tuple_type, vm.ctx.types.generator_type].iter().any(|class| result.class().is(*class)) {
-            let class = result.class().name();
-            return Err(vm.new_type_error(format!("a rule returns True, False or a sentence, not a {class}")));
-        }
-        Ok(match result.downcast_ref::<PyStr>() {
-            Some(sentence) if sentence.is_empty() => RuleVerdict::Holds,
-            Some(sentence) => RuleVerdict::Violated(Some(json::one_line(&sentence.to_string_lossy()))),
-            None if vm.is_none(&result) || result.clone().is_true(vm)? => RuleVerdict::Holds,
-            None => RuleVerdict::Violated(None),
-        })
-    }
-
-    /// A copy of a process for reading, with its own class variables as attributes.
-    fn read_only_process(&self, memory: &[u8], vm: &VirtualMachine) -> PyResult {
-        if matches!(self.role, Role::Tests { .. }) {
-            return export::import(memory, vm);
-        }
-        let RestoredProcess { object, variables } = self.restore_process(memory, vm)?;
-        if let Some(variables) = variables {
-            self.call_method("attach", (object.clone(), variables), vm)?;
-        }
-        Ok(object)
-    }
-
-    /// The names and values of a process's attributes.
-    pub(crate) fn inspect(&self, saved: &SavedProcess, vm: &VirtualMachine) -> Result<Vec<(String, String)>, Failure> {
-        let list = || {
-            self.reset_globals(None, None, vm)?;
-            let listed = match saved {
-                SavedProcess::Up { memory } => {
-                    runtime_function("_values", "attributes", vm)?.call((self.read_only_process(memory, vm)?,), vm)?
-                }
-                SavedProcess::Down { disk } => {
-                    runtime_function("_values", "disk_entries", vm)?.call((self.load_disk(disk, vm)?,), vm)?
-                }
-            };
-            let text = |value: PyObjectRef| Ok(json::one_line(&value.str(vm)?.to_string_lossy()));
-            let entries = listed.try_into_value::<PyDictRef>(vm)?.into_iter();
-            entries.map(|(name, value)| Ok((text(name)?, text(value)?))).collect()
-        };
-        let listed = catch_failure(list(), 1, vm);
-        api::end_call();
-        listed
     }
 }

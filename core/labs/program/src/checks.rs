@@ -2,6 +2,7 @@
 
 use crate::assumptions::{FaultCheck, broken_assumption};
 use crate::linearizability::LinearizabilityCheck;
+use crate::memory::StoredProcess;
 use crate::note::NoteContent;
 use crate::observations::Observer;
 use crate::protocol::Python;
@@ -16,12 +17,9 @@ use lightcone_spec::{ProgramError, Rule, RuleKind};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 
-/// A process as the interpreter needs it.
-pub(crate) fn saved_state(process: &ProcessView<'_, Python>) -> SavedProcess {
-    match process.state.and_then(|state| state.memory.as_ref()) {
-        Some(memory) => SavedProcess::Up { memory: memory.to_vec() },
-        None => SavedProcess::Down { disk: process.durable.contents.to_vec() },
-    }
+pub(crate) fn stored_process<'a>(process: &ProcessView<'a, Python>) -> StoredProcess<'a> {
+    let memory = process.state.and_then(|state| state.memory.as_ref());
+    StoredProcess { is_up: memory.is_some(), memory: memory.unwrap_or(&process.durable.contents) }
 }
 
 /// Checks all rules of a program.
@@ -154,7 +152,7 @@ impl ProgramRuleCheck {
                 return vec![(NO_ERRORS, RuleViolation { explain, events: vec![self.latest_record] })];
             }
         };
-        let verdicts = self.call_rules(ctx, indices, saved).unwrap_or_else(|failure| {
+        let verdicts = self.call_rules(ctx, indices, processes, saved).unwrap_or_else(|failure| {
             // The interpreter broke down, so no rule has a verdict. The last one that starts before the line is to blame.
             let lines =
                 lab.description.safety.iter().chain(&lab.description.liveness).map(|rule| (rule.line, &rule.name));
@@ -203,7 +201,7 @@ impl ProgramRuleCheck {
         }
         let first = (description.safety.len() + description.liveness.len()) as u32;
         let indices = (first..).take(description.assumptions.len()).collect();
-        let verdicts = self.call_rules(ctx, indices, self.processes_for_rules(ctx, processes).ok()?);
+        let verdicts = self.call_rules(ctx, indices, processes, self.processes_for_rules(ctx, processes).ok()?);
         let verdicts = verdicts.unwrap_or_else(|failure| vec![RuleVerdict::Failed(failure)]);
         let help = ctx.setup.lab.spec.program?.assumptions;
         for ((assumption, help), verdict) in description.assumptions.iter().zip(help).zip(verdicts) {
@@ -235,17 +233,16 @@ impl ProgramRuleCheck {
         ctx: &Context<Python>,
         processes: &[ProcessView<'_, Python>],
     ) -> Result<Vec<SavedProcess>, String> {
-        let (lab, saved) = (&ctx.setup.lab, processes.iter().map(saved_state));
+        let (lab, saved) = (&ctx.setup.lab, processes.iter().map(stored_process));
         if lab.tests.is_none() {
-            return Ok(saved.collect());
+            return Ok(saved.map(StoredProcess::reference).collect());
         }
         let environment = self.environment(ctx, lab.source.text.contains("property"));
-        let export = |(node, process)| {
-            ctx.setup.call(&Call::Export { environment: environment.clone(), node, process }).map_err(
-                |Failure { line, error }| {
-                    format!("Copying {}'s variables failed on line {line}: {error}", ctx.name(node))
-                },
-            )
+        let export = |(node, process): (NodeId, StoredProcess<'_>)| {
+            let call = Call::Export { environment: environment.clone(), node, process: process.reference() };
+            ctx.setup.call(&call, process.memory).map_err(|Failure { line, error }| {
+                format!("Copying {}'s variables failed on line {line}: {error}", ctx.name(node))
+            })
         };
         (0..).zip(saved).map(export).collect()
     }
@@ -254,6 +251,7 @@ impl ProgramRuleCheck {
         &self,
         ctx: &Context<Python>,
         rules: Vec<u32>,
+        views: &[ProcessView<'_, Python>],
         processes: Vec<SavedProcess>,
     ) -> Result<Vec<RuleVerdict>, Failure> {
         let ProgramLab { source, tests, description, .. } = ctx.setup.lab;
@@ -261,7 +259,12 @@ impl ProgramRuleCheck {
         let reads_clock = description.observes("now") || description.observes("clock");
         let reads_time = tests.is_none_or(|tests| reads_clock || imports_time(&tests.text));
         let (environment, observations) = (self.environment(ctx, reads_time), self.observer.observations(description));
-        tests.unwrap_or(source).call(&Call::Check { environment, rules, processes, observations }, &ctx.setup.interrupt)
+        let memories = Vec::from_iter(views.iter().filter(|_| tests.is_none()).map(|view| stored_process(view).memory));
+        tests.unwrap_or(source).call(
+            &Call::Check { environment, rules, processes, observations },
+            &memories,
+            &ctx.setup.interrupt,
+        )
     }
 
     /// The latest marks of the processes that the report names or that are in the actor's state, and the latest record.

@@ -1,8 +1,9 @@
 //! Calls the Python interpreter and remembers its answers.
 //!
-//! A call is a pure function of its bytes. Remembering the answers makes seeking and minimising cheap, and lets a replay
+//! A call's bytes determine its result. Remembering the answers makes seeking and minimising cheap, and lets a replay
 //! skip a handler that once ran into a limit.
 
+use crate::memory::Memory;
 use borsh::BorshDeserialize;
 use lightcone_protocol::{Interrupt, Interruption, InterruptionKind};
 use lightcone_python_rpc::{Call, Failure, Request, Response, Role, StopReason, decode, encode};
@@ -84,7 +85,7 @@ fn into_result<T>(answer: Response<T>, interrupt: &Interrupt) -> Result<T, Failu
     match answer {
         Response::Done(value) => Ok(value),
         Response::Failed(failure) => Err(failure),
-        Response::NotLoaded => Err(Failure::interpreter_crash(1)),
+        Response::NotLoaded | Response::MemoryNeeded => Err(Failure::interpreter_crash(1)),
         Response::Stopped(stop, line) => {
             let kind = match stop {
                 StopReason::Pending => InterruptionKind::Pending,
@@ -123,18 +124,38 @@ impl ProgramSource {
         )
     }
 
-    pub(crate) fn call<T: BorshDeserialize>(&self, call: &Call, interrupt: &Interrupt) -> Result<T, Failure> {
+    fn send<T: BorshDeserialize>(
+        &self,
+        request: &[u8],
+        interrupt: &Interrupt,
+    ) -> Result<(Vec<u8>, Response<T>), Failure> {
+        let mut bytes = call_interpreter(request);
+        let mut answer = decode_answer(&bytes);
+        if matches!(answer, Response::NotLoaded) {
+            into_result::<String>(decode_answer(&self.send_load(false)), interrupt)?;
+            bytes = call_interpreter(request);
+            answer = decode_answer(&bytes);
+        }
+        Ok((bytes, answer))
+    }
+
+    /// `memories` are those that the call refers to. They are only sent if the interpreter asks for them.
+    pub(crate) fn call<T: BorshDeserialize>(
+        &self,
+        call: &Call,
+        memories: &[&Memory],
+        interrupt: &Interrupt,
+    ) -> Result<T, Failure> {
         let request = self.encode_request(call, interrupt.is_enabled());
         let key = Request::cache_key(&request);
         if let Some(cached) = CACHE.with_borrow(|cache| cache.answers.get(key).map(|answer| decode_answer(answer))) {
             return into_result(cached, interrupt);
         }
-        let mut bytes = call_interpreter(&request);
-        let mut answer = decode_answer(&bytes);
-        if matches!(answer, Response::NotLoaded) {
-            into_result::<String>(decode_answer(&self.send_load(false)), interrupt)?;
-            bytes = call_interpreter(&request);
-            answer = decode_answer(&bytes);
+        let (mut bytes, mut answer) = self.send(&request, interrupt)?;
+        if matches!(answer, Response::MemoryNeeded) {
+            let mut complete = call.clone();
+            complete.memories_mut().into_iter().zip(memories).for_each(|(sent, own)| sent.pickle = Some(own.pickle()));
+            (bytes, answer) = self.send(&self.encode_request(&complete, interrupt.is_enabled()), interrupt)?;
         }
         if !matches!(answer, Response::Stopped(stop, _) if !stop.is_final()) {
             CACHE.with_borrow_mut(|cache| cache.insert(key, &bytes));

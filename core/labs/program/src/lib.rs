@@ -17,6 +17,7 @@ mod interpreter;
 mod labels;
 mod linearizability;
 mod load;
+mod memory;
 mod note;
 mod observations;
 mod panels;

@@ -1,6 +1,6 @@
 //! Shows the variables of a program's processes, and what they print.
 
-use crate::checks::saved_state;
+use crate::checks::stored_process;
 use crate::debugger;
 use crate::labels::VALUE_CHARS_MAX;
 use crate::note::NoteContent;
@@ -19,7 +19,8 @@ pub(crate) const OUTPUT_VIEW: &str = "Output";
 const OUTPUT_ROWS_MAX: usize = 2_000;
 
 pub(crate) fn fields(ctx: &Context<Python>, process: &ProcessView<'_, Python>) -> Vec<Field> {
-    let listed = ctx.setup.call(&Call::Inspect(saved_state(process)));
+    let process = stored_process(process);
+    let listed = ctx.setup.call(&Call::Inspect(process.reference()), process.memory);
     let listed = listed.unwrap_or_else(|failure| vec![(format!("line {}", failure.line), failure.error)]);
     listed.into_iter().map(|(name, value): (String, String)| Field { name, value }).collect()
 }

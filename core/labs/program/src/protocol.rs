@@ -1,5 +1,6 @@
 //! Passes inputs to a program's handlers, and turns what they do into effects for the simulator.
 
+use crate::memory::Memory;
 use crate::note::{Note, NoteContent, Request, new_note};
 use crate::observations::needs_events;
 use crate::setup::{Settings, no_program_error};
@@ -7,7 +8,7 @@ use crate::spec::{OTHER_TIMER, SPEC, intern};
 use crate::{debugger, labels};
 use borsh::BorshSerialize;
 use lightcone_protocol::{Context, EffectKind, Input, InvalidValue, Out, ProcessInfo, Protocol};
-use lightcone_python_rpc::{self as rpc, Call, Effect, Environment, Failure, HandlerResult, Pickle};
+use lightcone_python_rpc::{self as rpc, Call, DiskUpdate, Effect, Environment, Failure, HandlerResult, Pickle};
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::frame::Band;
 use lightcone_trace::{NodeId, RecordId};
@@ -27,7 +28,7 @@ pub(crate) struct Python;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct State {
     /// `None` after a handler has failed.
-    pub(crate) memory: Option<Rc<[u8]>>,
+    pub(crate) memory: Option<Memory>,
     pub(crate) band: Option<Band>,
     /// Handlers since the last start.
     steps: u64,
@@ -47,10 +48,11 @@ struct EffectRate {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Disk {
-    pub(crate) contents: Rc<[u8]>,
+    pub(crate) contents: Memory,
     pub(crate) starts: u32,
-    /// The latest [`Call::Step`], for the debugger. It is kept here so that it outlasts an exception.
-    pub(crate) last_step: Option<Rc<Call>>,
+    /// The latest [`Call::Step`] and the memory before it, for the debugger. It is kept here so that it outlasts an
+    /// exception.
+    pub(crate) last_step: Option<Rc<(Call, Memory)>>,
 }
 
 /// A program can run several timers of one name, with different fields.
@@ -118,9 +120,12 @@ impl Protocol for Python {
 
     fn boot(ctx: &Context<Self>, me: NodeId, disk: &Disk, out: &mut Out<Self>) -> State {
         let mut state = State::default();
-        let input = rpc::Input::Start { disk: disk.contents.to_vec() };
         let disk = Disk { starts: disk.starts + 1, ..disk.clone() };
-        HandlerCall { ctx, me, state: &mut state, origin: None, out }.run(input, NoteContent::Nothing, disk);
+        HandlerCall { ctx, me, state: &mut state, origin: None, out }.run(
+            rpc::Input::Start,
+            NoteContent::Nothing,
+            disk,
+        );
         state
     }
 
@@ -189,36 +194,43 @@ impl HandlerCall<'_> {
             }
             _ => None,
         };
-        let before = self.state.memory.take().unwrap_or_default();
+        let is_start = matches!(input, rpc::Input::Start);
+        let before = self.state.memory.take().unwrap_or_else(|| disk.contents.clone());
         self.state.steps += 1;
         let step = Call::Step(rpc::Step {
             environment: Environment { now_us: self.out.now_us(), ..environment.clone() },
             node: self.me,
             random: self.out.random(self.me, disk.starts, self.state.steps),
             input,
-            memory: before.to_vec(),
+            memory: before.reference(),
+            revision: before.revision,
         });
-        let answer = self.ctx.setup.call(&step);
-        disk.last_step = Some(Rc::new(step));
-        let result =
-            answer.unwrap_or_else(|e| HandlerResult { line: e.line, effects: Vec::new(), disk: None, memory: Err(e) });
+        let failed =
+            |e: Failure| HandlerResult { line: e.line, effects: vec![], disk: DiskUpdate::Unchanged, memory: Err(e) };
+        let result = self.ctx.setup.call(&step, &before).unwrap_or_else(failed);
+        let memory = result.memory.map(|update| before.updated(update));
+        match (result.disk, &memory) {
+            (DiskUpdate::InMemory, Ok(memory)) => disk.contents = memory.clone(),
+            (DiskUpdate::Separate(update), _) => disk.contents = disk.contents.updated(update),
+            _ => {}
+        }
         let applied = result.effects.into_iter().try_for_each(|(line, effect)| {
             self.apply_effect(line, effect).map_err(|error| Failure { line, error: error.into() })
         });
         let mut first = Note { request, ..new_note(result.line, content) };
-        match applied.and(result.memory) {
+        match applied.and(memory) {
             Ok(memory) => {
-                first.is_progress = !is_routine && *memory != *before;
+                first.is_progress = !is_routine && (is_start || memory.fingerprint != before.fingerprint);
                 if let Some(name) = &self.ctx.setup.band_variable {
                     self.state.band = debugger::variable_band(&self.ctx.setup, name, &memory);
                 }
-                self.state.memory = Some(memory.into());
+                self.state.memory = Some(memory);
             }
             Err(Failure { line, error }) => self.out.crash(new_note(line, NoteContent::Error(error))),
         }
         let last = self.out.effects.iter_mut().rev().find_map(|effect| effect.note.as_mut());
         last.unwrap_or(&mut first).is_last = true;
-        disk.contents = result.disk.map_or(disk.contents, Rc::from);
+        disk.last_step = Some(Rc::new((step, before)));
         self.out.annotate_input(Some(first), Some(disk));
     }
 

@@ -2,6 +2,7 @@
 
 use crate::description::{Description, Process};
 use crate::interpreter::ProgramSource;
+use crate::memory::Memory;
 use crate::recorded_verdict::RecordedVerdict;
 use borsh::BorshDeserialize;
 use lightcone_protocol::{Interrupt, InvalidValue};
@@ -32,8 +33,8 @@ pub(crate) struct Settings {
 }
 
 impl Settings {
-    pub(crate) fn call<T: BorshDeserialize>(&self, call: &Call) -> Result<T, Failure> {
-        self.lab.source.call(call, &self.interrupt)
+    pub(crate) fn call<T: BorshDeserialize>(&self, call: &Call, memory: &Memory) -> Result<T, Failure> {
+        self.lab.source.call(call, &[memory], &self.interrupt)
     }
 }
 

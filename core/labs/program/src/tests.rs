@@ -8,6 +8,7 @@ mod examples;
 mod gallery;
 mod handlers;
 mod interruptions;
+mod memory;
 mod modules;
 mod python;
 mod rules;

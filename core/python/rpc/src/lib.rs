@@ -1,13 +1,43 @@
 //! The calls between the simulator and the Python interpreter, encoded with Borsh.
 //!
-//! Every call is a pure function of its bytes: a process's memory goes in and comes out as a value. So the simulator can
-//! copy it for snapshots and branches, and the interpreter can live in another WebAssembly instance and be replaced at
-//! any time.
+//! The simulator owns each process's memory as bytes, so it can copy it for snapshots and branches, and the interpreter
+//! can live in another WebAssembly instance and be replaced at any time. The interpreter keeps the objects of the latest
+//! memories alive, but only as a cache: a call has the same result without them.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 
 /// A serialised Python value. Only the program that wrote it can read it.
 pub type Pickle = Vec<u8>;
+
+/// A process's memory or disk.
+#[derive(Clone, Debug, Default, BorshSerialize, BorshDeserialize)]
+pub struct Memory {
+    /// Equal for equal contents.
+    pub fingerprint: u64,
+    /// Left out until the interpreter has answered [`Response::MemoryNeeded`].
+    pub pickle: Option<Pickle>,
+}
+
+/// How a handler has changed a process's memory.
+#[derive(Debug, BorshSerialize, BorshDeserialize)]
+pub struct MemoryUpdate {
+    pub fingerprint: u64,
+    /// Identifies the new pickle. Equal contents can have different pickles.
+    pub revision: u64,
+    /// Whether `bytes` extend the pickle of [`Step::revision`]. Otherwise they replace it.
+    pub is_patch: bool,
+    pub bytes: Vec<u8>,
+}
+
+/// Where a handler has left a process's disk.
+#[derive(Debug, BorshSerialize, BorshDeserialize)]
+pub enum DiskUpdate {
+    /// It could not be saved.
+    Unchanged,
+    /// In the pickle of the new memory.
+    InMemory,
+    Separate(MemoryUpdate),
+}
 
 /// A call for the program that was loaded under the number `program`.
 #[derive(Debug, BorshSerialize, BorshDeserialize)]
@@ -46,7 +76,7 @@ pub struct RequestHeader {
 }
 
 /// What the interpreter is asked to do.
-#[derive(Debug, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
 pub enum Call {
     /// Runs the module and its scenario functions. Returns the program's description as a JSON `String`.
     Load { source: String, role: Role },
@@ -62,6 +92,20 @@ pub enum Call {
     Variables(SavedProcess),
     /// Copies a process as data without code. Returns a [`SavedProcess`] that only a tests file can read.
     Export { environment: Environment, node: u16, process: SavedProcess },
+}
+
+impl Call {
+    /// The memories and disks that it reads, in the order of the processes.
+    pub fn memories_mut(&mut self) -> Vec<&mut Memory> {
+        match self {
+            Call::Load { .. } => Vec::new(),
+            Call::Trace(step) | Call::Step(step) => vec![&mut step.memory],
+            Call::Check { processes, .. } => processes.iter_mut().map(|process| &mut process.memory).collect(),
+            Call::Inspect(process) | Call::Variables(process) | Call::Export { process, .. } => {
+                vec![&mut process.memory]
+            }
+        }
+    }
 }
 
 /// What a file is loaded as. All texts are JSON.
@@ -84,7 +128,10 @@ pub struct Step {
     pub node: u16,
     pub random: u64,
     pub input: Input,
-    pub memory: Pickle,
+    /// For [`Input::Start`], the disk. Its pickle is empty at the first start.
+    pub memory: Memory,
+    /// That of the latest [`MemoryUpdate`].
+    pub revision: u64,
 }
 
 /// What has happened in a run. A part is `None` if no rule asks for it.
@@ -114,6 +161,8 @@ pub struct ObservedEvent {
 pub enum Response<T> {
     /// The program has to be loaded first.
     NotLoaded,
+    /// The call has to be repeated with the pickles of its memories.
+    MemoryNeeded,
     Done(T),
     Failed(Failure),
     /// The call was abandoned at this line, which is 0 outside the program's own code.
@@ -212,19 +261,17 @@ impl Clock {
 }
 
 /// A process between two handlers.
-#[derive(Debug, BorshSerialize, BorshDeserialize)]
-pub enum SavedProcess {
-    Up { memory: Pickle },
-    Down { disk: Pickle },
+#[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
+pub struct SavedProcess {
+    pub is_up: bool,
+    /// The disk, if it is down.
+    pub memory: Memory,
 }
 
 /// What a handler reacts to.
 #[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
 pub enum Input {
-    /// `disk` is empty at the first start.
-    Start {
-        disk: Pickle,
-    },
+    Start,
     /// `line` is where the message was sent.
     Message {
         from: u16,
@@ -251,9 +298,8 @@ pub struct HandlerResult {
     pub line: u32,
     /// Each effect with its line. A handler that fails keeps those before the error.
     pub effects: Vec<(u32, Effect)>,
-    /// `None` if the disk could not be saved.
-    pub disk: Option<Pickle>,
-    pub memory: Result<Pickle, Failure>,
+    pub disk: DiskUpdate,
+    pub memory: Result<MemoryUpdate, Failure>,
 }
 
 /// The keyword arguments of a message or timer.
@@ -348,7 +394,8 @@ mod tests {
             request(&Call::Load { source: "x".into(), role: Role::Standalone { processes: None } }, false, can_wait)
         };
         let environment = Environment { settings: "{}".into(), broken: vec![], now_us: 0, clocks: vec![] };
-        let step = Step { environment, node: 0, random: 0, input: Input::Start { disk: vec![] }, memory: vec![] };
+        let step =
+            Step { environment, node: 0, random: 0, input: Input::Start, memory: Memory::default(), revision: 0 };
         let plain = RequestHeader { program: 7, is_load: false, is_trace: false, is_tests: false, can_wait: false };
         assert_eq!(Request::header(&load(true)), Some(RequestHeader { is_load: true, can_wait: true, ..plain }));
         let trace = request(&Call::Trace(step.clone()), true, false);

@@ -1,40 +1,72 @@
-//! Answers the debugger's questions, as JSON.
+//! Shows a process's variables and the course of a handler.
 
 use super::{Program, catch_failure};
 use crate::native::runtime_function;
 use crate::{api, json, limits};
 use lightcone_python_rpc::{Failure, SavedProcess, Step};
-use rustpython_vm::VirtualMachine;
+use rustpython_vm::builtins::PyDictRef;
+use rustpython_vm::{PyObjectRef, PyResult, VirtualMachine};
 use std::rc::Rc;
 
 impl Program {
-    pub(crate) fn variables(&self, saved: &SavedProcess, vm: &VirtualMachine) -> Result<String, Failure> {
+    /// `None` without the pickle, here and below.
+    pub(crate) fn variables(&self, saved: &SavedProcess, vm: &VirtualMachine) -> Option<Result<String, Failure>> {
+        let function = if saved.is_up { "of_process" } else { "of_disk" };
+        self.display(saved, ("_variables", function), |listed| json::to_json(&listed, vm), vm)
+    }
+
+    /// The names and values of a process's attributes.
+    pub(crate) fn inspect(
+        &self,
+        saved: &SavedProcess,
+        vm: &VirtualMachine,
+    ) -> Option<Result<Vec<(String, String)>, Failure>> {
+        let text = |value: PyObjectRef| Ok(json::one_line(&value.str(vm)?.to_string_lossy()));
+        let to_texts = |listed: PyObjectRef| {
+            let entries = listed.try_into_value::<PyDictRef>(vm)?.into_iter();
+            entries.map(|(name, value)| Ok((text(name)?, text(value)?))).collect()
+        };
+        self.display(saved, ("_values", if saved.is_up { "attributes" } else { "disk_entries" }), to_texts, vm)
+    }
+
+    /// Passes a copy of a process to a function of the runtime, and converts the result.
+    fn display<T>(
+        &self,
+        saved: &SavedProcess,
+        (module, function): (&'static str, &'static str),
+        convert: impl FnOnce(PyObjectRef) -> PyResult<T>,
+        vm: &VirtualMachine,
+    ) -> Option<Result<T, Failure>> {
+        let pickle = saved.memory.pickle.as_ref()?;
         let list = || {
             self.reset_globals(None, None, vm)?;
-            let (function, value) = match saved {
-                SavedProcess::Up { memory } => ("of_process", self.read_only_process(memory, vm)?),
-                SavedProcess::Down { disk } => ("of_disk", self.load_disk(disk, vm)?),
-            };
-            json::to_json(&*runtime_function("_variables", function, vm)?.call((value,), vm)?, vm)
+            let value = self.load_for_reading(saved.is_up, pickle, vm)?;
+            convert(runtime_function(module, function, vm)?.call((value,), vm)?)
         };
         let listed = catch_failure(list(), 1, vm);
         api::end_call();
-        listed
+        Some(listed)
     }
 
     /// Repeats a handler in a copy of the program that reports each line.
-    pub(crate) fn trace(&self, step: Step, vm: &VirtualMachine) -> Result<String, Failure> {
+    pub(crate) fn trace(&self, mut step: Step, vm: &VirtualMachine) -> Option<Result<String, Failure>> {
+        let pickle = step.memory.pickle.take()?;
+        Some(self.trace_copy(step, &pickle, vm))
+    }
+
+    fn trace_copy(&self, step: Step, pickle: &[u8], vm: &VirtualMachine) -> Result<String, Failure> {
         if self.traced.get().is_none() {
             let copy = Program::run_module(self.source.clone(), self.role.clone(), true, vm)?;
             self.traced.get_or_init(|| Rc::new(copy));
             limits::reset_usage();
         }
         let traced = self.traced.get().expect("the copy has just been loaded");
-        let Step { environment, node, random, input, memory } = step;
+        let Step { environment, node, random, input, .. } = step;
         api::begin_call(environment, random);
         let trace = || {
+            let objects = traced.load_for_handler(node, &input, pickle, vm)?;
             let (process, tracer) =
-                (traced.activate_process(node, &input, &memory, vm)?, traced.object.get_attr("tracer", vm)?);
+                (traced.activate_process(node, &input, objects, vm)?, traced.object.get_attr("tracer", vm)?);
             vm.call_method(&tracer, "begin", ())?;
             let handled =
                 traced.bind_handler(&process, node, &input, vm).and_then(|bound| bound.handler.call(bound.args, vm));

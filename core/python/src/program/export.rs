@@ -3,7 +3,7 @@
 use super::{Program, catch_failure};
 use crate::api;
 use crate::plain::{Exporter, PlainValue};
-use lightcone_python_rpc::{Failure, SavedProcess, decode, encode};
+use lightcone_python_rpc::{Environment, Failure, Memory, SavedProcess, decode, encode};
 use rustpython_vm::{AsObject, PyResult, VirtualMachine};
 
 /// Reads what [`Program::export`] has written.
@@ -12,24 +12,31 @@ pub(super) fn import(bytes: &[u8], vm: &VirtualMachine) -> PyResult {
 }
 
 impl Program {
-    pub(crate) fn export(&self, node: u16, saved: &SavedProcess, vm: &VirtualMachine) -> Result<SavedProcess, Failure> {
-        let exported = match saved {
-            SavedProcess::Up { memory } => {
-                self.export_memory(node, memory, vm).map(|value| SavedProcess::Up { memory: encode(&value) })
-            }
-            SavedProcess::Down { disk } => self
-                .load_disk(disk, vm)
-                .and_then(|disk| Exporter::export(&disk, None, vm))
-                .map(|value| SavedProcess::Down { disk: encode(&value) }),
+    /// `None` without the pickle.
+    pub(crate) fn export(
+        &self,
+        environment: Environment,
+        node: u16,
+        &SavedProcess { is_up, ref memory }: &SavedProcess,
+        vm: &VirtualMachine,
+    ) -> Option<Result<SavedProcess, Failure>> {
+        let pickle = memory.pickle.as_ref()?;
+        api::begin_call(environment, 0);
+        let exported = match is_up {
+            true => self.export_memory(node, pickle, vm),
+            false => self.load_disk(pickle, vm).and_then(|disk| Exporter::export(&disk, None, vm)),
         };
         let exported = catch_failure(exported, 1, vm);
         api::end_call();
-        exported
+        Some(
+            exported
+                .map(|value| SavedProcess { is_up, memory: Memory { fingerprint: 0, pickle: Some(encode(&value)) } }),
+        )
     }
 
-    fn export_memory(&self, node: u16, memory: &[u8], vm: &VirtualMachine) -> PyResult<PlainValue> {
-        let restored = self.restore_process(memory, vm)?;
-        let (process, attributes) = (restored.object, vm.ctx.new_dict());
+    fn export_memory(&self, node: u16, pickle: &[u8], vm: &VirtualMachine) -> PyResult<PlainValue> {
+        let restored = self.load_process(pickle, vm)?;
+        let (process, attributes) = (restored.process, vm.ctx.new_dict());
         if !self.class_attributes.is_empty() {
             self.reset_globals(Some(node.into()), restored.variables, vm)?;
         }

@@ -234,3 +234,14 @@ fn the_names_of_options_may_mean_something_else() {
     let source = node("    def on_start(self, ctx): print(1)\nHISTORY, NETWORK, FAULTS = 'history', 'net', ['x']");
     assert_eq!(printed_lines(&source), ["1"; 3]);
 }
+
+#[test]
+fn a_received_message_gets_a_replaced_constructor() {
+    let source = "from anysystem import Message, Process
+def init(self, kind, data): self._type, self._data, self.note = kind, data, 'replaced'
+Message.__init__ = init
+class Node(Process):
+    def on_start(self, ctx): ctx.send(Message('HELLO', {}), '0')
+    def on_message(self, msg, sender, ctx): print(msg.note)";
+    assert_eq!(printed_lines(source), ["replaced"; 3]);
+}

@@ -9,6 +9,8 @@ thread_local! {
     /// The reason for which every n-th call that can wait is stopped, and n.
     static STOPPING: Cell<Option<(StopReason, u32)>> = const { Cell::new(None) };
     static CALLS: Cell<u32> = const { Cell::new(0) };
+    /// The total length of all requests and answers.
+    pub(super) static TRANSFERRED_BYTES: Cell<usize> = const { Cell::new(0) };
     static YIELDING: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -20,7 +22,8 @@ pub(super) fn interruptible_call(request: &[u8]) -> Option<Vec<u8>> {
         Some((stop, every)) if can_wait && CALLS.get().is_multiple_of(every) => {
             Some(encode(&Response::<()>::Stopped(stop, 7)))
         }
-        _ => lightcone_python::call_natively(request),
+        _ => lightcone_python::call_natively(request)
+            .inspect(|answer| TRANSFERRED_BYTES.set(TRANSFERRED_BYTES.get() + request.len() + answer.len())),
     }
 }
 
@@ -47,7 +50,8 @@ fn run_through_interruptions(scenario: Scenario, kind: InterruptionKind) -> (Run
 #[test]
 fn a_run_continues_after_calls_that_were_pending() {
     let (uninterrupted, scenario) = (lightcone_engine::run(unique_scenario("whole")), unique_scenario("pending"));
-    STOPPING.set(Some((StopReason::Pending, 2)));
+    // An event needs two calls if the interpreter asks for the memory.
+    STOPPING.set(Some((StopReason::Pending, 3)));
     let (run, interruptions) = run_through_interruptions(scenario, InterruptionKind::Pending);
     assert!(interruptions > 5, "{interruptions}");
     assert_eq!((run.hash(), run.trace().len()), (uninterrupted.hash(), uninterrupted.trace().len()));

@@ -144,3 +144,9 @@ for make in (lambda n: Key(str(n)), lambda n: (Key(str(n)),), lambda n: Fraction
 print(hash(Key('a', 1)) == hash(Key('a', 2)), hash(Fraction(4, 2)) == hash(2), hash(len) != hash(abs))";
     assert_eq!(printed_lines(source), ["8", "8", "8", "8", "True True True"]);
 }
+
+#[test]
+fn characters_have_names() {
+    let source = r#"print("\N{BULLET}", f"\N{greek small letter pi}{1}", "•".encode("ascii", "namereplace"))"#;
+    assert_eq!(printed_lines(source), [r"• π1 b'\\N{BULLET}'"]);
+}
