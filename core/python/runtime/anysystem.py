@@ -150,3 +150,8 @@ class Process:
     def on_message(self, msg: Message, sender: str, ctx: Context) -> None: ...
 
     def on_timer(self, timer_name: str, ctx: Context) -> None: ...
+
+
+# A trace's hash covers the first line of each handler that runs, so these lines must stay as they were released.
+for _name, _line in (("on_local_message", 81), ("on_message", 83), ("on_timer", 85)):
+    vars(Process)[_name].__code__ = vars(Process)[_name].__code__.replace(co_firstlineno=_line)

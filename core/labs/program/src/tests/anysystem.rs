@@ -245,3 +245,15 @@ class Node(Process):
     def on_message(self, msg, sender, ctx): print(msg.note)";
     assert_eq!(printed_lines(source), ["replaced"; 3]);
 }
+
+#[test]
+fn inherited_handlers_keep_the_lines_that_released_hashes_cover() {
+    let run = run("from anysystem import Message, Process
+class Node(Process):
+    def on_start(self, ctx): ctx.send(Message('HELLO', {}), '0'); ctx.set_timer('wait', 0.1)
+def scenario_one(): at(10, '0', 'local', type='GO')");
+    for (kind, line) in [(RecordKind::Request, 81), (RecordKind::Receive, 83), (RecordKind::Timeout, 85)] {
+        let record = run.json_line(record_ids(&run, kind)[0]);
+        assert!(record.contains(&format!("\"line\":{line}")), "{record}");
+    }
+}
