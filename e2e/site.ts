@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:http';
 import { readFile, stat } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { extname, join, resolve, sep } from 'node:path';
+import { gzipSync } from 'node:zlib';
 
 /** The path below which the page is served. */
 export const BASE = '/some/sub/path/';
@@ -46,6 +47,8 @@ export interface Host {
   /** Redirects `index.html` to its folder, as Cloudflare Pages does. */
   redirectsIndex?: boolean;
   cacheControl?: string;
+  /** Compresses each file once, as GitHub Pages does. */
+  gzip?: boolean;
 }
 
 /** Serves a folder on 127.0.0.1. */
@@ -54,6 +57,7 @@ export async function serve(folder: string, host: Host = {}): Promise<Site> {
   await stat(join(root, 'index.html')).catch(() => {
     throw new Error(`${root} holds no built page: run \`cargo xtask test browser\``);
   });
+  const compressed = new Map<string, Buffer>();
   const server: Server = createServer(async (request, response) => {
     try {
       const path = decodeURIComponent(new URL(request.url ?? '/', 'http://localhost').pathname);
@@ -73,7 +77,11 @@ export async function serve(folder: string, host: Host = {}): Promise<Site> {
         return;
       }
       const type = TYPES[extname(file).toLowerCase()] ?? 'application/octet-stream';
-      response.writeHead(200, { 'content-type': type, 'cache-control': host.cacheControl ?? 'no-store' }).end(body);
+      if (host.gzip) {
+        response.setHeader('content-encoding', 'gzip');
+        if (!compressed.has(file)) compressed.set(file, gzipSync(body));
+      }
+      response.writeHead(200, { 'content-type': type, 'cache-control': host.cacheControl ?? 'no-store' }).end(compressed.get(file) ?? body);
     } catch {
       response.writeHead(400).end();
     }
