@@ -51,6 +51,7 @@ fn a_store_gives_the_diagram_and_verdict_of_its_latest_test() {
 #[test]
 fn a_test_without_logged_messages_still_gets_its_verdict() {
     let test = temp_path("silent");
+    let _ = std::fs::remove_dir_all(&test);
     write_files(&test, &[("notes.txt", "")]);
     assert!(matches!(import(&test), (Some(2), _, error) if error.contains("no Maelstrom test")));
     write_files(&test, &[("node-logs/n0.log", "starting\n")]);
