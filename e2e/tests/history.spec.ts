@@ -54,6 +54,13 @@ test('switching to a lab without histories closes the History tool', async ({ pa
   await expect(page.locator('.because')).toHaveCount(0);
 });
 
+test('opening a history pauses the run behind it', async ({ page }) => {
+  await start(page, '#lab=raft-lock');
+  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
+  await page.locator('header .file input[type="file"]').setInputFiles(file(hard(3), 'small.edn'));
+  await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
+});
+
 test('an imported history is checked, and a slow check can be stopped', async ({ page }) => {
   await start(page, '#lab=vector-clocks');
   const open = page.locator('header .file input[type="file"]');

@@ -14,6 +14,36 @@ test('playback starts automatically', async ({ page }) => {
   await expect.poll(async () => Number(await eventCount(page))).toBeGreaterThan(4);
 });
 
+for (const lab of ['raft-lock', 'vector-clocks']) {
+  test(`repainting only what changes leaves nothing behind in ${lab}`, async ({ page }) => {
+    await page.addInitScript(() => {
+      const request = requestAnimationFrame;
+      // Playback follows these times, so it stands still while the test holds them.
+      let time = 0;
+      window.requestAnimationFrame = (callback) => request(() => callback(time));
+      addEventListener('advance', () => { time += 20; });
+    });
+    await start(page, `#lab=${lab}`);
+    const differingPixels = await page.evaluate(async () => {
+      const canvas = document.querySelector<HTMLCanvasElement>('#diagram')!;
+      const pixelsAfter = async (event: string, times: number) => {
+        for (let frame = 0; frame < times; frame++) {
+          dispatchEvent(new Event(event));
+          await new Promise(requestAnimationFrame);
+        }
+        await new Promise(requestAnimationFrame);
+        return canvas.getContext('2d')!.getImageData(0, 0, canvas.width, canvas.height).data;
+      };
+      const [partial, whole] = [await pixelsAfter('advance', 200), await pixelsAfter('resize', 1)];
+      // Clipping changes the anti-aliasing of a line slightly.
+      return partial.filter((value, i) => Math.abs(value - whole[i]!) > 64).length;
+    });
+    await expect(button(page, 'Pause')).toBeVisible();
+    expect(await shownMs(page)).toBeGreaterThan(20);
+    expect(differingPixels).toBe(0);
+  });
+}
+
 test('playback stops at the end, and Replay restarts it', async ({ page }) => {
   await start(page);
   await choose(page, /^Speed: /, 'Fastest');

@@ -37,7 +37,7 @@ pub(crate) use focus::{
     use_focus,
 };
 pub(crate) use folders::{dropped_with_folders, file_of, list_files};
-pub(crate) use paint::paint;
+pub(crate) use paint::{paint, paint_area};
 pub(crate) use python::{
     NonBlockingGuard, allow_unfinished_program, install_python, is_python_loaded, load_python, on_python_resume,
     take_stopped_load,

@@ -10,6 +10,7 @@
 mod axis;
 mod compat;
 mod content;
+mod damage;
 pub mod font;
 mod index;
 mod label_placer;

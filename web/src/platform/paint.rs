@@ -24,6 +24,36 @@ struct CanvasPainter<'a> {
 
 /// `scale` is the device pixel ratio.
 pub(crate) fn paint(ctx: &CanvasRenderingContext2d, scene: &Scene, theme: Theme, scale: f64) {
+    paint_items(ctx, scene, scene.items.iter(), theme, scale);
+}
+
+/// Paints an area, and leaves the rest of the canvas as it is.
+pub(crate) fn paint_area(ctx: &CanvasRenderingContext2d, scene: &Scene, area: Rect, theme: Theme, scale: f64) {
+    // Whole device pixels, or the edges would blend with what was there.
+    let [left, top] = [area.x, area.y].map(|px| (f64::from(px) * scale).floor());
+    let [right, bottom] = [area.x + area.w, area.y + area.h].map(|px| (f64::from(px) * scale).ceil());
+    ctx.save();
+    let _ = ctx.reset_transform();
+    ctx.begin_path();
+    ctx.rect(left, top, right - left, bottom - top);
+    ctx.clip();
+    paint_items(
+        ctx,
+        scene,
+        scene.items.iter().filter(|item| item.shape.painted_bounds().overlaps(&area)),
+        theme,
+        scale,
+    );
+    ctx.restore();
+}
+
+fn paint_items<'a>(
+    ctx: &CanvasRenderingContext2d,
+    scene: &Scene,
+    items: impl Iterator<Item = &'a SceneItem>,
+    theme: Theme,
+    scale: f64,
+) {
     let mut painter = CanvasPainter {
         ctx,
         theme,
@@ -47,7 +77,7 @@ pub(crate) fn paint(ctx: &CanvasRenderingContext2d, scene: &Scene, theme: Theme,
     // One extra pixel, or a fractional size would leave a translucent edge.
     ctx.fill_rect(0.0, 0.0, f64::from(scene.width) + 1.0, f64::from(scene.height) + 1.0);
     let mut clipped = false;
-    for item in &scene.items {
+    for item in items {
         if item.clipped != clipped {
             painter.set_clip(scene, item.clipped);
             clipped = item.clipped;

@@ -123,6 +123,7 @@ impl Component for App {
                 return false;
             }
             Msg::Resized | Msg::ChangedByScript => {
+                self.cx.canvases.invalidate_diagram();
                 self.cx.on_start_screen &= matches!(msg, Msg::Resized);
                 self.cx.url.awaits_program &= matches!(msg, Msg::Resized);
                 let width = self.cx.diagram_length();

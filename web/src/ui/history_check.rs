@@ -5,7 +5,6 @@ mod controller;
 mod panel;
 mod verdict_bar;
 
-pub(crate) use chart::paint_history;
 pub(crate) use controller::{HISTORY_STORAGE_KEY, HistoryCheckController, detach_from_log};
 pub(crate) use panel::HistoryPanel;
 pub(crate) use verdict_bar::VerdictBar;

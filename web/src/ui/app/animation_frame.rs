@@ -7,7 +7,7 @@ use crate::model::screen::Section;
 use crate::model::session::Session;
 use crate::model::session::time_sliced::{RECORDS_MAX, SeekProgress};
 use crate::model::view_state;
-use crate::platform::{self, Surface, paint};
+use crate::platform::{self, Surface};
 use crate::ui::context::{AppContext, PLAYBACK_RENDER_INTERVAL_MS, PageMode, SAVE_FILE_BUTTON, drawing_context};
 use crate::ui::{branches, log_viewer, presentation};
 use lightcone_core::base::format::with_thousands;
@@ -108,7 +108,7 @@ impl App {
         }
     }
 
-    /// Paints all canvases. Returns whether the lanes moved or the steps changed, so that the panels must follow.
+    /// Paints the diagrams. Returns whether the lanes moved or the steps changed, so that the panels must follow.
     fn paint_canvases(&self) -> bool {
         let Some(Surface { context, width: w, height: h, scale }) = drawing_context(&self.cx.canvases.diagram) else {
             return false;
@@ -129,9 +129,11 @@ impl App {
         let view = presentation::adapt_view(&self.cx, session.diagram_view((w / zoom) as f32, (h / zoom) as f32));
         let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
         branches::paint_compared_run(&self.cx, session, &mut scene, &view);
-        paint(&context, &scene, self.cx.theme, scale * zoom);
-        let moved = self.cx.canvases.set_scene(scene);
-        self.cx.canvases.paint_secondary_views(session, &self.cx.history_checker, self.cx.theme);
+        if !session.is_playing() {
+            self.cx.canvases.invalidate_diagram();
+        }
+        let moved = self.cx.canvases.paint_diagram(&context, scene, self.cx.theme, scale * zoom);
+        self.cx.canvases.cluster_animation.on_animation_frame(session);
         if let Some(embedder) = &self.parent_page {
             embedder.notify(session);
         }

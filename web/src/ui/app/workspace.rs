@@ -166,7 +166,7 @@ impl App {
                 html! { <ExplorePanel {model} explorer={self.explore.model()} challenge={self.challenge.model()} {on_command} /> }
             }
             Tool::History => html! {
-                <HistoryPanel {model} checker={self.history_check.model()} canvas={self.cx.canvases.history_chart.clone()} dark={self.cx.theme == Theme::Dark} {on_command} />
+                <HistoryPanel {model} checker={self.history_check.model()} dark={self.cx.theme == Theme::Dark} {on_command} />
             },
             Tool::MemoryTrace => html! { <MemoryTracePanel viewer={self.memory_trace.model()} {on_command} /> },
         }

@@ -1,18 +1,14 @@
 //! The canvases, their sizes and the scenes last painted on them.
 
-use crate::model::Store;
-use crate::model::history_check::HistoryCheckState;
-use crate::model::session::Session;
 use crate::platform::{self, ResizeWatcher, Surface};
 use crate::ui::cluster::MessageAnimation;
 use crate::ui::diagram::{Footer, SceneRef};
-use crate::ui::history_check::paint_history;
 use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::trace::RecordId;
 use std::cell::RefCell;
-use web_sys::HtmlCanvasElement;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
 /// What determines the diagram's size.
@@ -30,9 +26,10 @@ pub(crate) struct Canvases {
     /// The second diagram of a comparison.
     pub compared: NodeRef,
     pub compared_scene: SceneRef,
-    pub history_chart: NodeRef,
     pub cluster_animation: MessageAnimation,
     footer: RefCell<Footer>,
+    /// The canvas that shows `scene`, with its theme and scale.
+    painted_on: RefCell<Option<(CanvasRenderingContext2d, Theme, f64)>>,
     resize_observer: ResizeWatcher,
     size_key: DiagramSizeKey,
     /// Overlays must be rendered again after the next paint.
@@ -51,9 +48,9 @@ impl Canvases {
             scene: SceneRef::default(),
             compared: NodeRef::default(),
             compared_scene: SceneRef::default(),
-            history_chart: NodeRef::default(),
             cluster_animation: MessageAnimation::default(),
             footer: RefCell::default(),
+            painted_on: RefCell::default(),
             resize_observer: ResizeWatcher::new(move || on_resize.emit(())),
             size_key: DiagramSizeKey::default(),
             resized: false,
@@ -103,8 +100,25 @@ impl Canvases {
         }
     }
 
-    /// Keeps the scene for hit testing. Returns whether the lanes moved or the legend changed.
-    pub(crate) fn set_scene(&self, scene: Scene) -> bool {
+    /// Makes the next frame paint the whole diagram, for a change that its scene does not show, such as a new font.
+    pub(crate) fn invalidate_diagram(&self) {
+        self.painted_on.take();
+    }
+
+    /// Paints what has changed, and keeps the scene for hit testing. Returns whether the lanes moved or the legend changed.
+    pub(crate) fn paint_diagram(
+        &self,
+        context: &CanvasRenderingContext2d,
+        scene: Scene,
+        theme: Theme,
+        scale: f64,
+    ) -> bool {
+        let target = Some((context.clone(), theme, scale));
+        if self.painted_on.replace(target.clone()) != target {
+            platform::paint(context, &scene, theme, scale);
+        } else if let Some(area) = scene.damage_since(&self.scene.painted.borrow()) {
+            platform::paint_area(context, &scene, area, theme, scale);
+        }
         let footer = Footer { symbols: scene.legend.clone(), note: scene.note.clone() };
         let legend_changed = self.footer.replace(footer.clone()) != footer;
         let mut current = self.scene.painted.borrow_mut();
@@ -116,13 +130,5 @@ impl Canvases {
     /// The legend and the note of the scene that was painted last.
     pub(crate) fn footer(&self) -> Footer {
         self.footer.borrow().clone()
-    }
-
-    /// Paints the history chart, and moves the cluster's messages.
-    pub(crate) fn paint_secondary_views(&self, session: &Session, checker: &Store<HistoryCheckState>, theme: Theme) {
-        if let Some(canvas) = self.history_chart.cast() {
-            paint_history(&canvas, &checker.read(), theme);
-        }
-        self.cluster_animation.on_animation_frame(session);
     }
 }

@@ -16,7 +16,6 @@ const DEFAULT_WIDTH_PX: f32 = 1_000.0;
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub checker: HistoryCheckModel,
-    pub canvas: NodeRef,
     pub dark: bool,
     pub on_command: Callback<HistoryCommand>,
 }
@@ -27,7 +26,7 @@ fn chart_viewport(checker: &HistoryCheckState, scroller: &Element, size: (f32, f
     HistoryViewport { scroll, size, chosen: checker.selected }
 }
 
-pub(crate) fn paint_history(canvas: &HtmlCanvasElement, checker: &HistoryCheckState, theme: Theme) {
+fn paint_history(canvas: &HtmlCanvasElement, checker: &HistoryCheckState, theme: Theme) {
     let Some(scroller) = canvas.closest(".history-chart").ok().flatten() else { return };
     let Some(Surface { context, width: w, height: h, scale }) = platform::fit_canvas(canvas) else { return };
     if w > 2.0 && h > 2.0 {
@@ -77,7 +76,7 @@ fn key_handler(on_command: &Callback<HistoryCommand>) -> Callback<KeyboardEvent>
 pub(super) fn HistoryChart(props: &Props) -> Html {
     let checker = props.checker.get();
     let theme = if props.dark { Theme::Dark } else { Theme::Light };
-    let (canvas, model) = (props.canvas.clone(), props.checker.clone());
+    let (canvas, model) = (use_node_ref(), props.checker.clone());
     let repaint = {
         let (canvas, model) = (canvas.clone(), model.clone());
         move || {
@@ -104,10 +103,11 @@ pub(super) fn HistoryChart(props: &Props) -> Html {
             }
         });
     }
+    use_effect(repaint.clone());
     {
-        let repaint = repaint.clone();
-        use_effect_with((model.clone(), props.dark, canvas.clone()), move |(_, _, canvas)| {
-            repaint();
+        let (canvas, repaint) = (canvas.clone(), repaint.clone());
+        use_effect_with(props.dark, move |_| {
+            platform::when_fonts_are_ready(repaint.clone());
             let watcher = ResizeWatcher::new(repaint);
             watcher.observe(canvas.cast());
             move || watcher.observe(None)

@@ -4,6 +4,7 @@ use crate::model::history_check::{HistoryCheckModel, HistoryCheckStore, HistoryC
 use crate::model::jobs::WorkerMessage;
 use crate::model::log_viewer::LogCommand;
 use crate::model::screen::Tool;
+use crate::model::session::Session;
 use crate::platform::{self, WorkerHandle};
 use crate::ui::context::{AppContext, RestoredFile};
 use crate::ui::export::{self, PNG_SCALE};
@@ -49,6 +50,9 @@ impl HistoryCheckController {
                 | HistoryCommand::OpenTest { .. }
                 | HistoryCommand::SetModel(_)
         );
+        if matches!(command, HistoryCommand::Open(..) | HistoryCommand::OpenTest { .. }) {
+            cx.store.change(Session::pause);
+        }
         match command {
             HistoryCommand::CheckOpenRun => {
                 cx.store.change(|s| s.simulate_ahead());

@@ -14,7 +14,6 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub model: Model,
     pub checker: HistoryCheckModel,
-    pub canvas: NodeRef,
     pub dark: bool,
     pub on_command: Callback<Command>,
 }
@@ -48,7 +47,7 @@ pub(crate) fn HistoryPanel(props: &Props) -> Html {
                 if checker.error.is_none() { <p class="empty">{ empty_text(lab_has_history && checker.file_name.is_none()) }</p> }
             } else {
                 { render_verdicts(&checker, &on_command) }
-                <HistoryChart checker={props.checker.clone()} canvas={props.canvas.clone()} dark={props.dark} {on_command} />
+                <HistoryChart checker={props.checker.clone()} dark={props.dark} {on_command} />
                 if checker.file_name.is_some() {
                     { for checker.history.notes.iter().map(|note| html! { <p class="says">{ format!("Note: {note}.") }</p> }) }
                     if !checker.model.is_workload() && !matches!(checker.model, consistency::Model::Queue | consistency::Model::TotalQueue) { <p class="says">{ KNOSSOS_DIFFERENCES }</p> }
