@@ -4,6 +4,8 @@
   const WORKER_NAME = 'lightcone-python';
   const IMPORTS = { host: { millis: () => performance.now() } };
   const DATA_SECTION = 11;
+  // The build writes the interpreter's name and size into this tag.
+  const announced = self.document?.querySelector('meta[name="lightcone-python"][content]');
   let file, compiled, segments, instance, loading, worker;
 
   // Chromium only instantiates up to 8 MB synchronously, and a trap needs a new instance at once. So this returns the
@@ -33,15 +35,37 @@
     try { navigator.serviceWorker?.ready.then(({ active }) => active.postMessage('python')); } catch {}
   }
 
-  async function download() {
+  // Shows a progress bar while `work` runs. Only the page has one.
+  async function withProgress(work) {
+    const note = self.document?.createElement('label');
+    const bar = self.document?.createElement('progress');
+    note?.setAttribute('id', 'python-progress');
+    note?.append(self.lightconeServed ? 'Building Python…' : 'Loading Python…', bar);
+    self.document?.body.append(note);
+    try {
+      return await work((bytes) => { if (announced?.dataset.bytes) bar.value = bytes / announced.dataset.bytes; });
+    } finally {
+      note?.remove();
+    }
+  }
+
+  async function download(onProgress) {
     const response = await fetch(file);
     if (response.status === 404 && self.lightconeServed) {
-      // `cargo xtask serve` builds the interpreter after the page.
+      // The development servers build the interpreter after the page.
       await new Promise((resolve) => setTimeout(resolve, 1000));
-      return download();
+      return download(onProgress);
     }
     if (!response.ok) throw new Error(`status ${response.status}`);
-    compiled = await WebAssembly.compile(withoutData(new Uint8Array(await response.arrayBuffer())));
+    let bytes = 0;
+    const counter = new TransformStream({
+      transform(chunk, output) {
+        onProgress((bytes += chunk.length));
+        output.enqueue(chunk);
+      },
+    });
+    const body = await new Response(response.body.pipeThrough(counter)).arrayBuffer();
+    compiled = await WebAssembly.compile(withoutData(new Uint8Array(body)));
     keepForOfflineUse();
   }
 
@@ -102,7 +126,7 @@
   self.lightconePython = {
     setFile(name) { file = new URL(`python/${name}`, location.href); },
     isLoaded: () => Boolean(compiled),
-    load: () => (loading ??= download().finally(() => { loading = undefined; })),
+    load: () => (loading ??= withProgress(download).finally(() => { loading = undefined; })),
     loadNow() {
       try { if (!compiled) downloadNow(); } catch {}
       return Boolean(compiled);
@@ -111,4 +135,10 @@
     callInBackground,
     editor: async (...args) => (await import('./python/editor.js')).createEditor(...args),
   };
+
+  // A link to a program needs both downloads, so this one does not wait for the page to ask. If it fails, the page does.
+  if (announced && /[#&]lab=program(?![\w-])/.test(location.hash)) {
+    self.lightconePython.setFile(announced.content);
+    self.lightconePython.load().catch(() => {});
+  }
 })();

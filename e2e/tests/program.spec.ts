@@ -43,6 +43,28 @@ test('the interpreter is only downloaded when the lab is opened', async ({ page 
   expect(files.filter((file) => file.endsWith('.wasm'))).toHaveLength(1);
 });
 
+test('a link to a program downloads the interpreter together with the page, and shows progress', async ({ page }) => {
+  const gate = async (files: string) => {
+    let release = () => {};
+    const released = new Promise<void>((resolve) => { release = resolve; });
+    await page.route(files, async (route) => { await released; await route.continue(); });
+    return release;
+  };
+  const [sendPage, sendInterpreter] = [await gate('**/*_bg.wasm'), await gate('**/python/*.wasm')];
+  const requests: string[] = [];
+  page.on('request', (request) => /python-\w+\.wasm$/.test(request.url()) && requests.push(request.url()));
+  await page.goto('./#lab=program/paxos', { waitUntil: 'commit' });
+  const progress = page.getByRole('progressbar', { name: 'Loading Python…' });
+  await expect(progress).toBeVisible();
+  await expect.poll(() => requests).toHaveLength(1);
+  const bar = await progress.elementHandle();
+  sendPage();
+  sendInterpreter();
+  await expect(code(page)).toContainText('Paxos', { timeout: 60_000 });
+  await expect(progress).toHaveCount(0);
+  expect([await bar?.evaluate((element: HTMLProgressElement) => element.value), requests.length]).toEqual([1, 1]);
+});
+
 test('an edit reruns the same actions and keeps the old run', { tag: '@phone' }, async ({ page }) => {
   await open(page);
   await page.evaluate(() => {

@@ -28,6 +28,7 @@ pub(crate) struct Bundler<'a> {
     /// Finds the program wasm-bindgen, or builds it.
     pub(crate) bindgen: &'a (dyn Fn() -> Result<PathBuf, String> + Sync),
     pub(crate) kind: BuildKind,
+    pub(crate) has_guides: bool,
     /// The value for `CARGO_ENCODED_RUSTFLAGS`.
     pub(crate) flags: Option<std::ffi::OsString>,
     /// Shrinks a wasm file in place, before it is hashed.
@@ -42,15 +43,19 @@ impl Bundler<'_> {
         std::fs::create_dir_all(&fresh).map_err(|e| io_error("make", &fresh, &e))?;
         let html = self.root.join("index.html");
         let text = std::fs::read_to_string(&html).map_err(|e| io_error("read", &html, &e))?;
-        let (root, kind) = (self.root, self.kind);
+        let Bundler { root, kind, has_guides, .. } = *self;
         let page = std::thread::scope(|scope| {
             // The last crates of the page keep only one core busy.
-            let guides = scope.spawn(|| write_guides(root, kind, &fresh));
+            let guides = scope.spawn(|| if has_guides { write_guides(root, kind, &fresh) } else { Ok(()) });
             // `serve` builds the interpreter once the page is up.
-            let python = (self.kind != BuildKind::Dev).then(|| scope.spawn(|| crate::python::build(root, &fresh)));
+            let python = (self.kind != BuildKind::Dev).then(|| scope.spawn(|| crate::python::build(root)));
             let page = replace_links(&text, |link| self.build_asset(link, &fresh));
-            python.map_or(Ok(()), |python| python.join().map_err(|_| "the interpreter's build panicked")?)?;
-            guides.join().map_err(|_| GUIDES_FAILED)?.and(page)
+            let python = python.map(|python| python.join().map_err(|_| "the interpreter's build panicked")?);
+            let page = guides.join().map_err(|_| GUIDES_FAILED)?.and(page)?;
+            match python.transpose()? {
+                Some(interpreter) => interpreter.copy_to(&fresh).map(|()| interpreter.announce(&page)),
+                None => Ok(page),
+            }
         })?;
         let file = fresh.join("index.html");
         std::fs::write(&file, page).map_err(|e| io_error("write", &file, &e))?;
@@ -131,7 +136,7 @@ impl Bundler<'_> {
     }
 }
 
-fn write_guides(root: &Path, kind: BuildKind, site: &Path) -> Result<(), String> {
+pub(crate) fn write_guides(root: &Path, kind: BuildKind, site: &Path) -> Result<(), String> {
     if kind == BuildKind::Test {
         // The guides' tests build the converter too, so using theirs saves one more build of core.
         run(&mut cargo_test(root, &["--no-run", "--test", "guides"]))?;

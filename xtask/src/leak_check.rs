@@ -1,4 +1,4 @@
-//! Checks that the build's environment variables are not in the site. RustPython embeds all that it can see.
+//! Checks that the build's environment variables are not in what is published. RustPython embeds all that it can see.
 //!
 //! The alias in `.cargo/config.toml` sets the marker for every `cargo xtask` command, not only for the tests. Cargo does
 //! not rebuild RustPython when the environment changes, so the interpreter under test may come from `serve` or `dist`.
@@ -13,14 +13,14 @@ pub(crate) fn marker() -> Option<String> {
     std::env::var(VARIABLE).ok().filter(|value| !value.is_empty())
 }
 
-/// Fails if any file of the site contains the marker.
+/// Fails if any file in a folder contains the marker.
 pub(crate) fn check(site: &Path, marker: &str) -> Result<(), String> {
     for file in files(site)? {
         let bytes = std::fs::read(&file).map_err(|e| format!("cannot read {}: {e}", file.display()))?;
         if String::from_utf8_lossy(&bytes).contains(marker) {
             return Err(format!(
                 "{} contains the value of {VARIABLE}, so the build leaks its environment. After fixing that, delete \
-                 target/python, where the leak is cached",
+                 target/python and target/clean, where the leak is cached",
                 file.display()
             ));
         }

@@ -9,6 +9,7 @@
 
 mod bench;
 mod bundle;
+mod clean_build;
 mod compress;
 mod dist;
 mod finalize_site;
@@ -18,6 +19,7 @@ mod licences;
 mod new_lab;
 mod process;
 mod python;
+mod release;
 mod serve;
 mod test;
 mod test_counts;
@@ -41,7 +43,10 @@ cargo xtask <command>
             [stage...]          only these: fmt rust tools wasm browser clippy
             [-- arguments]      passed to Playwright
   dist    Build the optimised static site in dist/, and check its size and that it loads
-  bench   Run the benchmarks for the simulator, grading and the page
+  release site|cli
+          Package the site, or the command line for this system, in target/artifacts
+  bench   Run the benchmarks
+            [part...]   only these: programs page simulator grading
   python FOLDER
           Build the Python interpreter into a site (serve, dist and trunk do this themselves)
   licences
@@ -75,12 +80,13 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         "serve" => serve::run(&root, rest),
         "test" => test::run(&root, rest),
         "dist" => dist::run(&root, rest),
+        "release" => release::run(&root, rest),
         "bench" => bench::run(&root, rest),
         "python" => python::run(&root, rest),
         "licences" | "licenses" => licences::run(&root, rest),
         "new-lab" => new_lab::run(&root, rest),
         other => Err(Failure::Usage(format!(
-            "unknown command `{other}`: expected serve, test, dist, bench, python, licences or new-lab"
+            "unknown command `{other}`: expected serve, test, dist, release, bench, python, licences or new-lab"
         ))),
     }
 }

@@ -2,10 +2,10 @@
 
 mod http_server;
 
-use crate::bundle::BuildKind;
+use crate::bundle::{BuildKind, write_guides};
 use crate::process::{Failure, command};
 use crate::{compress, dist, python};
-use http_server::BuildCounter;
+use http_server::BuildState;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
 use std::process::ExitCode;
@@ -13,6 +13,8 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 const PORT: u16 = 8080;
+/// Turns off offline caching, and makes the page wait for an interpreter that is still being built.
+pub(crate) const SERVED_FLAG: &str = "window.lightconeServed = true;";
 
 /// How many further ports to try if the requested one is in use.
 const EXTRA_PORTS: u16 = 100;
@@ -55,7 +57,9 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     let site = root.join("target").join("serve");
     let watched = watched(&std::fs::read_to_string(root.join("Trunk.toml")).unwrap_or_default());
     let mut seen = newest(root, &watched);
-    dist::build(root, kind, &site)?;
+    // Their converter needs a native build of all labs, which would delay the page by a fifth.
+    let defers_guides = kind == BuildKind::Dev;
+    dist::build_parts(root, kind, !defers_guides, &site)?;
     let port = (options.port..=options.port.saturating_add(EXTRA_PORTS))
         .find(|port| is_free(*port))
         .ok_or_else(|| format!("port {} and the next {EXTRA_PORTS} ports are in use", options.port))?;
@@ -64,15 +68,22 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     }
     let listener =
         TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|e| format!("cannot listen on port {port}: {e}"))?;
-    let builds = Arc::new(BuildCounter::default());
+    let builds = Arc::new(BuildState::default());
     let (shared, folder) = (Arc::clone(&builds), site.clone());
     std::thread::spawn(move || http_server::serve(&listener, &folder, &shared));
     let address = format!("http://127.0.0.1:{port}/");
     println!("Lightcone is at {address} and is rebuilt when a file changes. Press Ctrl-C to stop.");
-    add_python(root, &site);
     if options.open {
-        open(root, &address);
+        // The opener may not return before the browser is closed.
+        let (root, address) = (root.to_path_buf(), address.clone());
+        std::thread::spawn(move || open(&root, &address));
     }
+    if defers_guides {
+        println!("Converting the guides; the labs already work.");
+        write_guides(root, kind, &site).unwrap_or_else(|error| println!("{error}; the guides are missing"));
+    }
+    builds.release_guides();
+    add_python(root, kind, &site);
     loop {
         std::thread::sleep(POLL_INTERVAL);
         let now = newest(root, &watched);
@@ -80,7 +91,7 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             seen = now;
             match dist::build(root, kind, &site) {
                 Ok(()) => {
-                    add_python(root, &site);
+                    add_python(root, kind, &site);
                     builds.increment();
                     println!("Rebuilt the page: {address}");
                 }
@@ -91,13 +102,20 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 }
 
 /// Builds the interpreter in the background. The first build takes minutes, and only one lab has to wait for it.
-fn add_python(root: &Path, site: &Path) {
+fn add_python(root: &Path, kind: BuildKind, site: &Path) {
+    if kind != BuildKind::Dev {
+        return;
+    }
     let (root, site) = (root.to_path_buf(), site.to_path_buf());
+    std::thread::spawn(move || report_python_build(|| python::build(&root)?.copy_to(&site)));
+}
+
+pub(crate) fn report_python_build(build: impl FnOnce() -> Result<(), String>) {
     println!("Building the Python interpreter; all other labs already work.");
-    std::thread::spawn(move || match python::build(&root, &site) {
+    match build() {
         Ok(()) => println!("The Python interpreter is ready."),
         Err(error) => println!("{error}; programs cannot run"),
-    });
+    }
 }
 
 /// The `watch` list in the text of Trunk.toml.

@@ -5,7 +5,7 @@ use crate::ignored_tests::{self, IgnoredTest};
 use crate::process::{Failure, cargo, command, run as run_command, run_lines, target_folder, with_low_priority};
 use crate::test_counts::{self, TestCounts};
 use crate::tools::{self, browser, debian, node, pip, typst};
-use crate::{compress, dist, leak_check, python};
+use crate::{bench, compress, dist, leak_check, python};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitCode};
@@ -304,7 +304,16 @@ impl Suite<'_> {
         let mut clippy = cargo(self.root, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]);
         let native = self.check(&mut clippy, count);
         let wasm = if self.options.depth == Depth::Full { self.clippy_for_wasm(count) } else { Ok(()) };
-        native.and(wasm).and(self.lint_python(count)).and(self.lint_scripts(count))
+        native.and(wasm).and(self.lint_anysystem_ring(count)).and(self.lint_python(count)).and(self.lint_scripts(count))
+    }
+
+    fn lint_anysystem_ring(&self, count: &mut TestCounts) -> Result<(), String> {
+        let Some(mut clippy) = bench::anysystem_cargo(self.root, "clippy") else {
+            println!("The benchmark of anysystem was not checked: it needs Python.");
+            count.skipped += 1;
+            return Ok(());
+        };
+        self.check(clippy.args(["--", "-D", "warnings"]), count)
     }
 
     /// Lints what the native run cannot see: the interpreter's exports, and dead code in the page's model. Both need

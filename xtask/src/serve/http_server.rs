@@ -3,42 +3,51 @@
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Component, Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 /// Timeout of a long poll.
 const WAIT: Duration = Duration::from_secs(20);
 
-/// Reloads the page after a rebuild. `lightconeServed` turns off offline caching.
+/// Reloads the page after a rebuild.
 const RELOAD: &str = "\
-window.lightconeServed = true;
 (function wait(n) {
   fetch('/.build?' + n).then(function (r) { return r.text(); }).then(function (now) {
     if (n !== '' && now !== n) location.reload(); else wait(now);
   }, function () { setTimeout(wait, 1000, n); });
 })('');";
 
-/// A rebuild counter that can be waited on.
+/// What requests can wait for.
 #[derive(Default)]
-pub(crate) struct BuildCounter(Mutex<u32>, Condvar);
+pub(crate) struct BuildState {
+    /// The number of rebuilds.
+    count: Mutex<u32>,
+    changed: Condvar,
+    guides_written: OnceLock<()>,
+}
 
-impl BuildCounter {
+impl BuildState {
+    /// Answers the requests for guides, which wait until then.
+    pub(crate) fn release_guides(&self) {
+        self.guides_written.get_or_init(|| ());
+    }
+
     /// Records a rebuild and wakes the waiting browsers.
     pub(crate) fn increment(&self) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) += 1;
-        self.1.notify_all();
+        *self.count.lock().unwrap_or_else(PoisonError::into_inner) += 1;
+        self.changed.notify_all();
     }
 
     /// Waits up to `WAIT` for the count to differ from `known`, and returns it.
     fn wait_for_change(&self, known: &str) -> u32 {
-        let count = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let count = self.count.lock().unwrap_or_else(PoisonError::into_inner);
         let same = |count: &mut u32| count.to_string() == known;
-        *self.1.wait_timeout_while(count, WAIT, same).unwrap_or_else(PoisonError::into_inner).0
+        *self.changed.wait_timeout_while(count, WAIT, same).unwrap_or_else(PoisonError::into_inner).0
     }
 }
 
 /// Serves requests forever.
-pub(crate) fn serve(listener: &TcpListener, site: &Path, builds: &Arc<BuildCounter>) {
+pub(crate) fn serve(listener: &TcpListener, site: &Path, builds: &Arc<BuildState>) {
     for stream in listener.incoming().flatten() {
         let (site, builds) = (site.to_path_buf(), Arc::clone(builds));
         std::thread::spawn(move || {
@@ -48,7 +57,7 @@ pub(crate) fn serve(listener: &TcpListener, site: &Path, builds: &Arc<BuildCount
     }
 }
 
-fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildCounter) -> std::io::Result<()> {
+fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildState) -> std::io::Result<()> {
     let mut reader = BufReader::new(stream);
     let mut request = String::new();
     reader.read_line(&mut request)?;
@@ -59,12 +68,15 @@ fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildCounter) -> std
     let mut words = request.split(' ');
     let (method, target) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
+    if path.starts_with("/guides/") {
+        builds.guides_written.wait();
+    }
     let (status, kind, body) = if !["GET", "HEAD"].contains(&method) {
         ("405 Method Not Allowed", "text/plain", Vec::new())
     } else if path == "/.build" {
         ("200 OK", "text/plain", builds.wait_for_change(query).to_string().into_bytes())
     } else if path == "/.reload.js" {
-        ("200 OK", "text/javascript", RELOAD.into())
+        ("200 OK", "text/javascript", [super::SERVED_FLAG, RELOAD].concat().into())
     } else {
         match file(site, path).and_then(|file| Some((media_type(&file), std::fs::read(&file).ok()?))) {
             Some((kind, body)) if kind.starts_with("text/html") => {
@@ -126,7 +138,6 @@ mod tests {
     fn browsers_show_the_licences_instead_of_saving_them() {
         assert!(media_type(Path::new("licences.txt")).starts_with("text/plain"));
     }
-    use std::io::Read;
 
     #[test]
     fn only_files_of_the_site_are_served() {
@@ -138,28 +149,46 @@ mod tests {
         }
     }
 
-    #[test]
-    fn a_long_poll_returns_after_the_next_build() {
+    /// Starts a server, and returns a function that sends it a request.
+    fn start(site: &Path, builds: &Arc<BuildState>) -> impl Fn(&str) -> TcpStream + use<> {
         let listener = TcpListener::bind("127.0.0.1:0").expect("some port is free");
         let address = listener.local_addr().expect("it has an address");
-        let builds = Arc::new(BuildCounter::default());
-        let shared = Arc::clone(&builds);
-        std::thread::spawn(move || serve(&listener, Path::new(env!("CARGO_MANIFEST_DIR")), &shared));
-        let ask = |target: &str| {
+        let (site, builds) = (site.to_path_buf(), Arc::clone(builds));
+        std::thread::spawn(move || serve(&listener, &site, &builds));
+        move |target| {
             let mut stream = TcpStream::connect(address).expect("it listens");
             write!(stream, "GET {target} HTTP/1.1\r\nHost: x\r\n\r\n").expect("the server accepts the request");
-            let mut text = String::new();
-            stream.read_to_string(&mut text).expect("it answers");
-            text
-        };
-        assert!(ask("/Cargo.toml?x").contains("name = \"xtask\""));
-        assert!(ask("/nothing").starts_with("HTTP/1.1 404"));
-        assert!(ask("/.build?").ends_with("\r\n\r\n0"));
-        let waiting = std::thread::scope(|scope| {
-            let waiting = scope.spawn(|| ask("/.build?0"));
-            builds.increment();
-            waiting.join().expect("the waiting request is answered")
-        });
-        assert!(waiting.ends_with("\r\n\r\n1"));
+            stream
+        }
+    }
+
+    fn response(stream: TcpStream) -> String {
+        std::io::read_to_string(stream).expect("it answers")
+    }
+
+    #[test]
+    fn a_long_poll_returns_after_the_next_build() {
+        let builds = Arc::default();
+        let request = start(Path::new(env!("CARGO_MANIFEST_DIR")), &builds);
+        assert!(response(request("/Cargo.toml?x")).contains("name = \"xtask\""));
+        assert!(response(request("/nothing")).starts_with("HTTP/1.1 404"));
+        assert!(response(request("/.build?")).ends_with("\r\n\r\n0"));
+        let waiting = request("/.build?0");
+        builds.increment();
+        assert!(response(waiting).ends_with("\r\n\r\n1"));
+    }
+
+    #[test]
+    fn a_request_for_a_guide_waits_until_it_is_written() {
+        let site = std::env::temp_dir().join(format!("lightcone-guides-{}", std::process::id()));
+        std::fs::create_dir_all(site.join("guides")).expect("the temporary folder is writable");
+        let builds = Arc::default();
+        let request = start(&site, &builds);
+        let waiting = request("/guides/tour.txt");
+        assert!(response(request("/tour.txt")).starts_with("HTTP/1.1 404"));
+        std::fs::write(site.join("guides/tour.txt"), "written later").expect("the folder is writable");
+        builds.release_guides();
+        assert!(response(waiting).ends_with("written later"));
+        let _ = std::fs::remove_dir_all(site);
     }
 }

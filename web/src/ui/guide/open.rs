@@ -107,7 +107,6 @@ fn format_errors(errors: &[GuideError]) -> String {
 }
 
 fn load_python_then_retry(cx: &mut AppContext, command: GuideCommand) {
-    cx.notices.info("Loading Python…".into());
     let link = cx.link.clone();
     platform::load_python(move |succeeded| {
         let failure = || GuideCommand::LoadFailed("the Python interpreter could not be downloaded".into());

@@ -136,7 +136,6 @@ pub(crate) fn show_interrupted_link_program(cx: &mut AppContext) -> bool {
 }
 
 fn load_python_then_retry(cx: &mut AppContext, command: ProgramCommand) {
-    cx.notices.info("Loading Python…".into());
     let link = cx.link.clone();
     platform::load_python(move |succeeded| {
         let text = "The Python interpreter could not be downloaded. Check your connection and try again.".into();

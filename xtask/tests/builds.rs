@@ -1,0 +1,144 @@
+//! Runs xtask's builds with a script in the place of cargo. Searching a real build cannot show a new leak of the
+//! environment while RustPython is cached, and would take many minutes.
+#![cfg(unix)]
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+const SECRET: &str = "secret-marker";
+/// Builds a module that only exports an empty function `on_loop`.
+const BUILD_INTERPRETER: &str = r"out=target/python/wasm32-unknown-unknown/python; mkdir -p $out
+printf '\0asm\1\0\0\0\1\4\1\140\0\0\3\2\1\0\7\13\1\7on_loop\0\0\12\4\1\2\0\13' > $out/lightcone_python_wasm.wasm";
+
+/// A folder that looks like the project. It is removed at the end, since a failed test leaves real secrets in it.
+struct Project(PathBuf);
+
+impl Project {
+    /// `build` is the shell script for `cargo build`.
+    fn new(name: &str, build: &str) -> Project {
+        let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+        let _ = fs::remove_dir_all(&root);
+        // The interpreter's file is named after the first four.
+        for folder in ["core/python", "web/python", "xtask/src/python", "Cargo.lock", "static", "dist/.stage"] {
+            fs::create_dir_all(root.join(folder)).expect("the temporary folder is writable");
+        }
+        let project = Project(root);
+        ["LICENSE-MIT", "LICENSE-APACHE", "static/licences.txt"].iter().for_each(|name| project.write(name, name));
+        project.write("cargo", &format!("#!/bin/sh\n[ \"$1\" = build ] || exit 0\nenv > environment.txt\n{build}\n"));
+        // This reports the wasm target as installed.
+        project.write("rustc", "#!/bin/sh\necho /\n");
+        project
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        fs::write(self.0.join(name), text).expect("the folder is writable");
+        fs::set_permissions(self.0.join(name), fs::Permissions::from_mode(0o755)).expect("the file is ours");
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.0.join(name)).unwrap_or_else(|e| panic!("{name}: {e}"))
+    }
+
+    fn xtask(&self, args: &[&str]) -> Command {
+        let (root, mut xtask) = (&self.0, Command::new(env!("CARGO_BIN_EXE_xtask")));
+        xtask.args(args).current_dir(root).env("LIGHTCONE_LEAK_MARKER", SECRET);
+        xtask.env("CARGO_MANIFEST_DIR", root.join("xtask")).env("CARGO", root.join("cargo"));
+        xtask.env("TRUNK_STAGING_DIR", root.join("dist/.stage")).env("TRUNK_DIST_DIR", root.join("dist"));
+        xtask.env("PATH", format!("{}:{}", root.display(), std::env::var("PATH").unwrap_or_default()));
+        xtask
+    }
+
+    fn succeed(&self, args: &[&str]) {
+        let output = self.xtask(args).output().expect("xtask starts");
+        assert!(output.status.success(), "{output:?}");
+    }
+
+    fn assert_clean_environment(&self) {
+        let seen = self.read("environment.txt");
+        // Never print `seen`: if the test fails, it holds real secrets.
+        assert!(seen.contains("PATH=") && !seen.contains(SECRET), "the build inherits the environment");
+    }
+
+    fn file_names(&self, folder: &str) -> Vec<String> {
+        let entries = fs::read_dir(self.0.join(folder)).into_iter().flatten().flatten();
+        entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect()
+    }
+}
+
+impl Drop for Project {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+fn build_cli(script: &str) -> String {
+    format!(
+        "out=target/clean/release; mkdir -p $out; printf '#!/bin/sh\\n{script}' > $out/lightcone; chmod +x $out/lightcone"
+    )
+}
+
+#[test]
+fn trunk_build_waits_for_the_interpreter_which_sees_no_secrets() {
+    let project = Project::new("trunk-build", BUILD_INTERPRETER);
+    project.write("dist/.stage/index.html", "<meta name=\"lightcone-python\">");
+    project.succeed(&["python"]);
+    project.assert_clean_environment();
+    let name = project.file_names("dist/.stage/python").concat();
+    let bytes = project.read(&format!("dist/.stage/python/{name}")).len();
+    let tag = format!("<meta name=\"lightcone-python\" content=\"{name}\" data-bytes=\"{bytes}\">");
+    assert_eq!(project.read("dist/.stage/index.html"), tag);
+}
+
+#[test]
+fn trunk_serve_adds_the_interpreter_later() {
+    // The build waits for a line on its standard input.
+    let project = Project::new("trunk-serve", &format!("read line\n{BUILD_INTERPRETER}"));
+    project.write("dist/.stage/index.html", "<script>__TRUNK_ADDRESS__</script>");
+    let mut hook = project.xtask(&["python"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
+    let (input, output) = (hook.stdin.take(), hook.stdout.take().expect("it is piped"));
+    assert!(hook.wait().is_ok_and(|status| status.success()));
+    assert!(project.read("dist/.stage/index.html").starts_with("<script>window.lightconeServed = true;</script>"));
+    assert_eq!(project.file_names("dist/python").len(), 0);
+
+    fs::remove_dir_all(project.0.join("dist/.stage")).expect("the folder is ours");
+    drop(input);
+    let last_line = BufReader::new(output).lines().map_while(Result::ok).last();
+    assert_eq!(last_line.as_deref(), Some("The Python interpreter is ready."));
+    assert!(matches!(&project.file_names("dist/python")[..], [name] if name.ends_with(".wasm")));
+}
+
+#[test]
+fn a_release_has_the_program_and_its_licences() {
+    let project = Project::new("release", &build_cli("echo ran"));
+    project.succeed(&["release", "cli"]);
+    project.assert_clean_environment();
+    let name = format!("target/artifacts/lightcone-{}-{}.zip", std::env::consts::OS, std::env::consts::ARCH);
+    let zip = rawzip::ZipArchive::from_slice(fs::read(project.0.join(name)).expect("it exists")).expect("it is a ZIP");
+    let mut files = Vec::from_iter(zip.entries().map(|entry| {
+        let (entry, mut text) = (entry.expect("the entry is valid"), String::new());
+        let data = zip.get_entry(entry.wayfinder()).expect("it has data").data();
+        flate2::read::DeflateDecoder::new(data).read_to_string(&mut text).expect("it is text");
+        format!("{} {:o} {text}", String::from_utf8_lossy(entry.file_path().as_ref()), entry.mode().permissions())
+    }));
+    files.sort();
+    let expected = [
+        "lightcone/LICENSE-APACHE 644 LICENSE-APACHE",
+        "lightcone/LICENSE-MIT 644 LICENSE-MIT",
+        "lightcone/licences.txt 644 static/licences.txt",
+        "lightcone/lightcone 755 #!/bin/sh\necho ran",
+    ];
+    assert_eq!(files, expected);
+}
+
+#[test]
+fn a_program_that_fails_or_leaks_is_not_released() {
+    for (script, reason) in [("exit 1".into(), "cannot run the scenario"), (format!("echo {SECRET}"), "leaks")] {
+        let project = Project::new("bad-release", &build_cli(&script));
+        let output = project.xtask(&["release", "cli"]).output().expect("xtask starts");
+        assert!(!output.status.success() && String::from_utf8_lossy(&output.stderr).contains(reason), "{output:?}");
+        assert_eq!(project.file_names("target/artifacts").len(), 0);
+    }
+}
