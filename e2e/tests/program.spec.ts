@@ -230,6 +230,8 @@ test('programs have the same hash as on the command line', async ({ page }) => {
     JSON.parse(run(cli, ['labs', join(PROGRAMS, name), '--json']))[0].scenarios.map((s: { scenario: unknown }) => s.scenario).slice(-2));
   scenarios.push(...[
     'import math, random; print({"a", 2**70, (1, "b")} | set(everybody), hash((me, 1.5, None)), self, 1.1 ** 7.3, math.exp(random.random()))',
+    // More references to one object, and more objects of one class, than 15 bits can count.
+    'self.log = [(None, i, str(i)) for i in range(40_000)]',
     'while True: self.n = 1',
     'print(1); self.start()',
   ].map((statement) => scenario(starting(statement))));

@@ -2,6 +2,7 @@
 
 mod file_name;
 mod loop_hook;
+mod refcount_patch;
 mod trunk_hook;
 
 use crate::clean_build::clean_cargo;
@@ -32,7 +33,9 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 /// A cargo subcommand, such as `build`, with the interpreter's flags and a clean environment.
 pub(crate) fn cargo_command(root: &Path, subcommand: &str) -> Result<Command, String> {
     let args = [subcommand, "--package", "lightcone-python-wasm", "--target", TARGET, "--profile", "python"];
-    clean_cargo(root, &args, "target/python", &FLAGS)
+    let mut command = clean_cargo(root, &args, "target/python", &FLAGS)?;
+    command.arg(refcount_patch::prepare(root)?);
+    Ok(command)
 }
 
 /// The interpreter's wasm file.

@@ -7,11 +7,14 @@ use std::io::{BufRead, BufReader, Read};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::UNIX_EPOCH;
 
 const SECRET: &str = "secret-marker";
 /// Builds a module that only exports an empty function `on_loop`.
 const BUILD_INTERPRETER: &str = r"out=target/python/wasm32-unknown-unknown/python; mkdir -p $out
 printf '\0asm\1\0\0\0\1\4\1\140\0\0\3\2\1\0\7\13\1\7on_loop\0\0\12\4\1\2\0\13' > $out/lightcone_python_wasm.wasm";
+const METADATA: &str = r#"{"packages": [{"name": "rustpython-common", "manifest_path": "registry/Cargo.toml"}]}"#;
+const REFCOUNT_FILE: &str = "registry/src/refcount.rs";
 
 /// A folder that looks like the project. It is removed at the end, since a failed test leaves real secrets in it.
 struct Project(PathBuf);
@@ -22,12 +25,14 @@ impl Project {
         let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let _ = fs::remove_dir_all(&root);
         // The interpreter's file is named after the first four.
-        for folder in ["core/python", "web/python", "xtask/src/python", "Cargo.lock", "static", "dist/.stage"] {
+        for folder in "core/python web/python xtask/src/python Cargo.lock static dist/.stage registry/src".split(' ') {
             fs::create_dir_all(root.join(folder)).expect("the temporary folder is writable");
         }
         let project = Project(root);
         ["LICENSE-MIT", "LICENSE-APACHE", "static/licences.txt"].iter().for_each(|name| project.write(name, name));
-        project.write("cargo", &format!("#!/bin/sh\n[ \"$1\" = build ] || exit 0\nenv > environment.txt\n{build}\n"));
+        let build = format!("env > environment.txt; echo \"$@\" > arguments.txt\n{build}");
+        project.write("cargo", &format!("#!/bin/sh\ncase $1 in metadata) echo '{METADATA}';; build) {build};; esac"));
+        project.write(REFCOUNT_FILE, "a\nconst WEAK_WIDTH: u32 = TOTAL_COUNT_WIDTH / 2;\nb");
         // This reports the wasm target as installed.
         project.write("rustc", "#!/bin/sh\necho /\n");
         project
@@ -90,6 +95,23 @@ fn trunk_build_waits_for_the_interpreter_which_sees_no_secrets() {
     let bytes = project.read(&format!("dist/.stage/python/{name}")).len();
     let tag = format!("<meta name=\"lightcone-python\" content=\"{name}\" data-bytes=\"{bytes}\">");
     assert_eq!(project.read("dist/.stage/index.html"), tag);
+}
+
+#[test]
+fn the_interpreter_is_built_with_wider_reference_counts_or_not_at_all() {
+    let project = Project::new("refcount", BUILD_INTERPRETER);
+    let copy = "target/python/rustpython-common/src/refcount.rs";
+    project.succeed(&["python", "site"]);
+    assert_eq!(project.read(copy), "a\nconst WEAK_WIDTH: u32 = 1;\nb");
+    assert!(project.read("arguments.txt").contains("--config=paths=['target/python/rustpython-common']"));
+
+    fs::File::open(project.0.join(copy)).and_then(|file| file.set_modified(UNIX_EPOCH)).expect("the file is ours");
+    project.succeed(&["python", "site"]);
+    assert_eq!(fs::metadata(project.0.join(copy)).and_then(|file| file.modified()).ok(), Some(UNIX_EPOCH));
+
+    project.write(REFCOUNT_FILE, "another version");
+    let output = project.xtask(&["python", "site"]).output().expect("xtask starts");
+    assert!(!output.status.success() && String::from_utf8_lossy(&output.stderr).contains("has no line"), "{output:?}");
 }
 
 #[test]
