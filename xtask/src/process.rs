@@ -1,5 +1,6 @@
 //! Runs other programs and reports their failures.
 
+use serde_json::Value;
 use std::ffi::{OsStr, OsString};
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -36,6 +37,13 @@ pub(crate) fn cargo(root: &Path, args: &[&str]) -> Command {
         cargo.env("CARGO_INCREMENTAL", "0");
     }
     cargo
+}
+
+/// The packages that `cargo metadata` lists with these options.
+pub(crate) fn cargo_packages(root: &Path, options: &[&str]) -> Option<Vec<Value>> {
+    let json = output(cargo(root, &["metadata", "--format-version", "1"]).args(options))?;
+    let mut metadata: Value = serde_json::from_str(&json).ok()?;
+    serde_json::from_value(metadata.get_mut("packages")?.take()).ok()
 }
 
 /// The folder into which cargo builds.

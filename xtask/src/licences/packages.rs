@@ -1,7 +1,7 @@
 //! Finds the project's dependencies and their licence files.
 
 use crate::compress::files;
-use crate::process::{cargo, output, run};
+use crate::process::{cargo, cargo_packages, run};
 use crate::tools::node;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -63,10 +63,8 @@ pub(super) fn all(root: &Path) -> Result<Vec<Package>, String> {
 fn crates(root: &Path) -> Result<Vec<Package>, String> {
     // Unlike `output`, this shows why a download failed.
     run(&mut cargo(root, &["fetch", "--locked"]))?;
-    let json = output(&mut cargo(root, &["metadata", "--locked", "--all-features", "--format-version", "1"]));
-    let metadata: Value = json.and_then(|json| serde_json::from_str(&json).ok()).ok_or("`cargo metadata` failed")?;
-    let entries = metadata["packages"].as_array().into_iter().flatten();
-    entries.filter(|entry| !entry["source"].is_null()).map(from_metadata).collect()
+    let entries = cargo_packages(root, &["--locked", "--all-features"]).ok_or("`cargo metadata` failed")?;
+    entries.iter().filter(|entry| !entry["source"].is_null()).map(from_metadata).collect()
 }
 
 fn from_metadata(entry: &Value) -> Result<Package, String> {

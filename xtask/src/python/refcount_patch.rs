@@ -4,8 +4,7 @@
 //! counter for weak references, which it never counts there: <https://github.com/RustPython/RustPython/issues/8469>.
 //! Delete this module when upgrading to 0.6.
 
-use crate::process::{cargo, output};
-use serde_json::Value;
+use crate::process::cargo_packages;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -25,9 +24,7 @@ pub(super) fn prepare(root: &Path) -> Result<String, String> {
 }
 
 fn package_folder(root: &Path) -> Option<PathBuf> {
-    let json = output(&mut cargo(root, &["metadata", "--format-version", "1"]))?;
-    let metadata: Value = serde_json::from_str(&json).ok()?;
-    let package = metadata["packages"].as_array()?.iter().find(|package| package["name"] == PACKAGE)?;
+    let package = cargo_packages(root, &[])?.into_iter().find(|package| package["name"] == PACKAGE)?;
     Some(Path::new(package["manifest_path"].as_str()?).parent()?.into())
 }
 
