@@ -228,7 +228,9 @@ fn every_term_of_a_lab_is_explained() {
 fn every_entry_is_used() {
     let glossary = built_glossary();
     let mut on_the_page = Vec::new();
-    collect_string_literals(&lightcone_guides::guides_folder().join("../web/src"), &mut on_the_page);
+    for folder in ["../web/src", "../web/model/src"] {
+        collect_string_literals(&lightcone_guides::guides_folder().join(folder), &mut on_the_page);
+    }
     let mut seen = vec![BTreeSet::new(); glossary.entries.len()];
     for lab in LABS {
         let id = lab.spec().id;

@@ -1,8 +1,6 @@
-//! The Lightcone page, in three layers: [`model`] is independent of the browser, [`platform`] wraps browser APIs, and
-//! [`ui`] has the components. A layer imports only those listed before it.
+//! The Lightcone page. Its state and logic are in [`lightcone_model`]. [`platform`] wraps browser APIs, and [`ui`] has the
+//! components.
 
-#[cfg_attr(not(target_arch = "wasm32"), allow(dead_code, reason = "tests use it without a browser"))]
-mod model;
 mod platform;
 mod ui;
 
@@ -15,7 +13,7 @@ fn main() {
     let render = || {
         yew::Renderer::<ui::App>::with_root(platform::app_root()).render();
     };
-    if model::share_link::Link::parse(&platform::url_fragment()).has_program() {
+    if lightcone_model::share_link::Link::parse(&platform::url_fragment()).has_program() {
         platform::load_python(move |_| render());
     } else {
         render();

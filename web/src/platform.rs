@@ -21,7 +21,7 @@ mod worker;
 
 pub(crate) use api::install_api;
 pub(crate) use browser_history::{
-    HistoryEntryId, ensure_history_entry_id, history_entry_id, push_history_entry, remove_query_string, set_hash,
+    ensure_history_entry_id, history_entry_id, push_history_entry, remove_query_string, replace_fragment,
 };
 pub(crate) use canvas::{Surface, fit_canvas, offscreen_canvas, size_canvas};
 pub(crate) use download::{
@@ -44,10 +44,7 @@ pub(crate) use python::{
 };
 pub(crate) use regex_worker::RegexWorker;
 pub(crate) use site::{fetch_text, point_link_at_full_page, post_to_parent, query_param};
-pub(crate) use storage::{
-    load_saved, read_local_storage, read_session_storage, save, take_session_storage, write_local_storage,
-    write_session_storage,
-};
+pub(crate) use storage::WebStorage;
 pub(crate) use svg_snapshot::{download_panel_picture, pane_pictures};
 pub(crate) use window::{
     FrameScheduler, ResizeWatcher, add_window_listener, app_root, base_url, current_url, document, install_panic_hook,

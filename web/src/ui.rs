@@ -1,20 +1,17 @@
 //! The components. Only `main.rs` uses this layer.
 //!
-//! Components render properties and call back with a [`Command`](crate::model::command::Command). [`app::App`] routes
-//! it to the `controller` of its feature, and lends that the shared [`context::AppContext`].
+//! Components render properties and call back with a [`Command`](lightcone_model::command::Command). [`app::App`] passes
+//! it to the [`Page`](lightcone_model::page::Page).
 
-mod actions;
 mod app;
 mod branches;
 mod challenge;
 mod cluster;
 mod console;
-mod context;
 mod context_menu;
 mod controls;
 mod diagram;
 mod documents;
-mod embed;
 mod explore;
 mod export;
 mod forms;
@@ -30,7 +27,7 @@ mod presentation;
 mod program;
 mod screen;
 mod start;
+mod status;
 mod steps;
-mod workers;
 
 pub(crate) use app::App;

@@ -1,15 +1,15 @@
 //! `window.lightcone`, for notebooks, embedding and tests.
 
 use super::window::window;
-use crate::model::Store;
-use crate::model::session::Session;
-use crate::model::session::time_sliced::RECORDS_MAX;
 use js_sys::{Array, Function, JSON, Object, Reflect};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::labs;
 use lightcone_core::protocol::InterruptionKind;
 use lightcone_core::spec::TIME_US_MAX;
 use lightcone_core::trace::frame::{Frame, Panel};
+use lightcone_model::Store;
+use lightcone_model::session::Session;
+use lightcone_model::session::time_sliced::RECORDS_MAX;
 use serde::Serialize;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;

@@ -1,11 +1,8 @@
 //! Entries of the browser's history. Each has an id, because two entries can have the same address.
 
 use super::window::window;
+use lightcone_model::platform::HistoryEntryId;
 use wasm_bindgen::JsValue;
-
-/// Identifies an entry, also after a reload.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) struct HistoryEntryId(f64);
 
 /// The id of the current entry; `None` if the user has just followed a link or typed an address.
 pub(crate) fn history_entry_id() -> Option<HistoryEntryId> {
@@ -27,8 +24,8 @@ pub(crate) fn push_history_entry() {
 }
 
 /// Sets the part of the current entry's address after `#`.
-pub(crate) fn set_hash(hash: &str) {
-    replace_url(&format!("#{hash}"));
+pub(crate) fn replace_fragment(fragment: &str) {
+    replace_url(&format!("#{fragment}"));
 }
 
 /// Removes the query string from the current entry's address.

@@ -1,7 +1,7 @@
 //! Holds the files that the user has picked, so that the model needs only ids.
 
-use crate::model::memory_trace::FileId;
 use lightcone_core::base::decode::{DecodedText, check_size, decode};
+use lightcone_model::memory_trace::FileId;
 use std::cell::RefCell;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::File;

@@ -169,9 +169,10 @@ pub(crate) fn is_check_box(target: Option<web_sys::EventTarget>) -> bool {
 /// Whether the target overflows, so that the arrow keys scroll it.
 pub(crate) fn is_scrollable(target: Option<web_sys::EventTarget>) -> bool {
     let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
+    // Measuring forces a layout, so it comes last.
     let overflows =
-        element.scroll_width() > element.client_width() + 1 || element.scroll_height() > element.client_height() + 1;
-    overflows && element.matches(".scroll").unwrap_or(false)
+        || element.scroll_width() > element.client_width() + 1 || element.scroll_height() > element.client_height() + 1;
+    element.matches(".scroll").unwrap_or(false) && overflows()
 }
 
 /// Focuses `selector` inside `container` on mount, and restores the focus on unmount.

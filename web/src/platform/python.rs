@@ -12,6 +12,7 @@ use super::worker::report_failure_if_worker;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Promise, Uint8Array};
 use lightcone_core::labs::program::{self, Interpreter};
+use lightcone_model::platform::StoppedLoad;
 use lightcone_python_rpc::{Call, Failure, Request, RequestHeader, Response, StopReason, decode, encode};
 use serde::Deserialize;
 use std::cell::{Cell, RefCell};
@@ -64,12 +65,6 @@ struct PendingCall {
     key: Vec<u8>,
     /// The line that it was at on this thread.
     line: u32,
-}
-
-/// A program whose module was stopped while loading.
-pub(crate) struct StoppedLoad {
-    pub source: String,
-    pub reason: StopReason,
 }
 
 /// When runs yield.

@@ -1,9 +1,9 @@
 //! Runs the browser's regular expressions on a log, in a worker so that a runaway match can be stopped.
 
 use super::worker::absolute_url;
-use crate::model::log_viewer::{MatchJob, Utf16Matches};
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Object, Reflect, Uint32Array};
+use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
 use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, Worker};
 

@@ -1,9 +1,9 @@
 //! Runs this program in a web worker.
 
 use super::window::document;
-use crate::model::jobs::{JobRunner, WorkerMessage};
 use gloo_timers::callback::Timeout;
 use js_sys::{Object, Reflect};
+use lightcone_model::jobs::{JobRunner, WorkerMessage};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -48,9 +48,10 @@ impl WorkerHandle {
         worker.post_message(&message).ok()?;
         Some(WorkerHandle { worker, _on_message: on_message, _on_error: on_error })
     }
+}
 
-    /// Pauses after the current slice, or resumes.
-    pub(crate) fn set_paused(&self, paused: bool) {
+impl lightcone_model::platform::Worker for WorkerHandle {
+    fn set_paused(&self, paused: bool) {
         let _ = self.worker.post_message(&(if paused { PAUSE } else { RESUME }).into());
     }
 }

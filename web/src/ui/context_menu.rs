@@ -1,8 +1,5 @@
 //! The context menu of a process, message, drawn arrow or link.
 
-use crate::model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, disabled_reason, move_lane_command};
-use crate::model::session::Session;
-use crate::model::{Model, requests, view_state};
 use crate::platform;
 use crate::ui::cluster::LinkForm;
 use lightcone_core::base::format::capitalised;
@@ -11,6 +8,10 @@ use lightcone_core::diagram::Orientation;
 use lightcone_core::spec::DELAY_US_MIN;
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
+use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, disabled_reason, move_lane_command};
+use lightcone_model::session::Session;
+use lightcone_model::{Model, requests, view_state};
 use yew::prelude::*;
 
 const DELAYS_MS: [u64; 3] = [10, 50, 200];
@@ -217,7 +218,7 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
         entries.push(entry(format!("go back and delay it by {ms} ms"), later));
     }
     entries.push(entry("go back and duplicate it".into(), MessageChange::Duplicate));
-    let command = Command::SeekEvent(message.send);
+    let command = Command::Session(SessionCommand::SeekEvent(message.send));
     entries.push(MenuEntry { text: "go to its send event".into(), command, disabled_reason: None });
     (format!("Message {}", s.run().quoted_message_label(id)), entries)
 }

@@ -16,13 +16,14 @@ pub(crate) use splitter::Splitter;
 pub(crate) use text_input::TextInput;
 pub(crate) use undo::UndoButtons;
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::memory_trace::FileId;
 use crate::platform;
 use lightcone_core::diagram::scene::Point;
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::RecordId;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::memory_trace::FileId;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
@@ -37,7 +38,11 @@ pub(crate) struct ControlProps {
 
 /// A click on an event selects it. With Shift, it is compared with the selected one.
 pub(crate) fn select_command(id: RecordId, e: &MouseEvent) -> Command {
-    if e.shift_key() { Command::CompareWith(id) } else { Command::Select(Some(id)) }
+    if e.shift_key() {
+        Command::Session(SessionCommand::CompareWith(id))
+    } else {
+        Command::Session(SessionCommand::Select(Some(id)))
+    }
 }
 
 /// Keeps the current row or step visible within a scrolling area, without scrolling the page.

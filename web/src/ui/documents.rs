@@ -1,11 +1,9 @@
 //! The dialogs for exercises, class sheets and reports, and the parts that they share.
 
-mod controller;
 mod exercise;
 mod report;
 mod sheet;
 
-pub(crate) use controller::{DocumentDialogs, handle, open_linked_exercise, show_report_dialog, view};
 pub(crate) use exercise::ExerciseDialog;
 pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
@@ -13,7 +11,9 @@ pub(crate) use sheet::SheetDialog;
 use crate::ui::controls::{event_value, input_value, select_option, use_modal};
 use lightcone_core::diagram::svg::write_plain;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_core::export::picture::Page;
+use lightcone_core::export::picture;
+use lightcone_model::command::Command;
+use lightcone_model::page::Page;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -57,7 +57,7 @@ fn DocumentEditor(props: &DocumentEditorProps) -> Html {
     }
 }
 
-fn render_preview(pages: &[Page], theme: Theme) -> Html {
+fn render_preview(pages: &[picture::Page], theme: Theme) -> Html {
     // The SVG writer escapes all text.
     let pages = pages.iter().zip(1..).map(|(page, number)| write_plain(&page.scene, theme, &format!("Page {number}")));
     Html::from_html_unchecked(pages.collect::<String>().into())
@@ -89,4 +89,18 @@ fn file_name_from_title(title: &str, suffix: &str) -> String {
     let words = title.split(|c: char| c.is_ascii() && !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let stem: String = words.collect::<Vec<_>>().join("-").to_lowercase().chars().take(60).collect();
     format!("{}{suffix}", if stem.is_empty() { "lightcone" } else { &stem })
+}
+
+pub(crate) fn view(page: &Page, on_command: &Callback<Command>) -> Html {
+    if page.documents.report_open {
+        // The key starts a new report if a link or a dropped file replaces the run.
+        let key = page.store.read().scenario_cache_key().run_generation;
+        return html! { <ReportDialog {key} model={page.store.model()} on_command={on_command.clone()} /> };
+    }
+    if page.documents.sheets_open {
+        return html! { <SheetDialog model={page.store.model()} on_command={on_command.clone()} /> };
+    }
+    let Some(exercise_id) = page.documents.exercise_id else { return html! {} };
+    let (model, theme, opened_from_link) = (page.store.model(), page.theme, page.documents.opened_from_link);
+    html! { <ExerciseDialog {model} {exercise_id} {opened_from_link} {theme} on_command={on_command.clone()} /> }
 }

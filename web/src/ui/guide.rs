@@ -1,21 +1,35 @@
-//! Guides: their panel, and the handling of their commands.
+//! The panel of a guide.
 
-mod controller;
-mod open;
 mod panel;
 mod programming;
 mod question;
 mod results;
 mod task;
 
-pub(crate) use controller::{
-    GuideState, enter_step, guide_from_hash, handle, highlighted_parts, initial_lab, leave, open_linked_guide,
-    show_solution, user_allows_animation, view, with_player, with_player_and_session_mut,
-};
 pub(crate) use panel::GuidePanel;
-pub(crate) use programming::{on_program_command, on_tests_finished};
+
+use crate::ui::presentation::PresentationPanel;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::controllers::presentation;
+use lightcone_model::page::Page;
+use lightcone_model::page::PageMode;
+use yew::prelude::*;
 
 /// A paragraph of HTML from the guide's parser, which escapes all text.
 fn html_paragraph(html: &str) -> yew::Html {
     if html.is_empty() { yew::Html::default() } else { yew::Html::from_html_unchecked(format!("<p>{html}</p>").into()) }
+}
+
+pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -> Html {
+    let present = page.mode == PageMode::Presentation;
+    match &page.guide.player {
+        Some(player) => {
+            html! { <GuidePanel model={model.clone()} player={player.clone()} is_presentation={present} on_command={on_command.clone()} /> }
+        }
+        None if present => {
+            html! { <PresentationPanel model={model.clone()} plan={presentation::current_plan(page)} /> }
+        }
+        None => html! {},
+    }
 }

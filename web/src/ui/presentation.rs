@@ -1,13 +1,30 @@
 //! Presentation mode, with or without a guide.
 
-mod controller;
 mod panel;
 mod speaker;
 mod text_fit;
 
-pub(crate) use controller::{
-    PresentationState, adapt_view, click_handler, command_for_key, current_plan, diagram_height, fit_text, go_to_slide,
-    is_key_disabled, may_animate, start,
-};
 pub(crate) use panel::PresentationPanel;
-pub(crate) use speaker::{open_speaker_view, speaker_controls};
+pub(crate) use speaker::speaker_controls;
+pub(crate) use text_fit::{TextFit, scroll_to_first_page, scroll_to_next_page};
+
+use lightcone_model::command::Command;
+use lightcone_model::guide::{GuideCommand, SlideTarget};
+use lightcone_model::page::Page;
+use lightcone_model::page::PageMode;
+use wasm_bindgen::JsCast;
+use yew::prelude::*;
+
+/// In a presentation, a click outside the controls advances.
+pub(crate) fn click_handler(page: &Page, on_command: &Callback<Command>) -> Option<Callback<MouseEvent>> {
+    let on_command = on_command.clone();
+    (page.mode == PageMode::Presentation).then(|| {
+        Callback::from(move |e: MouseEvent| {
+            let element = e.target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
+            let is_on_control = element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
+            if !is_on_control {
+                on_command.emit(Command::Guide(GuideCommand::Slide(SlideTarget::Next)));
+            }
+        })
+    })
+}

@@ -1,7 +1,6 @@
 //! The editor beside the diagram, with its debugger, tests, help and guide, and the gallery.
 
 mod code;
-mod controller;
 mod gallery;
 mod guide;
 mod help;
@@ -10,15 +9,14 @@ mod processes;
 mod testing;
 mod variables;
 
-pub(crate) use controller::{
-    ProgramState, apply_program_source, before_opening, handle, restore_editor, show_interrupted_link_program,
-    shows_editor, view,
-};
 pub(crate) use gallery::Gallery;
-pub(crate) use panel::{ProgramPanel, RejectedEdit};
-pub(crate) use testing::on_tests_message;
+pub(crate) use panel::ProgramPanel;
 pub(crate) use variables::VariablesView;
 
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::controllers::program::{current_rejected_edit, shows_editor};
+use lightcone_model::page::Page;
 use yew::prelude::*;
 
 /// Text in which backticks enclose code.
@@ -31,4 +29,14 @@ fn render_inline_code(text: &str) -> Html {
         }
     };
     text.split('`').enumerate().map(part).collect()
+}
+
+pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -> Html {
+    html! { <>
+        if shows_editor(page) {
+            <ProgramPanel model={model.clone()} rejected={current_rejected_edit(page).cloned()} tests={page.program.tests.clone()}
+                on_command={on_command.reform(Command::Program)} />
+        }
+        if let Some(drafts) = &page.program.gallery { <Gallery {drafts} theme={page.theme} on_command={on_command.clone()} /> }
+    </> }
 }

@@ -4,16 +4,18 @@ mod thumbnail;
 
 pub(crate) use thumbnail::Thumbnail;
 
-use crate::model::command::Command;
-use crate::model::guide::{GuideResults, GuideSource, TOUR};
-use crate::model::program::ProgramCommand;
 use crate::platform;
+use crate::platform::WebStorage;
 use crate::ui::controls::Dropdown;
 use crate::ui::screen::{OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items};
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::LABS;
 use lightcone_core::labs::program::{examples, guide};
 use lightcone_core::spec::LabSpec;
+use lightcone_model::command::Command;
+use lightcone_model::guide::{GuideResults, GuideSource, TOUR};
+use lightcone_model::program::ProgramCommand;
+use lightcone_model::storage::{Storage, StorageArea};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 
@@ -78,7 +80,7 @@ fn render_lab_card(spec: &LabSpec, steps: Option<usize>, theme: Theme) -> Html {
 }
 
 fn guide_link(spec: &LabSpec, steps: usize) -> Html {
-    let stored = platform::read_local_storage(&GuideResults::storage_key(&GuideSource::Builtin(spec.id)));
+    let stored = WebStorage.read(StorageArea::Local, &GuideResults::storage_key(&GuideSource::Builtin(spec.id)));
     let (done, next) = GuideResults::parse_progress(&stored.unwrap_or_default());
     let (text, progress) = match done {
         0 => ("Guide".into(), format!("{steps} steps")),

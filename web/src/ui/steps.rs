@@ -1,12 +1,13 @@
 //! "What happens": the list of steps, its editor, and the card with the current step.
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::screen::{ScreenCommand, Section, Sheet};
-use crate::model::session::{Session, StepEdit, StoryStep};
 use crate::ui::controls::use_scroll_to_current_row;
 use crate::ui::screen::SectionProps;
 use lightcone_core::scenario::Step;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::screen::{ScreenCommand, Section, Sheet};
+use lightcone_model::session::{Session, StepEdit, StoryStep};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -22,7 +23,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
         let class = (current < Some(index)).then_some("later");
         html! {
             <li {class}>
-                <button aria-current={(current == Some(index)).then_some("step")} onclick={on_command.reform(move |_| Command::GoToStep(index))}>
+                <button aria-current={(current == Some(index)).then_some("step")} onclick={on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)))}>
                     <i class="number">{ index + 1 }</i>{ " " }<span>{ &step.event.step.says }</span>
                 </button>
             </li>
@@ -55,7 +56,7 @@ fn render_editor(s: &Session, index: usize, step: &StoryStep, on_command: &Callb
     let later = (number < s.steps().len()).then_some(StepEdit::SwapWithNext(index));
     html! {
         <li class={classes!("step-editor", (s.current_step() == Some(index)).then_some("current"))} key={step.event.id}>
-            <button class="number" aria-label={format!("Go to step {number}")} onclick={on_command.reform(move |_| Command::GoToStep(index))}>{ number }</button>
+            <button class="number" aria-label={format!("Go to step {number}")} onclick={on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)))}>{ number }</button>
             <TextArea name={format!("Text of step {number}")} text={step.event.step.says.clone()} chars_max={Step::TEXT_CHARS_MAX} placeholder="What happens here"
                 on_commit={on_edit.reform(move |text: String| StepEdit::SetText(index, text.replace('\n', " ")))} />
             <TextArea name={format!("Speaker notes of step {number}")} text={step.event.step.notes.clone()} chars_max={Step::NOTES_CHARS_MAX} placeholder="Speaker notes"

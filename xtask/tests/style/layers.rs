@@ -27,10 +27,8 @@ fn nothing_outside_the_labs_knows_a_lab() {
 
 #[test]
 fn lower_layers_of_the_page_do_not_use_higher_ones() {
-    let browser = ["yew::", "web_sys::", "js_sys::", "wasm_bindgen::", "gloo_timers::", "crate::platform", "crate::ui"];
-    assert_eq!(uses(&sources(&["web/src/model"]), &browser), [""; 0]);
     assert_eq!(uses(&sources(&["web/src/platform"]), &["crate::ui"]), [""; 0]);
-    assert!(!uses(&sources(&["web/src/ui"]), &browser).is_empty());
+    assert!(!uses(&sources(&["web/src/ui"]), &["crate::ui"]).is_empty());
 }
 
 /// The lines of code that contain one of the texts.

@@ -18,14 +18,14 @@ pub(crate) fn download_pdf(
     theme: Theme,
     title: String,
     name: String,
-    on_error: yew::Callback<String>,
+    on_error: impl FnOnce(String) + 'static,
 ) {
     fetch_files(FONTS, move |files| match files {
         Some([regular, semibold]) => {
             let faces = FontFiles { regular: &regular, semibold: &semibold, rasterise };
             download_bytes(&write_pages(&pages, theme, &title, faces), &name, ExportFormat::Pdf.mime());
         }
-        None => on_error.emit("The PDF could not be created: its fonts failed to load.".into()),
+        None => on_error("The PDF could not be created: its fonts failed to load.".into()),
     });
 }
 

@@ -1,6 +1,8 @@
 //! Remembers the programs that did not finish, so that the next visit shows their code without running it.
 
-use crate::platform::{query_param, read_local_storage, write_local_storage};
+use crate::platform::WebStorage;
+use crate::platform::query_param;
+use lightcone_model::storage::{Storage, StorageArea};
 use std::cell::{Cell, RefCell};
 
 /// Storage key of the fingerprints, separated by spaces, newest last.
@@ -30,7 +32,7 @@ thread_local! {
 }
 
 fn load_fingerprints() -> Vec<Fingerprint> {
-    let text = read_local_storage(STORAGE_KEY).unwrap_or_default();
+    let text = WebStorage.read(StorageArea::Local, STORAGE_KEY).unwrap_or_default();
     text.split(' ').filter_map(|word| word.parse().ok().map(Fingerprint)).collect()
 }
 
@@ -55,7 +57,8 @@ pub(super) fn set_unfinished(fingerprint: Fingerprint, is_unfinished: bool) {
     all.retain(|other| *other != fingerprint);
     all.extend(is_unfinished.then_some(fingerprint));
     let newest = all.iter().skip(all.len().saturating_sub(FINGERPRINTS_MAX));
-    write_local_storage(
+    WebStorage.write(
+        StorageArea::Local,
         STORAGE_KEY,
         &newest.map(|fingerprint| fingerprint.0.to_string()).collect::<Vec<_>>().join(" "),
     );

@@ -1,13 +1,15 @@
 //! The comparison of two runs and their first difference.
 
-use crate::model::branches::{BranchCommand, ComparedClockCommand, Comparison};
-use crate::model::command::Command;
-use crate::model::{Model, view_state};
 use crate::ui::controls::{input_number, pointer_position};
+use crate::ui::diagram::wheel_command;
 use crate::ui::diagram::{EventTooltip, SceneRef};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::scene::Point;
+use lightcone_model::branches::{BranchCommand, ComparedClockCommand, Comparison};
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::{Model, view_state};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -41,8 +43,11 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
         millis_text(compare.now_us(s.view_us()) as u64)
     );
     let (swap, on_command) = (compare.branch, props.on_command.clone());
-    let show_outcome =
-        move |_| [Command::SeekEdge { end: true }, Command::Fit].into_iter().for_each(|step| on_command.emit(step));
+    let show_outcome = move |_| {
+        [Command::Session(SessionCommand::SeekEdge { end: true }), Command::Session(SessionCommand::Fit)]
+            .into_iter()
+            .for_each(|step| on_command.emit(step))
+    };
     let (wheel, on_pointer_down, on_pointer_move) = pointer_handlers(props, &last_position, &press_position);
     let click = click_handler(props, &press_position);
     let leave = props.on_command.reform(|_: PointerEvent| Command::View(view_state::ViewCommand::HoverCompared(None)));
@@ -104,7 +109,7 @@ fn pointer_handlers(
     let scene = props.scene.clone();
     let wheel = props.on_command.reform(move |e: WheelEvent| {
         e.prevent_default();
-        scene.wheel_command(&e, pointer_position(&e))
+        wheel_command(&scene, &e, pointer_position(&e))
     });
     let on_pointer_down = {
         let (last_position, press_position) = (Rc::clone(last_position), Rc::clone(press_position));
@@ -156,7 +161,7 @@ fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback
             Some((at_us, true)) => {
                 on_command.emit(Command::Branch(BranchCommand::ComparedClock(ComparedClockCommand::Seek(at_us))))
             }
-            Some((at_us, false)) => on_command.emit(Command::Seek(at_us as f64)),
+            Some((at_us, false)) => on_command.emit(Command::Session(SessionCommand::Seek(at_us as f64))),
             None => {}
         }
         on_command.emit(Command::View(view_state::ViewCommand::HoverCompared(event)));

@@ -1,7 +1,7 @@
 //! One of the lab's views in both runs, with the cells that differ marked.
 
-use crate::model::Model;
-use crate::model::branches::compare_tables::TableComparison;
+use lightcone_model::Model;
+use lightcone_model::branches::compare_tables::TableComparison;
 use yew::prelude::*;
 
 /// Tables with at most this many rows fit above each other, where each has the whole width.

@@ -1,10 +1,10 @@
 //! The branch selector in the bottom bar.
 
-use crate::model::branches::{Branch, BranchCommand};
-use crate::model::command::Command;
-use crate::model::screen::{ScreenCommand, Tool};
 use crate::ui::controls::{ControlProps, Dropdown, close_dropdown};
 use lightcone_core::base::json::millis_text;
+use lightcone_model::branches::{Branch, BranchCommand};
+use lightcone_model::command::Command;
+use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;
 
 #[component]

@@ -1,11 +1,11 @@
 //! The tree of branches.
 
-use crate::model::branches::{Branch, BranchCommand, NAME_CHARS_MAX};
-use crate::model::command::Command;
-use crate::model::session::Session;
 use crate::ui::controls::{ControlProps, TextInput, UndoButtons};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
+use lightcone_model::branches::{Branch, BranchCommand, NAME_CHARS_MAX};
+use lightcone_model::command::Command;
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// Indentation per level.

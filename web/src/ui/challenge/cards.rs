@@ -1,13 +1,13 @@
 //! The challenge cards.
 
-use crate::model::Model;
-use crate::model::challenge::{
-    ActiveChallenge, ChallengeCommand, ChallengeState, HINTS_MAX, ReferenceSolution, challenge_switches,
-};
-use crate::model::command::Command;
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_core::base::format::{identifier_to_words, pluralize};
 use lightcone_core::labs;
+use lightcone_model::Model;
+use lightcone_model::challenge::{
+    ActiveChallenge, ChallengeCommand, ChallengeState, HINTS_MAX, ReferenceSolution, challenge_switches,
+};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -1,10 +1,10 @@
 //! Timers, roles and badges of the processes in the cluster.
 
 use super::layout::{LabelPlacer, NodeBox, Point, TIMER_RIM_PX, badge_candidates};
-use crate::model::session::Session;
 use lightcone_core::diagram::font::text_width;
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::frame::{Badge, BadgeStatus, ProcessFrame, Status};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// Width of a badge; `BADGE_LABEL_PX` is the height of its label.

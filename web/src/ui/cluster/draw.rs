@@ -5,7 +5,6 @@ use super::layout::{
     LabelPlacer, NodeBox, NodeSizes, Point, distance, label_candidates, lerp, message_path, voronoi_cells,
 };
 use super::message_animation::MessageMarker;
-use crate::model::session::Session;
 use crate::ui::controls::svg_text;
 use crate::ui::glossary::with_glossary_terms;
 use crate::ui::panels::hue_class;
@@ -16,6 +15,7 @@ use lightcone_core::diagram::{LINK_LAYER, message_style_index};
 use lightcone_core::spec::Delay;
 use lightcone_core::trace::frame::{LinkFrame, ProcessFrame, Status};
 use lightcone_core::trace::hints::Hue;
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// With more processes, only links with their own settings are drawn.

@@ -11,13 +11,13 @@ use super::layout::{
 use super::message_animation::{
     FlightKey, MESSAGES_SHOWN_MAX, MessageAnimation, MessageMarker, marker_path, message_markers, visible_flights,
 };
-use crate::model::Model;
-use crate::model::command::{Command, MenuRequest, MenuTarget};
-use crate::model::faults::partition_action;
-use crate::model::session::Session;
 use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_core::diagram::svg::format_number;
+use lightcone_model::Model;
+use lightcone_model::command::{Command, MenuRequest, MenuTarget};
+use lightcone_model::faults::partition_action;
+use lightcone_model::session::Session;
 use web_sys::{Element, KeyboardEvent, MouseEvent, PointerEvent};
 use yew::prelude::*;
 

@@ -6,11 +6,11 @@
 use super::badges::{TimerArc, remaining_dash_pattern, timer_arcs};
 use super::input::Cluster;
 use super::layout::{lerp, message_path};
-use crate::model::session::Session;
 use lightcone_core::diagram::scene::Point;
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::diagram::{kind_of_message, message_style_index};
 use lightcone_core::trace::frame::InFlightFrame;
+use lightcone_model::session::Session;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use web_sys::Element;

@@ -1,8 +1,8 @@
 //! The form for a partition into any groups.
 
-use crate::model::command::Command;
-use crate::model::faults::partition_action;
 use crate::ui::controls::{ControlProps, event_value, select_option};
+use lightcone_model::command::Command;
+use lightcone_model::faults::partition_action;
 use yew::prelude::*;
 
 const GROUPS_MAX: usize = 6;

@@ -3,10 +3,10 @@
 //! A large component: any key may change the text, caret, completions and history position together.
 
 use super::output;
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::console::SharedConsoleLog;
 use lightcone_core::scenario::console::Completion;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::console::SharedConsoleLog;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
@@ -121,7 +121,7 @@ impl Component for Console {
     }
 }
 
-fn example_command(s: &crate::model::session::Session) -> String {
+fn example_command(s: &lightcone_model::session::Session) -> String {
     let Some(operation) = s.lab().spec().operations.first() else { return format!("crash {}", s.run().names()[0]) };
     let processes = s.run().scenario().processes();
     let process = processes.iter().find(|p| operation.is_taken_by(p.role));

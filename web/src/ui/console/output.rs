@@ -1,11 +1,11 @@
 //! Renders the results of console lines.
 
-use crate::model::console::{ConsoleEntry, ConsoleResult, record_still_matches, reply_to};
-use crate::model::descriptions::event_description;
-use crate::model::session::Session;
 use lightcone_core::protocol::ProcessInfo;
 use lightcone_core::scenario::console::COMMANDS;
 use lightcone_core::spec::HttpRoute;
+use lightcone_model::console::{ConsoleEntry, ConsoleResult, record_still_matches, reply_to};
+use lightcone_model::descriptions::event_description;
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 pub(super) fn render_entry(s: &Session, entry: &ConsoleEntry) -> Html {

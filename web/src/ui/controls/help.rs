@@ -1,11 +1,11 @@
 //! The list of keys, and what the marks mean.
 
-use crate::model::command::Command;
 use crate::platform;
 use crate::ui::controls::scroll_into_view;
 use crate::ui::glossary::GlossaryContext;
 use lightcone_core::trace::RecordKind;
 use lightcone_guides::glossary::GlossaryEntry;
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

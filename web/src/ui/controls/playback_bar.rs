@@ -2,12 +2,13 @@
 
 use super::scrubber::Scrubber;
 use super::{Dropdown, menu_choice};
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::session::{PACES, Session};
 use crate::ui::branches::BranchMenu;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::svg::format_number;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::session::{PACES, Session};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -30,11 +31,11 @@ pub(crate) fn PlaybackBar(Props { model, shows_steps, on_command }: &Props) -> H
     let now = if s.is_playing() { (s.view_us() as u64 / 1000).to_string() } else { millis_text(s.view_us() as u64) };
     html! {
         <footer class="transport" aria-label="Playback">
-            <button class="quiet back" onclick={on_command.reform(|_| Command::SeekStep { forward: false })} aria-label="Previous step" title="Previous step (Page Up)">{ icon("M5 5v10M15 5.5 8.5 10l6.5 4.5z") }</button>
-            <button class="primary play" onclick={on_command.reform(|_| Command::TogglePlay)} title={format!("{play} (Space)")}>
+            <button class="quiet back" onclick={on_command.reform(|_| Command::Session(SessionCommand::SeekStep { forward: false }))} aria-label="Previous step" title="Previous step (Page Up)">{ icon("M5 5v10M15 5.5 8.5 10l6.5 4.5z") }</button>
+            <button class="primary play" onclick={on_command.reform(|_| Command::Session(SessionCommand::TogglePlay))} title={format!("{play} (Space)")}>
                 { icon(if s.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }{ play }
             </button>
-            <button class="quiet forward" onclick={on_command.reform(|_| Command::SeekStep { forward: true })} aria-label="Next step" title="Next step (Page Down)">{ icon("M15 5v10M5 5.5l6.5 4.5L5 14.5z") }</button>
+            <button class="quiet forward" onclick={on_command.reform(|_| Command::Session(SessionCommand::SeekStep { forward: true }))} aria-label="Next step" title="Next step (Page Down)">{ icon("M15 5v10M5 5.5l6.5 4.5L5 14.5z") }</button>
             <Scrubber model={model.clone()} shows_steps={*shows_steps} {on_command} />
             <b class="now">{ format!("{now} ms") }</b>
             { speed_menu(&s, on_command) }
@@ -48,11 +49,13 @@ fn format_pace(pace: f64) -> String {
 }
 
 fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
-    let choice = |pace: f64| menu_choice(&format_pace(pace), pace == s.pace(), Command::SetPace(pace), on_command);
+    let choice = |pace: f64| {
+        menu_choice(&format_pace(pace), pace == s.pace(), Command::Session(SessionCommand::SetPace(pace)), on_command)
+    };
     // These leave the menu open, since they are pressed many times in a row.
     let step = |forward: bool, text: &'static str, key: &'static str| {
         let disabled = !forward && s.frame().position <= s.first_position();
-        html! { <button {disabled} onclick={on_command.reform(move |_| Command::Step { forward })}>{ text }<span aria-hidden="true">{ key }</span></button> }
+        html! { <button {disabled} onclick={on_command.reform(move |_| Command::Session(SessionCommand::Step { forward }))}>{ text }<span aria-hidden="true">{ key }</span></button> }
     };
     html! {
         <Dropdown class="quiet speed" label={format!("Speed: {}", format_pace(s.pace()))} text={format_pace(s.pace())}>

@@ -1,6 +1,6 @@
 //! Scrolls parts of the page into view.
 
-use crate::platform::{document, is_narrow_screen};
+use crate::platform::document;
 use web_sys::{ScrollIntoViewOptions, ScrollLogicalPosition};
 
 /// Scrolls that wait for the next render, which creates or moves their elements.
@@ -15,13 +15,6 @@ impl PendingScrolls {
     /// Scrolls as little as possible.
     pub(crate) fn show(&mut self, selector: &'static str) {
         self.0.push((selector, ScrollLogicalPosition::Nearest));
-    }
-
-    /// On a small screen, scrolls back to the diagram after a panel below it has changed what it shows.
-    pub(crate) fn show_diagram(&mut self) {
-        if is_narrow_screen() {
-            self.show(".card.diagram");
-        }
     }
 
     pub(crate) fn after_render(&mut self) {

@@ -1,11 +1,12 @@
 //! The time slider, with the numbers of the steps.
 
 use super::input_number;
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::session::{Session, StoryStep};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::session::{Session, StoryStep};
 use yew::prelude::*;
 
 /// The slider's value at the end of the run.
@@ -31,7 +32,7 @@ pub(super) fn Scrubber(Props { model, shows_steps, on_command }: &Props) -> Html
         let (model, on_command) = (model.clone(), on_command.clone());
         move |e: InputEvent| {
             let at_us = model.get().time_at_slider_fraction(input_number(&e) / RANGE);
-            on_command.emit(Command::Seek(at_us));
+            on_command.emit(Command::Session(SessionCommand::Seek(at_us)));
         }
     };
     let steps = if *shows_steps { s.steps() } else { &[] };
@@ -40,7 +41,7 @@ pub(super) fn Scrubber(Props { model, shows_steps, on_command }: &Props) -> Html
     let fraction = at_step.map_or_else(|| s.slider_fraction(s.view_us()), |index| fractions[index]);
     let number = |(index, step): (usize, &StoryStep)| {
         let class = classes!("number", (at_step == Some(index)).then_some("current"));
-        let onclick = on_command.reform(move |_| Command::GoToStep(index));
+        let onclick = on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)));
         html! { <i {class} style={left(fractions[index])} title={step.event.step.says.clone()} {onclick}>{ index + 1 }</i> }
     };
     let text = format!("{} of {} milliseconds", millis_text(s.view_us() as u64), millis_text(s.end_us() as u64));

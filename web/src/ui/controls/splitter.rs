@@ -1,7 +1,8 @@
 //! A splitter, moved by dragging or with the arrow keys.
 
-use crate::model::command::Command;
-use crate::model::panel_layout::SplitterEdge;
+use lightcone_model::command::Command;
+use lightcone_model::command::LayoutCommand;
+use lightcone_model::panel_layout::SplitterEdge;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
@@ -39,7 +40,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
         let (drag_start, on_command) = (drag_start.clone(), props.on_command.clone());
         Callback::from(move |e: PointerEvent| {
             if let Some((start, before)) = *drag_start.borrow() {
-                on_command.emit(Command::MoveSplitter(edge, before - (coordinate(&e) - start)));
+                on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(edge, before - (coordinate(&e) - start))));
             }
         })
     };
@@ -58,10 +59,10 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             e.prevent_default();
             e.stop_propagation();
             let size = measure_bottom_panel(&e, edge).unwrap_or(f64::from(size));
-            on_command.emit(Command::MoveSplitter(edge, size - direction * ARROW_KEY_STEP_PX));
+            on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(edge, size - direction * ARROW_KEY_STEP_PX)));
         })
     };
-    let on_reset = props.on_command.reform(move |_: MouseEvent| Command::ResetSplitter(edge));
+    let on_reset = props.on_command.reform(move |_: MouseEvent| Command::Layout(LayoutCommand::ResetSplitter(edge)));
     let (class, name, direction) = match edge {
         SplitterEdge::Right => ("right-edge", "Width of the right column", "vertical"),
         SplitterEdge::Below => ("below-edge", "Height of the panes below the diagram", "horizontal"),

@@ -1,8 +1,8 @@
 //! The undo and redo buttons, whose tooltips name the step.
 
 use super::ControlProps;
-use crate::model::branches::BranchCommand;
-use crate::model::command::Command;
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 #[component]

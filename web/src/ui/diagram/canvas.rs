@@ -5,15 +5,11 @@
 
 mod flick;
 
-use super::canvas_state::{SceneRef, capture_wheel};
-use super::cut::{move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through};
+use super::SceneRef;
 use super::drawing::DrawingSurface;
 use super::retime::{self, InFlightArrow};
+use super::wheel::{capture_wheel, wheel_command};
 use super::{drag_request, lane_reorder};
-use crate::model::Model;
-use crate::model::command::{Command, MenuRequest, MenuTarget};
-use crate::model::session::Session;
-use crate::model::view_state::ViewCommand;
 use crate::ui::controls::select_command;
 use flick::PointerVelocity;
 use gloo_timers::callback::Timeout;
@@ -21,6 +17,12 @@ use lightcone_core::base::format::pluralize;
 use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_core::trace::NodeId;
+use lightcone_model::Model;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, MenuRequest, MenuTarget};
+use lightcone_model::cut_placement::{move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through};
+use lightcone_model::session::Session;
+use lightcone_model::view_state::ViewCommand;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use yew::html::Scope;
@@ -107,10 +109,10 @@ impl Component for Diagram {
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::PointerLeave => {
                 ctx.props().scene.set_pointer_position(None);
-                ctx.props().on_command.emit(Command::Hover(None));
+                ctx.props().on_command.emit(Command::Session(SessionCommand::Hover(None)));
                 return self.hovered_message.take().is_some();
             }
-            Msg::Wheel(e) => ctx.props().on_command.emit(ctx.props().scene.wheel_command(&e, position_on_canvas(&e))),
+            Msg::Wheel(e) => ctx.props().on_command.emit(wheel_command(&ctx.props().scene, &e, position_on_canvas(&e))),
             Msg::ContextMenu(e) => {
                 let at = position_on_canvas(&e);
                 // Some browsers report a long press in this way too.
@@ -123,7 +125,7 @@ impl Component for Diagram {
                 self.cancel_gestures();
                 let event = ctx.props().scene.painted.borrow().event_at(at);
                 match event {
-                    Some(id) => ctx.props().on_command.emit(Command::CompareWith(id)),
+                    Some(id) => ctx.props().on_command.emit(Command::Session(SessionCommand::CompareWith(id))),
                     None => self.open_menu_at(ctx, at, client),
                 }
             }
@@ -237,8 +239,9 @@ fn cut_command_for_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
 impl Diagram {
     /// Starts a drag and clears the hover.
     fn begin_drag(ctx: &Context<Self>) {
-        if ctx.props().scene.begin_drag(ctx.link().callback(|()| Msg::CancelDrag)) {
-            ctx.props().on_command.emit(Command::Hover(None));
+        let link = ctx.link().clone();
+        if ctx.props().scene.begin_drag(move || link.send_message(Msg::CancelDrag)) {
+            ctx.props().on_command.emit(Command::Session(SessionCommand::Hover(None)));
         }
     }
 
@@ -326,7 +329,7 @@ impl Diagram {
             update_lane_name_tooltip(ctx.props(), e, at);
             let before = ctx.props().model.get().hover();
             if event != before {
-                on_command.emit(Command::Hover(event));
+                on_command.emit(Command::Session(SessionCommand::Hover(event)));
             }
             return;
         };
@@ -362,10 +365,10 @@ impl Diagram {
                 let old_distance = (before - other).abs().max(20.0);
                 let new_distance = (at - other).abs().max(20.0);
                 let middle = (at + other) / 2.0;
-                on_command.emit(Command::Zoom {
+                on_command.emit(Command::Session(SessionCommand::Zoom {
                     factor: f64::from(old_distance / new_distance),
                     centre: f64::from((middle - left) / width),
-                });
+                }));
             }
         }
     }
@@ -446,7 +449,7 @@ impl Diagram {
         let node = ring.filter(|_| event.is_none()).map(MenuTarget::Node);
         ctx.props().on_command.emit(match message.or(node) {
             Some(target) => Command::Menu(Some(MenuRequest { target, position_px: client })),
-            None => event.map_or(Command::Select(None), |id| select_command(id, e)),
+            None => event.map_or(Command::Session(SessionCommand::Select(None)), |id| select_command(id, e)),
         });
     }
 
@@ -472,7 +475,7 @@ impl Diagram {
         drop((s, scene));
         Self::begin_drag(ctx);
         if is_playing {
-            ctx.props().on_command.emit(Command::TogglePlay);
+            ctx.props().on_command.emit(Command::Session(SessionCommand::TogglePlay));
         }
         true
     }
@@ -526,7 +529,7 @@ impl Diagram {
         }
         Self::begin_drag(ctx);
         if ctx.props().model.get().is_playing() {
-            ctx.props().on_command.emit(Command::TogglePlay);
+            ctx.props().on_command.emit(Command::Session(SessionCommand::TogglePlay));
         }
         true
     }

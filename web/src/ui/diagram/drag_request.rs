@@ -1,14 +1,14 @@
 //! Draws an arrow between lanes to make a request. It starts anywhere on a lane, or on a ring at the cursor.
 
 use super::retime::{fraction_to_px, px_to_us};
-use crate::model::command::{Command, DrawnArrow};
-use crate::model::requests;
-use crate::model::session::Session;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::Axis;
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::NodeId;
+use lightcone_model::command::{Command, DrawnArrow};
+use lightcone_model::requests;
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// Hit distance of a lane, in pixels.
@@ -172,8 +172,8 @@ pub(super) fn ring_at(s: &Session, scene: &Scene, at: Point) -> Option<NodeId> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::session::default_scenario;
     use lightcone_core::diagram::lay_out;
+    use lightcone_model::session::default_scenario;
 
     #[test]
     fn a_line_begins_at_the_cursor_or_in_the_past_and_never_in_the_future() {

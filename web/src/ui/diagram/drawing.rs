@@ -4,13 +4,14 @@ mod gesture;
 mod label;
 
 use super::canvas::Props;
-use super::canvas_state::capture_wheel;
-use crate::model::command::Command;
-use crate::model::session::DrawCommand;
+use super::wheel::capture_wheel;
 use crate::platform;
 use crate::ui::controls::{self, pointer_position};
+use crate::ui::diagram::wheel_command;
 use gesture::{DrawGesture, GestureOutcome};
 use label::{MessageLabel, MessageLabelField};
+use lightcone_model::command::Command;
+use lightcone_model::session::DrawCommand;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -78,7 +79,7 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
     let on_command = props.on_command.clone();
     let onwheel = move |e: WheelEvent| {
         if capture_wheel(&e) {
-            on_command.emit(scene.wheel_command(&e, pointer_position(&e)));
+            on_command.emit(wheel_command(&scene, &e, pointer_position(&e)));
         }
     };
     let (preview, close) = (drag.borrow().as_ref().map(|drag| drag.render_preview(&props.model.get())), label.setter());

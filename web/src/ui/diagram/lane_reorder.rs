@@ -1,12 +1,12 @@
 //! Reorders lanes by dragging or with the keyboard.
 
-use crate::model::command::{MenuTarget, move_lane_command};
-use crate::model::session::Session;
-use crate::model::view_state::ViewCommand;
 use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::NodeId;
+use lightcone_model::command::{MenuTarget, move_lane_command};
+use lightcone_model::session::Session;
+use lightcone_model::view_state::ViewCommand;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
@@ -67,9 +67,9 @@ pub(super) fn command_for_key(s: &Session, target: Option<MenuTarget>, e: &Keybo
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::session::default_scenario;
-    use crate::model::view_state;
     use lightcone_core::diagram::lay_out;
+    use lightcone_model::session::default_scenario;
+    use lightcone_model::view_state;
 
     #[test]
     fn a_lane_moves_to_where_it_is_dropped_and_its_menu_moves_it_by_one() {

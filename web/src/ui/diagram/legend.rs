@@ -1,17 +1,12 @@
 //! The row under the diagram: the legend, and the note on what is hidden. A click on the note shows every event.
 
-use crate::model::command::Command;
-use crate::model::view_state::ViewCommand;
 use crate::platform;
-use lightcone_core::diagram::legend::{DiagramNote, LegendSymbol};
+use lightcone_core::diagram::legend::LegendSymbol;
 use lightcone_core::diagram::theme::Theme;
+use lightcone_model::command::Command;
+use lightcone_model::page::Footer;
+use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
-
-#[derive(Clone, Default, PartialEq)]
-pub(crate) struct Footer {
-    pub symbols: Vec<(LegendSymbol, &'static str)>,
-    pub note: DiagramNote,
-}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {

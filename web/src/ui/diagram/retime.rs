@@ -1,7 +1,5 @@
 //! Drags a message's arrowhead to change when it arrives.
 
-use crate::model::command::{Command, MenuTarget};
-use crate::model::session::Session;
 use crate::ui::cluster::distance;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::scene::{ArrowHitbox, Point, Scene};
@@ -9,6 +7,8 @@ use lightcone_core::diagram::svg::format_number;
 use lightcone_core::diagram::{Axis, Orientation};
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
+use lightcone_model::command::{Command, MenuTarget};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// Hit radius of an arrowhead, in pixels.
@@ -232,7 +232,7 @@ mod tests {
 
     #[test]
     fn an_arrowhead_dragged_into_the_past_arrives_as_soon_as_possible() {
-        let mut s = Session::new(crate::model::session::default_scenario());
+        let mut s = Session::new(lightcone_model::session::default_scenario());
         s.seek_time(20_000.0);
         let plot = (100.0, 500.0);
         s.apply_view_settings(&vec![("a".into(), "time".into()), ("w".into(), "0,50000".into())]);

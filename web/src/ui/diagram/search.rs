@@ -1,12 +1,12 @@
 //! The search field and its hits.
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::screen::ScreenCommand;
-use crate::model::view_state::{SearchState, ViewCommand};
 use crate::platform;
 use crate::ui::controls::input_value;
 use crate::ui::glossary::GlossaryContext;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::screen::ScreenCommand;
+use lightcone_model::view_state::{SearchState, ViewCommand};
 use yew::prelude::*;
 
 const SEARCH_HINT: &str = "Search by label text, kind:drop, node:P2 or message:7 (/)";

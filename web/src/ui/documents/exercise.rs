@@ -1,13 +1,13 @@
 //! The exercise dialog, which asks questions and marks the answers.
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::documents::{ExerciseCommand, ExerciseId, build};
 use crate::ui::controls::{input_value, is_checked, segmented_buttons, use_modal};
 use crate::ui::export::paint_preview;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::{Edition, Exercise, Level, Question, RELATIONS};
 use lightcone_core::spec::ExerciseKind;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::documents::{ExerciseCommand, ExerciseId, build};
 use std::rc::Rc;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;

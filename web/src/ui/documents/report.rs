@@ -4,11 +4,8 @@ use super::{
     DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, file_name_from_title,
     render_preview, select_field, text_area_field, text_input_field,
 };
-use crate::model::command::Command;
-use crate::model::export::short_link;
-use crate::model::session::Session;
-use crate::model::share_link::WRITTEN_CHARS_MAX;
 use crate::platform;
+use crate::platform::WebStorage;
 use crate::ui::controls::ControlProps;
 use gloo_timers::callback::Timeout;
 use lightcone_core::base::format::shorten;
@@ -16,6 +13,11 @@ use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::tooltips;
 use lightcone_core::engine::Run;
 use lightcone_core::exercises::report::{Report, ReportFigures, ReportInput, answer_happened_before, event_name};
+use lightcone_model::command::Command;
+use lightcone_model::export::short_link;
+use lightcone_model::session::Session;
+use lightcone_model::share_link::WRITTEN_CHARS_MAX;
+use lightcone_model::storage::{Storage, StorageArea};
 use yew::prelude::*;
 
 /// The user's name, which a new report starts with.
@@ -73,7 +75,7 @@ impl Component for ReportDialog {
         }
         run.extend(run.now_us());
         let key = format!("lightcone.report.{}.{}", s.lab().spec().id, s.title());
-        let draft = platform::load_saved(&key).iter().find_map(|text| serde_json::from_str(text).ok());
+        let draft = WebStorage.load_saved(&key).iter().find_map(|text| serde_json::from_str(text).ok());
         let [a, b] = s.selected().map(|id| event_name(&run, id?));
         let fragment = Some(short_link(&s)).filter(|fragment| fragment.len() <= WRITTEN_CHARS_MAX);
         ctx.link().send_message(Msg::UpdatePreview);
@@ -81,7 +83,7 @@ impl Component for ReportDialog {
             link: fragment.map(|fragment| format!("{}#{fragment}", platform::base_url())),
             storage_key: key,
             draft: draft.unwrap_or(ReportInput {
-                name: platform::read_local_storage(NAME_STORAGE_KEY).unwrap_or_default(),
+                name: WebStorage.read(StorageArea::Local, NAME_STORAGE_KEY).unwrap_or_default(),
                 ..ReportInput::default()
             }),
             visible_only: false,
@@ -101,7 +103,7 @@ impl Component for ReportDialog {
         match msg {
             Msg::Title(title) => self.draft.title = title,
             Msg::Name(name) => {
-                platform::write_local_storage(NAME_STORAGE_KEY, &name);
+                WebStorage.write(StorageArea::Local, NAME_STORAGE_KEY, &name);
                 self.draft.name = name;
             }
             Msg::Caption(caption) => self.draft.caption = caption,
@@ -117,13 +119,10 @@ impl Component for ReportDialog {
             Msg::SavePdf => {
                 let name = file_name_from_title(&title, ".pdf");
                 self.error = None;
-                platform::download_pdf(
-                    self.report().pages(),
-                    Theme::Light,
-                    title,
-                    name,
-                    ctx.link().callback(Msg::Failed),
-                );
+                let link = ctx.link().clone();
+                platform::download_pdf(self.report().pages(), Theme::Light, title, name, move |error| {
+                    link.send_message(Msg::Failed(error))
+                });
             }
             Msg::SaveMarkdown => platform::download_bytes(
                 &self.report().markdown_archive(),
@@ -134,7 +133,7 @@ impl Component for ReportDialog {
         }
         if before.0 != self.draft || before.1 != self.visible_only {
             let is_saved =
-                serde_json::to_string(&self.draft).is_ok_and(|json| platform::save(&self.storage_key, &json));
+                serde_json::to_string(&self.draft).is_ok_and(|json| WebStorage.save(&self.storage_key, &json));
             self.error = (!is_saved).then(|| NOT_SAVED_WARNING.into());
             let link = ctx.link().clone();
             self.preview_timer = Some(Timeout::new(PREVIEW_DEBOUNCE_MS, move || link.send_message(Msg::UpdatePreview)));

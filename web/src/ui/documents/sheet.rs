@@ -6,10 +6,8 @@ use super::{
     DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, file_name_from_title,
     render_preview,
 };
-use crate::model::command::Command;
-use crate::model::documents::ExerciseCommand;
-use crate::model::memory_trace::FileId;
 use crate::platform;
+use crate::platform::WebStorage;
 use crate::ui::controls::ControlProps;
 use gloo_timers::callback::Timeout;
 use lightcone_core::base::decode::decode;
@@ -17,6 +15,10 @@ use lightcone_core::base::json::repair;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
 use lightcone_core::labs;
+use lightcone_model::command::Command;
+use lightcone_model::documents::ExerciseCommand;
+use lightcone_model::memory_trace::FileId;
+use lightcone_model::storage::Storage;
 use yew::prelude::*;
 
 const SHEET_STORAGE_KEY: &str = "lightcone.sheet";
@@ -94,7 +96,7 @@ impl SheetDialog {
         }
         self.undo_spec = Some(std::mem::replace(&mut self.spec, spec)).filter(|_| can_undo);
         (self.sheets, self.is_saving) = (None, false);
-        self.error = (!platform::save(SHEET_STORAGE_KEY, &json)).then(|| NOT_SAVED_WARNING.into());
+        self.error = (!WebStorage.save(SHEET_STORAGE_KEY, &json)).then(|| NOT_SAVED_WARNING.into());
         self.schedule_message(ctx, PREVIEW_DEBOUNCE_MS, Msg::UpdatePreview);
         Ok(())
     }
@@ -156,7 +158,7 @@ impl Component for SheetDialog {
     type Properties = ControlProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let saved = platform::load_saved(SHEET_STORAGE_KEY).iter().find_map(|json| SheetSpec::parse(json).ok());
+        let saved = WebStorage.load_saved(SHEET_STORAGE_KEY).iter().find_map(|json| SheetSpec::parse(json).ok());
         let spec = saved.unwrap_or_else(|| {
             let tasks = vec![form::new_task(&ctx.props().model.get(), 0)];
             SheetSpec { tasks, seed: form::secret_seed(), ..SheetSpec::default() }
@@ -221,8 +223,11 @@ fn apply_picked_file(files: Vec<FileId>, mut spec: SheetSpec, kind: FileKind, on
 
 fn save_output(sheets: &ClassSheets, output: SheetOutput, on_error: Callback<String>) {
     let name = |suffix: &str| file_name_from_title(sheets.title(), suffix);
-    let pdf =
-        |pages, suffix| platform::download_pdf(pages, Theme::Print, sheets.title().into(), name(suffix), on_error);
+    let pdf = |pages, suffix| {
+        platform::download_pdf(pages, Theme::Print, sheets.title().into(), name(suffix), move |error| {
+            on_error.emit(error)
+        })
+    };
     match output {
         SheetOutput::Sheets => pdf(sheets.pages(), ".pdf"),
         SheetOutput::AnswerKey => pdf(sheets.key_pages(), "-key.pdf"),

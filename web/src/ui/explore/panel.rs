@@ -1,16 +1,16 @@
 //! The panel that searches for a run that breaks a rule.
 
 use super::result::SearchResult;
-use crate::model::Model;
-use crate::model::challenge::ChallengeState;
-use crate::model::command::Command;
-use crate::model::explore::{ExploreCommand, Explorer, SearchMode, SearchStatus};
-use crate::model::jobs::FAULTS_MAX;
-use crate::model::session::Session;
 use crate::ui::challenge::ChallengeCards;
 use crate::ui::controls::{event_value, select_option};
 use lightcone_core::base::format::{identifier_to_words, with_thousands};
 use lightcone_core::engine::explore::{Condition, Fault, describe_search_scope};
+use lightcone_model::Model;
+use lightcone_model::challenge::ChallengeState;
+use lightcone_model::command::Command;
+use lightcone_model::explore::{ExploreCommand, Explorer, SearchMode, SearchStatus};
+use lightcone_model::jobs::FAULTS_MAX;
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// Options for the maximum number of runs.

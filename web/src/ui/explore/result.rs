@@ -2,14 +2,14 @@
 
 use super::panel::emit_on_click;
 use super::steps;
-use crate::model::Model;
-use crate::model::explore::{ExploreCommand, Explorer, RunVersion, RunningSearch, SearchOutcome, SearchStatus};
-use crate::model::jobs::{FailingRunSummary, ShrinkProgress};
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_core::base::format::{identifier_to_words, pluralize, with_thousands};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::engine::explore::CONDITION_RULE_NAME;
 use lightcone_core::trace::explanation::Explanation;
+use lightcone_model::Model;
+use lightcone_model::explore::{ExploreCommand, Explorer, RunVersion, RunningSearch, SearchOutcome, SearchStatus};
+use lightcone_model::jobs::{FailingRunSummary, ShrinkProgress};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

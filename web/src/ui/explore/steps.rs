@@ -1,11 +1,11 @@
 //! A violation in three steps. Clicking a step highlights it in the diagram.
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::session::view_state::ViewCommand;
 use lightcone_core::diagram::violation_summary;
 use lightcone_core::engine::ViolationReport;
 use lightcone_core::trace::explanation::Explanation;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::session::view_state::ViewCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

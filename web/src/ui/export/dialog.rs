@@ -2,13 +2,6 @@
 
 use super::other_files::OtherFiles;
 use super::range_slider::RangeSlider;
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::export::{
-    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, caption_link, lay_out_picture, records_text,
-    select_records,
-};
-use crate::model::session::{Session, parse_millis_as_us};
 use crate::platform::{self, paint};
 use crate::ui::controls::{TextInput, is_checked, segmented_buttons, use_modal};
 use lightcone_core::base::format::{pluralize, with_thousands};
@@ -17,6 +10,13 @@ use lightcone_core::diagram::FigurePreset;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::export::ExportFormat;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::export::{
+    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, caption_link, lay_out_picture, records_text,
+    select_records,
+};
+use lightcone_model::session::{Session, parse_millis_as_us};
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 

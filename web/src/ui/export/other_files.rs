@@ -1,9 +1,9 @@
 //! The exports that are not the diagram: the report, numbers, and the pictures in the panes.
 
-use crate::model::command::Command;
-use crate::model::export::QuickExport;
 use crate::platform;
 use crate::ui::controls::ControlProps;
+use lightcone_model::command::Command;
+use lightcone_model::export::QuickExport;
 use yew::prelude::*;
 
 /// Converts a title to lower case without spaces.

@@ -1,11 +1,11 @@
 //! Two sliders that move the edges of a figure from event to event.
 
-use crate::model::Model;
-use crate::model::export::{ExportRange, ExportedRun};
-use crate::model::session::Session;
 use crate::ui::controls::input_value;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::ResolvedSteps;
+use lightcone_model::Model;
+use lightcone_model::export::{ExportRange, ExportedRun};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -1,14 +1,15 @@
 //! The Crash and Partition menus, the buttons that end a fault, and the less common faults.
 
-use crate::model::command::{Command, MenuRequest, MenuTarget, disabled_reason};
-use crate::model::faults::{FaultOption, crash_options, partition_options, recovery_options};
-use crate::model::screen::{ScreenCommand, Section};
-use crate::model::session::Session;
 use crate::ui::cluster::CustomPartitionForm;
 use crate::ui::controls::{ControlProps, Dropdown, menu_item};
 use lightcone_core::protocol::{Situation, SituationSetup};
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, NodeId};
+use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, MenuRequest, MenuTarget, disabled_reason};
+use lightcone_model::faults::{FaultOption, crash_options, partition_options, recovery_options};
+use lightcone_model::screen::{ScreenCommand, Section};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 /// The first nine situations have number keys.
@@ -68,7 +69,7 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
             { situation_buttons(&s, on_command) }
         </div>
         if has_links { <CustomPartitionForm model={model.clone()} {on_command} /> }
-        <button class="wide" onclick={on_command.reform(|_| Command::Settle)}
+        <button class="wide" onclick={on_command.reform(|_| Command::Session(SessionCommand::Settle))}
             title="Heals the network, stops message loss and new requests, restarts or resumes every process, then checks liveness">
             { "Clear all faults and run until idle" }
         </button>

@@ -1,9 +1,9 @@
 //! The input for a setup field, chosen by the field's type.
 
-use crate::model::branches::compare_settings;
 use crate::ui::controls::{TextInput, event_value, is_checked, select_option};
 use lightcone_core::base::json::{JsonValue, millis_text, quote};
 use lightcone_core::spec::{Param, ParamType, Value};
+use lightcone_model::branches::compare_settings;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -2,12 +2,6 @@
 
 use super::argument::{ArgumentInput, ArgumentValues};
 use super::faults::process_label;
-use crate::model::Model;
-use crate::model::command::{Command, disabled_reason};
-use crate::model::load_test::LoadTestCommand;
-use crate::model::requests::{
-    args_json, argument_suggestions, argument_value, options_by_node, request_json, situation_for,
-};
 use crate::ui::controls::{ControlProps, event_value, select_option};
 use crate::ui::load_test::LoadTestForm;
 use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
@@ -15,6 +9,12 @@ use lightcone_core::base::format::{capitalised, identifier_to_words};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{Operation, Param, ParamType};
 use lightcone_core::trace::NodeId;
+use lightcone_model::Model;
+use lightcone_model::command::{Command, disabled_reason};
+use lightcone_model::load_test::LoadTestCommand;
+use lightcone_model::requests::{
+    args_json, argument_suggestions, argument_value, options_by_node, request_json, situation_for,
+};
 use yew::prelude::*;
 
 #[component]

@@ -6,13 +6,13 @@ mod new;
 pub(crate) use compare::CompareDialog;
 pub(crate) use new::NewRunDialog;
 
-use crate::model::branches::compare_settings;
-use crate::model::command::Command;
 use crate::ui::controls::{input_value, use_modal};
 use lightcone_core::base::json::InputError;
 use lightcone_core::labs;
 use lightcone_core::protocol::Lab;
 use lightcone_core::trace::Action;
+use lightcone_model::branches::compare_settings;
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

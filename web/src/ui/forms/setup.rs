@@ -1,10 +1,10 @@
 //! The lab's settings and the seed. Changing one starts the scenario again.
 
 use super::field::SettingInput;
-use crate::model::branches::BranchCommand;
-use crate::model::command::Command;
 use crate::ui::controls::{ControlProps, TextInput};
 use crate::ui::screen::SectionProps;
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 #[component]

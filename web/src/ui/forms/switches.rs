@@ -1,10 +1,10 @@
 //! The switches that break a rule of the protocol, each with a description and a demo scenario.
 
-use crate::model::command::Command;
 use crate::ui::controls::ControlProps;
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_core::base::format::{capitalised, identifier_to_words};
 use lightcone_core::spec::{LabSpec, Switch};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 fn is_example(spec: &LabSpec, scenario_id: &str, enabled: &[&str]) -> bool {

@@ -3,11 +3,11 @@
 use super::question::QuestionForm;
 use super::results::{render_results, render_submission_form};
 use super::task::render_task;
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::guide::GuideCommand;
-use crate::model::guide::{GuidePlayer, GuideSource, SharedGuidePlayer, TOUR};
-use crate::model::session::Session;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::guide::GuideCommand;
+use lightcone_model::guide::{GuidePlayer, GuideSource, SharedGuidePlayer, TOUR};
+use lightcone_model::session::Session;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,11 +1,11 @@
 //! A guide's question, answer fields and feedback.
 
 use super::html_paragraph;
-use crate::model::Model;
-use crate::model::guide::GuideCommand;
-use crate::model::guide::{AnswerStatus, SharedGuidePlayer, StepProgress};
 use crate::ui::controls::input_value;
 use lightcone_guides::language::Answer;
+use lightcone_model::Model;
+use lightcone_model::guide::GuideCommand;
+use lightcone_model::guide::{AnswerStatus, SharedGuidePlayer, StepProgress};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -1,10 +1,10 @@
 //! What follows the last step: a guide's results, or the form for handing in an assignment.
 
-use crate::model::guide::{GuideCommand, GuidePlayer, StepOutcome, next_lab};
 use crate::ui::controls::input_value;
 use lightcone_core::base::format::pluralize;
 use lightcone_guides::GuideTask;
 use lightcone_guides::submission::Submission;
+use lightcone_model::guide::{GuideCommand, GuidePlayer, StepOutcome, next_lab};
 use yew::prelude::*;
 
 pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCommand>) -> Html {

@@ -2,10 +2,10 @@
 
 use super::html_paragraph;
 use super::programming::render_programming_task;
-use crate::model::guide::{GuideCommand, GuidePlayer};
-use crate::model::session::Session;
 use lightcone_core::base::format::pluralize;
 use lightcone_guides::task::{TaskCheck, TaskVerdict};
+use lightcone_model::guide::{GuideCommand, GuidePlayer};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 pub(super) fn render_task(

@@ -1,11 +1,11 @@
 //! The history chart. Only the visible part is painted, so its length does not matter.
 
-use crate::model::history_check::{HistoryCheckModel, HistoryCheckState, HistoryCommand};
 use crate::platform::{self, ResizeWatcher, Surface, paint};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::consistency::describe_operation;
 use lightcone_core::diagram::HistoryViewport;
 use lightcone_core::diagram::theme::Theme;
+use lightcone_model::history_check::{HistoryCheckModel, HistoryCheckState, HistoryCommand};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;

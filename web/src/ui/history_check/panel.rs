@@ -1,12 +1,12 @@
 //! The panel: the history, the three verdicts, the chart.
 
 use super::chart::HistoryChart;
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::history_check::{ConsistencyResult, HistoryCheckModel, HistoryCheckState, HistoryCommand};
 use crate::ui::controls::{Dropdown, close_dropdown, event_value, picked_files, select_option};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::consistency::{self, Consistency, KNOSSOS_DIFFERENCES, Verdict, format_verdict};
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::history_check::{ConsistencyResult, HistoryCheckModel, HistoryCheckState, HistoryCommand};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! The verdict on a Maelstrom test, above the diagram of its messages.
 
-use crate::model::command::Command;
-use crate::model::history_check::{HistoryCheckModel, HistoryCommand};
 use lightcone_core::consistency::{Verdict, format_summary, format_verdict};
+use lightcone_model::command::Command;
+use lightcone_model::history_check::{HistoryCheckModel, HistoryCommand};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

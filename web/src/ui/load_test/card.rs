@@ -1,14 +1,14 @@
 //! The card with a load test's progress and results.
 
-use crate::model::command::Command;
-use crate::model::descriptions::listed_metrics;
-use crate::model::load_test::{LoadTest, LoadTestCommand, LoadTestStatus};
-use crate::model::screen::{ScreenCommand, Tool};
-use crate::model::session::Session;
 use crate::ui::controls::ControlProps;
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::frame::{Cell, Panel};
+use lightcone_model::command::Command;
+use lightcone_model::descriptions::listed_metrics;
+use lightcone_model::load_test::{LoadTest, LoadTestCommand, LoadTestStatus};
+use lightcone_model::screen::{ScreenCommand, Tool};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 #[component]

@@ -1,15 +1,15 @@
 //! The load test form. Each group of fields is a workload, and all start at the same time.
 
-use crate::model::command::Command;
-use crate::model::load_test::LoadTestCommand;
-use crate::model::requests::{args_json, default_text};
-use crate::model::session::Session;
 use crate::ui::controls::{event_value, input_value, is_checked, select_option};
 use crate::ui::forms::{ArgumentInput, ArgumentValues, LoadTestProps};
 use lightcone_core::base::format::{capitalised, identifier_to_words};
 use lightcone_core::base::json::{JsonObject, Payload, list, millis_text, quote};
 use lightcone_core::protocol::ProcessInfo;
 use lightcone_core::spec::{LabSpec, Operation, Param, ParamType, WorkloadPreset};
+use lightcone_model::command::Command;
+use lightcone_model::load_test::LoadTestCommand;
+use lightcone_model::requests::{args_json, default_text};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 const GROUPS_MAX: usize = 8;

@@ -1,10 +1,10 @@
 //! Pointer handling of a log's diagram: pan, zoom, select, collapse and cut.
 
-use crate::model::log_viewer::LogCommand;
 use crate::ui::controls::pointer_position;
 use crate::ui::diagram::SceneRef;
 use lightcone_core::diagram::scene::Point;
 use lightcone_core::trace::NodeId;
+use lightcone_model::log_viewer::LogCommand;
 use web_sys::{HtmlCanvasElement, PointerEvent, WheelEvent};
 use yew::prelude::*;
 

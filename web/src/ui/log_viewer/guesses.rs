@@ -1,8 +1,8 @@
 //! Lets the user correct what was guessed about a log without clocks.
 
-use crate::model::log_viewer::{LogCommand, LogViewerState};
 use crate::ui::controls::{event_value, select_option};
 use lightcone_core::log_import::{Execution, ProcessChoice, ProcessRule};
+use lightcone_model::log_viewer::{LogCommand, LogViewerState};
 use yew::prelude::*;
 
 pub(super) fn render_guesses(

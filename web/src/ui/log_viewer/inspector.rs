@@ -1,8 +1,8 @@
 //! The log's inspector: an event with its clock and source lines, or the relation between two events.
 
 use super::warnings::render_warnings;
-use crate::model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
 use lightcone_core::log_import::{ClockKind, Execution, Relation};
+use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
 use yew::prelude::*;
 
 pub(super) fn render_inspector(viewer: &LogViewerState, on_command: &Callback<LogCommand>) -> Html {

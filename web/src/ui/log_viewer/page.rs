@@ -4,8 +4,6 @@ use super::canvas::LogCanvas;
 use super::inspector::render_inspector;
 use super::pattern::render_pattern_menu;
 use super::regex_form::render_regex_form;
-use crate::model::command::Command;
-use crate::model::log_viewer::{ExecutionView, LogCommand, LogViewerModel, LogViewerState, describe_cut};
 use crate::ui::controls::{
     Dropdown, close_dropdown, event_value, input_number, input_value, picked_files, segmented_buttons, select_option,
 };
@@ -13,6 +11,8 @@ use crate::ui::diagram::SceneRef;
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::export::ExportFormat;
 use lightcone_core::log_import::{Execution, LogEvent};
+use lightcone_model::command::Command;
+use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerModel, LogViewerState, describe_cut};
 use yew::prelude::*;
 
 /// Maximum width of a tooltip; must match static/style.css.

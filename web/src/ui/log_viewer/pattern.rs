@@ -1,9 +1,9 @@
 //! The editor for message patterns to search for in a log.
 
-use crate::model::log_viewer::{ExecutionView, LogCommand};
 use crate::ui::controls::Dropdown;
 use lightcone_core::base::format::pluralize;
 use lightcone_core::log_import::PATTERN_LANES_MAX;
+use lightcone_model::log_viewer::{ExecutionView, LogCommand};
 use web_sys::PointerEvent;
 use yew::prelude::*;
 

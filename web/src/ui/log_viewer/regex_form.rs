@@ -1,10 +1,10 @@
 //! The regular expression form, with a live preview of the first lines.
 
-use crate::model::log_viewer::regex_form::{COMMON_FORMATS, RegexFormState};
-use crate::model::log_viewer::{LogCommand, LogViewerState};
 use crate::ui::controls::input_value;
 use lightcone_core::base::format::pluralize;
 use lightcone_core::log_import::{ClockKind, Execution, ParsedLog};
+use lightcone_model::log_viewer::regex_form::{COMMON_FORMATS, RegexFormState};
+use lightcone_model::log_viewer::{LogCommand, LogViewerState};
 use yew::prelude::*;
 
 /// Events in the preview.

@@ -1,9 +1,9 @@
 //! Notes on a log: the source of its order, missing events and contradictions.
 
 use super::guesses::render_guesses;
-use crate::model::log_viewer::{LogCommand, LogViewerState};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::log_import::{ClockKind, Execution, Warning};
+use lightcone_model::log_viewer::{LogCommand, LogViewerState};
 use yew::prelude::*;
 
 /// Limit per kind. Many similar remarks usually share one cause.

@@ -1,7 +1,7 @@
 //! The costliest cache lines, and the processors that use each of their words.
 
-use crate::model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use lightcone_core::coherence::{LineStats, MissCause, WordAccessCounts};
+use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! An overview of a trace's misses by cause, with navigation.
 
-use crate::model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use crate::ui::controls::{TextInput, event_value, input_number, is_checked, select_option};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::coherence::{AccessKind, MissCause, TraceAnalysis};
+use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

@@ -4,10 +4,10 @@ use super::costliest_lines::render_costliest_lines;
 use super::overview::render_overview;
 use super::toolbar::{DEFAULT_GENERATOR, MemoryTraceToolbar};
 use super::views::{render_counters, render_current_access};
-use crate::model::command::Command;
-use crate::model::memory_trace::{MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, TraceStatus};
 use lightcone_core::base::format::with_thousands;
 use lightcone_core::coherence::{SharingPattern, TraceGenerator};
+use lightcone_model::command::Command;
+use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, TraceStatus};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

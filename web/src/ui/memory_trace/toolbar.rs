@@ -1,11 +1,11 @@
 //! Controls for a memory trace's source, cache shape and exports.
 
-use crate::model::memory_trace::{MemoryTraceCommand, MemoryTraceModel};
 use crate::ui::controls::{Dropdown, TextInput, close_dropdown, event_value, is_checked, picked_files, select_option};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::coherence::{
     ACCESSES_MAX, CacheConfig, CoherenceProtocol, LINES_MAX, SIZE_BYTES_MAX, SharingPattern, Supplier, TraceGenerator,
 };
+use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceModel};
 use std::ops::RangeInclusive;
 use yew::prelude::*;
 

@@ -1,12 +1,12 @@
 //! What an access did, the caches at that moment, and the counters.
 
 use super::overview::cause_class;
-use crate::model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use crate::ui::controls::segmented_buttons;
 use crate::ui::panels::render_cache_cards;
 use lightcone_core::base::format::{capitalised, with_thousands};
 use lightcone_core::coherence::{AccessDetails, CachedLine, Counters, DineroEscape, LineState, TraceAnalysis};
 use lightcone_core::trace::frame::{CachePanelData, CacheSet, CacheWay, state_tone};
+use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use yew::prelude::*;
 
 /// The current access and the affected set of each cache.

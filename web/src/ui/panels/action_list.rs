@@ -1,13 +1,13 @@
 //! The editable list of the run's actions.
 
-use crate::model::Model;
-use crate::model::branches::BranchCommand;
-use crate::model::command::Command;
-use crate::model::session::{ActionRow, parse_millis_as_us};
 use crate::ui::controls::{ControlProps, UndoButtons, input_value};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::ActionTime;
+use lightcone_model::Model;
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::Command;
+use lightcone_model::session::{ActionRow, parse_millis_as_us};
 use yew::prelude::*;
 
 /// Rows per page; more inputs make the page slow.

@@ -1,11 +1,11 @@
 //! The views of clocks: each event's clock before and after, and the comparison of two clocks.
 
-use crate::model::clock_table::{clock_row, has_row, related_events, short_description, short_name};
-use crate::model::descriptions::event_description;
 use crate::ui::controls::{ControlProps, select_command, use_scroll_to_current_row};
 use lightcone_core::base::clock::{self, Relation};
 use lightcone_core::diagram::tooltips::explain_comparison;
 use lightcone_core::trace::RecordId;
+use lightcone_model::clock_table::{clock_row, has_row, related_events, short_description, short_name};
+use lightcone_model::descriptions::event_description;
 use std::cmp::Ordering;
 use yew::prelude::*;
 

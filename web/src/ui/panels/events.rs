@@ -1,7 +1,7 @@
 //! The event table, a text alternative to the diagram.
 
-use crate::model::descriptions::{EVENT_COLUMNS, event_cells};
 use crate::ui::controls::{ControlProps, select_command};
+use lightcone_model::descriptions::{EVENT_COLUMNS, event_cells};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

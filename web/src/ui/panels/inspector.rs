@@ -2,9 +2,6 @@
 
 mod data;
 
-use crate::model::command::Command;
-use crate::model::descriptions::{describe_protocol_clock, event_description};
-use crate::model::session::Session;
 use crate::platform;
 use crate::ui::controls::{ControlProps, select_command};
 use crate::ui::glossary::with_glossary_terms;
@@ -18,6 +15,9 @@ use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::causality::{path, previous_event, receive_or_drop_record};
 use lightcone_core::trace::explanation::{Explanation, first_sentence};
 use lightcone_core::trace::{MessageId, NONE, RecordId, RecordKind};
+use lightcone_model::command::Command;
+use lightcone_model::descriptions::{describe_protocol_clock, event_description};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 #[component]

@@ -10,15 +10,15 @@ mod text_alternatives;
 
 pub(crate) use caches::render_cache_cards;
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::session::view_state::ViewCommand;
 use crate::ui::controls::use_scroll_to_current_row;
 use caches::render_caches_panel;
 use graph::render_graph;
 use lightcone_core::trace::explanation::Question;
 use lightcone_core::trace::frame::{Cell, Highlight, Panel};
 use lightcone_core::trace::hints::Hue;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::session::view_state::ViewCommand;
 use matrix::render_matrix;
 use ring::render_ring;
 use selectable::SelectionContext;

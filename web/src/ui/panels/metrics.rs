@@ -1,12 +1,12 @@
 //! Renders core's time series and the lab's metrics.
 
-use crate::model::command::Command;
-use crate::model::descriptions::listed_metrics;
-use crate::model::export::QuickExport;
 use crate::ui::controls::ControlProps;
 use lightcone_core::base::format::with_thousands;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::time_series::{BUCKETS, Chart, ChartLine, charts};
+use lightcone_model::command::Command;
+use lightcone_model::descriptions::listed_metrics;
+use lightcone_model::export::QuickExport;
 use yew::prelude::*;
 
 /// In SVG units.

@@ -1,7 +1,5 @@
 //! The lab's rules and whether they hold.
 
-use crate::model::command::Command;
-use crate::model::screen::{ScreenCommand, Tool};
 use crate::ui::controls::ControlProps;
 use crate::ui::explore::FailureSteps;
 use crate::ui::forms::SwitchesPanel;
@@ -9,6 +7,9 @@ use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
 use lightcone_core::base::format::{capitalised, pluralize};
 use lightcone_core::engine::{NOT_SETTLED, Run};
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;
 
 /// With more rules, those that hold are collapsed.
@@ -107,5 +108,5 @@ fn collapsed_rules_label(collapsed: usize, unchecked: usize, has_violation: bool
 }
 
 fn show_event_link(event: u32, on_command: &Callback<Command>) -> Html {
-    html! { <button class="link" onclick={on_command.reform(move |_| Command::Select(Some(event)))}>{ "Go to the event" }</button> }
+    html! { <button class="link" onclick={on_command.reform(move |_| Command::Session(SessionCommand::Select(Some(event))))}>{ "Go to the event" }</button> }
 }

@@ -1,11 +1,11 @@
 //! Presenting without a guide: what is happening, in large type.
 
-use crate::model::Model;
-use crate::model::descriptions::event_description;
-use crate::model::session::{PresentationPlan, Session};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::tooltips::band_label;
 use lightcone_core::trace::RecordId;
+use lightcone_model::Model;
+use lightcone_model::descriptions::event_description;
+use lightcone_model::session::{PresentationPlan, Session};
 use std::rc::Rc;
 use yew::prelude::*;
 

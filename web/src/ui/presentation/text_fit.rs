@@ -10,7 +10,7 @@ const PAGE_PERCENT: i32 = 80;
 
 /// What the text was last fitted for. Trying the measures is too slow to repeat for every frame.
 #[derive(Default, PartialEq)]
-pub(super) struct TextFit {
+pub(crate) struct TextFit {
     text: Option<String>,
     size: [i32; 3],
 }
@@ -23,7 +23,7 @@ impl TextFit {
         }
     }
 
-    pub(super) fn update(&mut self) {
+    pub(crate) fn update(&mut self) {
         let Some(column) = text_column().filter(|column| TextFit::measure(column) != *self) else { return };
         for count in 0..=FIT_ADJUSTMENTS.len() {
             platform::set_root_attribute("data-fit", &FIT_ADJUSTMENTS[..count].join(" "));
@@ -40,7 +40,7 @@ fn text_column() -> Option<Element> {
 }
 
 /// Shows the next page of the text. Returns whether there was one.
-pub(super) fn scroll_to_next_page() -> bool {
+pub(crate) fn scroll_to_next_page() -> bool {
     text_column().is_some_and(|column| {
         let before = column.scroll_top();
         column.set_scroll_top(before + column.client_height() * PAGE_PERCENT / 100);
@@ -48,7 +48,7 @@ pub(super) fn scroll_to_next_page() -> bool {
     })
 }
 
-pub(super) fn scroll_to_first_page() {
+pub(crate) fn scroll_to_first_page() {
     if let Some(column) = text_column() {
         column.set_scroll_top(0);
     }

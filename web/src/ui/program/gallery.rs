@@ -1,8 +1,5 @@
 //! The gallery of programs and labs, each with a picture of its first scenario.
 
-use crate::model::command::Command;
-use crate::model::gallery_search;
-use crate::model::program::ProgramCommand;
 use crate::platform;
 use crate::ui::controls::use_modal;
 use crate::ui::start::Thumbnail;
@@ -12,6 +9,9 @@ use lightcone_core::labs::program;
 use lightcone_core::labs::program::examples::{self, Summary};
 use lightcone_core::protocol::Lab;
 use lightcone_core::spec::ExampleProgram;
+use lightcone_model::command::Command;
+use lightcone_model::gallery_search;
+use lightcone_model::program::ProgramCommand;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

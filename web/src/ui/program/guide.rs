@@ -1,9 +1,9 @@
 //! The current step of the guide "Build it yourself".
 
 use super::render_inline_code;
-use crate::model::Model;
-use crate::model::program::ProgramCommand;
 use lightcone_core::labs::program::guide::{self, STEPS};
+use lightcone_model::Model;
+use lightcone_model::program::ProgramCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -4,10 +4,7 @@ use super::code::CodeEditor;
 use super::guide::GuideStep;
 use super::help::ProgramHelp;
 use super::processes::ProcessesForm;
-use super::testing::{TestResults, TestRun};
-use crate::model::Model;
-use crate::model::program::ProgramCommand;
-use crate::model::session::Session;
+use super::testing::TestResults;
 use crate::platform::{self, Editor};
 use crate::ui::controls::{Dropdown, close_dropdown};
 use lightcone_core::base::format::{identifier_to_words, pluralize};
@@ -17,23 +14,16 @@ use lightcone_core::labs::program::{NO_ERRORS, examples, guide, parse_error_repo
 use lightcone_core::protocol::{Interruption, InterruptionKind, UncheckedRule};
 use lightcone_core::spec::ProgramError;
 use lightcone_core::trace::RecordKind;
+use lightcone_model::Model;
+use lightcone_model::controllers::program::{RejectedEdit, TestRun};
+use lightcone_model::program::ProgramCommand;
+use lightcone_model::session::Session;
 use lightcone_python_rpc::StopReason;
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// How far back the status line looks for a refused action.
 const REFUSAL_RECORDS_MAX: usize = 5_000;
-
-/// A text in the editor that does not load.
-#[derive(PartialEq)]
-pub(crate) struct RejectedEdit {
-    /// The last version that did.
-    pub running_source: &'static str,
-    pub text: String,
-    pub error: ProgramError,
-    /// Set if its module was stopped before it could succeed or fail.
-    pub stop: Option<StopReason>,
-}
 
 /// Why the program is not running to its end.
 struct HaltReason {

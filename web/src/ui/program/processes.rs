@@ -1,8 +1,8 @@
 //! Asks which classes of a program to run, under which names and with which arguments.
 
-use crate::model::program::ProgramCommand;
 use crate::ui::controls::{event_value, select_option};
 use lightcone_core::base::json::{InputError, JsonObject, JsonValue, Payload, list};
+use lightcone_model::program::ProgramCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

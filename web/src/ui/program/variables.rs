@@ -1,9 +1,5 @@
 //! The variables of all processes at the cursor, and the history of one.
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::descriptions::event_description;
-use crate::model::session::{ProcessVariables, Session};
 use crate::ui::controls::use_scroll_to_current_row;
 use lightcone_core::base::format::with_thousands;
 use lightcone_core::base::json::{millis_text, quote};
@@ -13,6 +9,11 @@ use lightcone_core::spec::Value;
 use lightcone_core::trace::NodeId;
 use lightcone_core::trace::debugger::{HandlerFailure, StackFrame, Variable, VariableChange};
 use lightcone_core::trace::frame::Status;
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::descriptions::event_description;
+use lightcone_model::session::{ProcessVariables, Session};
 use yew::prelude::*;
 
 /// About the width of all columns together on a laptop. A list that does not fit its share gets a line per process.
@@ -230,7 +231,7 @@ fn VariableHistory(HistoryProps { model, target, on_close, on_command }: &Histor
         all
     });
     let latest = history.iter().rfind(|change| change.event < run.position()).map(|change| change.event);
-    let select = |event| on_command.reform(move |_| Command::Select(Some(event)));
+    let select = |event| on_command.reform(move |_| Command::Session(SessionCommand::Select(Some(event))));
     let row = |VariableChange { event, value }: &VariableChange| {
         html! {
             <tr class={classes!("selectable", (latest == Some(*event)).then_some("current"))} onclick={select(*event)}>

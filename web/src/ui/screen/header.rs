@@ -1,18 +1,18 @@
 //! The header: the lab menu, Guide, Present, Share, Export and the main menu.
 
-use crate::model::Model;
-use crate::model::branches::BranchCommand;
-use crate::model::command::{Command, RunDialog};
-use crate::model::documents::ExerciseCommand;
-use crate::model::export::{EmbedKind, ExportCommand, QuickExport};
-use crate::model::guide::GuideCommand;
-use crate::model::program::ProgramCommand;
-use crate::model::session::Session;
 use crate::platform;
 use crate::ui::controls::{Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files};
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::{self, program};
 use lightcone_core::protocol::Lab;
+use lightcone_model::Model;
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::{Command, RunDialog};
+use lightcone_model::documents::ExerciseCommand;
+use lightcone_model::export::{EmbedKind, ExportCommand, QuickExport};
+use lightcone_model::guide::GuideCommand;
+use lightcone_model::program::ProgramCommand;
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 pub(crate) const OPEN_NEW_RUN_DIALOG: Command = Command::RunDialog(Some(RunDialog::New));
@@ -38,7 +38,7 @@ pub(crate) fn Header(Props { model, theme, guide_open, on_command }: &Props) -> 
             <h1><button class="home" onclick={on_command.reform(|_| Command::StartScreen)} title="Go to the start screen">{ logo() }</button></h1>
             { lab_menu(&s, on_command) }
             <div class="actions">
-                if crate::model::guide::find_name(s.lab().spec().id).is_some() {
+                if lightcone_model::guide::find_name(s.lab().spec().id).is_some() {
                     <button class="quiet" aria-pressed={guide_open.to_string()} onclick={on_command.reform(move |_| guide.clone())} title="A step-by-step guide to this lab">{ "Guide" }</button>
                 }
                 if !is_narrow {

@@ -1,13 +1,5 @@
 //! The area below the diagram: two panes with a menu of views each, or one tool.
 
-use crate::model::Model;
-use crate::model::branches::compare_tables::TableComparison;
-use crate::model::clock_table::clock_table;
-use crate::model::command::Command;
-use crate::model::descriptions::{event_table, metrics_table};
-use crate::model::panel_layout::MainArea;
-use crate::model::screen::{CLOCK_TABLE_VIEW, RELATION_VIEW, ScreenCommand, Tool, view_titles};
-use crate::model::session::Session;
 use crate::ui::branches::ComparedView;
 use crate::ui::cluster::{Cluster, MessageAnimation, cluster_help};
 use crate::ui::controls::{Dropdown, close_dropdown, menu_choice};
@@ -18,6 +10,15 @@ use lightcone_core::export::table::{TableFormat, TextTable};
 use lightcone_core::labs::program::VARIABLES_VIEW;
 use lightcone_core::trace::frame::Panel;
 use lightcone_guides::language::CLUSTER_VIEW;
+use lightcone_model::Model;
+use lightcone_model::branches::compare_tables::TableComparison;
+use lightcone_model::clock_table::clock_table;
+use lightcone_model::command::Command;
+use lightcone_model::command::LayoutCommand;
+use lightcone_model::descriptions::{event_table, metrics_table};
+use lightcone_model::panel_layout::MainArea;
+use lightcone_model::screen::{CLOCK_TABLE_VIEW, RELATION_VIEW, ScreenCommand, Tool, view_titles};
+use lightcone_model::session::Session;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -148,7 +149,7 @@ pub(crate) fn ToolPane(ToolPaneProps { model, tool, is_maximised, on_command, ch
                 if *tool == Tool::Events { { copy_menu(model, tool.title(), event_table, on_command) } }
                 if *tool == Tool::Metrics { { copy_menu(model, tool.title(), metrics_table, on_command) } }
                 <button class="quiet more maximise" aria-pressed={is_maximised.to_string()} title="Fill the window with this tool (w)"
-                    onclick={on_command.reform(|_| Command::ToggleMainArea(MainArea::Whole))}>{ "Maximise" }</button>
+                    onclick={on_command.reform(|_| Command::Layout(LayoutCommand::ToggleMainArea(MainArea::Whole)))}>{ "Maximise" }</button>
                 <button class="quiet more" onclick={on_command.reform(|_| Command::Screen(ScreenCommand::OpenTool(None)))}>{ "Close" }</button>
             </header>
             <div class="pane-body tabbed" data-for={tool.id()}>{ children.clone() }</div>

@@ -1,10 +1,10 @@
 //! The run's title, which is also the menu of the lab's scenarios.
 
-use crate::model::command::Command;
 use crate::ui::controls::{Dropdown, menu_choice, menu_item};
 use lightcone_core::labs;
 use lightcone_core::protocol::Lab;
 use lightcone_core::spec::{BuiltinScenario, LabSpec};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 /// More scenarios than this are listed in several columns.

@@ -1,8 +1,8 @@
 //! What the sections of the column have in common.
 
-use crate::model::Model;
-use crate::model::command::Command;
-use crate::model::screen::{ScreenCommand, Section, Sheet};
+use lightcone_model::Model;
+use lightcone_model::command::Command;
+use lightcone_model::screen::{ScreenCommand, Section, Sheet};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -2,18 +2,19 @@
 
 use super::scenario_picker::ScenarioPicker;
 use super::view_menu::{clock_menu, view_menu};
-use crate::model::Model;
-use crate::model::branches::{BranchCommand, CompareTarget};
-use crate::model::command::{Command, RunDialog};
-use crate::model::panel_layout::PanelLayout;
-use crate::model::screen::{ScreenCommand, Section, Sheet, Tool};
-use crate::model::session::{DrawCommand, Session};
 use crate::platform;
-use crate::ui::context::PageMode;
 use crate::ui::controls::{Dropdown, menu_item};
 use crate::ui::diagram::SearchField;
 use lightcone_core::base::format::identifier_to_words;
 use lightcone_core::spec::ClockLabels;
+use lightcone_model::Model;
+use lightcone_model::branches::{BranchCommand, CompareTarget};
+use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, RunDialog};
+use lightcone_model::page::PageMode;
+use lightcone_model::panel_layout::PanelLayout;
+use lightcone_model::screen::{ScreenCommand, Section, Sheet, Tool};
+use lightcone_model::session::{DrawCommand, Session};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -59,7 +60,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                     { tools_menu(&s, props, on_command) }
                 }
                 if s.is_zoomed() {
-                    <button class="fit" onclick={on_command.reform(|_| Command::Fit)} title="Show the whole run, or as much as leaves room for its clocks (0)">{ "Fit" }</button>
+                    <button class="fit" onclick={on_command.reform(|_| Command::Session(SessionCommand::Fit))} title="Show the whole run, or as much as leaves room for its clocks (0)">{ "Fit" }</button>
                 }
                 if is_embedded {
                     <a href="./" target="_blank" rel="noopener" onclick={|e: MouseEvent| platform::point_link_at_full_page(&e)}>{ "Open in Lightcone" }</a>

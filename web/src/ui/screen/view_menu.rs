@@ -1,23 +1,30 @@
 //! The View and Clocks menus.
 
-use crate::model::command::Command;
-use crate::model::panel_layout::{MainArea, PanelLayout, PanelSlot};
-use crate::model::screen::ScreenCommand;
-use crate::model::session::Session;
-use crate::model::view_state::ViewCommand;
 use crate::platform;
 use crate::ui::controls::{Dropdown, menu_choice, menu_item, segmented_buttons};
 use lightcone_core::base::format::capitalised;
 use lightcone_core::diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::NodeId;
+use lightcone_model::command::Command;
+use lightcone_model::command::LayoutCommand;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::panel_layout::{MainArea, PanelLayout, PanelSlot};
+use lightcone_model::screen::ScreenCommand;
+use lightcone_model::session::Session;
+use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
 
 fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
     let own = s.lab().spec().own_clock.map(|name| (ClockLabels::Own, name));
     let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "Vector"), (ClockLabels::Both, "Both")];
     let choice = |(labels, name): (ClockLabels, &str)| {
-        menu_choice(&capitalised(name), labels == s.clock_labels(), Command::SetClockLabels(labels), on_command)
+        menu_choice(
+            &capitalised(name),
+            labels == s.clock_labels(),
+            Command::Session(SessionCommand::SetClockLabels(labels)),
+            on_command,
+        )
     };
     [(ClockLabels::None, "None")].into_iter().chain(own).chain(stamps).map(choice).collect()
 }
@@ -48,16 +55,16 @@ pub(super) fn view_menu(
             { menu_item("Search…", "/", Command::Screen(ScreenCommand::Search { open: true }), on_command) }
             { checkbox("Every event", !s.is_summary(), on_detail) }
             if has_clocks { <div class="row"><span>{ "Clocks" }</span><div class="segmented" role="group" aria-label="Clocks">{ clock_choices(s, on_command) }</div></div> }
-            <div class="row"><span>{ "Axis" }</span>{ segmented_buttons("Axis", &axes, s.axis(), on_command.reform(Command::SetAxis)) }</div>
+            <div class="row"><span>{ "Axis" }</span>{ segmented_buttons("Axis", &axes, s.axis(), on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis)))) }</div>
             <div class="row"><span>{ "Time runs" }</span>{ segmented_buttons("Time runs", &orientations, s.view_state().orientation, on_orientation) }</div>
             <div class="row"><span>{ "Zoom" }</span>
                 <div class="segmented" role="group" aria-label="Zoom">
-                    <button onclick={on_command.reform(|_| Command::ZoomAtCursor(1.25))} aria-label="Zoom out" title="Zoom out (-)">{ "−" }</button>
-                    <button onclick={on_command.reform(|_| Command::ZoomAtCursor(0.8))} aria-label="Zoom in" title="Zoom in (+)">{ "+" }</button>
-                    <button onclick={on_command.reform(|_| Command::Fit)} title="Show the whole run (0)">{ "Whole run" }</button>
+                    <button onclick={on_command.reform(|_| Command::Session(SessionCommand::ZoomAtCursor(1.25)))} aria-label="Zoom out" title="Zoom out (-)">{ "−" }</button>
+                    <button onclick={on_command.reform(|_| Command::Session(SessionCommand::ZoomAtCursor(0.8)))} aria-label="Zoom in" title="Zoom in (+)">{ "+" }</button>
+                    <button onclick={on_command.reform(|_| Command::Session(SessionCommand::Fit))} title="Show the whole run (0)">{ "Whole run" }</button>
                 </div>
             </div>
-            if s.is_zoomed() { { menu_item("Follow the current time", "f", Command::FollowCursor, on_command) } }
+            if s.is_zoomed() { { menu_item("Follow the current time", "f", Command::Session(SessionCommand::FollowCursor), on_command) } }
             <hr />
             { filters(s, on_command) }
             if let Some(layout) = layout.filter(|_| !platform::is_narrow_screen()) { { layout_items(layout, on_command) } }
@@ -69,7 +76,7 @@ pub(super) fn view_menu(
 /// The check boxes for kinds of messages and for lanes.
 fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
     let kind = |&kind: &&'static str| {
-        let onchange = on_command.reform(move |_| Command::ToggleMessageKind(kind));
+        let onchange = on_command.reform(move |_| Command::Session(SessionCommand::ToggleMessageKind(kind)));
         checkbox(&capitalised(kind), !s.hidden_kinds().contains(&kind), onchange)
     };
     let lane = |(node, name): (NodeId, &String)| {
@@ -84,15 +91,23 @@ fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
 
 fn layout_items(layout: &PanelLayout, on_command: &Callback<Command>) -> Html {
     let slot = |(slot, _, title): (PanelSlot, &str, &str)| {
-        checkbox(title, layout.is_open(slot), on_command.reform(move |_| Command::TogglePanel(slot)))
+        checkbox(
+            title,
+            layout.is_open(slot),
+            on_command.reform(move |_| Command::Layout(LayoutCommand::TogglePanel(slot))),
+        )
     };
     let area = |text: &str, area: MainArea| {
-        checkbox(text, layout.main_area == area, on_command.reform(move |_| Command::ToggleMainArea(area)))
+        checkbox(
+            text,
+            layout.main_area == area,
+            on_command.reform(move |_| Command::Layout(LayoutCommand::ToggleMainArea(area))),
+        )
     };
     let content = html! { <>
         { for PanelSlot::ALL.map(slot) }
         { area("Swap the panes and the diagram", MainArea::Views) }{ area("Maximise the panes", MainArea::Whole) }
-        { menu_item("Reset layout", "", Command::ResetLayout, on_command) }
+        { menu_item("Reset layout", "", Command::Layout(LayoutCommand::ResetLayout), on_command) }
     </> };
     fold("Panels", content)
 }

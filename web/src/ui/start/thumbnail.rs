@@ -1,11 +1,11 @@
 //! A small picture of a lab's first scenario.
 
-use crate::model::session::Session;
 use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{DiagramView, lay_out};
 use lightcone_core::labs;
+use lightcone_model::session::Session;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 

@@ -1,12 +1,13 @@
 //! What a click or drag means in a drawing.
 
 use super::label::MessageLabel;
-use crate::model::command::Command;
-use crate::model::session::{DrawCommand, LanePoint, Session};
 use crate::ui::diagram::retime::{fraction_to_px, px_to_us};
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::{NodeId, RecordId, RecordKind};
+use lightcone_model::command::Command;
+use lightcone_model::command::SessionCommand;
+use lightcone_model::session::{DrawCommand, LanePoint, Session};
 use yew::prelude::*;
 
 /// A shorter movement counts as a click.
@@ -72,7 +73,7 @@ impl DrawGesture {
         if !self.is_click() {
             let Some(edit) = self.draw_command(s) else {
                 let delta = self.scene.along(self.start).0 - self.scene.along(self.current).0;
-                return command(Command::Pan((delta / self.scene.plot_span().1).into()));
+                return command(Command::Session(SessionCommand::Pan((delta / self.scene.plot_span().1).into())));
             };
             let label = match &edit {
                 DrawCommand::AddMessage { from, text, .. } => {
@@ -96,7 +97,7 @@ impl DrawGesture {
                     label: label.map(|(send, text)| MessageLabel { send_point: send, at: self.start, text }),
                 }
             }
-            (event, ..) => command(Command::Select(event)),
+            (event, ..) => command(Command::Session(SessionCommand::Select(event))),
         }
     }
 

@@ -1,10 +1,10 @@
 //! The field on an arrow in which the user types the message's text.
 
-use crate::model::branches::BranchCommand;
-use crate::model::command::Command;
-use crate::model::session::{DrawCommand, LanePoint};
 use crate::platform;
 use lightcone_core::diagram::scene::Point;
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::Command;
+use lightcone_model::session::{DrawCommand, LanePoint};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,9 +1,6 @@
 //! The form for a sheet's heading, tasks and names.
 
 use super::{CLASS_LIST, FileKind, Msg, SHEET_FILE};
-use crate::model::Model;
-use crate::model::session::Session;
-use crate::model::share_link::lab_id_in_json;
 use crate::ui::controls::{TextInput, is_checked, picked_files};
 use crate::ui::documents::{button, select_field, text_area_field, text_input_field};
 use lightcone_core::base::format::{capitalised, pluralize};
@@ -11,6 +8,9 @@ use lightcone_core::exercises::Level;
 use lightcone_core::exercises::sheet::{POINTS_MAX, Roster, RosterColumns, SheetSpec, TASKS_MAX, Task, TaskSource};
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::{ExerciseKind, ExerciseSettings};
+use lightcone_model::Model;
+use lightcone_model::session::Session;
+use lightcone_model::share_link::lab_id_in_json;
 use std::rc::Rc;
 use yew::prelude::*;
 

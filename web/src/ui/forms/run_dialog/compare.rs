@@ -1,8 +1,6 @@
 //! The dialog that puts another run beside the current one.
 
 use super::{FormDialog, sequence_row};
-use crate::model::branches::{BranchCommand, CompareTarget, compare_settings};
-use crate::model::command::Command;
 use crate::ui::controls::{ControlProps, event_value, select_option};
 use crate::ui::forms::field::SettingInput;
 use lightcone_core::base::format::{identifier_to_words, shorten};
@@ -10,6 +8,8 @@ use lightcone_core::base::json::{InputError, JsonValue, millis_text, quote};
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{Param, ParamType, Value};
+use lightcone_model::branches::{BranchCommand, CompareTarget, compare_settings};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 const GROUPS: [&str; 3] = ["A setting", "A broken rule", "Another scenario"];

@@ -1,12 +1,12 @@
 //! The dialog that starts an empty run.
 
 use super::{FormDialog, sequence_row, text_row};
-use crate::model::command::Command;
 use crate::ui::controls::{ControlProps, event_value, input_value, select_option};
 use lightcone_core::base::json::InputError;
 use lightcone_core::labs::LABS;
 use lightcone_core::scenario::{Scenario, TITLE_BYTES_MAX};
 use lightcone_core::spec::ParamType;
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 const UNTITLED: &str = "My run";

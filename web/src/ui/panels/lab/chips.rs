@@ -1,9 +1,9 @@
 //! Tables of chips in the diagram's colours.
 
 use super::{hue_class, text_with_why_link};
-use crate::model::command::Command;
 use crate::ui::controls::select_command;
 use lightcone_core::trace::frame::{Chip, ChipRow};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 /// More rows than these are set closer together, and closer still.

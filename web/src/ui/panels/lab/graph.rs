@@ -2,12 +2,12 @@
 
 use super::text_alternatives::render_graph_alternative;
 use super::{highlight_class, text_with_why_link, why_callback};
-use crate::model::command::Command;
 use crate::ui::cluster::{Point, points_on_ellipse};
 use crate::ui::controls::svg_text;
 use lightcone_core::diagram::font::text_width;
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::frame::{GraphEdge, GraphNode};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 /// In SVG units, which are pixels in the left pane of a large window.

@@ -2,8 +2,8 @@
 
 use super::text_alternatives::describe_cell;
 use super::{text_with_why_link, why_callback};
-use crate::model::command::Command;
 use lightcone_core::trace::frame::{CellStyle, MatrixCell, MatrixRow, Pin, PinStyle};
+use lightcone_model::command::Command;
 use yew::prelude::*;
 
 pub(super) fn render_matrix(columns: &[String], rows: &[MatrixRow], on_command: &Callback<Command>) -> Html {

@@ -1,8 +1,8 @@
 //! Selectable items such as cache lines. A click shows one on the lanes; hovering highlights it in all panels.
 
-use crate::model::command::Command;
 use lightcone_core::base::json::quote;
 use lightcone_core::trace::frame::SelectableRow;
+use lightcone_model::command::Command;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget};
 use yew::prelude::*;

@@ -1,0 +1,103 @@
+//! Each event's clock before and after, and the two events whose clocks the Relation view compares.
+
+use crate::descriptions::event_description;
+use crate::session::Session;
+use lightcone_core::base::clock::Relation;
+use lightcone_core::exercises::report::event_name;
+use lightcone_core::export::table::TextTable;
+use lightcone_core::spec::ClockLabels;
+use lightcone_core::trace::causality::{previous_event, relation};
+use lightcone_core::trace::{NONE, RecordId, RecordKind};
+
+/// How far back the partner of an event is searched for, in records.
+const PARTNER_DISTANCE_MAX: usize = 200;
+
+pub struct ClockRow {
+    pub id: RecordId,
+    /// See [`short_name`].
+    pub name: String,
+    pub description: String,
+    /// Before and after; `None` while a guide asks for them.
+    pub clocks: Option<[Vec<u32>; 2]>,
+}
+
+/// The name that the diagram gives an event, such as `a3`, or else its process and number, such as `P1.3`.
+pub fn short_name(s: &Session, id: RecordId) -> Option<String> {
+    s.index().drawn_name(id).map(String::from).or_else(|| event_name(s.run(), id))
+}
+
+/// What happens at an event, without the processes.
+pub fn short_description(s: &Session, id: RecordId) -> String {
+    let record = s.run().trace().record(id);
+    match record.kind {
+        RecordKind::Send | RecordKind::Receive if record.message != NONE => {
+            format!("{}s {}", record.kind.name(), s.run().message_label(record.message))
+        }
+        _ => s.run().quoted_label(id),
+    }
+}
+
+pub fn has_row(s: &Session, id: RecordId) -> bool {
+    let kind = s.run().trace().record(id).kind;
+    match s.clock_labels() {
+        ClockLabels::Own => s.run().own_clock(id).is_some(),
+        _ => kind.ticks(),
+    }
+}
+
+/// A row with the kind of clock that the diagram shows.
+pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
+    let (run, trace) = (s.run(), s.run().trace());
+    let previous = previous_event(trace, id);
+    // A lab's clock stands in for the simulator's only if it is meant to equal it.
+    let uses_own = s.clock_labels() == ClockLabels::Own || s.lab().spec().own_clock.is_none();
+    let clocks = match run.own_clock(id).filter(|_| uses_own) {
+        _ if s.clock_labels() == ClockLabels::Lamport => {
+            [previous.map_or(0, |previous| trace.record(previous).lamport), trace.record(id).lamport].map(|n| vec![n])
+        }
+        Some(clocks) => clocks.into(),
+        None => [previous, Some(id)]
+            .map(|id| id.and_then(|id| run.observer_clock(id)).unwrap_or_else(|| vec![0; run.names().len()])),
+    };
+    ClockRow {
+        id,
+        name: short_name(s, id).unwrap_or_default(),
+        description: event_description(s, id),
+        clocks: (!s.are_clocks_hidden(id)).then_some(clocks),
+    }
+}
+
+fn format_clock(clock: &[u32]) -> String {
+    match clock {
+        [number] => number.to_string(),
+        _ => format!("({})", clock.iter().map(u32::to_string).collect::<Vec<_>>().join(", ")),
+    }
+}
+
+/// The rows of all events that have been simulated.
+pub fn clock_table(s: &Session) -> TextTable {
+    let cells = |row: ClockRow| {
+        let [before, after] = row.clocks.map_or(["?".into(), "?".into()], |clocks| clocks.map(|c| format_clock(&c)));
+        vec![row.name, row.description, before, after]
+    };
+    TextTable {
+        columns: ["Event", "What happens", "Before", "After"].map(String::from).into(),
+        rows: (0..s.run().trace().len()).filter(|id| has_row(s, *id)).map(|id| cells(clock_row(s, id))).collect(),
+        conclusion: String::new(),
+    }
+}
+
+/// The two selected events. Otherwise the explained event and an earlier one at another process, concurrent if possible.
+pub fn related_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
+    let trace = s.run().trace();
+    s.selected_relation().or_else(|| {
+        let ticks = |id: &RecordId| trace.record(*id).kind.ticks();
+        let event = (0..=s.explained_event()?).rev().take(PARTNER_DISTANCE_MAX).find(ticks)?;
+        let earlier = (0..event).rev().take(PARTNER_DISTANCE_MAX).filter(ticks);
+        let pairs: Vec<_> = earlier.filter_map(|other| Some((other, event, relation(trace, other, event)?))).collect();
+        let is_elsewhere =
+            |pair: &&(RecordId, RecordId, Relation)| trace.record(pair.0).node != trace.record(event).node;
+        let concurrent = pairs.iter().find(|(.., relation)| *relation == Relation::Concurrent);
+        concurrent.or(pairs.iter().find(is_elsewhere)).or(pairs.first()).copied()
+    })
+}

@@ -1,0 +1,239 @@
+//! The commands that components send to the page.
+
+use crate::export::{self, QuickExport};
+use crate::memory_trace::{self, FileId};
+use crate::panel_layout::{MainArea, PanelSlot, SplitterEdge};
+use crate::screen::ScreenCommand;
+use crate::session::view_state::ViewCommand;
+use crate::{
+    branches, challenge, documents, explore, guide, history_check, load_test, log_viewer, program, session, view_state,
+};
+use lightcone_core::diagram::Axis;
+use lightcone_core::scenario::Scenario;
+use lightcone_core::spec::{ClockLabels, LabSpec, LinkChange};
+use lightcone_core::trace::frame::Status;
+use lightcone_core::trace::{Action, MessageChange, MessageId, NodeId, RecordId};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunDialog {
+    New,
+    Compare,
+}
+
+/// A request from the user.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Command {
+    Session(SessionCommand),
+    Layout(LayoutCommand),
+    View(view_state::ViewCommand),
+    /// Places a cut at the pointer, or removes the cut.
+    ToggleCut,
+    Action(Action),
+    /// Changes all links from now on, or from the start if the run is over. The text names the new value.
+    SetNetwork(LinkChange, String),
+    /// Goes back to a message's send event and changes its delivery.
+    ChangeSentMessage(MessageId, MessageChange),
+    /// Makes the request that an arrow stands for, optionally at an earlier time in µs. If several fit, opens a menu at
+    /// the given position.
+    RequestFromArrow {
+        arrow: DrawnArrow,
+        at_us: Option<f64>,
+        menu_position: (i32, i32),
+    },
+    /// A request whose message arrives where the arrow ends.
+    SendAlongArrow(Action, DrawnArrow),
+    /// An action as unparsed scenario JSON.
+    ActionJson(String),
+    /// Triggers the lab's situation with this index.
+    Situation(usize),
+    EditSteps(session::StepEdit),
+    /// Runs a console line.
+    ConsoleLine(String),
+    Console {
+        open: bool,
+    },
+    Guide(guide::GuideCommand),
+    /// Toggles a switch of `setup.broken`.
+    ToggleSwitch(&'static str),
+    LoadTest(load_test::LoadTestCommand),
+    Branch(branches::BranchCommand),
+    /// A set-up field and its value as JSON.
+    SetSetupField(&'static str, String),
+    OpenBuiltin(&'static LabSpec, &'static str),
+    /// Restarts the scenario without the user's actions.
+    Reset,
+    /// Opens one file of any kind, or several as one log or memory trace.
+    OpenFiles(Vec<FileId>),
+    /// The text of a file or a paste.
+    OpenText(String),
+    /// Opens something, then shows warnings about how its file was read.
+    WithWarnings(Box<Command>, Vec<String>),
+    Program(program::ProgramCommand),
+    MemoryTrace(memory_trace::MemoryTraceCommand),
+    History(history_check::HistoryCommand),
+    Log(log_viewer::LogCommand),
+    Explore(explore::ExploreCommand),
+    Challenge(challenge::ChallengeCommand),
+    /// Cancels a long seek or export.
+    CancelJob,
+    QuickExport(QuickExport),
+    /// A command of the export dialog.
+    ExportDialog(export::ExportCommand),
+    Exercise(documents::ExerciseCommand),
+    Report {
+        open: bool,
+    },
+    CopyLink,
+    /// Toggles showing only the diagram.
+    DiagramOnly,
+    ToggleTheme,
+    Screen(ScreenCommand),
+    /// Copies text. The first string says what it is.
+    CopyText(&'static str, String),
+    StartScreen,
+    /// Opens or closes a dialog that makes a run.
+    RunDialog(Option<RunDialog>),
+    /// Opens a run that the user has just made.
+    NewRun(Box<Scenario>),
+    Draw(session::DrawCommand),
+    Help {
+        open: bool,
+    },
+    Menu(Option<MenuRequest>),
+    /// Dismisses the notice.
+    DismissNotice,
+}
+
+impl Command {
+    /// Whether it only changes the view and may arrive many times per second.
+    pub fn is_frequent_view_change(&self) -> bool {
+        use SessionCommand::{Hover, Pan, Seek, Zoom, ZoomAtCursor};
+        matches!(self, Command::Log(command) if command.is_frequent_view_change())
+            || matches!(self, Command::Session(Hover(_) | Zoom { .. } | ZoomAtCursor(_) | Pan(_) | Seek(_)))
+    }
+}
+
+/// A command that affects only the session: playback, the selection and the visible range.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum SessionCommand {
+    /// Play or pause.
+    TogglePlay,
+    Step {
+        forward: bool,
+    },
+    /// Goes to the start or the end.
+    SeekEdge {
+        end: bool,
+    },
+    /// Goes to a time in microseconds.
+    Seek(f64),
+    /// Skips a fraction of the run.
+    Skip(f64),
+    /// Goes to just after a record.
+    SeekEvent(RecordId),
+    /// Goes to the next or previous step.
+    SeekStep {
+        forward: bool,
+    },
+    /// Goes to the step with this index.
+    GoToStep(usize),
+    Hover(Option<RecordId>),
+    /// Selects an event and moves time to it.
+    Select(Option<RecordId>),
+    /// Selects a second event without moving time.
+    CompareWith(RecordId),
+    /// Selects the next or previous event; with `extend`, as the second of a pair.
+    SelectNext {
+        forward: bool,
+        extend: bool,
+    },
+    /// Zooms by a factor around the cursor, if it is in view.
+    ZoomAtCursor(f64),
+    Zoom {
+        factor: f64,
+        /// As a fraction of the window.
+        centre: f64,
+    },
+    /// By a fraction of the window's width.
+    Pan(f64),
+    Fit,
+    /// Makes the window follow the cursor again.
+    FollowCursor,
+    SetClockLabels(ClockLabels),
+    SetAxis(Axis),
+    /// Toggles a message kind.
+    ToggleMessageKind(&'static str),
+    /// Clears all faults and runs until idle.
+    Settle,
+    Speed {
+        faster: bool,
+    },
+    /// Sets the speed, as a multiple of the normal pace.
+    SetPace(f64),
+}
+
+/// A change to the arrangement of the lab screen.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum LayoutCommand {
+    /// Resizes the area next to a splitter, in pixels.
+    MoveSplitter(SplitterEdge, f64),
+    /// Resets a splitter.
+    ResetSplitter(SplitterEdge),
+    /// Toggles which area is the largest.
+    ToggleMainArea(MainArea),
+    /// Opens or closes a panel.
+    TogglePanel(PanelSlot),
+    ResetLayout,
+}
+
+/// An arrow that the user has drawn from one lane to another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DrawnArrow {
+    pub from: NodeId,
+    pub to: NodeId,
+    /// When its message arrives; `None` leaves that to the network.
+    pub arrives_us: Option<u64>,
+}
+
+/// The subject of a context menu.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum MenuTarget {
+    Node(u16),
+    /// A message, and which of its copies.
+    Message(u32, u16),
+    /// The requests that fit a drawn arrow.
+    RequestOptions(DrawnArrow),
+    /// A link, from one process to another.
+    Link(u16, u16),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct MenuRequest {
+    pub target: MenuTarget,
+    /// Position in pixels.
+    pub position_px: (i32, i32),
+}
+
+/// Why a process with this status cannot take an action; `None` if it can.
+pub fn disabled_reason(status: Status, command: &str) -> Option<&'static str> {
+    match (command, status) {
+        ("crash", Status::Crashed) => Some("This process is already down."),
+        ("restart", Status::Up | Status::Paused) => Some("This process is not down."),
+        ("pause", Status::Paused) => Some("This process is already paused."),
+        ("pause" | "resume", Status::Crashed) => Some("This process is down."),
+        ("resume", Status::Up) => Some("This process is not paused."),
+        ("request", Status::Crashed) => Some("This process is down. Restart it first."),
+        _ => None,
+    }
+}
+
+/// The command that moves a lane by one position, and the reason if it cannot move.
+pub fn move_lane_command(lanes: &[NodeId], node: NodeId, forward: bool) -> (ViewCommand, Option<&'static str>) {
+    let index = lanes.iter().position(|lane| *lane == node).unwrap_or(0);
+    let reason = match forward {
+        true if index + 1 >= lanes.len() => Some("This is already the last lane."),
+        false if index == 0 => Some("This is already the first lane."),
+        _ => None,
+    };
+    (ViewCommand::MoveLane(node, if forward { index + 1 } else { index.saturating_sub(1) }), reason)
+}

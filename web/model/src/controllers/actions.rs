@@ -1,0 +1,135 @@
+//! Applies the user's actions to the run: requests, faults, situations and drawing.
+
+use crate::command::{DrawnArrow, MenuRequest, MenuTarget, disabled_reason};
+use crate::controllers::branches;
+use crate::page::Page;
+use crate::requests;
+use crate::session::{DrawCommand, Session};
+use lightcone_core::protocol::SituationSetup;
+use lightcone_core::spec::LinkChange;
+use lightcone_core::trace::{Action, NodeId};
+
+/// Acts on the run and plays on. Reports a refusal or a new branch.
+pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
+    let previous_branch = page.store.read().tree().current().id;
+    page.store.change(action);
+    page.dialogs.context_menu = None;
+    let refusal = page.store.read().refusal();
+    match refusal {
+        Some(refusal) => page.notices.error(refusal),
+        None => {
+            let effect = page.store.change(Session::play_consequences);
+            page.throttle.restart_clock();
+            branches::announce_new_branch(page, previous_branch, effect);
+        }
+    }
+}
+
+pub fn perform_json(page: &mut Page, json: &str) {
+    let parsed = page.store.read().run().scenario().read_action(json);
+    match parsed {
+        Ok(action) => perform(page, |s| s.apply_action(action)),
+        // The menu stays open, so that the text can be corrected.
+        Err(error) => page.notices.error(error.to_string()),
+    }
+}
+
+/// Changes all links from now on. If that would affect no message, replays the run with the change instead.
+pub fn set_network(page: &mut Page, change: LinkChange, name: &str) {
+    let previous_branch = page.store.read().tree().current().id;
+    let replays = page.store.read().has_nothing_left_to_send() && page.store.read().run().trace().message_count() > 0;
+    if !replays {
+        return perform(page, |s| s.apply_actions(vec![Action::Network(change)], name));
+    }
+    page.store.change(|s| s.replay_with_network(change, name));
+    page.throttle.restart_clock();
+    let effect = format!("No message was left to send, so the run plays again with {name}.");
+    branches::announce_new_branch(page, previous_branch, Some(effect));
+}
+
+/// Makes the request for a drawn arrow, or returns the menu to open if several fit.
+pub fn request_from_arrow(
+    page: &mut Page,
+    arrow: DrawnArrow,
+    at_us: Option<f64>,
+    menu_position: (i32, i32),
+) -> Option<MenuRequest> {
+    let DrawnArrow { from, to, .. } = arrow;
+    let before_us = at_us.map(|at_us| {
+        let before_us = page.store.read().view_us();
+        page.store.change(|s| s.pause_at(at_us));
+        before_us
+    });
+    let refusal = {
+        let s = page.store.read();
+        let reason = disabled_reason(s.process_status(usize::from(from)), "request");
+        reason.map(|reason| {
+            format!("{} cannot take a request at that time. {reason}", s.run().names()[usize::from(from)])
+        })
+    };
+    if let Some(refusal) = refusal {
+        if let Some(before_us) = before_us {
+            page.store.change(|s| s.pause_at(before_us));
+        }
+        page.notices.error(refusal);
+        return None;
+    }
+    let mut offers = requests::options_reaching(&page.store.read(), from, to);
+    match offers.len() {
+        0 => {
+            let text = {
+                let s = page.store.read();
+                let name = |node: NodeId| &s.run().names()[usize::from(node)];
+                let nothing = format!("No request makes {} send a message to {} right now", name(from), name(to));
+                let first_receiver = requests::options_for_node(&s, from)
+                    .first()
+                    .and_then(|offer| requests::first_recipient(&s, from, &offer.action));
+                match first_receiver.filter(|first| *first != to) {
+                    Some(first) => format!("{nothing}: it would contact {} instead.", name(first)),
+                    None => format!("{nothing}."),
+                }
+            };
+            page.notices.info(text);
+        }
+        1 => perform(page, |s| requests::send_along_arrow(s, offers.remove(0).action, arrow)),
+        _ => return Some(MenuRequest { target: MenuTarget::RequestOptions(arrow), position_px: menu_position }),
+    }
+    None
+}
+
+/// Triggers the lab's situation with index `index`.
+pub fn trigger_situation(page: &mut Page, index: usize) {
+    let situations = page.store.read().run().situations();
+    let Some(situation) = situations.into_iter().nth(index) else { return };
+    match situation.how {
+        SituationSetup::Acts(actions) => perform(page, |s| s.apply_actions(actions, situation.name)),
+        SituationSetup::Command { settings, .. } if !settings.is_empty() => {
+            let next = page.store.read().replayed_with_settings(&settings);
+            match next {
+                Ok(next) => {
+                    page.replace_session(next, format!("prepare “{}”", situation.name));
+                    trigger_situation(page, index);
+                }
+                Err(error) => page.notices.error(format!("{}: {}.", situation.name, error.what)),
+            }
+        }
+        SituationSetup::Command { line, .. } => {
+            let action = page.store.read().run().scenario().read_line(&line);
+            match action {
+                Ok(action) => perform(page, |s| s.apply_actions(vec![action], situation.name)),
+                Err(error) => page.notices.error(format!("{}: {}.", situation.name, error.what)),
+            }
+        }
+        SituationSetup::Opens(id) => {
+            let spec = page.store.read().lab().spec();
+            page.open_builtin(spec, id);
+        }
+        SituationSetup::Cannot(reason) => page.notices.error(format!("{}: {reason}.", situation.name)),
+    }
+}
+
+pub fn handle_draw_command(page: &mut Page, command: DrawCommand) {
+    if let Err(error) = page.store.change(|s| s.handle_draw_command(command)) {
+        page.notices.error(error.what);
+    }
+}

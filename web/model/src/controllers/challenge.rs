@@ -1,0 +1,92 @@
+//! Executes challenge commands and stores the user's progress.
+
+use crate::challenge::{ChallengeCommand, ChallengeEffect, ChallengeState, ChallengeStore, ReferenceSolution};
+use crate::controllers::explore;
+use crate::jobs::{Job, WorkerMessage};
+use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
+use crate::platform::Worker;
+use crate::screen::Tool;
+use crate::session::Session;
+use crate::storage::Storage;
+use crate::storage::StorageArea;
+use crate::{Model, Store};
+
+const SOLVED_STORAGE_KEY: &str = "lightcone.solved";
+
+/// The active challenge and the user's progress.
+pub struct Challenges {
+    state: ChallengeStore,
+    /// Shrinks the computer's solution.
+    shrinker: Option<Box<dyn Worker>>,
+}
+
+impl Challenges {
+    /// Loads the progress of earlier visits.
+    pub fn new(storage: &dyn Storage) -> Challenges {
+        let saved = storage.read(StorageArea::Local, SOLVED_STORAGE_KEY).map(|text| ChallengeState::from_text(&text));
+        Challenges { state: Store::new(saved.unwrap_or_default(), |_| {}), shrinker: None }
+    }
+
+    pub fn model(&self) -> Model<ChallengeState> {
+        self.state.model()
+    }
+}
+
+pub fn handle(page: &mut Page, command: ChallengeCommand) {
+    let effect = {
+        let session = page.store.read();
+        page.challenge.state.change(|c| c.handle(command, &session))
+    };
+    page.platform.storage().write(StorageArea::Local, SOLVED_STORAGE_KEY, &page.challenge.state.read().to_text());
+    let awaits_shrinker = page
+        .challenge
+        .state
+        .read()
+        .active
+        .as_ref()
+        .is_some_and(|t| t.reference_solution == ReferenceSolution::Shrinking);
+    if !awaits_shrinker {
+        page.challenge.shrinker = None;
+    }
+    match effect {
+        ChallengeEffect::None => {}
+        ChallengeEffect::Open(scenario) => {
+            page.open_scenario_json(&scenario.to_json());
+            page.open_tool(Some(Tool::Explore));
+        }
+        ChallengeEffect::StartJob(job) => start_shrinker(page, &job),
+        ChallengeEffect::OpenFailingRun(failing_run) => explore::open_failing_run(page, &failing_run),
+        ChallengeEffect::ShowError(message) => page.notices.error(message.into()),
+    }
+}
+
+fn start_shrinker(page: &mut Page, job: &Job) {
+    page.challenge.shrinker = WorkerRole::Challenge.spawn(page, job);
+    if page.challenge.shrinker.is_none() {
+        on_worker_message(page, WorkerMessage::Error(NO_WORKERS_MESSAGE.into()));
+    }
+}
+
+pub fn on_worker_message(page: &mut Page, report: WorkerMessage) {
+    if report.is_final() {
+        page.challenge.shrinker = None;
+    }
+    page.challenge.state.change(|c| c.handle_worker_message(report));
+}
+
+/// Pauses and tells the user if the challenge was just solved. Returns whether it was.
+pub fn check_solved(page: &mut Page) -> bool {
+    if !page.challenge.state.read().is_solved_by_run(&page.store.read()) {
+        return false;
+    }
+    let message = {
+        let session = page.store.read();
+        page.challenge.state.change(|c| c.record_solution(&session))
+    };
+    page.platform.storage().write(StorageArea::Local, SOLVED_STORAGE_KEY, &page.challenge.state.read().to_text());
+    page.store.change(Session::pause);
+    if let Some(message) = message {
+        page.notices.info(message);
+    }
+    true
+}

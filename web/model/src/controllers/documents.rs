@@ -1,0 +1,89 @@
+//! Opens, saves, prints and shares exercises, and opens the sheet and report dialogs.
+
+use crate::command::Command;
+use crate::controllers::export::{self};
+use crate::documents::{ExerciseCommand, ExerciseId, build, default_id};
+use crate::page::Page;
+use crate::session::Session;
+use crate::share_link::{self, Link};
+use lightcone_core::diagram::svg;
+use lightcone_core::diagram::theme::Theme;
+use std::cell::RefCell;
+use std::rc::Rc;
+
+/// The state of the exercise, sheet and report dialogs.
+#[derive(Default)]
+pub struct DocumentDialogs {
+    pub exercise_id: Option<ExerciseId>,
+    /// Whether a link opened it.
+    pub opened_from_link: bool,
+    pub sheets_open: bool,
+    pub report_open: bool,
+    /// The sheet to print instead of the figure.
+    pub html_to_print: Rc<RefCell<Option<String>>>,
+}
+
+impl DocumentDialogs {
+    /// The command that closes the open dialog.
+    pub fn close_command(&self) -> Option<Command> {
+        let sheets = self.sheets_open.then_some(ExerciseCommand::ClassSheets { open: false });
+        let exercise = sheets.or(self.exercise_id.map(|_| ExerciseCommand::Close)).map(Command::Exercise);
+        exercise.or(self.report_open.then_some(Command::Report { open: false }))
+    }
+}
+
+pub fn handle(page: &mut Page, command: ExerciseCommand) {
+    match command {
+        ExerciseCommand::Open => {
+            page.documents.exercise_id = Some(default_id(&page.store.read()));
+            page.documents.opened_from_link = false;
+        }
+        ExerciseCommand::Select(exercise_id) => page.documents.exercise_id = Some(exercise_id),
+        ExerciseCommand::Close => page.documents.exercise_id = None,
+        ExerciseCommand::ClassSheets { open } => {
+            page.store.change(Session::pause);
+            (page.documents.sheets_open, page.documents.exercise_id) = (open, None);
+        }
+        ExerciseCommand::Save { exercise: exercise_id, with_answers } => {
+            let Ok(exercise) = build(exercise_id, &page.store.read()) else { return };
+            let answers = if with_answers { "-answers" } else { "" };
+            let name = format!(
+                "{}-{}{answers}.pdf",
+                exercise.scenario.lab.spec().id,
+                exercise_id.to_link_value().replace('.', "-")
+            );
+            let title = page.store.read().title();
+            export::save_pdf(page, exercise.sheet(with_answers), Theme::Print, title, name);
+        }
+        ExerciseCommand::Print(exercise_id) => {
+            let Ok(exercise) = build(exercise_id, &page.store.read()) else { return };
+            let sheet = svg::write_plain(&exercise.sheet(false), Theme::Print, exercise.title());
+            *page.documents.html_to_print.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
+            page.platform.print();
+        }
+        ExerciseCommand::CopyLink(exercise_id) => page.copy_text("link", &exercise_link(page, exercise_id)),
+    }
+}
+
+pub fn show_report_dialog(page: &mut Page, open: bool) {
+    page.store.change(Session::pause);
+    page.export.dialog_options = None;
+    page.documents.report_open = open;
+}
+
+pub fn open_linked_exercise(page: &mut Page) {
+    page.documents.exercise_id =
+        Link::parse(&page.platform.url_fragment()).value("x").and_then(|text| ExerciseId::parse(&text));
+    page.documents.opened_from_link = page.documents.exercise_id.is_some();
+}
+
+/// A link to an exercise. It contains the run unless that is random.
+fn exercise_link(page: &Page, exercise_id: ExerciseId) -> String {
+    let (scenario, base) = (page.store.read().scenario(), page.platform.base_url());
+    let lab = scenario.lab.spec().id;
+    if !exercise_id.uses_open_run && scenario.lab.spec().program.is_none() {
+        return format!("{base}#lab={lab}&x={}", exercise_id.to_link_value());
+    }
+    let params = [("t", "0".to_string()), ("x", exercise_id.to_link_value())];
+    format!("{base}#{}", share_link::write_fragment(lab, &scenario.to_json_line(), &params))
+}

@@ -1,0 +1,236 @@
+//! Loads guides, assignments and answers, and hands them on as links and files.
+
+use super::programming::open_task_program;
+use super::{ensure_lab_open, enter_step, show_step_panels, with_player};
+use crate::command::Command;
+use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, SharedGuidePlayer, require_same_origin};
+use crate::page::{Message, Page};
+use crate::share_link::{WRITTEN_CHARS_MAX, percent_encode, truncate_for_error};
+use crate::storage::Storage;
+use crate::storage::StorageArea;
+use lightcone_core::base::decode::decode;
+use lightcone_core::base::format::{pluralize, shorten};
+use lightcone_guides::submission::{AnswerFile, Solution, Submission};
+use lightcone_guides::{Guide, GuideError, check_guide, link_packing};
+use std::cell::RefCell;
+use std::rc::Rc;
+
+/// The storage key of the latest [`GuideSource::Stored`].
+const CUSTOM_GUIDE_STORAGE_KEY: &str = "lightcone.custom-guide";
+/// More errors than this would not fit a notice.
+const ERRORS_MAX: usize = 4;
+/// Errors stay while the author fixes them in another window.
+const ERROR_NOTICE_MS: u32 = 600_000;
+
+pub(super) fn store_results(storage: &dyn Storage, player: &GuidePlayer) {
+    let text = player.results.to_text();
+    storage.write(StorageArea::Local, &GuideResults::storage_key(&player.source), &text);
+    // Someone else's answer is not the user's work.
+    if let Some(key) = GuideResults::storage_key_by_title(&player.guide)
+        && (matches!(player.source, GuideSource::File(_))
+            || player.source == GuideSource::from_text(&player.guide.handout))
+    {
+        storage.write(StorageArea::Local, &key, &text);
+    }
+}
+
+/// Whose answer this is, and which tasks it does not solve.
+fn grade_summary(guide: &Guide, answer: &AnswerFile, grades: &[Result<Solution, String>]) -> String {
+    let solved = grades.iter().flatten().count();
+    let failures = (1..).zip(grades).filter_map(|(n, grade)| Some(format!(" Task {n}: {}", grade.as_ref().err()?)));
+    let (name, tasks) = (shorten(&answer.name, 100), pluralize(grades.len() as u64, "task", "tasks"));
+    let programs = match answer.programs(guide).iter().flatten().count() {
+        0 => String::new(),
+        count => format!(", not counting {}", pluralize(count as u64, "untested program", "untested programs")),
+    };
+    let failures: String = failures.take(ERRORS_MAX).collect();
+    format!("The answer from {name} solves {solved} of {tasks}{programs}.{failures}")
+}
+
+/// Gets a guide's text and opens it.
+pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored: bool) {
+    let platform = Rc::clone(&page.platform);
+    let from = Some(source.clone());
+    let on_loaded = move |text: Result<String, String>| {
+        platform.send(match text {
+            Ok(text) => Message::Command(Command::Guide(GuideCommand::Loaded { source: from, text, step, restored })),
+            Err(error) => Message::Command(Command::Guide(GuideCommand::LoadFailed(error))),
+        });
+    };
+    match &source {
+        GuideSource::Builtin(name) => fetch_text(page, &format!("guides/{name}.txt"), on_loaded),
+        GuideSource::File(path) => match require_same_origin(path) {
+            Ok(path) => fetch_text(page, path, on_loaded),
+            Err(error) => on_loaded(Err(error)),
+        },
+        GuideSource::Packed(packed) => {
+            on_loaded(link_packing::unpack(packed).ok_or_else(|| "the link is damaged or incomplete".into()))
+        }
+        GuideSource::Stored(_) => {
+            let text = page
+                .platform
+                .storage()
+                .load_saved(CUSTOM_GUIDE_STORAGE_KEY)
+                .into_iter()
+                .find(|text| GuideSource::from_text(text) == source);
+            on_loaded(
+                text.ok_or_else(|| "it was too long for this link; use Copy link in the guide, or its file".into()),
+            );
+        }
+    }
+}
+
+fn fetch_text(page: &Page, path: &str, on_loaded: impl FnOnce(Result<String, String>) + 'static) {
+    let missing = format!("the file “{}” is missing, or you are offline", truncate_for_error(path));
+    page.platform
+        .fetch(path, Box::new(move |bytes| on_loaded(bytes.ok_or(missing).and_then(|bytes| Ok(decode(&bytes)?.text)))));
+}
+
+/// Reads a guide, or an answer and the assignment in it.
+fn parse_guide_or_answer(source: Option<&GuideSource>, text: &str) -> Result<(Guide, Option<AnswerFile>), String> {
+    let answer = Submission::is_answer_file(text).then(|| AnswerFile::parse(text)).transpose();
+    let answer = answer.map_err(|e| format!("The answer cannot be opened. {e}"))?;
+    let markdown = answer.as_ref().map_or(text, |answer| &answer.handout);
+    // The build has rehearsed the built-in guides.
+    let guide =
+        if matches!(source, Some(GuideSource::Builtin(_))) { Guide::parse(markdown) } else { check_guide(markdown) };
+    // An author sees what students will, so that no link can give the solutions away.
+    let guide = guide.and_then(|guide| if guide.is_assignment { Guide::parse(&guide.handout) } else { Ok(guide) });
+    Ok((guide.map_err(|errors| format_errors(&errors))?, answer))
+}
+
+fn format_errors(errors: &[GuideError]) -> String {
+    let mut lines = vec!["The guide cannot be opened.".to_string()];
+    let line = |e: &GuideError| format!("Line {}: {}.", e.line, shorten(e.message.trim_end_matches('.'), 300));
+    lines.extend(errors.iter().take(ERRORS_MAX).map(line));
+    if errors.len() > ERRORS_MAX {
+        lines.push(format!("There are {} errors in all.", errors.len()));
+    }
+    lines.join("\n")
+}
+
+fn load_python_then_retry(page: &mut Page, command: GuideCommand) {
+    let on_done = page.callback(move |succeeded: bool| {
+        let failure = || GuideCommand::LoadFailed("the Python interpreter could not be downloaded".into());
+        Message::Command(Command::Guide(if succeeded { command } else { failure() }))
+    });
+    page.platform.load_python(on_done);
+}
+
+/// Opens a text. One with errors leaves the page as it is.
+pub(super) fn open_guide_text(
+    page: &mut Page,
+    source: Option<GuideSource>,
+    text: &str,
+    step: usize,
+    restored: bool,
+) -> Result<(), String> {
+    // Parsing would block the page until the interpreter has arrived.
+    if text.contains("```program") && !page.platform.is_python_loaded() {
+        load_python_then_retry(page, GuideCommand::Loaded { source, text: text.into(), step, restored });
+        return Ok(());
+    }
+    page.guide.is_loading = false;
+    let (guide, answer) = match parse_guide_or_answer(source.as_ref(), text) {
+        Ok(parsed) => parsed,
+        Err(errors) => {
+            page.notices.error(errors);
+            page.notices.expire_in(ERROR_NOTICE_MS);
+            return Ok(());
+        }
+    };
+    let public_text = if answer.is_some() { text } else { &guide.handout };
+    let source =
+        source.filter(|s| !matches!(s, GuideSource::Packed(_))).unwrap_or_else(|| GuideSource::from_text(public_text));
+    let may_store = !page.mode.is_embedded();
+    if may_store && matches!(source, GuideSource::Stored(_)) {
+        page.platform.storage().save(CUSTOM_GUIDE_STORAGE_KEY, public_text);
+    }
+    let stored = page.platform.storage().read(StorageArea::Local, &GuideResults::storage_key(&source));
+    let earlier = || {
+        page.platform
+            .storage()
+            .read(StorageArea::Local, &GuideResults::storage_key_by_title(&guide)?)
+            .filter(|_| answer.is_none())
+    };
+    let mut results = GuideResults::parse(&guide, &stored.clone().or_else(earlier).unwrap_or_default());
+    // An answer opens as it was handed in. Only a reload keeps the changes made since.
+    let answer =
+        answer.filter(|_| !restored || stored.is_none()).map(|answer| (answer.verify_without_programs(&guide), answer));
+    let summary =
+        answer.as_ref().filter(|_| !restored).map(|(verdicts, answer)| grade_summary(&guide, answer, verdicts));
+    if let Some((verdicts, answer)) = answer {
+        results.adopt_submission(&guide, &answer, &verdicts);
+    }
+    let mut player = GuidePlayer::new(source, guide, results);
+    ensure_lab_open(page, player.lab_at_step(step))?;
+    if restored {
+        page.store.change(|s| player.resume_at_step(s, step))?;
+    }
+    page.guide.saved_results = may_store.then(|| player.results.clone());
+    page.guide.player = Some(SharedGuidePlayer(Rc::new(RefCell::new(player))));
+    show_step_panels(page);
+    if restored {
+        open_task_program(page);
+    } else {
+        enter_step(page, step)?;
+    }
+    if let Some(summary) = summary {
+        page.notices.info(summary);
+    }
+    Ok(())
+}
+
+pub(super) fn copy_guide_link(page: &mut Page) {
+    let link = with_player(page, |player, _| match &player.source {
+        GuideSource::File(path) => Ok(format!("{}#guide={}", page.platform.base_url(), percent_encode(path))),
+        _ if let Some(leak) = &player.guide.leak => Err(format!("line {}: {}", leak.line, leak.message)),
+        _ => link_packing::link_with_content(&page.platform.base_url(), &player.guide.handout),
+    });
+    copy_or_save_link(page, link);
+}
+
+pub(super) fn copy_answer_link(page: &mut Page) {
+    copy_or_save_link(
+        page,
+        name_and_answer(page).map(|(_, json)| link_packing::link_with_content(&page.platform.base_url(), &json)),
+    );
+}
+
+pub(super) fn save_answer(page: &Page) {
+    if let Some((name, json)) = name_and_answer(page) {
+        let name = name.trim().replace(|c: char| !c.is_alphanumeric(), "-");
+        page.platform.download_text(&json, &format!("{name}.answer.json"), "application/json");
+    }
+}
+
+/// The student's name and the text of the answer file.
+fn name_and_answer(page: &Page) -> Option<(String, String)> {
+    with_player(page, |player, _| {
+        Some((player.results.submission.as_ref()?.name.clone(), player.results.answer_json()?))
+    })?
+}
+
+/// Copies a link, or saves it as a file if the browser denies access to the clipboard.
+fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
+    let link = match link {
+        Some(Ok(link)) => link,
+        Some(Err(error)) => return page.notices.error(format!("Nothing was copied: {error}.")),
+        None => return,
+    };
+    let platform = Rc::clone(&page.platform);
+    page.platform.copy_to_clipboard(
+        &link.clone(),
+        Box::new(move |succeeded| {
+            let text = if !succeeded {
+                platform.download_text(&link, "link.txt", "text/plain");
+                "The clipboard is not available, so the link was saved as link.txt."
+            } else if link.len() > WRITTEN_CHARS_MAX {
+                "Copied the link. It is so long that some programs may cut it off, so a file is safer."
+            } else {
+                "Copied the link to the clipboard."
+            };
+            platform.send(Message::Notice { text: text.into(), is_error: false });
+        }),
+    );
+}

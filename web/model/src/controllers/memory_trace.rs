@@ -1,0 +1,158 @@
+//! Reads, simulates and exports memory traces.
+
+use crate::Store;
+use crate::command::Command;
+use crate::controllers::log_viewer;
+use crate::memory_trace::{
+    CHUNK_BYTES, FileChunk, FileId, MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, MemoryTraceStore, NextRead,
+};
+use crate::page::{Message, Page, RestoredFile};
+use crate::platform::Guard;
+use crate::screen::Tool;
+use lightcone_core::labs::LABS;
+use lightcone_core::protocol::Lab;
+
+pub const MEMORY_TRACE_STORAGE_KEY: &str = "lightcone.trace";
+
+/// Working time between renders.
+const SLICE_MS: f64 = 8.0;
+
+/// The open memory trace.
+pub struct MemoryTraceViewer {
+    state: MemoryTraceStore,
+    slice_timer: Option<Guard>,
+}
+
+impl MemoryTraceViewer {
+    pub fn new() -> MemoryTraceViewer {
+        MemoryTraceViewer { state: Store::new(MemoryTraceState::default(), |_| {}), slice_timer: None }
+    }
+
+    pub fn model(&self) -> MemoryTraceModel {
+        self.state.model()
+    }
+}
+
+pub fn handle(page: &mut Page, command: MemoryTraceCommand) {
+    match command {
+        MemoryTraceCommand::Open(files) => {
+            let Some(&first) = files.first() else { return };
+            show_panel(page);
+            let read_id = if files.len() == 1 {
+                let (name, size) = page.platform.file_name_and_size(first);
+                page.memory_trace.state.change(|viewer| viewer.open(name, size))
+            } else {
+                let describe = |file: FileId| {
+                    let (name, size) = page.platform.file_name_and_size(file);
+                    (file, name, size)
+                };
+                let files = files.into_iter().map(describe).collect();
+                page.memory_trace.state.change(|viewer| viewer.open_per_processor(files))
+            };
+            page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, None);
+            read_chunk(page, first, read_id, 0.0);
+        }
+        MemoryTraceCommand::Chunk(FileChunk { file, read_id, offset, bytes }) => {
+            let next_read = page.memory_trace.state.change(|viewer| viewer.consume_chunk(read_id, bytes.as_deref()));
+            if next_read == NextRead::SameFile {
+                let bytes_read = bytes.map_or(0, |bytes| bytes.len());
+                read_chunk(page, file, read_id, offset + bytes_read as f64);
+            } else {
+                page.platform.release_file(file);
+            }
+            if let NextRead::NextFile(next) = next_read {
+                read_chunk(page, next, read_id, 0.0);
+            }
+        }
+        MemoryTraceCommand::RunSlice => {}
+        MemoryTraceCommand::Simulate => return open_as_scenario(page),
+        MemoryTraceCommand::CopyCounters => return copy_counters(page),
+        MemoryTraceCommand::Save => {
+            return page.platform.download_text(
+                &page.memory_trace.state.read().accesses.text(),
+                "memory-trace.txt",
+                "text/plain",
+            );
+        }
+        MemoryTraceCommand::SaveTable => {
+            return page.platform.download_text(
+                &page.memory_trace.state.read().table_csv(),
+                "memory-trace.csv",
+                "text/csv",
+            );
+        }
+        other => page.memory_trace.state.change(|viewer| viewer.handle(&other)),
+    }
+    continue_analysis(page);
+}
+
+/// Reopens the trace that was stored before a reload.
+pub fn restore(page: &mut Page, saved: Option<String>) {
+    if let Some(RestoredFile { name, settings, text }) = page.parse_saved_file(saved) {
+        page.memory_trace.state.change(|viewer| viewer.restore(name, &settings, &text));
+        continue_analysis(page);
+    }
+}
+
+/// Stores the trace for a reload, works for one slice and schedules the next.
+fn continue_analysis(page: &mut Page) {
+    let saved = page.memory_trace.state.read().take_unsaved();
+    if saved.is_some() {
+        page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, saved);
+    }
+    let deadline_ms = page.platform.now_ms() + SLICE_MS;
+    if page.memory_trace.state.change(|viewer| viewer.simulate_slice(|| page.platform.now_ms() >= deadline_ms)) {
+        let next_slice = Command::MemoryTrace(MemoryTraceCommand::RunSlice);
+        page.memory_trace.slice_timer = Some(page.platform.set_timeout(0, Message::Command(next_slice)));
+    }
+}
+
+/// Opens the beginning of the trace as a scenario.
+fn open_as_scenario(page: &mut Page) {
+    let Some(to_scenario) = page.store.read().lab().capabilities().memory_trace else { return };
+    let scenario = {
+        let viewer = page.memory_trace.state.read();
+        to_scenario(&viewer.accesses, viewer.cache_config)
+    };
+    match scenario {
+        Ok(text) => {
+            page.open_scenario_json(&text);
+            page.open_tool(None);
+        }
+        Err(error) => page.notices.error(format!("This trace cannot be simulated: {error}.")),
+    }
+}
+
+fn copy_counters(page: &Page) {
+    let on_done = page.callback(move |succeeded: bool| {
+        let text = if succeeded {
+            "Copied the counters to the clipboard."
+        } else {
+            "The browser blocked access to the clipboard."
+        };
+        Message::Notice { text: text.into(), is_error: !succeeded }
+    });
+    page.platform.copy_to_clipboard(&page.memory_trace.state.read().counters_json(), on_done);
+}
+
+/// Shows the panel, switching to a lab that has it if necessary.
+fn show_panel(page: &mut Page) {
+    log_viewer::close(page);
+    let supports_traces = |lab: &&'static dyn Lab| lab.capabilities().memory_trace.is_some();
+    if !supports_traces(&page.store.read().lab())
+        && let Some(lab) = LABS.iter().copied().find(supports_traces)
+    {
+        let spec = lab.spec();
+        page.open_builtin(spec, spec.scenarios[0].id);
+    }
+    page.open_tool(Some(Tool::MemoryTrace));
+}
+
+/// Reads the next chunk of a file.
+fn read_chunk(page: &Page, file: FileId, read_id: u32, offset: f64) {
+    let on_done = page.callback(move |bytes| {
+        let chunk = FileChunk { file, read_id, offset, bytes };
+        Message::Command(Command::MemoryTrace(MemoryTraceCommand::Chunk(chunk)))
+    });
+    page.platform.read_chunk(file, offset, offset + CHUNK_BYTES, on_done);
+}

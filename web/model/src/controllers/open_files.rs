@@ -1,0 +1,128 @@
+//! Files that are picked or dropped, and pasted text: decodes them and opens each as what it is.
+
+mod maelstrom;
+
+pub use maelstrom::open_test;
+
+use crate::command::Command;
+use crate::guide::GuideCommand;
+use crate::history_check::HistoryCommand;
+use crate::log_viewer::{self, is_log, may_be_log, to_sentence};
+use crate::memory_trace::{self, FileId, SNIFF_BYTES, looks_like_trace};
+use crate::page::{Message, Page};
+use crate::platform::{DecodedFiles, Platform, callback};
+use crate::program::ProgramCommand;
+use lightcone_core::consistency::is_history;
+use lightcone_core::file_kind::{FileKind, is_scenario};
+use lightcone_core::labs::program::PYTHON;
+use lightcone_core::scenario::FORMAT;
+use lightcone_guides::looks_like_guide;
+use lightcone_guides::submission::Submission;
+use std::rc::Rc;
+
+/// Opens a pasted guide, log, history or scenario. Other text was probably meant for another page, so it causes no error.
+pub fn message_for_paste(text: String) -> Option<Message> {
+    let is_known = text.trim_start().starts_with(['{', '<'])
+        || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|is| is(&text));
+    is_known.then(|| open_command_for_text("pasted.log".into(), text).map_or_else(refusal, Message::Command))
+}
+
+/// The command that opens a text as a program, a guide, an answer, a history, a log or a scenario.
+///
+/// # Errors
+/// If it is none of these, says what it seems to be.
+fn open_command_for_text(name: String, text: String) -> Result<Command, String> {
+    let has_extension =
+        |wanted| name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted));
+    // A Markdown file may also be a scenario in a fenced block.
+    let is_guide =
+        looks_like_guide(&text) || (has_extension("md") && (text.starts_with("---") || !text.contains(FORMAT)));
+    if has_extension(PYTHON.extension) {
+        return Ok(Command::Program(ProgramCommand::Open(text)));
+    }
+    if is_guide || Submission::is_answer_file(&text) {
+        return Ok(Command::Guide(GuideCommand::Loaded { source: None, text, step: 0, restored: false }));
+    }
+    Ok(match FileKind::detect(&text) {
+        Some(FileKind::History) => Command::History(HistoryCommand::Open(name, text)),
+        Some(FileKind::Scenario | FileKind::Svg) => Command::OpenText(text),
+        Some(kind) if kind != FileKind::Spans => return Err(to_sentence(&kind.explain())),
+        _ if may_be_log(&text) || is_log(&text) => Command::Log(log_viewer::LogCommand::Open(vec![(name, text)])),
+        _ => Command::OpenText(text),
+    })
+}
+
+fn refusal(sentence: String) -> Message {
+    Message::Notice { text: format!("The file cannot be opened. {sentence}"), is_error: true }
+}
+
+/// Opens one file as whatever it contains, or several as one log.
+fn open_text_files(platform: &Rc<dyn Platform>, files: Vec<FileId>) {
+    read_and_open(platform, files, |texts, _| match <[_; 1]>::try_from(texts) {
+        Ok([(name, text)]) => open_command_for_text(name, text),
+        Err(texts) => Ok(Command::Log(log_viewer::LogCommand::Open(texts))),
+    });
+}
+
+/// Reads files and sends the command for their names and texts. `to_command` may add warnings.
+fn read_and_open(
+    platform: &Rc<dyn Platform>,
+    files: Vec<FileId>,
+    to_command: impl FnOnce(Vec<(String, String)>, &mut Vec<String>) -> Result<Command, String> + 'static,
+) {
+    let to_message = move |files: DecodedFiles| {
+        let files = match files {
+            Ok(files) => files,
+            Err(error) => return refusal(format!("{error}.")),
+        };
+        let (mut texts, mut warnings) = (Vec::new(), Vec::new());
+        for (name, decoded) in files {
+            warnings.extend(decoded.notes.iter().map(|note| format!("{name}: {note}.")));
+            texts.push((name, decoded.text));
+        }
+        let command = to_command(texts, &mut warnings);
+        let with_warnings = |command| Message::Command(Command::WithWarnings(Box::new(command), warnings));
+        command.map_or_else(refusal, with_warnings)
+    };
+    platform.read_texts(files, callback(platform, to_message));
+}
+
+/// Opens files. If the first one starts like a memory trace, they are the traces of one machine.
+pub fn open(page: &mut Page, files: Vec<FileId>) {
+    let Some(&first) = files.first() else { return };
+    let platform = Rc::clone(&page.platform);
+    if maelstrom::open_if_test(&platform, &files) {
+        return;
+    }
+    page.platform.read_chunk(
+        first,
+        0.0,
+        SNIFF_BYTES,
+        Box::new(move |head| {
+            if head.is_some_and(|head| looks_like_trace(&head)) {
+                platform.send(Message::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
+            } else {
+                open_text_files(&platform, files);
+            }
+        }),
+    );
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn traces_open_as_logs_and_other_formats_are_named() {
+        let open = |text: &str| open_command_for_text("file.json".into(), text.into());
+        for text in [
+            r#"[{"traceId":"1","id":"2","localEndpoint":{"serviceName":"shop"}}]"#,
+            r#"{"data":[{"spans":[{"traceID":"1","spanID":"2","operationName":"a"}]}]}"#,
+            r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"1","spanId":"2"}]}]}]}"#,
+        ] {
+            assert!(matches!(open(text), Ok(Command::Log(_))) && !looks_like_trace(text.as_bytes()), "{text}");
+        }
+        assert!(matches!(open("0 :invoke :read nil\n0 :ok :read 1\n"), Ok(Command::History(_))));
+        assert!(open(r#"{"traceEvents":[]}"#).is_err_and(|sentence| sentence.contains("Chrome trace")));
+    }
+}

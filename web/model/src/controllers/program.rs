@@ -1,0 +1,255 @@
+//! Opens and edits programs.
+
+mod testing;
+
+pub use testing::TestRun;
+pub(crate) use testing::on_tests_message;
+
+use crate::command::Command;
+use crate::command::SessionCommand;
+use crate::page::{Message, Page, PageMode};
+use crate::platform::Worker;
+use crate::program::{ProgramCommand, ProgramDrafts};
+use crate::screen::Sheet;
+use crate::session::Session;
+use crate::storage::StorageArea;
+use lightcone_core::base::format::with_thousands;
+use lightcone_core::engine::Run;
+use lightcone_core::labs::program::{PYTHON, examples, guide};
+use lightcone_core::protocol::{Interruption, InterruptionKind, Lab};
+use lightcone_core::spec::ProgramError;
+use lightcone_python_rpc::StopReason;
+use std::rc::Rc;
+
+const DRAFTS_STORAGE_KEY: &str = "lightcone.programs";
+/// The text in this tab's editor while it does not load. The URL has the last version that did.
+const REJECTED_EDIT_STORAGE_KEY: &str = "lightcone.editor";
+
+fn load_drafts(page: &Page) -> ProgramDrafts {
+    ProgramDrafts::parse(&page.platform.storage().read(StorageArea::Local, DRAFTS_STORAGE_KEY).unwrap_or_default())
+}
+
+/// A text in the editor that does not load.
+#[derive(PartialEq)]
+pub struct RejectedEdit {
+    /// The last version that did.
+    pub running_source: &'static str,
+    pub text: String,
+    pub error: ProgramError,
+    /// Set if its module was stopped before it could succeed or fail.
+    pub stop: Option<StopReason>,
+}
+
+/// The editor and the gallery.
+#[derive(Default)]
+pub struct ProgramState {
+    rejected_edit: Option<Rc<RejectedEdit>>,
+    /// The user's own programs, while the gallery is open.
+    pub gallery: Option<Rc<Vec<String>>>,
+    pub tests: Option<Rc<TestRun>>,
+    /// Dropping it stops the tests.
+    tests_worker: Option<Box<dyn Worker>>,
+}
+
+impl ProgramState {
+    /// The command that closes the gallery, if it is open.
+    pub fn close_command(&self) -> Option<Command> {
+        self.gallery.as_ref().map(|_| Command::Program(ProgramCommand::Gallery { open: false }))
+    }
+}
+
+pub fn handle(page: &mut Page, command: ProgramCommand) {
+    match command {
+        ProgramCommand::Gallery { open } => page.program.gallery = open.then(|| Rc::new(load_drafts(page).0)),
+        _ if !page.platform.is_python_loaded() => load_python_then_retry(page, command),
+        ProgramCommand::Open(text) => open_program(page, text),
+        ProgramCommand::OpenLatest => {
+            let latest = load_drafts(page).0.into_iter().next();
+            open_program(page, latest.unwrap_or_else(|| examples::ALL[0].source.into()));
+        }
+        ProgramCommand::Edit(text) => edit_program(page, text),
+        ProgramCommand::Resume => resume_program(page),
+        ProgramCommand::RunUnfinished => {
+            page.platform.allow_unfinished_program();
+            page.notices.dismiss();
+            resume_program(page);
+        }
+        ProgramCommand::Test | ProgramCommand::GoToLine(_) if let Some(rejected) = current_rejected_edit(page) => {
+            let message = match rejected.stop {
+                Some(stop) if !stop.is_final() => "The program has not been loaded yet.".into(),
+                _ => format!("Fix the error on line {} first.", rejected.error.line),
+            };
+            page.notices.error(message);
+        }
+        ProgramCommand::Test => testing::start(page),
+        ProgramCommand::CloseTests => close_tests(page),
+        ProgramCommand::OpenFailure(index) => testing::open_failure(page, index),
+        ProgramCommand::GoToLine(line) => {
+            page.notices.dismiss();
+            if !page.store.change(|s| s.go_to_line(line)) {
+                let limit = with_thousands(Run::DEBUGGER_RECORDS_MAX.into());
+                let is_long = page.store.read().run().trace().len() > Run::DEBUGGER_RECORDS_MAX;
+                let scope = if is_long { format!("the next or the first {limit} events") } else { "this run".into() };
+                page.notices.info(format!("No handler runs line {line} in {scope}."));
+            }
+        }
+        ProgramCommand::SelectLine(_) if current_rejected_edit(page).is_some() => {}
+        ProgramCommand::SelectLine(line) => page.store.change(|s| s.select_source_line(line)),
+        ProgramCommand::SetProcesses(json) => {
+            let Some(program) = page.store.read().program() else { return };
+            match (PYTHON.load_with_tests)(program.source, Some(&json), program.tests) {
+                Ok(lab) => rebuild_with_program(page, lab),
+                Err(error) => page.notices.error(error.message),
+            }
+        }
+    }
+}
+
+/// Closes the gallery. A rejected edit and test results are forgotten unless the run to open has the same program.
+pub fn before_opening(page: &mut Page, lab: &'static dyn Lab) {
+    page.program.gallery = None;
+    if lab != page.store.read().lab() {
+        set_rejected_edit(page, None);
+        close_tests(page);
+    }
+}
+
+fn close_tests(page: &mut Page) {
+    (page.program.tests, page.program.tests_worker) = (None, None);
+}
+
+fn resume_program(page: &mut Page) {
+    if page.url.awaits_program {
+        page.reopen_url();
+    } else if let Some(rejected) = current_rejected_edit(page).filter(|rejected| rejected.stop.is_some()) {
+        apply_program_source(page, rejected.text.clone());
+    }
+    page.store.change(Session::resume_interrupted);
+    announce_interruption(page);
+}
+
+/// Says why the run has stopped, if there is no editor to say it.
+fn announce_interruption(page: &mut Page) {
+    let interruption = page.store.read().run().interruption().filter(|_| !shows_editor(page)).cloned();
+    let Some(Interruption { kind, message, .. }) = interruption else { return };
+    if kind >= InterruptionKind::NotStarted {
+        page.notices.error(message + ".");
+    }
+    if kind == InterruptionKind::NotStarted {
+        page.notices.add_button(("Run program", Command::Program(ProgramCommand::RunUnfinished)));
+    }
+}
+
+/// If a link could not be opened because its program was stopped while loading, keeps the link and shows the code.
+/// Returns whether the editor says what has happened.
+pub fn show_interrupted_link_program(page: &mut Page) -> bool {
+    let Some(stopped) = page.platform.take_stopped_load() else { return false };
+    apply_program_source(page, stopped.source);
+    page.screen.sheet = Sheet::Code;
+    page.url.awaits_program = true;
+    shows_editor(page)
+}
+
+fn load_python_then_retry(page: &mut Page, command: ProgramCommand) {
+    let on_done = page.callback(move |succeeded: bool| {
+        let text = "The Python interpreter could not be downloaded. Check your connection and try again.".into();
+        if succeeded { Message::Command(Command::Program(command)) } else { Message::Notice { text, is_error: true } }
+    });
+    page.platform.load_python(on_done);
+}
+
+/// A program with an error is opened as an edit of the smallest program.
+fn open_program(page: &mut Page, text: String) {
+    match (PYTHON.load)(&text, None).or_else(|_| (PYTHON.load)(examples::STARTER_PROGRAM, None)) {
+        Ok(lab) => {
+            page.open_scenario_json(&lab.spec().scenarios[0].json());
+            if guide::step_of(&text).is_some() {
+                // A step is judged at the end of its run.
+                page.store.change(|s| s.handle(SessionCommand::SeekEdge { end: true }));
+            }
+            apply_program_source(page, text);
+            page.screen.sheet = Sheet::Code;
+        }
+        Err(error) => page.notices.error(format!("The program cannot be opened: {}.", error.message)),
+    }
+}
+
+fn edit_program(page: &mut Page, text: String) {
+    let Some(program) = page.store.read().program() else { return };
+    page.url.awaits_program = false;
+    if !page.mode.is_embedded() && examples::ALL.iter().all(|example| example.source != text) {
+        let mut drafts = load_drafts(page);
+        drafts.record_edit(current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text), &text);
+        page.platform.storage().write(StorageArea::Local, DRAFTS_STORAGE_KEY, &drafts.to_json());
+    }
+    apply_program_source(page, text);
+}
+
+/// Runs the text in place of the current program, or keeps it in the editor with its error.
+pub fn apply_program_source(page: &mut Page, text: String) {
+    let Some(program) = page.store.read().program() else { return };
+    page.platform.take_stopped_load();
+    let mut loaded = (PYTHON.load_with_tests)(&text, program.processes, program.tests);
+    let mut stopped = page.platform.take_stopped_load();
+    // The chosen processes may name a class that no longer exists.
+    if loaded.is_err() && program.processes.is_some() && stopped.is_none() {
+        loaded = (PYTHON.load_with_tests)(&text, None, program.tests);
+        stopped = page.platform.take_stopped_load();
+    }
+    match loaded {
+        Ok(lab) => {
+            set_rejected_edit(page, None);
+            rebuild_with_program(page, lab);
+        }
+        Err(error) => {
+            let stop = stopped.map(|stopped| stopped.reason);
+            set_rejected_edit(page, Some(RejectedEdit { running_source: program.source, text, error, stop }));
+        }
+    }
+}
+
+fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
+    if !page.mode.is_embedded() {
+        page.platform.storage().replace(
+            StorageArea::Session,
+            REJECTED_EDIT_STORAGE_KEY,
+            rejected.as_ref().map(|rejected| rejected.text.as_str()),
+        );
+    }
+    page.program.rejected_edit = rejected.map(Rc::new);
+}
+
+pub fn current_rejected_edit(page: &Page) -> Option<&Rc<RejectedEdit>> {
+    let running = page.store.read().program()?.source;
+    page.program.rejected_edit.as_ref().filter(|rejected| rejected.running_source == running)
+}
+
+fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
+    if lab != page.store.read().lab() {
+        let next = page.store.read().with_program(lab);
+        page.notices.dismiss();
+        page.replace_session(next, "edit the program".into());
+    }
+}
+
+/// After a reload, restores a text that did not load. On a phone, shows that a link contains a program.
+pub fn restore_editor(page: &mut Page) {
+    announce_interruption(page);
+    if !shows_editor(page) || page.mode.is_embedded() || page.url.awaits_program {
+        return;
+    }
+    if !page.platform.is_reload_or_history_navigation() {
+        page.screen.sheet = Sheet::Code;
+    } else if let Some(text) = page.platform.storage().read(StorageArea::Session, REJECTED_EDIT_STORAGE_KEY) {
+        apply_program_source(page, text);
+    }
+}
+
+pub fn shows_editor(page: &Page) -> bool {
+    let mode_has_editor = match &page.mode {
+        PageMode::Normal => true,
+        PageMode::Presentation => false,
+        PageMode::Embed(parts) => parts.contains(&"code"),
+    };
+    mode_has_editor && page.store.read().program().is_some()
+}

@@ -1,0 +1,375 @@
+//! Export options and commands, and the picture or records that they select from a session.
+
+mod records;
+#[cfg(test)]
+mod tests;
+
+pub use records::RecordSelection;
+
+use crate::session::Session;
+use crate::share_link;
+use lightcone_core::diagram::scene::Scene;
+use lightcone_core::diagram::theme::Theme;
+use lightcone_core::diagram::{
+    DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation, RecordFilter, axis_range,
+    figure_view, fit_figure, lay_out, svg, visible_records,
+};
+use lightcone_core::engine::Run;
+use lightcone_core::export::picture::{caption_words, lay_out_with_caption, tex, typst};
+use lightcone_core::export::{ExportFormat, ExportSource};
+use lightcone_core::labs;
+use lightcone_core::trace::RecordId;
+
+/// Formats of the one-click exports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QuickExport {
+    Scenario,
+    /// The charts' data as CSV.
+    Metrics,
+    /// The lab's table as CSV.
+    Table,
+}
+
+/// The part of the run to export.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExportRange {
+    /// The visible part.
+    Visible,
+    /// The scenario's steps and its violation, with as much context as fits.
+    Highlights,
+    /// The same, between edges that the user has moved.
+    TrimmedHighlights,
+    /// Everything simulated so far.
+    WholeRun,
+    /// A time range, inclusive.
+    TimeRange,
+    /// The causal past of the chosen events, themselves included.
+    CausalPast,
+}
+
+/// The export options.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ExportOptions {
+    pub format: ExportFormat,
+    pub range: ExportRange,
+    /// The range for [`ExportRange::TimeRange`] and [`ExportRange::TrimmedHighlights`].
+    pub range_us: (u64, u64),
+    /// `None` uses the size on screen.
+    pub size: Option<FigurePreset>,
+    pub theme: Theme,
+    /// PNG pixels per picture unit, from 1 to 4.
+    pub scale: u8,
+    /// Adds the legend, title, seed and steps below the picture.
+    pub caption: bool,
+    /// Adds the run's link to the caption.
+    pub link: bool,
+    /// Animates an SVG.
+    pub animated: bool,
+}
+
+impl ExportOptions {
+    /// The default options.
+    pub fn new(theme: Theme) -> ExportOptions {
+        ExportOptions {
+            format: ExportFormat::Svg,
+            range: ExportRange::Visible,
+            range_us: (0, 0),
+            size: None,
+            theme,
+            scale: 2,
+            caption: false,
+            link: false,
+            animated: false,
+        }
+    }
+
+    /// The figure of the steps, ready for a report.
+    pub fn figure() -> ExportOptions {
+        ExportOptions {
+            format: ExportFormat::Png,
+            range: ExportRange::Highlights,
+            size: Some(FigurePreset::Page),
+            scale: 4,
+            caption: true,
+            ..ExportOptions::new(Theme::Light)
+        }
+    }
+
+    /// PNG pixels per unit of a picture. A slide has at least the resolution of a projector.
+    pub fn png_scale(&self, scene: &Scene) -> f64 {
+        let base = if self.size == Some(FigurePreset::Slide) { SLIDE_WIDTH_PX / f64::from(scene.width) } else { 1.0 };
+        base * f64::from(self.scale)
+    }
+
+    pub fn is_highlights(&self) -> bool {
+        matches!(self.range, ExportRange::Highlights | ExportRange::TrimmedHighlights)
+    }
+
+    /// Whether [`Self::range_us`] applies.
+    pub fn has_time_range(&self) -> bool {
+        matches!(self.range, ExportRange::TimeRange | ExportRange::TrimmedHighlights)
+    }
+
+    pub fn is_range_reversed(&self) -> bool {
+        self.has_time_range() && self.range_us.0 >= self.range_us.1
+    }
+
+    /// The options after the user has moved an edge.
+    pub fn with_time_range(self, range_us: (u64, u64)) -> ExportOptions {
+        ExportOptions {
+            range: if self.is_highlights() { ExportRange::TrimmedHighlights } else { ExportRange::TimeRange },
+            range_us,
+            ..self
+        }
+    }
+
+    pub fn is_picture(&self) -> bool {
+        self.format.source() == ExportSource::Scene
+    }
+
+    pub fn is_text(&self) -> bool {
+        !matches!(self.format, ExportFormat::Png | ExportFormat::Pdf)
+    }
+}
+
+/// The kind of embed code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EmbedKind {
+    Iframe,
+    /// The custom element of `lightcone-run.js`, with its script tag.
+    CustomElement,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum ExportCommand {
+    Open,
+    Close,
+    Save(ExportOptions),
+    CopyPicture(ExportOptions),
+    CopyText(ExportOptions),
+    /// Copies embed code.
+    CopyEmbedCode(EmbedKind),
+}
+
+/// Four lines at column width.
+pub const CAPTION_LINK_CHARS: usize = 240;
+/// Length of an animation's loop.
+const ANIMATION_SECONDS: f32 = 10.0;
+/// Margin at each end of a screen-sized picture, as a fraction of the range.
+const MARGIN_FRACTION: f64 = 0.02;
+
+/// The width of a slide at the lowest resolution.
+const SLIDE_WIDTH_PX: f64 = 1_920.0;
+
+pub struct ExportPicture {
+    pub scene: Scene,
+    /// The times at its edges.
+    pub range_us: (u64, u64),
+    source: ExportedRun,
+}
+
+/// The run and index to export, where they differ from the session's.
+pub struct ExportedRun {
+    run: Option<Run>,
+    index: Option<DiagramIndex>,
+}
+
+impl ExportedRun {
+    pub fn new(s: &Session, range: ExportRange) -> ExportedRun {
+        let run = match range {
+            ExportRange::Visible => None,
+            // These must not depend on how far the user has played.
+            ExportRange::Highlights | ExportRange::TrimmedHighlights | ExportRange::TimeRange => {
+                let mut run = s.completed_run();
+                // The figure has the same steps as the screen, even if they are automatic.
+                run.set_steps(s.steps_to_store());
+                Some(run)
+            }
+            ExportRange::WholeRun | ExportRange::CausalPast => s.is_in_the_past().then(|| s.run_at_latest_record()),
+        };
+        let exported_run = run.as_ref().unwrap_or(s.run());
+        let index = if range == ExportRange::CausalPast {
+            Some(DiagramIndex::filtered(exported_run, RecordFilter::past_of(exported_run, &selected_events(s))))
+        } else {
+            (exported_run.trace().len() > s.run().trace().len()).then(|| DiagramIndex::of(exported_run))
+        };
+        ExportedRun { run, index }
+    }
+
+    pub fn run_and_index<'a>(&'a self, s: &'a Session) -> (&'a Run, &'a DiagramIndex) {
+        (self.run.as_ref().unwrap_or(s.run()), self.index.as_ref().unwrap_or(s.index()))
+    }
+}
+
+/// Lays out a picture. `screen_size` is the diagram's size on screen in pixels; `link` is for the caption.
+pub fn lay_out_picture(
+    s: &Session,
+    options: &ExportOptions,
+    screen_size: (f32, f32),
+    link: Option<&str>,
+) -> ExportPicture {
+    let source = ExportedRun::new(s, options.range);
+    let (run, index) = source.run_and_index(s);
+    let view = match (options.size, options.range) {
+        (None, ExportRange::Visible) => visible_view(s, screen_size),
+        _ => fitted_view(s, run, index, options, screen_size),
+    };
+    let time = |units: f64| {
+        let scaled = view.scale.as_ref().map(|scale| scale.time_at(scale.px(units)));
+        scaled.unwrap_or_else(|| index.us_at(view.axis, run.trace(), units)).clamp(0.0, s.end_us()) as u64
+    };
+    let range_us = if options.has_time_range() { options.range_us } else { (time(view.from), time(view.to)) };
+    let scene = if options.caption {
+        lay_out_with_caption(run, index, view, &run.frame(), &caption_words(run, link.filter(|_| options.link)))
+    } else {
+        lay_out(run, index, &view, &run.frame())
+    };
+    ExportPicture { scene, range_us, source }
+}
+
+impl ExportPicture {
+    /// `None` for binary formats.
+    pub fn to_text(&self, s: &Session, options: &ExportOptions) -> Option<String> {
+        let (scene, theme, title) = (&self.scene, options.theme, s.title());
+        match options.format {
+            ExportFormat::Svg => {
+                let (run, index) = self.source.run_and_index(s);
+                Some(match options.animated {
+                    true => svg::write_animated(scene, run, index, theme, &title, ANIMATION_SECONDS),
+                    false => svg::write(scene, run, index, theme, &title, &s.scenario().to_json()),
+                })
+            }
+            ExportFormat::Tex => Some(tex::write(scene, theme, &title)),
+            ExportFormat::Typst => Some(typst::write(scene, theme, &title)),
+            _ => None,
+        }
+    }
+}
+
+/// Minimum fraction of the window that is exported, even early in a run.
+const WINDOW_FRACTION_MIN: f64 = 0.3;
+
+fn selected_events(s: &Session) -> Vec<RecordId> {
+    s.selected().into_iter().flatten().collect()
+}
+
+/// The range to show, in axis units; `None` if the included records determine it.
+fn exported_axis_range(s: &Session, run: &Run, index: &DiagramIndex, options: &ExportOptions) -> Option<(f64, f64)> {
+    let (from_us, to_us) = options.range_us;
+    match options.range {
+        ExportRange::Visible => Some(s.window()),
+        ExportRange::WholeRun => Some((0.0, s.end_units())),
+        ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
+            Some(axis_range(run, index, s.axis(), from_us, to_us))
+        }
+        ExportRange::CausalPast | ExportRange::Highlights => None,
+    }
+}
+
+/// A view that is fitted to the exported range, in a preset size or in the size on screen.
+fn fitted_view(
+    s: &Session,
+    run: &Run,
+    index: &DiagramIndex,
+    options: &ExportOptions,
+    screen_size: (f32, f32),
+) -> DiagramView {
+    let mut base =
+        DiagramView { now_us: None, seen_us: None, focus: None, ..s.unframed_view(screen_size.0, screen_size.1) };
+    if options.size.is_some() {
+        (base.chosen, base.ringed) = ([None; 2], Vec::new());
+    }
+    // The cut refers to the whole run on screen.
+    if options.size.is_some() || index.filter().is_some() {
+        (base.cut, base.orientation) = (None, Orientation::Right);
+    }
+    let size = options.size.map_or(FigureSize::FixedWidth, FigureSize::Preset);
+    let story = FigureRequest::story(size, exported_axis_range(s, run, index, options));
+    let request = FigureRequest { may_skip: options.is_highlights(), has_caption: options.caption, ..story };
+    let mut view = fit_figure(run, index, base, request);
+    view.excerpt.events.retain(|event| event.id < run.position());
+    view
+}
+
+/// The view on screen without the cursor, cropped at the cursor if nothing later is known.
+pub fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramView {
+    let mut view = s.diagram_view(width, height);
+    (view.now_us, view.footer) = (None, true);
+    view.focus = s.selected()[0].filter(|_| s.selected()[1].is_none());
+    let now = s.cursor_units();
+    // A fitted axis has no room to spare.
+    if !s.is_in_the_past() && view.scale.is_none() && (view.from..view.to).contains(&now) {
+        // Leave room for the mark at the cursor.
+        view.to = view
+            .to
+            .min(now + (view.to - view.from) * MARGIN_FRACTION)
+            .max(view.from + (view.to - view.from) * WINDOW_FRACTION_MIN);
+    }
+    view
+}
+
+/// The records for a text export.
+pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
+    let source = ExportedRun::new(s, options.range);
+    let (run, index) = source.run_and_index(s);
+    let (trace, nothing_hidden) = (run.trace(), Vec::new());
+    let (from_us, to_us) = options.range_us;
+    match options.range {
+        ExportRange::Visible => {
+            let bound = |units: f64| s.index().first_record_after(s.axis(), trace, units);
+            let (from, to) = s.window();
+            // Include records exactly on the edge.
+            let first = bound(from - 1.0);
+            let hidden = s.hidden_kinds().iter().map(|kind| (*kind).to_string()).collect();
+            RecordSelection { first, end: bound(to).max(first), hidden, past_of: Vec::new() }
+        }
+        ExportRange::Highlights => {
+            let view = figure_view(run, index, s.axis(), FigurePreset::Page, None);
+            let (first, end) = visible_records(trace, index, &view);
+            RecordSelection { first, end, hidden: nothing_hidden, past_of: Vec::new() }
+        }
+        ExportRange::WholeRun => {
+            RecordSelection { first: 0, end: trace.len(), hidden: nothing_hidden, past_of: Vec::new() }
+        }
+        ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
+            let first = trace.first_at(from_us);
+            RecordSelection {
+                first,
+                end: trace.count_until(to_us).max(first),
+                hidden: nothing_hidden,
+                past_of: Vec::new(),
+            }
+        }
+        ExportRange::CausalPast => {
+            RecordSelection { first: 0, end: trace.len(), hidden: nothing_hidden, past_of: selected_events(s) }
+        }
+    }
+}
+
+/// The text of a format that lists records.
+pub fn records_text(s: &Session, options: &ExportOptions) -> String {
+    let source = ExportedRun::new(s, options.range);
+    let (run, _) = source.run_and_index(s);
+    options.format.write_records(run, &select_records(s, options).ids(run)).unwrap_or_default()
+}
+
+/// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.
+pub fn short_link(s: &Session) -> String {
+    let (lab, mut current) = (s.lab().spec().id, s.scenario());
+    if let Some(builtin) = s.builtin().filter(|_| s.program().is_none())
+        && let Ok(original) = labs::parse(&builtin.json())
+    {
+        // Playing past the end does not count as a change.
+        current.until_us = original.until_us;
+        if current == original {
+            return format!("lab={lab}&scenario={}", builtin.id);
+        }
+    }
+    share_link::write_fragment(lab, &s.scenario().to_json_line(), &[])
+}
+
+/// The link for a caption, if it is short enough. `base_url` is the page's URL without the fragment.
+pub fn caption_link(s: &Session, base_url: &str) -> Option<String> {
+    let link = format!("{base_url}#{}", short_link(s));
+    (link.chars().count() <= CAPTION_LINK_CHARS).then_some(link)
+}

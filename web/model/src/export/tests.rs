@@ -1,0 +1,139 @@
+use super::*;
+use crate::session::default_scenario;
+use lightcone_core::diagram::theme::Theme;
+use lightcone_core::trace::RecordKind;
+
+const SCREEN_SIZE: (f32, f32) = (900.0, 300.0);
+
+fn finished_session() -> Session {
+    let mut s = Session::new(default_scenario());
+    s.pause();
+    let end_us = s.end_us();
+    s.seek_time(end_us);
+    s
+}
+
+fn default_options() -> ExportOptions {
+    ExportOptions::new(Theme::Print)
+}
+
+#[test]
+fn the_visible_range_exports_the_screen_without_the_cursor() {
+    let s = finished_session();
+    let exported = lay_out_picture(&s, &default_options(), SCREEN_SIZE, None);
+    let screen = lay_out(s.run(), s.index(), &s.diagram_view(SCREEN_SIZE.0, SCREEN_SIZE.1), s.frame());
+    let ids =
+        |scene: &Scene| scene.events.iter().filter(|event| !event.folded).map(|event| event.id).collect::<Vec<_>>();
+    let has_cursor =
+        |scene: &Scene| scene.items.iter().any(|item| item.ink == lightcone_core::diagram::theme::ColourRole::Accent);
+    assert_eq!((ids(&exported.scene), exported.scene.width), (ids(&screen), screen.width));
+    assert!(has_cursor(&screen) && !has_cursor(&exported.scene) && exported.scene.has_footer);
+}
+
+#[test]
+fn a_picture_of_the_past_has_every_message_where_the_screen_has_it() {
+    let mut s = finished_session();
+    let send = (0..s.run().trace().len()).find(|&id| s.run().trace().record(id).kind == RecordKind::Send).expect("one");
+    s.seek_time(s.run().trace().record(send).at_us as f64 + 5_000.0);
+    let screen = lay_out(s.run(), s.index(), &s.diagram_view(SCREEN_SIZE.0, SCREEN_SIZE.1), s.frame());
+    let exported = lay_out_picture(&s, &default_options(), SCREEN_SIZE, None);
+    assert!(screen.arrows.len() > 2 && screen.arrows.iter().any(|arrow| arrow.in_flight));
+    let along =
+        |scene: &Scene| scene.arrows.iter().map(|arrow| (arrow.message, arrow.from.0, arrow.to.0)).collect::<Vec<_>>();
+    assert_eq!(along(&exported.scene), along(&screen));
+    // The other ranges do not depend on the cursor.
+    let whole = ExportOptions { range: ExportRange::WholeRun, size: Some(FigurePreset::Page), ..default_options() };
+    let whole_scene = lay_out_picture(&s, &whole, SCREEN_SIZE, None).scene;
+    assert!(whole_scene.arrows.iter().all(|arrow| !arrow.in_flight));
+    s.seek_time(s.end_us());
+    assert_eq!(whole_scene, lay_out_picture(&s, &whole, SCREEN_SIZE, None).scene);
+}
+
+#[test]
+fn a_time_range_exports_only_its_own_events() {
+    let s = finished_session();
+    let range_us = (40_000, 90_000);
+    let exported_ids = |options: &ExportOptions| -> Vec<RecordId> {
+        let ids = select_records(&s, options).ids(s.run());
+        ids.into_iter().filter(|&id| s.run().trace().record(id).kind != RecordKind::Boot).collect()
+    };
+    let export_options = ExportOptions { range: ExportRange::TimeRange, range_us, ..default_options() };
+    let ids = exported_ids(&export_options);
+    assert!(!ids.is_empty() && ids.iter().all(|&id| (40_000..=90_000).contains(&s.run().trace().record(id).at_us)));
+    let all = exported_ids(&ExportOptions { range: ExportRange::WholeRun, ..default_options() });
+    assert!(all.len() > ids.len());
+    for size in [None, Some(FigurePreset::Column), Some(FigurePreset::Slide)] {
+        let exported = lay_out_picture(&s, &ExportOptions { size, ..export_options }, SCREEN_SIZE, None);
+        let drawn: Vec<RecordId> = exported.scene.events.iter().map(|e| e.id).collect();
+        assert!(ids.iter().filter(|id| drawn.contains(id)).count() > 3, "{drawn:?} {ids:?}");
+        assert!(drawn.len() < all.len());
+    }
+}
+
+#[test]
+fn the_causal_past_of_the_selection_is_the_same_in_a_picture_and_in_text() {
+    let mut s = finished_session();
+    let last = s.run().trace().len() - 1;
+    let receive = (0..last)
+        .rev()
+        .find(|&id| s.run().trace().record(id).kind == RecordKind::Receive)
+        .expect("the run has a receive event");
+    s.set_selection([Some(receive), None]);
+    let past = ExportOptions { range: ExportRange::CausalPast, ..default_options() };
+    let ids = select_records(&s, &past).ids(s.run());
+    assert!(ids.contains(&receive) && ids.len() < last as usize);
+    for size in [None, Some(FigurePreset::Page)] {
+        let exported = lay_out_picture(&s, &ExportOptions { size, ..past }, SCREEN_SIZE, None);
+        assert!(exported.scene.events.iter().all(|e| ids.contains(&e.id)));
+        assert!(exported.scene.events.iter().any(|e| e.id == receive));
+    }
+}
+
+#[test]
+fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
+    let s = finished_session();
+    let link = caption_link(&s, "https://example.org/lightcone/").expect("a built-in scenario has a short link");
+    assert!(link.ends_with(&format!("#lab={}&scenario={}", s.lab().spec().id, s.builtin_id().expect("built in"))));
+    let slide = ExportOptions { size: Some(FigurePreset::Slide), ..default_options() };
+    let plain = lay_out_picture(&s, &slide, SCREEN_SIZE, Some(&link)).scene;
+    let with = lay_out_picture(&s, &ExportOptions { caption: true, link: true, ..slide }, SCREEN_SIZE, Some(&link));
+    assert!((plain.height - with.scene.height).abs() < 0.01);
+    let text = with.to_text(&s, &slide).expect("an SVG is a text");
+    let without_spaces: String = text.split_whitespace().collect();
+    assert!(without_spaces.contains("Seed42.") || without_spaces.contains("Seed"), "{without_spaces}");
+    assert!(text.contains("example.org"));
+    let without = lay_out_picture(&s, &ExportOptions { caption: true, ..slide }, SCREEN_SIZE, Some(&link));
+    assert!(!without.to_text(&s, &slide).expect("a text").contains("example.org"));
+}
+
+#[test]
+fn highlights_do_not_depend_on_how_far_the_run_has_played() {
+    let (fresh, figure) = (Session::new(default_scenario()), ExportOptions::figure());
+    assert_eq!(
+        lay_out_picture(&fresh, &figure, SCREEN_SIZE, None).scene,
+        lay_out_picture(&finished_session(), &figure, SCREEN_SIZE, None).scene
+    );
+    let table = ExportOptions { format: ExportFormat::Csv, ..figure };
+    assert_eq!(records_text(&fresh, &table), records_text(&finished_session(), &table));
+}
+
+#[test]
+fn a_changed_run_is_linked_in_full() {
+    let mut s = finished_session();
+    assert!(!short_link(&s).contains("z="));
+    s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
+    let link = short_link(&s);
+    assert!(share_link::holds_run(&link) && link.contains("&z="));
+}
+
+#[test]
+fn every_text_format_has_exactly_one_writer() {
+    let s = finished_session();
+    for format in ExportFormat::ALL {
+        let export_options = ExportOptions { format, ..default_options() };
+        let as_picture = lay_out_picture(&s, &export_options, SCREEN_SIZE, None).to_text(&s, &export_options);
+        let as_records = format.write_records(s.run(), &select_records(&s, &export_options).ids(s.run()));
+        assert_eq!(export_options.is_text(), as_picture.is_some() || as_records.is_some(), "{format:?}");
+        assert!(!(as_picture.is_some() && as_records.is_some()));
+    }
+}

@@ -1,0 +1,102 @@
+//! The faults that the Crash and Partition menus offer, and their ends.
+
+use crate::command::Command;
+use crate::session::Session;
+use lightcone_core::protocol::SituationSetup;
+use lightcone_core::trace::frame::Status;
+use lightcone_core::trace::hints::Hue;
+use lightcone_core::trace::{Action, NodeId};
+
+/// An entry of a menu.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FaultOption {
+    pub label: String,
+    /// Small text beside the label.
+    pub note: String,
+    pub command: Command,
+}
+
+fn nodes(s: &Session) -> impl Iterator<Item = NodeId> + use<> {
+    0..s.run().names().len() as NodeId
+}
+
+fn name(s: &Session, node: NodeId) -> &str {
+    &s.run().names()[usize::from(node)]
+}
+
+fn option_for_process(s: &Session, verb: &str, node: NodeId, action: Action) -> FaultOption {
+    let band = s.index().drawn_band(node, s.run().position()).filter(|(_, hue)| *hue != Hue::Grey);
+    let note = band.filter(|_| s.process_status(node.into()) == Status::Up).map_or("", |(words, _)| words);
+    FaultOption { label: format!("{verb} {}", name(s, node)), note: note.into(), command: Command::Action(action) }
+}
+
+/// The lab's situations that can be triggered now and that start with a matching action.
+fn situations(s: &Session, matches: fn(&Action) -> bool) -> impl Iterator<Item = FaultOption> {
+    s.run().situations().into_iter().enumerate().filter_map(move |(index, situation)| {
+        let SituationSetup::Acts(actions) = &situation.how else { return None };
+        let option =
+            FaultOption { label: situation.name.into(), note: String::new(), command: Command::Situation(index) };
+        actions.first().is_some_and(matches).then_some(option)
+    })
+}
+
+pub fn crash_options(s: &Session) -> Vec<FaultOption> {
+    let running = nodes(s).filter(|node| s.process_status((*node).into()) != Status::Crashed);
+    let each = running.map(|node| option_for_process(s, "Crash", node, Action::Crash(node)));
+    situations(s, |action| matches!(action, Action::Crash(_))).chain(each).collect()
+}
+
+/// Restart for each crashed process, and Resume for each paused one.
+pub fn recovery_options(s: &Session) -> Vec<FaultOption> {
+    let option = |node: NodeId| match s.process_status(node.into()) {
+        Status::Up => None,
+        Status::Crashed => Some(option_for_process(s, "Restart", node, Action::Restart(node))),
+        Status::Paused => Some(option_for_process(s, "Resume", node, Action::Resume(node))),
+    };
+    let each: Vec<FaultOption> = nodes(s).filter_map(option).collect();
+    let all = situations(s, |action| matches!(action, Action::Restart(_))).filter(|_| each.len() > 1);
+    all.collect::<Vec<_>>().into_iter().chain(each).collect()
+}
+
+/// The partition with a group for each number in `groups`, which has one number for each process.
+pub fn partition_action(groups: &[usize]) -> Action {
+    let mut numbers = groups.to_vec();
+    numbers.sort_unstable();
+    numbers.dedup();
+    let members = |group: usize| (0..groups.len()).filter(|&i| groups[i] == group).map(|i| i as NodeId).collect();
+    Action::Partition(numbers.into_iter().map(members).collect())
+}
+
+fn separate(s: &Session, side: &[NodeId]) -> Action {
+    partition_action(&nodes(s).map(|node| usize::from(!side.contains(&node))).collect::<Vec<_>>())
+}
+
+/// A largest minority of the processes with the first role, with their leader. One client joins them, because nothing
+/// would happen on their side without requests.
+fn minority(s: &Session) -> Option<Vec<NodeId>> {
+    let role = |node: NodeId| s.run().role(node);
+    let (mut peers, others): (Vec<NodeId>, Vec<NodeId>) = nodes(s).partition(|node| role(*node) == role(0));
+    let leads =
+        |node: &NodeId| s.index().drawn_band(*node, s.run().position()).is_some_and(|(_, hue)| hue == Hue::Green);
+    peers.sort_by_key(|node| !leads(node));
+    peers.truncate(Some(peers.len().saturating_sub(1) / 2).filter(|size| *size > 0)?);
+    let takes_requests = |node: &NodeId| s.lab().spec().operations.iter().any(|op| op.is_taken_by(role(*node)));
+    peers.extend(others.into_iter().find(takes_requests));
+    Some(peers)
+}
+
+pub fn partition_options(s: &Session) -> Vec<FaultOption> {
+    let count = s.run().names().len();
+    if count < 2 {
+        return Vec::new();
+    }
+    let preset = |label: &str, side: Vec<NodeId>| FaultOption {
+        label: label.into(),
+        note: side.iter().map(|node| name(s, *node)).collect::<Vec<_>>().join(", "),
+        command: Command::Action(separate(s, &side)),
+    };
+    let minority = minority(s).filter(|side| side.len() > 1).map(|side| preset("Cut off a minority", side));
+    let halves = (count > 3).then(|| preset("Split in half", nodes(s).take(count.div_ceil(2)).collect()));
+    let each = nodes(s).map(|node| option_for_process(s, "Isolate", node, separate(s, &[node])));
+    situations(s, |action| matches!(action, Action::Partition(_))).chain(minority).chain(halves).chain(each).collect()
+}

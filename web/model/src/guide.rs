@@ -1,0 +1,98 @@
+//! The available guides and their player.
+
+mod player;
+mod programs;
+mod results;
+mod source;
+
+pub use player::{AnswerStatus, GuidePlayer, PlaybackTarget, SharedGuidePlayer, StepProgress};
+pub use programs::TaskProgram;
+pub use results::{GuideResults, StepOutcome};
+pub use source::{GuideSource, require_same_origin};
+
+use lightcone_core::labs::LABS;
+use lightcone_core::spec::LabSpec;
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum GuideCommand {
+    /// Opens the current lab's guide.
+    Open,
+    /// Opens the tour of all labs.
+    Tour,
+    /// Opens the guide of the lab with this id.
+    Start(&'static str),
+    /// The text of a guide or an answer has arrived; without `source`, from the user's own file. With `restored`, the
+    /// open run comes from a link or reload and is kept.
+    Loaded {
+        source: Option<GuideSource>,
+        text: String,
+        step: usize,
+        restored: bool,
+    },
+    /// Why a guide's text did not arrive.
+    LoadFailed(String),
+    /// Goes to a step.
+    GoToStep(usize),
+    /// Resets the current step after the user has deviated from it.
+    RestoreStep,
+    /// Goes to a step and forgets its answer or solution.
+    Retry(usize),
+    /// Shows the results, or the form for handing in.
+    Finish,
+    /// Copies a link to a custom guide.
+    CopyLink,
+    /// Sets the name on the answer to an assignment.
+    SetStudentName(String),
+    CopyAnswer,
+    SaveAnswer,
+    Leave,
+    Answer(Vec<String>),
+    /// Reveals the answer or performs the task.
+    ShowSolution,
+    /// Selects an event that the text mentions.
+    SelectEvent(String),
+    /// Shows a lab view that the text mentions.
+    ShowLabPanel(String),
+    /// Highlights a panel that the text mentions.
+    HighlightPanel(String),
+    Present {
+        enabled: bool,
+    },
+    /// Moves through a presentation.
+    Slide(SlideTarget),
+    /// Opens the speaker view in a second window.
+    SpeakerView,
+}
+
+/// Where a key leads in a presentation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SlideTarget {
+    First,
+    Previous,
+    Next,
+    Last,
+}
+
+/// The guide that leads through all labs.
+pub const TOUR: &str = "tour";
+
+/// Looks up a guide's name: a lab id or [`TOUR`].
+pub fn find_name(name: &str) -> Option<&'static str> {
+    builtin_names().find(|candidate| *candidate == name)
+}
+
+pub fn builtin_names() -> impl Iterator<Item = &'static str> {
+    env!("LIGHTCONE_GUIDES").split(',')
+}
+
+/// The lab to study after a guide; `None` after the last lab.
+pub fn next_lab(player: &GuidePlayer) -> Option<&'static LabSpec> {
+    let current_lab = player.lab_at_step(player.current_step).filter(|_| player.source != GuideSource::Builtin(TOUR));
+    let next = LABS.iter().position(|lab| Some(*lab) == current_lab).map_or(0, |index| index + 1);
+    LABS[next..].iter().map(|lab| lab.spec()).find(|spec| find_name(spec.id).is_some())
+}
+
+#[cfg(test)]
+mod tests {
+    mod random_walk;
+}

@@ -1,0 +1,331 @@
+//! The consistency check and chart of a history, taken from the open run or from a file.
+//!
+//! Short checks run on the page; longer ones restart in a worker.
+
+mod incremental;
+#[cfg(test)]
+mod tests;
+mod wire;
+
+pub use incremental::{ConsistencyResult, MultiLevelCheck};
+
+use crate::Store;
+use crate::jobs::Job;
+use crate::saved_file::SavedFile;
+use lightcone_core::consistency::{
+    CheckResult, Consistency, History, LineError, Model, Verdict, format_summary, parse_history,
+    parse_maelstrom_history, parse_with_best_model,
+};
+use lightcone_core::diagram::HistoryGeometry;
+use lightcone_core::export::history::ClientHistory;
+use lightcone_core::log_import::MaelstromTest;
+use lightcone_core::trace::RecordId;
+use std::rc::Rc;
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum HistoryCommand {
+    /// Checks the operations of the open run.
+    CheckOpenRun,
+    /// File name and text.
+    Open(String, String),
+    /// The files of a Maelstrom test, each with its name and text.
+    OpenTest {
+        node_logs: Vec<(String, String)>,
+        history: Option<(String, String)>,
+    },
+    /// Switches between a test's diagram and its history.
+    ShowDiagram {
+        shown: bool,
+    },
+    SetModel(Model),
+    ShowConsistency(Consistency),
+    /// Shows one key or lock, by its index among the results.
+    ShowPart(usize),
+    /// Selects an operation.
+    Select(Option<usize>),
+    SelectNext {
+        forward: bool,
+    },
+    Stop,
+    /// Saves the chart as PNG or SVG.
+    Save {
+        as_png: bool,
+    },
+}
+
+/// With more operations than this, keys are shown one at a time.
+const COMBINED_OPERATIONS_MAX: usize = 60;
+
+/// Stored instead of the model's name if the history belongs to the open log.
+const TEST_SETTINGS: &str = "maelstrom";
+
+/// The open history and its results.
+pub struct HistoryCheckState {
+    /// `None` for the open run's history.
+    pub file_name: Option<String>,
+    /// Whether the log viewer has the messages of the same Maelstrom test.
+    pub has_diagram: bool,
+    pub history: Rc<History>,
+    pub model: Model,
+    /// One result per consistency level of the model.
+    pub results: Vec<ConsistencyResult>,
+    pub shown_consistency: Consistency,
+    /// The key shown, if keys are shown one at a time.
+    pub shown_part: Option<usize>,
+    /// The selected operation.
+    pub selected: Option<usize>,
+    /// The worker's progress: done and total.
+    pub worker_progress: Option<(u64, u64)>,
+    pub error: Option<String>,
+    pub geometry: HistoryGeometry,
+    /// Incremented to make the chart scroll.
+    pub scroll_generation: u32,
+    text: String,
+    /// The record for each line of `text`, if the history is the open run's.
+    records: Vec<RecordId>,
+    /// The check pending on the page.
+    pending_check: Option<MultiLevelCheck>,
+}
+
+pub type HistoryCheckStore = Rc<Store<HistoryCheckState>>;
+
+pub type HistoryCheckModel = crate::Model<HistoryCheckState>;
+
+impl Default for HistoryCheckState {
+    fn default() -> HistoryCheckState {
+        HistoryCheckState {
+            file_name: None,
+            has_diagram: false,
+            history: Rc::default(),
+            model: Model::Register,
+            results: Vec::new(),
+            shown_consistency: Consistency::Linearizable,
+            shown_part: None,
+            selected: None,
+            worker_progress: None,
+            error: None,
+            geometry: HistoryGeometry::default(),
+            scroll_generation: 0,
+            text: String::new(),
+            records: Vec::new(),
+            pending_check: None,
+        }
+    }
+}
+
+impl HistoryCheckState {
+    pub fn load_run_operations(&mut self, operations: ClientHistory) {
+        let is_unchanged = self.file_name.is_none() && self.text == operations.text && self.error.is_none();
+        if is_unchanged && !self.results.is_empty() {
+            return;
+        }
+        let parsed = if operations.text.is_empty() {
+            Ok((if self.model.is_workload() { Model::Register } else { self.model }, History::default()))
+        } else {
+            parse_with_best_model(&operations.text)
+        };
+        self.load_history(None, operations.text, parsed);
+        self.records = operations.records;
+        Rc::make_mut(&mut self.history).faults = operations.faults;
+        self.update_geometry();
+    }
+
+    pub fn open(&mut self, name: String, text: String) {
+        let parsed = parse_with_best_model(&text);
+        self.load_history(Some(name), text, parsed);
+    }
+
+    /// Opens the history of a Maelstrom test, which has none if it crashed.
+    pub fn open_test(&mut self, history: Option<(String, String)>, has_diagram: bool) {
+        let (name, text) = history.unwrap_or_else(|| ("history.edn".into(), String::new()));
+        let parsed = parse_maelstrom_history(&text);
+        self.load_history(Some(name.clone()), text, parsed);
+        self.error = self.error.take().map(|error| match self.text.as_str() {
+            "" => MaelstromTest::NO_HISTORY.into(),
+            _ => format!("{name}: {error}"),
+        });
+        self.has_diagram = has_diagram;
+    }
+
+    /// The opened file and its model, to store for a reload.
+    pub fn to_saved_file(&self) -> Option<SavedFile> {
+        let name = self.file_name.clone()?;
+        let settings = if self.has_diagram { TEST_SETTINGS } else { self.model.name() };
+        Some(SavedFile { name, settings: settings.into(), text: Some(self.text.clone()) })
+    }
+
+    pub fn restore(&mut self, name: String, model_name: &str, text: String) {
+        if model_name == TEST_SETTINGS {
+            return self.open_test(Some((name, text)), true);
+        }
+        self.open(name, text);
+        if let Some(model) = Model::ALL.into_iter().find(|model| model.name() == model_name && *model != self.model) {
+            self.set_model(model);
+        }
+    }
+
+    fn load_history(&mut self, file: Option<String>, text: String, parsed: Result<(Model, History), LineError>) {
+        *self = HistoryCheckState {
+            file_name: file,
+            text,
+            shown_consistency: self.shown_consistency,
+            scroll_generation: self.scroll_generation + 1,
+            ..HistoryCheckState::default()
+        };
+        match parsed {
+            Ok((model, history)) => {
+                (self.model, self.history) = (model, Rc::new(history));
+                self.restart_check();
+            }
+            // Line numbers mean nothing for a run.
+            Err(e) if self.file_name.is_none() => {
+                self.error = Some(format!("This run's history cannot be checked: {}.", e.what))
+            }
+            Err(e) => self.error = Some(format!("{e}.")),
+        }
+    }
+
+    pub fn set_model(&mut self, model: Model) {
+        match parse_history(&self.text, model) {
+            Ok(mut history) => {
+                history.faults.append(&mut Rc::make_mut(&mut self.history).faults);
+                (self.model, self.history, self.error) = (model, Rc::new(history), None);
+                self.scroll_generation += 1;
+                self.restart_check();
+            }
+            // Keep the previous history.
+            Err(e) => self.error = Some(format!("{e}.")),
+        }
+    }
+
+    fn restart_check(&mut self) {
+        if !self.model.consistencies().contains(&self.shown_consistency) {
+            self.shown_consistency = self.model.consistencies()[0];
+        }
+        (self.results, self.shown_part, self.selected, self.worker_progress) = (Vec::new(), None, None, None);
+        self.pending_check = Some(MultiLevelCheck::new(Rc::clone(&self.history), self.model));
+        self.update_geometry();
+    }
+
+    /// Checks until `should_yield` returns true. Returns a job for a worker if it has not finished.
+    pub fn check_or_delegate(&mut self, mut should_yield: impl FnMut() -> bool) -> Option<Job> {
+        let check = self.pending_check.as_mut()?;
+        while check.step() {
+            if should_yield() {
+                self.pending_check = None;
+                self.worker_progress = Some((0, 1));
+                return Some(Job::CheckHistory { text: self.text.clone(), model: self.model });
+            }
+        }
+        let results = self.pending_check.take().map(MultiLevelCheck::into_results).unwrap_or_default();
+        self.set_results(results);
+        None
+    }
+
+    /// Takes the worker's result.
+    pub fn handle_worker_result(&mut self, text: &str) {
+        match serde_json::from_str(text) {
+            Ok(results) => self.set_results(results),
+            Err(e) => self.fail(e.to_string()),
+        }
+    }
+
+    fn set_results(&mut self, results: Vec<ConsistencyResult>) {
+        (self.results, self.worker_progress) = (results, None);
+        self.scroll_generation += 1;
+        self.update_geometry();
+    }
+
+    pub fn fail(&mut self, message: String) {
+        (self.worker_progress, self.error) = (None, Some(message));
+    }
+
+    pub fn result_for(&self, consistency: Consistency) -> Option<&ConsistencyResult> {
+        let index = self.model.consistencies().iter().position(|other| *other == consistency)?;
+        self.results.get(index)
+    }
+
+    /// The results that are shown, the worst of them first.
+    pub fn judgements(&self) -> &[CheckResult] {
+        let all = match self.result_for(self.shown_consistency) {
+            Some(ConsistencyResult::Parts(all)) => all.as_slice(),
+            _ => return &[],
+        };
+        match self.shown_part {
+            Some(part) => all.get(part..=part).unwrap_or_default(),
+            None if self.history.operations.len() <= COMBINED_OPERATIONS_MAX => all,
+            None => all.get(..1).unwrap_or_default(),
+        }
+    }
+
+    /// The verdict on the whole history at the model's default level, once it is known.
+    pub fn worst_result(&self) -> Option<&CheckResult> {
+        match self.results.first()? {
+            ConsistencyResult::Parts(all) => all.first(),
+            ConsistencyResult::Inapplicable(_) => None,
+        }
+    }
+
+    /// Explains the current verdict.
+    pub fn describe_verdict(&self) -> String {
+        match (self.result_for(self.shown_consistency), self.judgements().first()) {
+            (Some(ConsistencyResult::Inapplicable(reason)), _) => format!("{reason}."),
+            (_, Some(worst)) => format_summary(&self.history, worst),
+            _ => String::new(),
+        }
+    }
+
+    /// The first violating operation.
+    pub fn first_violating_operation(&self) -> Option<usize> {
+        self.judgements().first()?.breaks.first().copied()
+    }
+
+    pub fn show_consistency(&mut self, consistency: Consistency) {
+        (self.shown_consistency, self.shown_part) = (consistency, None);
+        self.scroll_generation += 1;
+        self.update_geometry();
+    }
+
+    pub fn show_part(&mut self, part: usize) {
+        self.shown_part = Some(part);
+        self.scroll_generation += 1;
+        self.update_geometry();
+    }
+
+    /// Selects an operation. Returns its call and return records if the history is the open run's.
+    pub fn select(&mut self, operation: Option<usize>) -> Option<(RecordId, Option<RecordId>)> {
+        self.selected = operation;
+        let operation = self.history.operations.get(operation?)?;
+        let record = |line: usize| self.records.get(line.checked_sub(1)?).copied();
+        Some((record(operation.invoked.line)?, operation.returned.and_then(|position| record(position.line))))
+    }
+
+    /// The operation after or before the selected one.
+    pub fn adjacent_operation(&self, forward: bool) -> Option<usize> {
+        let mut shown: Vec<usize> =
+            self.judgements().iter().flat_map(|judgement| judgement.operations.clone()).collect();
+        shown.sort_unstable();
+        match (self.selected, forward) {
+            (None, _) => self.first_violating_operation().or(shown.first().copied()),
+            (Some(current), true) => shown.into_iter().find(|n| *n > current),
+            (Some(current), false) => shown.into_iter().rev().find(|n| *n < current),
+        }
+    }
+
+    fn update_geometry(&mut self) {
+        let all = [CheckResult {
+            verdict: Verdict::Unknown,
+            consistency: Consistency::Causal,
+            part: None,
+            process: None,
+            operations: (0..self.history.operations.len()).collect(),
+            order: Vec::new(),
+            breaks: Vec::new(),
+            instead: Vec::new(),
+            against: Vec::new(),
+        }];
+        // Show the operations even before there is a verdict.
+        let judgements = if self.judgements().is_empty() { &all } else { self.judgements() };
+        self.geometry = HistoryGeometry::new(&self.history, judgements);
+    }
+}

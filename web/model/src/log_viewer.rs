@@ -1,0 +1,540 @@
+//! Reads and browses a log of the user's own program.
+
+mod matches;
+pub mod regex_form;
+mod saved;
+#[cfg(test)]
+mod tests;
+mod view;
+
+pub use matches::{MatchJob, Utf16Matches};
+pub use regex_form::RegexFormState;
+pub use saved::{SavedLog, SavedLogContents};
+pub use view::ExecutionView;
+
+use crate::{Model, Store};
+use lightcone_core::base::decode::{normalize_lines, strip_ansi_escapes, truncate_to_bytes};
+use lightcone_core::diagram::LogCutReport;
+use lightcone_core::diagram::scene::Scene;
+use lightcone_core::export::ExportFormat;
+use lightcone_core::file_kind::is_scenario;
+use lightcone_core::log_import::{
+    ClockKind, ClocklessOptions, Execution, LogFormat, LogMatches, ParsedLog, ProcessRule, ShivizFile,
+    describe_unknown_log, equivalent_format, has_json_events, is_json_event, read_matches, read_split_log,
+    read_with_format, read_without_clocks, suggested_expression, validated_group_names,
+};
+use std::rc::Rc;
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum LogCommand {
+    /// Opens files (name and text) as one log.
+    Open(Vec<(String, String)>),
+    /// Restores a log after a reload.
+    Restore(Box<SavedLogContents>),
+    Close,
+    ShowExecution(usize),
+    /// Selects an event. A second one is compared with the first.
+    Select(Option<u32>),
+    /// Scrolls to an event and makes it the only selection.
+    GoToEvent(u32),
+    Step {
+        forward: bool,
+    },
+    Hover(Option<u32>),
+    /// Factor, and centre in pixels from the left; `None` is the middle.
+    Zoom(f32, Option<f32>),
+    /// Pixels to the right and down.
+    Pan(f32, f32),
+    /// Scrolls to a step.
+    ScrollToStep(f32),
+    Fit,
+    /// Collapses or expands a lane.
+    Collapse(u32),
+    /// Folds stretches without messages.
+    FoldGaps {
+        folded: bool,
+    },
+    /// Toggles the fold that starts at this step.
+    ToggleGap(u32),
+    /// Toggles the cut.
+    ToggleCut,
+    /// Moves the cut on a lane, in pixels from the left.
+    MoveCut(u32, f32),
+    /// Moves the cut to just after the selected event.
+    MoveCutToSelection,
+    Search(String),
+    /// Searches for a pattern of messages, each from one lane to another.
+    SearchPattern(Vec<(usize, usize)>),
+    NextHit {
+        forward: bool,
+    },
+    /// Sets the execution to compare with.
+    CompareWith(Option<usize>),
+    /// Goes to the first difference.
+    GoToFirstDifference,
+    /// Applies a command to the compared execution.
+    OnCompared(Box<LogCommand>),
+    /// Replays the log in the simulator.
+    Replay,
+    /// Reads a log without clocks again, with another word as the process.
+    SetProcessRule(ProcessRule),
+    /// Chooses the word whose values the bands show; empty for no bands.
+    SetBandWord(String),
+    /// Opens or closes the regular expression form.
+    RegexForm {
+        open: bool,
+    },
+    /// Edits the expression that matches events.
+    SetEventRegex(String),
+    /// Edits the expression that separates executions.
+    SetDelimiterRegex(String),
+    /// Parses the log with the form's expressions.
+    Parse,
+    /// The matcher's result.
+    MatchResult(Box<MatchJob>, Result<Utf16Matches, String>),
+    /// Cancels the matcher.
+    Stop,
+    /// Exports the whole log instead of the visible part.
+    ExportWhole {
+        enabled: bool,
+    },
+    Save(ExportFormat),
+}
+
+impl LogCommand {
+    /// Whether it only changes the view and may arrive many times per second.
+    pub fn is_frequent_view_change(&self) -> bool {
+        match self {
+            LogCommand::OnCompared(command) => command.is_frequent_view_change(),
+            command => matches!(
+                command,
+                LogCommand::Hover(_)
+                    | LogCommand::Zoom(..)
+                    | LogCommand::Pan(..)
+                    | LogCommand::ScrollToStep(_)
+                    | LogCommand::MoveCut(..)
+            ),
+        }
+    }
+
+    /// Whether it changes what is stored for a reload.
+    pub fn changes_saved_state(&self) -> bool {
+        match self {
+            LogCommand::MatchResult(job, _) => job.is_whole_log,
+            LogCommand::Open(_)
+            | LogCommand::Restore(_)
+            | LogCommand::Close
+            | LogCommand::ShowExecution(_)
+            | LogCommand::SetProcessRule(_)
+            | LogCommand::SetBandWord(_)
+            | LogCommand::RegexForm { .. }
+            | LogCommand::Parse => true,
+            _ => false,
+        }
+    }
+}
+
+/// The open log and its view.
+#[derive(Default)]
+pub struct LogViewerState {
+    /// Whether the log replaces the simulator on screen.
+    pub is_open: bool,
+    /// Each file's name and first line in `text`.
+    pub files: Vec<(String, usize)>,
+    /// All files, concatenated.
+    text: String,
+    /// Whether terminal colour codes were removed from them.
+    had_colours: bool,
+    pub log: ParsedLog,
+    /// Index of the current execution.
+    pub execution_index: usize,
+    pub view: ExecutionView,
+    pub compared: Option<ComparedExecution>,
+    pub regex_form: RegexFormState,
+    /// The user's corrections for a log without clocks.
+    process_rule: Option<ProcessRule>,
+    band_word: Option<String>,
+    /// Whether exports show the whole log.
+    pub export_whole: bool,
+}
+
+/// The compared execution, shown below the current one.
+pub struct ComparedExecution {
+    /// Its index in the log.
+    pub execution_index: usize,
+    pub view: ExecutionView,
+    /// The first differing event in the upper and the lower execution.
+    pub first_difference: Option<[Option<u32>; 2]>,
+}
+
+pub type LogViewerStore = Rc<Store<LogViewerState>>;
+
+pub type LogViewerModel = Model<LogViewerState>;
+
+/// Bytes at the start of a text that show what kind of text it is.
+const SNIFF_BYTES: usize = 4_000;
+const SHOWN_LINE_BYTES: usize = 2_000;
+
+/// Whether a text is a log in a known form, or starts with its expression.
+pub fn is_log(text: &str) -> bool {
+    // Coordinates in a figure and ranges in a scenario can look like clocks.
+    if is_scenario(text) || truncate_to_bytes(text, SNIFF_BYTES).contains("<svg") {
+        return false;
+    }
+    let text = normalize_lines(text);
+    let text = strip_ansi_escapes(&text).map_or(text, Into::into);
+    match LogFormat::detect(&text) {
+        Some(LogFormat::JsonLines) => {
+            has_json_events(truncate_to_bytes(&text, 25 * SNIFF_BYTES))
+                || text.trim_start().lines().next().is_some_and(is_json_event)
+        }
+        known => known.is_some() || ShivizFile::parse(&text).is_some(),
+    }
+}
+
+/// Whether a text could be a log in a custom format: several lines of plain text.
+pub fn may_be_log(text: &str) -> bool {
+    let is_plain = |c: char| !c.is_control() || c.is_whitespace() || c == '\x1b';
+    let lines = text.lines().filter(|line| !line.trim().is_empty()).take(2).count();
+    lines == 2
+        && !text.trim_start().starts_with(['<', '{'])
+        && truncate_to_bytes(text, SNIFF_BYTES).chars().all(is_plain)
+        && !is_scenario(text)
+}
+
+impl LogViewerState {
+    /// Applies a command. Returns a job for the matcher if one is needed.
+    pub fn handle(&mut self, command: LogCommand) -> Option<MatchJob> {
+        match command {
+            LogCommand::Open(files) => return self.open_files(files),
+            LogCommand::Restore(saved) => return self.restore(*saved),
+            LogCommand::Close => *self = LogViewerState::default(),
+            LogCommand::ShowExecution(n) => self.show_execution(n),
+            LogCommand::SetProcessRule(rule) => {
+                let execution_index = self.execution_index;
+                self.process_rule = Some(rule);
+                self.set_log(self.read(0, 1, LogFormat::WithoutClocks));
+                self.show_execution(execution_index);
+            }
+            LogCommand::SetBandWord(word) => {
+                self.band_word = Some(word);
+                self.apply_band_word();
+            }
+            LogCommand::RegexForm { open } => {
+                self.regex_form.is_open = open;
+                return open.then(|| self.regex_form.preview_job(&self.text)).flatten();
+            }
+            LogCommand::SetEventRegex(text) => {
+                self.regex_form.event_regex = text;
+                return self.regex_form.preview_job(&self.text);
+            }
+            LogCommand::SetDelimiterRegex(text) => {
+                self.regex_form.delimiter_regex = text;
+                return self.regex_form.preview_job(&self.text);
+            }
+            LogCommand::Parse => return self.parse_with_form_regexes(),
+            LogCommand::MatchResult(job, matches) => self.handle_matches(&job, matches),
+            LogCommand::Stop => self.regex_form.fail("Parsing was stopped.".into()),
+            LogCommand::ExportWhole { enabled: whole } => self.export_whole = whole,
+            LogCommand::CompareWith(other) => self.compare_with(other),
+            LogCommand::GoToFirstDifference => self.select_first_difference(),
+            LogCommand::Save(_) | LogCommand::Replay => {}
+            LogCommand::OnCompared(command) => self.handle_view_command(*command, true),
+            command => self.handle_view_command(command, false),
+        }
+        None
+    }
+
+    pub fn execution(&self) -> Option<&Execution> {
+        self.log.executions.get(self.execution_index)
+    }
+
+    /// The upper or lower execution with its view.
+    pub fn execution_and_view(&self, on_compared: bool) -> Option<(&Execution, &ExecutionView)> {
+        let (execution_index, view) = match &self.compared {
+            Some(other) if on_compared => (other.execution_index, &other.view),
+            _ if on_compared => return None,
+            _ => (self.execution_index, &self.view),
+        };
+        Some((self.log.executions.get(execution_index)?, view))
+    }
+
+    /// Applies a view command. Both executions scroll together, but only one has a selection.
+    fn handle_view_command(&mut self, command: LogCommand, on_compared: bool) {
+        let applies_to_both = matches!(
+            command,
+            LogCommand::Zoom(..)
+                | LogCommand::Pan(..)
+                | LogCommand::ScrollToStep(_)
+                | LogCommand::Fit
+                | LogCommand::FoldGaps { .. }
+                | LogCommand::Search(_)
+                | LogCommand::SearchPattern(_)
+        );
+        let clears_other_selection = matches!(
+            command,
+            LogCommand::Select(_) | LogCommand::GoToEvent(_) | LogCommand::Step { .. } | LogCommand::NextHit { .. }
+        );
+        let views = [
+            Some((self.execution_index, &mut self.view)),
+            self.compared.as_mut().map(|o| (o.execution_index, &mut o.view)),
+        ];
+        for (n, (execution_index, view)) in views.into_iter().flatten().enumerate() {
+            let Some(execution) = self.log.executions.get(execution_index) else { continue };
+            if applies_to_both || (n == 1) == on_compared {
+                view.handle(execution, command.clone());
+            } else if clears_other_selection {
+                view.handle(execution, LogCommand::Select(None));
+            }
+        }
+    }
+
+    fn compare_with(&mut self, other: Option<usize>) {
+        self.compared = other.and_then(|execution_index| {
+            let (above, below) =
+                (self.log.executions.get(self.execution_index)?, self.log.executions.get(execution_index)?);
+            let mut view = ExecutionView::new(below, self.view.size);
+            view.handle(below, LogCommand::FoldGaps { folded: self.view.folds_gaps });
+            (view.step_px, view.scroll) = (self.view.step_px, self.view.scroll);
+            Some(ComparedExecution { execution_index, view, first_difference: above.first_difference(below) })
+        });
+        self.select_first_difference();
+    }
+
+    /// Selects the first differing events.
+    fn select_first_difference(&mut self) {
+        let Some(ComparedExecution { execution_index, view, first_difference: Some([above, below]) }) =
+            &mut self.compared
+        else {
+            return;
+        };
+        for (execution_index, view, event) in
+            [(self.execution_index, &mut self.view, above), (*execution_index, view, below)]
+        {
+            if let (Some(execution), Some(event)) = (self.log.executions.get(execution_index), event) {
+                view.handle(execution, LogCommand::GoToEvent(*event));
+            }
+        }
+    }
+
+    pub fn resize(&mut self, on_compared: bool, size: (f32, f32)) {
+        let (execution_index, view) = match &mut self.compared {
+            Some(other) if on_compared => (other.execution_index, &mut other.view),
+            _ => (self.execution_index, &mut self.view),
+        };
+        match self.log.executions.get(execution_index) {
+            Some(execution) => view.resize(execution, size),
+            None => view.size = size,
+        }
+    }
+
+    pub fn scene(&self, whole: bool) -> Scene {
+        self.execution_and_view(false).map(|(execution, view)| view.scene(execution, whole)).unwrap_or_default()
+    }
+
+    fn show_execution(&mut self, n: usize) {
+        if let Some(execution) = self.log.executions.get(n) {
+            (self.execution_index, self.compared) = (n, None);
+            self.view = ExecutionView::new(execution, self.view.size);
+        }
+    }
+
+    /// Concatenates files and opens them.
+    fn open_files(&mut self, files: Vec<(String, String)>) -> Option<MatchJob> {
+        let size = self.view.size;
+        *self = LogViewerState { is_open: true, ..LogViewerState::default() };
+        self.view.size = size;
+        let mut line = 1;
+        for (name, text) in files {
+            let text = normalize_lines(&text);
+            // An uploaded expression may match the colours.
+            let plain = strip_ansi_escapes(&text).filter(|_| {
+                ShivizFile::parse(&text).is_none_or(|shiviz_file| !shiviz_file.parser.to_lowercase().contains("1b"))
+            });
+            self.had_colours |= plain.is_some();
+            let text = plain.map_or(text, Into::into);
+            self.files.push((name, line));
+            self.text += &text;
+            if !text.is_empty() && !text.ends_with('\n') {
+                self.text.push('\n');
+            }
+            line += text.lines().count();
+        }
+        if let Some(shiviz_file) = ShivizFile::parse(&self.text) {
+            self.regex_form.event_regex = shiviz_file.parser.to_string();
+            self.regex_form.delimiter_regex = shiviz_file.delimiter.unwrap_or_default();
+            self.regex_form.first_line = ShivizFile::LINE;
+            return self.parse_with_form_regexes();
+        }
+        match LogFormat::detect_in_files(&self.text, self.files.len()) {
+            Some(format) => {
+                self.regex_form.event_regex = format.expression().unwrap_or_default().to_string();
+                self.set_log(self.read(0, 1, format));
+            }
+            None => {
+                self.regex_form.is_open = true;
+                self.regex_form.event_regex = suggested_expression(&self.text).unwrap_or_default();
+                self.regex_form.reason = Some(to_sentence(&describe_unknown_log(&self.text)));
+            }
+        }
+        self.regex_form.is_open.then(|| self.regex_form.preview_job(&self.text)).flatten()
+    }
+
+    /// Reads the log from a byte offset and line on, in a built-in format.
+    fn read(&self, from: usize, line: usize, format: LogFormat) -> ParsedLog {
+        if format == LogFormat::WithoutClocks && from == 0 {
+            return read_without_clocks(
+                &self.text,
+                &ClocklessOptions { process: self.process_rule.clone(), files: &self.files },
+            );
+        }
+        read_with_format(&self.text[from..], line, format)
+    }
+
+    fn apply_band_word(&mut self) {
+        if let Some(word) = &self.band_word {
+            self.log.executions.iter_mut().for_each(|execution| execution.set_bands(word));
+        }
+    }
+
+    /// Shows a parsed log, or opens the form if it has no events.
+    fn set_log(&mut self, log: ParsedLog) {
+        self.log = log;
+        self.apply_band_word();
+        self.regex_form.is_open = !self.log.has_events();
+        if self.regex_form.is_open {
+            let first = self.log.executions.iter().find_map(|execution| execution.impossible.first());
+            self.regex_form.error = Some(match first {
+                Some(warning) => format!("No events found. Line {}: {}.", warning.line, warning.what),
+                None => "No events found.".into(),
+            });
+        }
+        self.show_execution(0);
+    }
+
+    /// Parses with the form's expressions, using a built-in parser if one is equivalent.
+    fn parse_with_form_regexes(&mut self) -> Option<MatchJob> {
+        let (from, line) = (self.regex_form.log_start_offset(&self.text), self.regex_form.first_line);
+        self.regex_form.error = None;
+        let (parser, delimiter) = (self.regex_form.event_regex.trim(), self.regex_form.delimiter_regex.trim());
+        if delimiter.is_empty() {
+            let detect = || LogFormat::detect_in_files(&self.text[from..], self.files.len());
+            if let Some(format) = if parser.is_empty() { detect() } else { equivalent_format(parser) } {
+                let log = self.read(from, line, format);
+                if log.left_over.is_none() || parser.is_empty() {
+                    self.set_log(log);
+                    return None;
+                }
+            }
+        }
+        let groups = if parser.is_empty() { Ok(Vec::new()) } else { validated_group_names(parser) };
+        match groups {
+            Ok(groups) => {
+                self.regex_form.is_matching = true;
+                let (text, parser) = (self.text[from..].to_string(), parser.to_string());
+                Some(MatchJob {
+                    text,
+                    event_regex: parser,
+                    delimiter_regex: delimiter.to_string(),
+                    groups,
+                    is_whole_log: true,
+                })
+            }
+            Err(message) => {
+                (self.regex_form.is_open, self.regex_form.error) = (true, Some(to_sentence(&message)));
+                None
+            }
+        }
+    }
+
+    /// Handles the matches for the whole log or for the preview.
+    fn handle_matches(&mut self, job: &MatchJob, matches: Result<Utf16Matches, String>) {
+        let parse = |found: LogMatches| match LogFormat::detect(&job.text) {
+            Some(format) if job.event_regex.is_empty() => {
+                read_split_log(&job.text, self.regex_form.first_line, format, found.parts)
+            }
+            _ => read_matches(&job.text, self.regex_form.first_line, &found),
+        };
+        let log = matches.map(|matches| parse(matches.into_byte_matches(job)));
+        if !job.is_whole_log {
+            return self.regex_form.set_preview(log.map_err(|message| to_sentence(&message)));
+        }
+        self.regex_form.is_matching = false;
+        match log {
+            Ok(log) => self.set_log(log),
+            Err(message) => {
+                self.regex_form.fail(to_sentence(&message));
+                self.regex_form.is_open = true;
+            }
+        }
+    }
+
+    /// Sentences about the text around the events that was skipped.
+    pub fn skipped_text_notes(&self) -> Vec<String> {
+        let colours = self.had_colours.then(|| "Skipped terminal colour codes.".to_string());
+        let warnings = self.log.prefix_warning().into_iter().chain(self.log.ignored_clocks_warning());
+        warnings.map(|warning| to_sentence(&warning)).chain(colours).collect()
+    }
+
+    /// Describes a line's location, with the file name if there are several files.
+    pub fn describe_line(&self, line: usize) -> String {
+        let file = self.files.partition_point(|(_, first)| *first <= line).saturating_sub(1);
+        match self.files.get(file) {
+            Some((name, first)) if self.files.len() > 1 => format!("{name}, line {}", line + 1 - first),
+            _ => format!("line {line}"),
+        }
+    }
+
+    /// The first lines with their numbers.
+    pub fn first_lines(&self, count: usize) -> impl Iterator<Item = (usize, &str)> {
+        self.text.lines().enumerate().take(count).map(numbered_line)
+    }
+
+    /// A line of the log and its neighbours.
+    pub fn lines_around(&self, line: usize) -> Vec<(usize, &str)> {
+        let first = line.saturating_sub(2);
+        self.text.lines().enumerate().skip(first).take(line + 1 - first).map(numbered_line).collect()
+    }
+}
+
+/// A line with its number. A minified trace is one line of megabytes, so only the start is shown.
+fn numbered_line((index, text): (usize, &str)) -> (usize, &str) {
+    (index + 1, truncate_to_bytes(text, SHOWN_LINE_BYTES))
+}
+
+/// Whether a cut is inconsistent, and an explanation.
+pub fn describe_cut(execution: &Execution, report: &LogCutReport) -> (bool, String) {
+    if execution.clocks == ClockKind::Lamport {
+        return (false, "Lamport clocks alone cannot show which messages cross the cut.".into());
+    }
+    let Some(&(from, to)) = report.backwards.first() else {
+        if execution.clocks == ClockKind::Inferred {
+            return (false, "No inferred message crosses the cut backwards, but one that is not logged may.".into());
+        }
+        return (false, "✓ Consistent: no event inside the cut depends on one outside it.".into());
+    };
+    let describe_event = |n: u32| {
+        let event = &execution.events[n as usize];
+        format!("“{}” at {}", event.text, execution.hosts[event.host as usize])
+    };
+    let more = match report.backwards.len() - 1 {
+        0 => String::new(),
+        1 => " 1 more message crosses the cut backwards.".into(),
+        n => format!(" {n} more messages cross the cut backwards."),
+    };
+    (
+        true,
+        format!(
+            "✕ Not consistent: {} is inside the cut but depends on {}, which is outside.{more}",
+            describe_event(to),
+            describe_event(from)
+        ),
+    )
+}
+
+/// A message with a capital letter and a full stop.
+pub fn to_sentence(message: &str) -> String {
+    let mut chars = message.chars();
+    let first = chars.next().map(|c| c.to_uppercase().to_string()).unwrap_or_default();
+    first + chars.as_str().trim_end_matches('.') + "."
+}

@@ -1,0 +1,347 @@
+//! The view of one execution: zoom, scroll position, selection and search results.
+
+use super::LogCommand;
+use lightcone_core::diagram::scene::Scene;
+use lightcone_core::diagram::{LOG_LABELLED_STEP_PX, LOG_STEP_PX, LogCut, LogCutReport, LogGeometry, LogViewport};
+use lightcone_core::log_import::{ClockKind, Execution};
+
+/// Minimum and maximum distance between steps: room for a mark, and for a sentence.
+const STEP_RANGE_PX: (f32, f32) = (3.0, 320.0);
+/// Minimum and maximum distance between lanes.
+const LANE_RANGE_PX: (f32, f32) = (44.0, 130.0);
+const HEADER_PX: f32 = 60.0;
+/// A log is first shown in full if its steps are then at least this far apart.
+const FIT_STEP_MIN_PX: f32 = 22.0;
+/// Maximum distance between steps in that case.
+const FIT_STEP_MAX_PX: f32 = 130.0;
+/// Where an event is scrolled to, as a fraction of the plot's width.
+const SCROLL_TARGET_FRACTION: f32 = 0.35;
+
+#[derive(Default)]
+pub struct ExecutionView {
+    geometry: Option<LogGeometry>,
+    lane_count: usize,
+    /// Distance between steps.
+    pub step_px: f32,
+    /// In pixels.
+    pub scroll: (f32, f32),
+    /// In pixels.
+    pub size: (f32, f32),
+    pub collapsed: Vec<u32>,
+    /// Folds stretches without messages, except those whose first step is in `opened`.
+    pub folds_gaps: bool,
+    expanded_gaps: Vec<u32>,
+    pub cut: Option<LogCut>,
+    /// The selected event, and a second one to compare it with.
+    pub selected: [Option<u32>; 2],
+    pub hover: Option<u32>,
+    pub query: String,
+    /// The message pattern to search for.
+    pub pattern: Vec<(usize, usize)>,
+    /// All matching events. `stops` has those that next and previous visit.
+    pub matching_events: Vec<u32>,
+    pub hits: Vec<u32>,
+    /// The words that the bands of a log without clocks can show.
+    pub band_words: Vec<String>,
+}
+
+impl ExecutionView {
+    /// Shows the whole execution if it fits.
+    pub(super) fn new(execution: &Execution, size: (f32, f32)) -> ExecutionView {
+        let mut view = ExecutionView {
+            geometry: Some(LogGeometry::new(execution)),
+            lane_count: execution.hosts.len(),
+            size,
+            band_words: if execution.clocks == ClockKind::Inferred { execution.band_words() } else { Vec::new() },
+            ..ExecutionView::default()
+        };
+        view.step_px = LOG_STEP_PX;
+        view.set_initial_zoom(execution);
+        view
+    }
+
+    fn set_initial_zoom(&mut self, execution: &Execution) {
+        let fitting_px = self.fitting_step_px(execution);
+        self.step_px = if fitting_px >= FIT_STEP_MIN_PX { fitting_px.min(FIT_STEP_MAX_PX) } else { LOG_STEP_PX };
+        // Without arrows, only the events' texts tell the story.
+        if execution.clocks == ClockKind::Inferred && execution.inferred.is_empty() {
+            self.step_px = self.step_px.max(LOG_LABELLED_STEP_PX);
+        }
+    }
+
+    /// The distance between steps at which all fit.
+    fn fitting_step_px(&self, execution: &Execution) -> f32 {
+        self.plot_width(execution) / self.folded_length().max(1.0)
+    }
+
+    /// Length of the longest chain of events.
+    pub fn step_count(&self) -> u32 {
+        self.geometry.as_ref().map_or(0, LogGeometry::steps)
+    }
+
+    /// Length of the diagram in steps, after folding.
+    pub fn folded_length(&self) -> f32 {
+        self.geometry.as_ref().map_or(0.0, LogGeometry::length)
+    }
+
+    pub fn step_at(&self, position: f32) -> u32 {
+        self.geometry.as_ref().map_or(0, |geometry| geometry.first_step_after(position))
+    }
+
+    pub fn cut_report(&self, execution: &Execution) -> Option<LogCutReport> {
+        Some(self.cut.as_ref()?.report(self.geometry.as_ref()?, execution))
+    }
+
+    fn viewport(&self) -> LogViewport<'_> {
+        // A few lanes are spread out to give messages room; many lanes scroll.
+        let available_px = (self.size.1 - HEADER_PX) / self.lane_count.max(1) as f32;
+        LogViewport {
+            step_px: self.step_px,
+            lane_px: available_px.clamp(LANE_RANGE_PX.0, LANE_RANGE_PX.1),
+            scroll: self.scroll,
+            size: self.size,
+            collapsed: &self.collapsed,
+            chosen: self.selected,
+            found: &self.matching_events,
+            cut: self.cut.as_ref(),
+        }
+    }
+
+    /// The first call also sets the initial zoom.
+    pub fn resize(&mut self, execution: &Execution, size: (f32, f32)) {
+        if self.size != size {
+            let is_first_resize = self.size == (0.0, 0.0);
+            self.size = size;
+            if is_first_resize {
+                self.set_initial_zoom(execution);
+            }
+            self.clamp_scroll(execution);
+        }
+    }
+
+    pub fn scene(&self, execution: &Execution, whole: bool) -> Scene {
+        let Some(geometry) = &self.geometry else { return Scene::default() };
+        let mut viewport = self.viewport();
+        if whole {
+            viewport.scroll = (0.0, 0.0);
+            viewport.size = geometry.extent(execution, &viewport);
+        }
+        geometry.lay_out(execution, &viewport)
+    }
+
+    /// Left and right end of the lanes, in pixels.
+    fn plot_bounds(&self, execution: &Execution) -> (f32, f32) {
+        (self.geometry.as_ref().map_or(0.0, |geometry| geometry.left(execution, &self.viewport())), self.size.0)
+    }
+
+    fn plot_width(&self, execution: &Execution) -> f32 {
+        let (left, right) = self.plot_bounds(execution);
+        (right - left - 24.0).max(1.0)
+    }
+
+    /// Clamps the scroll position.
+    fn clamp_scroll(&mut self, execution: &Execution) {
+        let Some(geometry) = &self.geometry else { return };
+        let (width, height) = geometry.extent(execution, &self.viewport());
+        let overflow = |total: f32, visible: f32| (total - visible).max(0.0);
+        self.scroll.0 = self.scroll.0.clamp(0.0, overflow(width, self.size.0));
+        self.scroll.1 = self.scroll.1.clamp(0.0, overflow(height, self.size.1));
+    }
+
+    /// Start and length of the visible range, in steps after folding.
+    pub fn visible_range(&self, execution: &Execution) -> (f32, f32) {
+        (self.scroll.0 / self.step_px.max(1.0), self.plot_width(execution) / self.step_px.max(1.0))
+    }
+
+    pub(super) fn handle(&mut self, execution: &Execution, command: LogCommand) {
+        match command {
+            LogCommand::Select(event) => {
+                self.selected = match (event, self.selected) {
+                    (None, _) => [None, None],
+                    (Some(n), [Some(a), None]) if n != a => [Some(a), Some(n)],
+                    (Some(n), [Some(a), None]) if n == a => [None, None],
+                    (Some(n), _) => [Some(n), None],
+                };
+            }
+            LogCommand::GoToEvent(event) => self.go_to_event(execution, event),
+            LogCommand::Step { forward } => self.select_next_on_host(execution, forward),
+            LogCommand::Hover(event) => self.hover = event,
+            LogCommand::Zoom(factor, at) => {
+                let (left, right) = self.plot_bounds(execution);
+                let at = at.unwrap_or((left + right) / 2.0).max(left) - left;
+                let step_px = (self.step_px * factor).clamp(STEP_RANGE_PX.0, STEP_RANGE_PX.1);
+                self.scroll.0 = (self.scroll.0 + at) * step_px / self.step_px - at;
+                self.step_px = step_px;
+            }
+            LogCommand::Pan(right, down) => self.scroll = (self.scroll.0 + right, self.scroll.1 + down),
+            LogCommand::ScrollToStep(step) => self.scroll.0 = step * self.step_px,
+            LogCommand::Fit => {
+                self.step_px = self.fitting_step_px(execution).clamp(STEP_RANGE_PX.0, FIT_STEP_MAX_PX);
+                self.scroll = (0.0, 0.0);
+            }
+            LogCommand::Collapse(host) => {
+                let count = self.collapsed.len();
+                self.collapsed.retain(|other| *other != host);
+                if self.collapsed.len() == count {
+                    self.collapsed.push(host);
+                }
+            }
+            LogCommand::FoldGaps { folded: folds_gaps } => self.set_folding(execution, folds_gaps, Vec::new()),
+            LogCommand::ToggleGap(step) => {
+                let mut expanded_gaps = std::mem::take(&mut self.expanded_gaps);
+                match expanded_gaps.iter().position(|other| *other == step) {
+                    Some(index) => drop(expanded_gaps.remove(index)),
+                    None => expanded_gaps.push(step),
+                }
+                self.set_folding(execution, self.folds_gaps, expanded_gaps);
+            }
+            LogCommand::ToggleCut | LogCommand::MoveCut(..) | LogCommand::MoveCutToSelection => {
+                self.handle_cut_command(execution, &command)
+            }
+            LogCommand::Search(query) => {
+                self.matching_events = execution.find(&query);
+                (self.query, self.pattern, self.hits) = (query, Vec::new(), self.matching_events.clone());
+                self.scroll_to_first_hit(execution);
+            }
+            LogCommand::SearchPattern(arrows) => {
+                let occurrences = execution.find_pattern(&arrows);
+                self.hits = occurrences.iter().map(|events| events[0]).collect();
+                self.matching_events = occurrences.concat();
+                (self.query, self.pattern) = (String::new(), arrows);
+                for list in [&mut self.hits, &mut self.matching_events] {
+                    list.sort_unstable();
+                    list.dedup();
+                }
+                self.scroll_to_first_hit(execution);
+            }
+            LogCommand::NextHit { forward } => self.go_to_next_hit(execution, forward),
+            // These concern the whole log. They are listed so that a new command needs a handler.
+            LogCommand::Open(_)
+            | LogCommand::Restore(_)
+            | LogCommand::Close
+            | LogCommand::ShowExecution(_)
+            | LogCommand::CompareWith(_)
+            | LogCommand::GoToFirstDifference
+            | LogCommand::OnCompared(_)
+            | LogCommand::Replay
+            | LogCommand::SetProcessRule(_)
+            | LogCommand::SetBandWord(_)
+            | LogCommand::RegexForm { .. }
+            | LogCommand::SetEventRegex(_)
+            | LogCommand::SetDelimiterRegex(_)
+            | LogCommand::Parse
+            | LogCommand::MatchResult(..)
+            | LogCommand::Stop
+            | LogCommand::ExportWhole { .. }
+            | LogCommand::Save(_) => {}
+        }
+        self.clamp_scroll(execution);
+    }
+
+    /// Changes the folding and keeps the leftmost step in place.
+    fn set_folding(&mut self, execution: &Execution, folds_gaps: bool, expanded_gaps: Vec<u32>) {
+        let first = self.step_at(self.visible_range(execution).0);
+        let Some(geometry) = &mut self.geometry else { return };
+        geometry.set_compression(folds_gaps.then_some(&expanded_gaps));
+        let before = geometry.place_of(first) - 1.0;
+        (self.folds_gaps, self.expanded_gaps) = (folds_gaps, expanded_gaps);
+        self.scroll.0 = if first <= 1 { 0.0 } else { before * self.step_px };
+    }
+
+    fn handle_cut_command(&mut self, execution: &Execution, command: &LogCommand) {
+        let (left, right) = self.plot_bounds(execution);
+        let Some(geometry) = &self.geometry else { return };
+        let position_at = |x: f32| (x - left + self.scroll.0) / self.step_px + 0.5;
+        match (command, &mut self.cut) {
+            (LogCommand::ToggleCut, Some(_)) => self.cut = None,
+            (LogCommand::ToggleCut, None) => {
+                let selected = self.selected[0].map(|event| geometry.place_of(geometry.step(event)) + 0.5);
+                self.cut =
+                    Some(LogCut::straight(geometry, execution, selected.unwrap_or(position_at((left + right) / 2.0))));
+            }
+            (LogCommand::MoveCut(host, x), Some(cut)) => cut.move_to(geometry, *host, position_at(*x)),
+            (LogCommand::MoveCutToSelection, Some(cut)) => {
+                self.selected[0].into_iter().for_each(|event| cut.move_after_event(geometry, execution, event));
+            }
+            _ => {}
+        }
+    }
+
+    fn go_to_event(&mut self, execution: &Execution, event: u32) {
+        if (event as usize) < execution.events.len() {
+            self.selected = [Some(event), None];
+            self.scroll_to_event(execution, event);
+        }
+    }
+
+    fn scroll_to_first_hit(&mut self, execution: &Execution) {
+        if let Some(first) = self.hits.first().copied() {
+            self.scroll_to_event(execution, first);
+        }
+    }
+
+    pub fn has_search(&self) -> bool {
+        !self.pattern.is_empty() || !self.query.trim().is_empty()
+    }
+
+    /// The selected event's 1-based position among the hits.
+    pub fn hit_number(&self) -> Option<usize> {
+        self.selected[0].and_then(|selected| self.hits.binary_search(&selected).ok()).map(|index| index + 1)
+    }
+
+    /// Goes to the next or previous hit, wrapping around.
+    fn go_to_next_hit(&mut self, execution: &Execution, forward: bool) {
+        let Some(selected) = self.selected[0] else {
+            let first = if forward { self.hits.first() } else { self.hits.last() };
+            return first.copied().into_iter().for_each(|event| self.go_to_event(execution, event));
+        };
+        let next = if forward {
+            self.hits.iter().find(|n| **n > selected).or(self.hits.first())
+        } else {
+            self.hits.iter().rev().find(|n| **n < selected).or(self.hits.last())
+        };
+        if let Some(event) = next.copied() {
+            self.go_to_event(execution, event);
+        }
+    }
+
+    /// Selects the next or previous event of the same host.
+    fn select_next_on_host(&mut self, execution: &Execution, forward: bool) {
+        let events = &execution.events;
+        let next = match self.selected[0] {
+            None => events.first().map(|_| 0),
+            Some(n) => {
+                let is_same_host = |other: &usize| events[*other].host == events[n as usize].host;
+                let n = n as usize;
+                if forward { (n + 1..events.len()).find(is_same_host) } else { (0..n).rev().find(is_same_host) }
+            }
+        };
+        if let Some(event) = next {
+            self.go_to_event(execution, event as u32);
+        }
+    }
+
+    /// Scrolls an event into view.
+    fn scroll_to_event(&mut self, execution: &Execution, event: u32) {
+        if let Some(step) = self.geometry.as_ref().and_then(|geometry| geometry.gap_hiding(event)) {
+            self.handle(execution, LogCommand::ToggleGap(step));
+        }
+        let Some(geometry) = &self.geometry else { return };
+        let (x, y) = geometry.place(execution, &self.viewport(), event);
+        let (left, right) = self.plot_bounds(execution);
+        let offset_px = x - self.scroll.0;
+        if offset_px < left + 10.0 || offset_px > right - 30.0 {
+            self.scroll.0 = x - left - (right - left) * SCROLL_TARGET_FRACTION;
+        }
+        let offset_px = y - self.scroll.1;
+        if offset_px < 50.0 || offset_px > self.size.1 - 20.0 {
+            self.scroll.1 = y - self.size.1 * 0.5;
+        }
+        self.clamp_scroll(execution);
+    }
+
+    /// Remote events that the host first learns of at this event.
+    pub fn newly_known_events(&self, event: u32) -> &[(u32, bool)] {
+        self.geometry.as_ref().map_or(&[], |geometry| geometry.message_sources(event))
+    }
+}

@@ -1,0 +1,166 @@
+//! The whole state of the page.
+//!
+//! [`Page::update`] is the only way in: it takes a [`Message`], such as a command or a key, and passes it to the
+//! controller of its feature. Components read the page, and never change it.
+
+mod animation_frame;
+mod canvases;
+mod commands;
+mod frame_throttle;
+mod keys;
+mod messages;
+mod notices;
+mod open_run;
+mod saved_files;
+mod screen;
+mod startup;
+mod url_sync;
+mod visibility;
+mod workers;
+
+pub use canvases::{Canvases, Footer};
+pub(crate) use frame_throttle::PLAYBACK_RENDER_INTERVAL_MS;
+pub use keys::{KeyPress, KeyTarget};
+pub use messages::Message;
+pub(crate) use messages::PROGRAM_COMMAND_BUDGET_MS;
+pub use notices::Notices;
+pub(crate) use notices::SAVE_FILE_BUTTON;
+pub(crate) use saved_files::RestoredFile;
+pub(crate) use url_sync::RunStorage;
+pub use url_sync::last_run_hash_and_title;
+pub use visibility::{Progress, SECTIONS};
+pub(crate) use workers::NO_WORKERS_MESSAGE;
+pub use workers::WorkerRole;
+
+use crate::Store;
+use crate::command::{Command, MenuRequest, RunDialog};
+use crate::controllers::{
+    challenge, console, documents, embed, explore, export, guide, history_check, log_viewer, memory_trace,
+    presentation, program,
+};
+use crate::panel_layout::PanelLayout;
+use crate::platform::{Callback, Platform, Region, callback};
+use crate::screen::ScreenState;
+use crate::storage::StorageArea;
+use frame_throttle::FrameThrottle;
+use lightcone_core::diagram::theme::Theme;
+use lightcone_guides::glossary::Glossary;
+use std::rc::Rc;
+use url_sync::UrlState;
+
+const THEME_STORAGE_KEY: &str = "lightcone.theme";
+
+/// Short, so that the notice is gone before the user takes a screenshot.
+const DIAGRAM_ONLY_NOTICE_MS: u32 = 2_000;
+
+/// Makes the smallest text in a presentation at least 18 pixels high, and 24 in a window 1,920 pixels wide.
+const PRESENTATION_MIN_ZOOM: f64 = 1.66;
+
+const PRESENTATION_BASE_WIDTH_PX: f64 = 870.0;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PageMode {
+    Normal,
+    Presentation,
+    /// Lists the parts to show.
+    Embed(Vec<&'static str>),
+}
+
+impl PageMode {
+    pub fn is_embedded(&self) -> bool {
+        matches!(self, PageMode::Embed(_))
+    }
+}
+
+#[derive(Default)]
+pub struct Dialogs {
+    pub context_menu: Option<MenuRequest>,
+    pub help_open: bool,
+    pub run_dialog: Option<RunDialog>,
+}
+
+impl Dialogs {
+    /// The command that closes the help or the context menu, if one is open.
+    pub fn close_popup_command(&self) -> Option<Command> {
+        if self.help_open {
+            Some(Command::Help { open: false })
+        } else {
+            self.context_menu.map(|_| Command::Menu(None))
+        }
+    }
+}
+
+/// What features share, followed by the state of each feature.
+pub struct Page {
+    pub platform: Rc<dyn Platform>,
+    pub store: Rc<Store>,
+    pub(crate) throttle: FrameThrottle,
+    pub canvases: Canvases,
+    pub notices: Notices,
+    pub dialogs: Dialogs,
+    pub screen: ScreenState,
+    pub(crate) url: UrlState,
+    pub theme: Theme,
+    pub layout: PanelLayout,
+    pub mode: PageMode,
+    /// Only the diagram is shown, for a screenshot.
+    pub diagram_only: bool,
+    pub on_start_screen: bool,
+    /// `None` until it is fetched.
+    pub glossary: Option<Rc<Glossary>>,
+    parent_page: Option<embed::ParentPage>,
+
+    pub challenge: challenge::Challenges,
+    pub console: console::ConsoleState,
+    pub documents: documents::DocumentDialogs,
+    pub explore: explore::Exploration,
+    pub export: export::ExportState,
+    pub guide: guide::GuideState,
+    pub history_check: history_check::HistoryCheck,
+    pub log_viewer: log_viewer::LogViewer,
+    pub memory_trace: memory_trace::MemoryTraceViewer,
+    pub presentation: presentation::PresentationState,
+    pub program: program::ProgramState,
+}
+
+impl Page {
+    /// A callback that sends the page a message.
+    pub fn callback<T>(&self, to_message: impl FnOnce(T) -> Message + 'static) -> Callback<T> {
+        callback(&self.platform, to_message)
+    }
+
+    /// The diagram's magnification.
+    fn zoom(&self) -> f64 {
+        if self.mode == PageMode::Presentation {
+            PRESENTATION_MIN_ZOOM.max(self.platform.window_width() / PRESENTATION_BASE_WIDTH_PX)
+        } else {
+            1.0
+        }
+    }
+
+    /// The diagram's size along the time axis in pixels, before presentation zoom.
+    pub fn diagram_length(&self) -> f64 {
+        self.canvases.diagram_length(self.store.read().view_state().orientation) / self.zoom()
+    }
+
+    pub fn toggle_theme(&mut self) {
+        self.theme = if self.theme == Theme::Dark { Theme::Light } else { Theme::Dark };
+        self.platform.storage().write(
+            StorageArea::Local,
+            THEME_STORAGE_KEY,
+            if self.theme == Theme::Dark { "dark" } else { "light" },
+        );
+        self.platform.set_theme(self.theme);
+    }
+
+    /// Toggles showing only the diagram.
+    pub fn toggle_diagram_only(&mut self) {
+        self.diagram_only = !self.diagram_only;
+        self.notices.dismiss();
+        if self.diagram_only {
+            self.platform.focus(Region::Diagram);
+            self.notices.info("Showing only the diagram. Press d or Esc to bring back the panels.".into());
+            self.notices.expire_in(DIAGRAM_ONLY_NOTICE_MS);
+        }
+    }
+}

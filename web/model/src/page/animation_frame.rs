@@ -1,0 +1,203 @@
+//! The work of each animation frame: playback, time-sliced tasks and painting.
+
+use super::{Message, PLAYBACK_RENDER_INTERVAL_MS, Page, PageMode, SAVE_FILE_BUTTON};
+use crate::branches::{BranchCommand, CompareTarget};
+use crate::command::Command;
+use crate::controllers::{branches, challenge, guide, log_viewer, presentation};
+use crate::platform::CanvasId;
+use crate::screen::Section;
+use crate::session::Session;
+use crate::session::time_sliced::{RECORDS_MAX, SeekProgress};
+use crate::view_state;
+use lightcone_core::base::format::with_thousands;
+use lightcone_core::diagram::lay_out;
+use lightcone_guides::glossary::Glossary;
+use std::rc::Rc;
+
+/// Time per frame for searching.
+const SEARCH_BUDGET_MS: f64 = 4.0;
+
+/// Simulation time per frame.
+const SLICE_MS: f64 = 8.0;
+/// Interval between repaints.
+const REPAINT_INTERVAL_MS: f64 = 120.0;
+
+impl Page {
+    /// Advances playback and paints. Returns whether to render the panels.
+    pub(super) fn on_animation_frame(&mut self, ms: f64) -> bool {
+        if let Some(needs_render) = log_viewer::paint_log(self) {
+            return needs_render;
+        }
+        if self.store.read().is_load_test_running() {
+            return self.on_load_test_frame(ms);
+        }
+        if self.store.read().long_seek_progress().is_some() {
+            return self.on_long_seek_frame(ms);
+        }
+        let playing = self.store.read().is_playing();
+        let seconds = self.throttle.take_elapsed_seconds(ms, playing);
+        if playing {
+            self.store.change(|s| s.tick(seconds));
+        }
+        guide::check_progress(self);
+        if challenge::check_solved(self) {
+            self.paint_canvases();
+            self.schedule_url_write();
+            self.platform.request_frame();
+            return true;
+        }
+        let searching = self.continue_search() | self.continue_rebuild();
+        let moved = self.paint_canvases();
+        let still_playing = self.store.read().is_playing();
+        if still_playing || searching || self.throttle.is_laying_out() {
+            self.platform.request_frame();
+        }
+        if self.throttle.is_laying_out() {
+            let is_laid_out = self.throttle.count_layout_frame();
+            if is_laid_out {
+                fetch_glossary(self);
+            }
+            return is_laid_out;
+        }
+        if playing && (self.throttle.is_render_due(ms, PLAYBACK_RENDER_INTERVAL_MS) || !still_playing) {
+            self.throttle.mark_rendered(ms);
+            if !still_playing {
+                self.on_playback_stopped();
+            }
+            return true;
+        }
+        let overlays_need_render = moved && !playing && self.throttle.try_render_panels();
+        overlays_need_render || (searching && !playing)
+    }
+
+    /// Continues the search for a few milliseconds. Returns whether it did any work.
+    fn continue_search(&self) -> bool {
+        let deadline_ms = self.platform.now_ms() + SEARCH_BUDGET_MS;
+        let is_searching = self.store.read().view_state().search_state.as_ref().is_some_and(|f| f.is_searching());
+        if is_searching {
+            self.store.change(|s| view_state::continue_search(s, || self.platform.now_ms() >= deadline_ms));
+        }
+        is_searching
+    }
+
+    /// Explains why playback stopped by itself.
+    fn on_playback_stopped(&mut self) {
+        self.throttle.restart_clock();
+        self.schedule_url_write();
+        let newest = {
+            let session = self.store.read();
+            let last = session.frame().event;
+            session.run().violations().into_iter().find(|v| Some(v.id) == last)
+        };
+        let first_effect = self.store.change(Session::take_effect_description);
+        if let Some(v) = newest {
+            let rule = self.store.read().lab().spec().plain_name(v.rule);
+            // Only an embedded page may lack the section that has the details.
+            let details = if self.mode == PageMode::Normal { String::new() } else { format!(" {}", v.explain) };
+            self.notices.error(format!("Stopped: the rule “{}” is violated.{details}", rule));
+            self.expand_section(Section::Rules);
+            if !self.store.read().run().scenario().setup.broken.is_empty() && self.mode == PageMode::Normal {
+                self.notices.add_button((
+                    "Show correct run",
+                    Command::Branch(BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol)),
+                ));
+            }
+        } else if let Some(first_effect) = first_effect {
+            self.notices.info(first_effect);
+            branches::offer_comparison_with_original(self);
+        }
+    }
+
+    /// Paints the diagrams. Returns whether the lanes moved or the steps changed, so that the panels must follow.
+    fn paint_canvases(&self) -> bool {
+        let Some((w, h)) = self.canvases.visible_size(CanvasId::Diagram) else {
+            return false;
+        };
+        if self.store.read().comparison().is_some() {
+            self.store.change(Session::sync_compared_cursor);
+        }
+        let zoom = self.zoom();
+        let length = self.diagram_length();
+        if self.store.read().has_length_changed(length) {
+            self.store.change(|s| s.set_diagram_length(length));
+        }
+        let is_reframed = self.store.read().needs_framing();
+        if is_reframed {
+            self.store.change(Session::update_framing);
+        }
+        let session = &*self.store.read();
+        let view = presentation::adapt_view(self, session.diagram_view((w / zoom) as f32, (h / zoom) as f32));
+        let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
+        branches::paint_compared_run(self, session, &mut scene, &view);
+        if !session.is_playing() {
+            self.canvases.invalidate_diagram();
+        }
+        let moved = self.canvases.paint_diagram(scene, self.theme, zoom);
+        self.platform.animate_cluster(session);
+        if let Some(embedder) = &self.parent_page {
+            embedder.notify(&*self.platform, session);
+        }
+        moved || is_reframed
+    }
+
+    /// A frame during a load test. Returns whether to render the panels.
+    fn on_load_test_frame(&mut self, ms: f64) -> bool {
+        let deadline_ms = self.platform.now_ms() + SLICE_MS;
+        self.store.change(|s| s.continue_load_test(|| self.platform.now_ms() >= deadline_ms));
+        self.platform.request_frame();
+        let is_finished = !self.store.read().is_load_test_running();
+        if !is_finished && !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) {
+            return false;
+        }
+        self.throttle.mark_rendered(ms);
+        self.store.change(Session::show_load_test_progress);
+        if is_finished {
+            self.on_playback_stopped();
+        }
+        self.paint_canvases();
+        true
+    }
+
+    /// Continues rebuilding the run after a display-only field has changed.
+    fn continue_rebuild(&mut self) -> bool {
+        let deadline_ms = self.platform.now_ms() + SLICE_MS;
+        self.store.read().is_rebuilding()
+            && self.store.change(|s| s.continue_rebuild(|| self.platform.now_ms() >= deadline_ms))
+    }
+
+    /// A frame during a long seek. Returns whether to render the panels.
+    fn on_long_seek_frame(&mut self, ms: f64) -> bool {
+        let deadline_ms = self.platform.now_ms() + SLICE_MS;
+        let seek = self.store.change(|s| s.continue_long_seek(|| self.platform.now_ms() >= deadline_ms));
+        self.platform.request_frame();
+        match seek {
+            SeekProgress::InProgress if !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) => return false,
+            SeekProgress::InProgress => self.store.change(Session::show_long_seek_progress),
+            SeekProgress::Arrived => self.schedule_url_write(),
+            SeekProgress::RecordLimitReached => {
+                let records = with_thousands(u64::from(RECORDS_MAX));
+                let message = format!(
+                    "The run stopped at the page's limit of {records} records. Save it as a file to continue on the command line."
+                );
+                self.notices.error(message);
+                self.notices.add_button(SAVE_FILE_BUTTON);
+            }
+        }
+        self.throttle.mark_rendered(ms);
+        self.paint_canvases();
+        true
+    }
+}
+
+/// If this fails, terms are shown without explanations.
+fn fetch_glossary(page: &Page) {
+    let platform = Rc::clone(&page.platform);
+    page.platform.fetch(
+        "guides/glossary.json",
+        Box::new(move |bytes| {
+            if let Some(Ok(glossary)) = bytes.map(|bytes| Glossary::parse(&String::from_utf8_lossy(&bytes))) {
+                platform.send(Message::GlossaryLoaded(glossary));
+            }
+        }),
+    );
+}

@@ -1,0 +1,122 @@
+//! The sizes of the canvases, and the scenes last painted on them.
+
+use crate::canvas_state::SceneRef;
+use crate::platform::{CanvasId, Platform};
+use lightcone_core::diagram::Orientation;
+use lightcone_core::diagram::legend::{DiagramNote, LegendSymbol};
+use lightcone_core::diagram::scene::Scene;
+use lightcone_core::diagram::theme::Theme;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+/// A smaller canvas is hidden or not laid out yet.
+const VISIBLE_SIDE_MIN_PX: f64 = 2.0;
+
+/// What determines the diagram's size.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) struct DiagramSizeKey {
+    pub is_comparing: bool,
+    pub diagram_only: bool,
+    pub is_log_open: bool,
+    /// It varies with the views of each step.
+    pub presentation_height: Option<f64>,
+}
+
+/// The legend, and the note on what is hidden.
+#[derive(Clone, Default, PartialEq)]
+pub struct Footer {
+    pub symbols: Vec<(LegendSymbol, &'static str)>,
+    pub note: DiagramNote,
+}
+
+pub struct Canvases {
+    platform: Rc<dyn Platform>,
+    pub scene: SceneRef,
+    /// The second diagram of a comparison.
+    pub compared_scene: SceneRef,
+    footer: RefCell<Footer>,
+    needs_full_paint: Cell<bool>,
+    size_key: DiagramSizeKey,
+    /// Overlays must be rendered again after the next paint.
+    resized: bool,
+}
+
+impl Canvases {
+    pub(super) fn new(platform: Rc<dyn Platform>) -> Canvases {
+        Canvases {
+            platform,
+            scene: SceneRef::default(),
+            compared_scene: SceneRef::default(),
+            footer: RefCell::default(),
+            needs_full_paint: Cell::new(true),
+            size_key: DiagramSizeKey::default(),
+            resized: false,
+        }
+    }
+
+    pub fn scenes(&self) -> [SceneRef; 2] {
+        [self.scene.clone(), self.compared_scene.clone()]
+    }
+
+    /// Returns whether the arrangement changed.
+    pub(super) fn after_render(&mut self, size_key: DiagramSizeKey) -> bool {
+        let changed = std::mem::replace(&mut self.size_key, size_key) != size_key;
+        self.resized |= changed;
+        changed
+    }
+
+    pub(super) fn take_resized(&mut self) -> bool {
+        std::mem::take(&mut self.resized)
+    }
+
+    pub(crate) fn visible_size(&self, canvas: CanvasId) -> Option<(f64, f64)> {
+        self.platform.canvas_size(canvas).filter(|(width, height)| width.min(*height) >= VISIBLE_SIDE_MIN_PX)
+    }
+
+    /// The diagram's size along the time axis in pixels, or the window's width while the diagram has no size.
+    pub(super) fn diagram_length(&self, orientation: Orientation) -> f64 {
+        let length = self.platform.canvas_size(CanvasId::Diagram).map(|(width, height)| match orientation {
+            Orientation::Right => width,
+            Orientation::Down => height,
+        });
+        length.filter(|&length| length > VISIBLE_SIDE_MIN_PX).unwrap_or_else(|| self.platform.window_width())
+    }
+
+    /// The diagram's size in pixels, or a default if it is not mounted.
+    pub fn diagram_size(&self) -> (f32, f32) {
+        let (width, height) = self.platform.canvas_size(CanvasId::Diagram).unwrap_or((1200.0, 400.0));
+        (width.max(320.0) as f32, height.max(160.0) as f32)
+    }
+
+    /// Makes the next frame paint the whole diagram, for a change that its scene does not show, such as a new font.
+    pub(super) fn invalidate_diagram(&self) {
+        self.needs_full_paint.set(true);
+    }
+
+    /// Paints a whole scene, and keeps it for hit testing.
+    pub(crate) fn paint(&self, canvas: CanvasId, scene: Scene, theme: Theme) {
+        self.platform.paint(canvas, &scene, None, theme, 1.0);
+        let scene_ref = match canvas {
+            CanvasId::Diagram => &self.scene,
+            CanvasId::Compared => &self.compared_scene,
+        };
+        scene_ref.painted.replace(scene);
+    }
+
+    /// Paints what has changed, and keeps the scene for hit testing. Returns whether the lanes moved or the legend changed.
+    pub(super) fn paint_diagram(&self, scene: Scene, theme: Theme, zoom: f64) -> bool {
+        let mut current = self.scene.painted.borrow_mut();
+        let previous = (!self.needs_full_paint.take()).then_some(&*current);
+        self.platform.paint(CanvasId::Diagram, &scene, previous, theme, zoom);
+        let footer = Footer { symbols: scene.legend.clone(), note: scene.note.clone() };
+        let legend_changed = self.footer.replace(footer.clone()) != footer;
+        let moved = (&current.lanes, current.plot) != (&scene.lanes, scene.plot);
+        *current = scene;
+        moved || legend_changed
+    }
+
+    /// The footer of the scene that was painted last.
+    pub fn footer(&self) -> Footer {
+        self.footer.borrow().clone()
+    }
+}

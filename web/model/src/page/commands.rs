@@ -1,0 +1,219 @@
+//! Routes commands and worker messages to the session or to the feature that handles them.
+
+use super::{Page, WorkerRole};
+use crate::command::{Command, LayoutCommand, MenuRequest, SessionCommand};
+use crate::controllers::{
+    actions, branches, challenge, console, documents, explore, export, guide, history_check, load_test, log_viewer,
+    memory_trace, open_files, program,
+};
+use crate::cut_placement::toggle_cut_command;
+use crate::jobs::WorkerMessage;
+use crate::platform::Region;
+use crate::screen::{ScreenCommand, Section, Sheet};
+use crate::session::{Session, StepEdit};
+use crate::view_state::ViewCommand;
+use crate::{requests, view_state};
+
+impl Page {
+    pub fn handle_command(&mut self, command: Command) {
+        self.diagram_only &= !needs_panels(&command);
+        let keeps_start = keeps_start_screen(&command);
+        // Panels render only when the session has a new version, and some show state that is kept beside it.
+        self.store.change(|_| ());
+        self.route(command);
+        self.on_start_screen &= keeps_start;
+    }
+
+    #[deny(clippy::wildcard_enum_match_arm, reason = "a command without a handler must not compile")]
+    fn route(&mut self, command: Command) {
+        match command {
+            Command::Session(command) => self.handle_session_command(command),
+            Command::View(command) => self.handle_view_command(command),
+            Command::Layout(command) => self.handle_layout_command(command),
+            Command::Screen(command) => self.handle_screen_command(command),
+            Command::ToggleCut => self.toggle_cut(),
+            Command::Action(action) => actions::perform(self, |s| s.apply_action(action)),
+            Command::ActionJson(json) => actions::perform_json(self, &json),
+            Command::ChangeSentMessage(id, change) => actions::perform(self, |s| s.change_sent_message(id, change)),
+            Command::RequestFromArrow { arrow, at_us, menu_position } => {
+                if let Some(menu) = actions::request_from_arrow(self, arrow, at_us, menu_position) {
+                    self.handle_command(Command::Menu(Some(menu)));
+                }
+            }
+            Command::SendAlongArrow(request, arrow) => {
+                actions::perform(self, |s| requests::send_along_arrow(s, request, arrow));
+            }
+            Command::SetNetwork(change, name) => actions::set_network(self, change, &name),
+            Command::Situation(index) => actions::trigger_situation(self, index),
+            Command::Draw(command) => actions::handle_draw_command(self, command),
+            Command::EditSteps(edit) => self.edit_steps(edit),
+            Command::ToggleSwitch(name) => self.toggle_switch(name),
+            Command::SetSetupField(field, json) => self.set_setup_field(field, &json),
+            Command::StartScreen => self.show_start_screen(),
+            Command::RunDialog(dialog) => self.dialogs.run_dialog = dialog,
+            Command::NewRun(scenario) => self.open_new_run(*scenario),
+            Command::OpenBuiltin(spec, id) => self.open_builtin(spec, id),
+            Command::Reset => self.reset_run(),
+            Command::OpenFiles(files) => open_files::open(self, files),
+            Command::OpenText(text) => self.open_user_scenario(&text),
+            Command::WithWarnings(command, warnings) => {
+                self.notices.dismiss();
+                self.handle_command(*command);
+                self.notices.add_warnings(warnings);
+            }
+            Command::Branch(command) => branches::handle(self, command),
+            Command::Challenge(command) => challenge::handle(self, command),
+            Command::Console { open } => self.console.is_open = open,
+            Command::ConsoleLine(line) => console::run_line(self, &line),
+            Command::Exercise(command) => documents::handle(self, command),
+            Command::Report { open } => documents::show_report_dialog(self, open),
+            Command::Explore(command) => explore::handle(self, command),
+            Command::ExportDialog(command) => export::handle(self, command),
+            Command::QuickExport(format) => export::quick_export(self, format),
+            Command::Guide(command) => guide::handle(self, command),
+            Command::History(command) => history_check::handle(self, command),
+            Command::LoadTest(command) => load_test::handle(self, command),
+            Command::Log(command) => log_viewer::handle(self, command),
+            Command::MemoryTrace(command) => memory_trace::handle(self, command),
+            Command::Program(command) => {
+                guide::on_program_command(self, &command);
+                program::handle(self, command);
+            }
+            Command::CancelJob => self.cancel_job(),
+            Command::CopyLink => self.copy_link(),
+            Command::CopyText(what, text) => self.copy_text(what, &text),
+            Command::DiagramOnly => self.toggle_diagram_only(),
+            Command::ToggleTheme => self.toggle_theme(),
+            Command::Help { open } => self.dialogs.help_open = open,
+            Command::Menu(menu) => self.set_context_menu(menu),
+            Command::DismissNotice => self.notices.dismiss(),
+        }
+    }
+
+    fn handle_session_command(&mut self, command: SessionCommand) {
+        use SessionCommand::{CompareWith, Hover, Select, Settle, TogglePlay};
+        if command == TogglePlay {
+            self.throttle.restart_clock();
+        }
+        if moves_cursor(command) {
+            self.guide.clear_animation_goal();
+        }
+        if moves_cursor(command) || matches!(command, TogglePlay | Settle) {
+            self.store.change(Session::pause_load_test);
+        }
+        if command == Settle {
+            // The notice's undo button would now undo the wrong step.
+            self.notices.dismiss();
+        }
+        self.store.change(|s| s.handle(command));
+        // Hovering must not close the menu: its own backdrop ends the hover.
+        if !matches!(command, Hover(_)) {
+            self.dialogs.context_menu = None;
+        }
+        if matches!(command, Select(_) | CompareWith(_)) {
+            self.follow_selection_on_phone();
+        }
+    }
+
+    fn handle_view_command(&mut self, command: ViewCommand) {
+        let selects = matches!(command, ViewCommand::Explain(_));
+        if selects || matches!(command, ViewCommand::Highlight(_)) {
+            self.scroll_to_diagram();
+        }
+        if !matches!(command, ViewCommand::HoverCompared(_)) {
+            self.dialogs.context_menu = None;
+        }
+        self.store.change(|s| view_state::handle(s, command));
+        if selects {
+            self.follow_selection_on_phone();
+        }
+    }
+
+    fn toggle_cut(&mut self) {
+        let command = toggle_cut_command(&self.store.read(), &self.canvases.scene);
+        self.store.change(|s| view_state::handle(s, command));
+        self.platform.focus(Region::Diagram);
+    }
+
+    fn edit_steps(&mut self, edit: StepEdit) {
+        let adds_step = edit == StepEdit::Add;
+        match self.store.change(|s| s.edit_steps(edit)) {
+            Ok(()) => self.show_step_editor(adds_step),
+            Err(message) => self.notices.error(message),
+        }
+    }
+
+    fn cancel_job(&mut self) {
+        // During a long seek, the progress bar shows the seek and not the export.
+        if self.store.read().long_seek_progress().is_some() {
+            self.store.change(Session::cancel_long_seek);
+        } else {
+            self.export.cancel();
+        }
+    }
+
+    fn set_context_menu(&mut self, menu: Option<MenuRequest>) {
+        if menu.is_some() {
+            self.store.change(|s| {
+                s.pause();
+                s.pause_load_test();
+            });
+        }
+        self.dialogs.context_menu = menu;
+    }
+
+    /// A phone shows "Why?" in the place of its pane while an event is selected.
+    fn follow_selection_on_phone(&mut self) {
+        let why = Sheet::Section(Section::Why);
+        let is_selected = self.store.read().selected()[0].is_some();
+        match self.screen.sheet {
+            Sheet::Section(Section::Steps) | Sheet::Code => {}
+            _ if is_selected && self.screen.tool.is_none() => self.screen.sheet = why,
+            sheet if sheet == why => self.screen.sheet = Sheet::Pane,
+            _ => {}
+        }
+    }
+
+    /// Routes a worker's message. The run is unaffected, so only the panels render.
+    pub(super) fn route_worker_report(&mut self, role: WorkerRole, report: WorkerMessage) -> bool {
+        match role {
+            WorkerRole::Export => export::on_worker_message(self, report),
+            WorkerRole::Search => explore::on_worker_message(self, report),
+            WorkerRole::Challenge => challenge::on_worker_message(self, report),
+            WorkerRole::HistoryCheck => history_check::on_worker_message(self, report),
+            WorkerRole::Tests => program::on_tests_message(self, report),
+        }
+        true
+    }
+}
+
+/// Whether a command moves the cursor, which cancels a guide's animation and pauses a load test.
+fn moves_cursor(command: SessionCommand) -> bool {
+    use SessionCommand::{GoToStep, Seek, SeekEdge, SeekEvent, SeekStep, Select, Skip, Step};
+    matches!(command, Step { .. } | SeekStep { .. } | GoToStep(_) | Select(Some(_)))
+        || matches!(command, SeekEdge { .. } | Seek(_) | Skip(_) | SeekEvent(_))
+}
+
+/// Whether the start screen stays after a command, unless that opens a run.
+fn keeps_start_screen(command: &Command) -> bool {
+    use Command::{DismissNotice, Help, OpenFiles, OpenText, Program, RunDialog, StartScreen, ToggleTheme};
+    matches!(
+        command,
+        ToggleTheme
+            | DismissNotice
+            | OpenFiles(_)
+            | OpenText(_)
+            | Program(_)
+            | RunDialog(_)
+            | StartScreen
+            | Help { .. }
+    )
+}
+
+/// Whether a command opens something that is hidden while only the diagram is shown.
+fn needs_panels(command: &Command) -> bool {
+    use Command::{Console, Help, Layout, Menu, Screen};
+    matches!(command, Layout(LayoutCommand::ToggleMainArea(_)))
+        || matches!(command, Help { open: true } | Console { open: true } | Menu(Some(_)))
+        || matches!(command, Screen(ScreenCommand::Search { open: true }))
+}

@@ -1,0 +1,142 @@
+//! Keyboard shortcuts, modelled on video players.
+
+use super::Page;
+use crate::branches::BranchCommand;
+use crate::command::Command;
+use crate::command::LayoutCommand;
+use crate::command::SessionCommand;
+use crate::controllers::{branches, log_viewer, presentation};
+use crate::panel_layout::MainArea;
+use crate::screen::ScreenCommand;
+use crate::view_state;
+
+/// A key press that no element has handled.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct KeyPress {
+    /// As in the DOM's `KeyboardEvent.key`.
+    pub key: String,
+    pub shift: bool,
+    /// Ctrl or Command.
+    pub control: bool,
+    pub alt: bool,
+    /// The key is being held down.
+    pub is_repeat: bool,
+    pub target: KeyTarget,
+}
+
+/// The properties of the focused element that decide which keys it needs for itself.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct KeyTarget {
+    pub is_text_input: bool,
+    pub is_form_field: bool,
+    pub is_check_box: bool,
+    /// It overflows, so the arrow keys scroll it.
+    pub is_scrollable: bool,
+    /// A button that got the focus from a click leaves Space to the page.
+    pub is_keyboard_focused_button: bool,
+}
+
+impl Page {
+    /// What a key does now. Looking up Escape cancels a drag.
+    pub fn command_for_key(&self, press: &KeyPress) -> Option<Command> {
+        let key = press.key.as_str();
+        if self.log_viewer.is_open() {
+            return log_viewer::command_for_key(self, press);
+        }
+        if let Some(close) = self.close_dialog_command() {
+            return (key == "Escape").then_some(close);
+        }
+        if self.on_start_screen || self.dialogs.run_dialog.is_some() {
+            return self.dialogs.close_popup_command().filter(|_| key == "Escape");
+        }
+        if let Some(command) = presentation::command_for_key(self, press) {
+            return Some(Command::Guide(command));
+        }
+        if presentation::is_key_disabled(self, press) {
+            return None;
+        }
+        if key == "Escape" && self.canvases.scene.cancel_drag() {
+            return Some(Command::Session(SessionCommand::Hover(None)));
+        }
+        if key == "Escape" {
+            let is_comparing = self.store.read().comparison().is_some();
+            return Some(match self.dialogs.close_popup_command() {
+                Some(close) => close,
+                None if self.diagram_only => Command::DiagramOnly,
+                None if is_comparing && self.store.read().selected()[0].is_none() => {
+                    Command::Branch(BranchCommand::Compare(None))
+                }
+                None => Command::Session(SessionCommand::Select(None)),
+            });
+        }
+        if let Some(command) = branches::command_for_key(self, press) {
+            return Some(Command::Branch(command));
+        }
+        if press.control
+            || press.alt
+            || press.target.is_text_input
+            || (press.target.is_form_field && is_slider_key(key) && (key == " " || !press.target.is_check_box))
+            || (key != " " && is_slider_key(key) && press.target.is_scrollable)
+            || self.dialogs.help_open
+            || self.dialogs.context_menu.is_some()
+        {
+            return None;
+        }
+        self.global_shortcut(press)
+    }
+
+    /// The command that closes the open dialog of a feature.
+    fn close_dialog_command(&self) -> Option<Command> {
+        self.export.close_command().or(self.program.close_command()).or(self.documents.close_command())
+    }
+
+    /// The shortcuts that apply when no dialog or field takes the key.
+    fn global_shortcut(&self, press: &KeyPress) -> Option<Command> {
+        let key = press.key.as_str();
+        Some(match key {
+            " " | "k" if !press.target.is_keyboard_focused_button => Command::Session(SessionCommand::TogglePlay),
+            "," => Command::Session(SessionCommand::Step { forward: false }),
+            "." => Command::Session(SessionCommand::Step { forward: true }),
+            "ArrowLeft" if press.shift => Command::Session(SessionCommand::Pan(-0.1)),
+            "ArrowRight" if press.shift => Command::Session(SessionCommand::Pan(0.1)),
+            "ArrowLeft" => Command::Session(SessionCommand::Skip(-0.02)),
+            "ArrowRight" => Command::Session(SessionCommand::Skip(0.02)),
+            "PageUp" | "PageDown" => Command::Session(SessionCommand::SeekStep { forward: key == "PageDown" }),
+            "1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9" => {
+                let index = usize::from(key.as_bytes()[0] - b'1');
+                if index >= self.store.read().run().situations().len() {
+                    return None;
+                }
+                Command::Situation(index)
+            }
+            "Home" => Command::Session(SessionCommand::SeekEdge { end: false }),
+            "End" => Command::Session(SessionCommand::SeekEdge { end: true }),
+            "+" | "=" => Command::Session(SessionCommand::ZoomAtCursor(0.8)),
+            "-" => Command::Session(SessionCommand::ZoomAtCursor(1.25)),
+            "0" => Command::Session(SessionCommand::Fit),
+            "f" => Command::Session(SessionCommand::FollowCursor),
+            "<" => Command::Session(SessionCommand::Speed { faster: false }),
+            ">" => Command::Session(SessionCommand::Speed { faster: true }),
+            "n" | "N" => Command::Session(SessionCommand::SelectNext { forward: true, extend: press.shift }),
+            "p" | "P" => Command::Session(SessionCommand::SelectNext { forward: false, extend: press.shift }),
+            "b" => Command::Branch(BranchCommand::ToggleCompareWithOriginal),
+            "c" => Command::ToggleCut,
+            "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),
+            "r" => Command::View(view_state::ViewCommand::ToggleRoutine),
+            "o" => Command::View(view_state::ViewCommand::ToggleGap(None)),
+            "v" => Command::Layout(LayoutCommand::ToggleMainArea(MainArea::Views)),
+            "w" => Command::Layout(LayoutCommand::ToggleMainArea(MainArea::Whole)),
+            "/" => Command::Screen(ScreenCommand::Search { open: true }),
+            "d" => Command::DiagramOnly,
+            "t" => Command::ToggleTheme,
+            "`" | ":" => Command::Console { open: true },
+            "?" => Command::Help { open: true },
+            _ => return None,
+        })
+    }
+}
+
+/// Whether a slider or check box handles this key itself.
+fn is_slider_key(key: &str) -> bool {
+    key == " " || key.starts_with("Arrow") || matches!(key, "Home" | "End" | "PageUp" | "PageDown")
+}

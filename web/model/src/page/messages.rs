@@ -1,0 +1,137 @@
+//! Everything that can happen to the page, and the work that follows each event.
+
+use super::canvases::DiagramSizeKey;
+use super::{KeyPress, Page, PageMode, WorkerRole};
+use crate::branches::BranchCommand;
+use crate::command::Command;
+use crate::controllers::guide;
+use crate::jobs::WorkerMessage;
+use crate::platform::CanvasId;
+use crate::program::ProgramCommand;
+use crate::session::Session;
+use lightcone_guides::glossary::Glossary;
+use std::rc::Rc;
+
+/// The time for which a Python program may keep the page busy after a command, and in a frame.
+pub(crate) const PROGRAM_COMMAND_BUDGET_MS: f64 = 1_000.0;
+const PROGRAM_FRAME_BUDGET_MS: f64 = 100.0;
+
+pub enum Message {
+    /// An animation frame, with its time in milliseconds.
+    Frame(f64),
+    /// A tick that replaces frames in a hidden tab.
+    HiddenTabTick,
+    /// A script changed the session.
+    ChangedByScript,
+    /// A size changed.
+    Resized,
+    Command(Command),
+    Key(KeyPress),
+    Notice {
+        text: String,
+        is_error: bool,
+    },
+    NoticeExpired,
+    /// A message from a worker.
+    WorkerReport(WorkerRole, WorkerMessage),
+    /// The URL is due to be written.
+    WriteUrl,
+    /// The user has gone back or forward, or changed the address.
+    Navigated,
+    /// A throttled render of the panels is due.
+    RenderPanels,
+    GlossaryLoaded(Glossary),
+}
+
+impl Page {
+    /// Returns whether the panels must render again.
+    pub fn update(&mut self, message: Message) -> bool {
+        let _non_blocking = program_budget_ms(&message).map(|budget_ms| self.platform.limit_program_time(budget_ms));
+        match message {
+            Message::Frame(ms) => return self.on_animation_frame(ms) | self.canvases.take_resized(),
+            Message::HiddenTabTick => {
+                let session = self.store.read();
+                let is_running = session.is_playing() || session.is_load_test_running();
+                drop(session);
+                if self.platform.is_tab_hidden() && is_running {
+                    return self.on_animation_frame(self.platform.now_ms());
+                }
+                return false;
+            }
+            Message::Resized | Message::ChangedByScript => {
+                self.canvases.invalidate_diagram();
+                self.on_start_screen &= matches!(message, Message::Resized);
+                self.url.awaits_program &= matches!(message, Message::Resized);
+                let width = self.diagram_length();
+                // The panes measure themselves when the store changes.
+                self.store.change(|s| s.has_length_changed(width).then(|| s.set_diagram_length(width)));
+            }
+            Message::Command(command) if command.is_frequent_view_change() => {
+                // The diagram updates immediately; the panels are throttled.
+                self.handle_command(command);
+                guide::check_progress(self);
+                self.platform.request_frame();
+                self.schedule_url_write();
+                return self.throttle.try_render_panels();
+            }
+            Message::Command(command) => self.handle_command(command),
+            Message::Key(press) => match self.command_for_key(&press) {
+                Some(command) => self.handle_command(command),
+                None => return false,
+            },
+            Message::Notice { text, is_error } => self.notices.show(text, is_error),
+            Message::NoticeExpired => self.notices.dismiss(),
+            Message::GlossaryLoaded(glossary) => self.glossary = Some(Rc::new(glossary)),
+            Message::WorkerReport(from, report) => return self.route_worker_report(from, report),
+            Message::WriteUrl => {
+                return self.save_run_or_warn();
+            }
+            Message::RenderPanels => return self.throttle.on_timer_expired(),
+            Message::Navigated => self.on_navigation(),
+        }
+        guide::check_progress(self);
+        // The list of steps is rendered before the diagram is painted.
+        if self.store.read().needs_framing() {
+            self.store.change(Session::update_framing);
+        }
+        self.platform.request_frame();
+        self.schedule_url_write();
+        true
+    }
+
+    /// Call this after each render.
+    pub fn after_render(&mut self) {
+        self.focus_new_step_after_render();
+        let presented_size =
+            (self.mode == PageMode::Presentation).then(|| self.platform.canvas_size(CanvasId::Diagram));
+        let arrangement = DiagramSizeKey {
+            is_comparing: self.store.read().comparison().is_some(),
+            diagram_only: self.diagram_only,
+            is_log_open: self.log_viewer.is_open(),
+            presentation_height: presented_size.flatten().map(|(_, height)| height),
+        };
+        if self.canvases.after_render(arrangement) {
+            // The diagrams were resized.
+            let width = self.diagram_length();
+            self.store.change(|s| s.set_diagram_length(width));
+            self.platform.request_frame();
+        }
+    }
+}
+
+/// The time after which a program's run yields, or `None` if the result would be wrong without the whole run.
+fn program_budget_ms(message: &Message) -> Option<f64> {
+    use Command::{Branch, Challenge, Exercise, Explore, ExportDialog, Guide, History, Program, QuickExport, Report};
+    match message {
+        Message::Frame(_) | Message::HiddenTabTick | Message::Command(Program(ProgramCommand::Resume)) => {
+            Some(PROGRAM_FRAME_BUDGET_MS)
+        }
+        Message::Command(Program(ProgramCommand::GoToLine(_) | ProgramCommand::OpenFailure(_))) => None,
+        Message::Command(QuickExport(_) | ExportDialog(_) | Exercise(_) | Report { .. }) => None,
+        Message::Command(Branch(
+            BranchCommand::CompareWithNew(_) | BranchCommand::Compare(_) | BranchCommand::ToggleCompareWithOriginal,
+        )) => None,
+        Message::Command(Guide(_) | Challenge(_) | Explore(_) | History(_)) => None,
+        _ => Some(PROGRAM_COMMAND_BUDGET_MS),
+    }
+}

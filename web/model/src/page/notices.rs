@@ -1,0 +1,74 @@
+//! The notice in the header, where it covers nothing that it refers to. A new one replaces the previous one.
+
+use super::Message;
+use crate::command::Command;
+use crate::export::QuickExport;
+use crate::platform::{Guard, Platform};
+use std::rc::Rc;
+
+/// Offered when a run is too long for a link or for the page.
+pub(crate) const SAVE_FILE_BUTTON: (&str, Command) = ("Save file", Command::QuickExport(QuickExport::Scenario));
+
+/// Milliseconds that a notice stays.
+const NOTICE_DURATION_MS: u32 = 6_000;
+
+pub struct Notices {
+    platform: Rc<dyn Platform>,
+    text: Option<String>,
+    is_error: bool,
+    /// Label and command of the notice's button.
+    button: Option<(&'static str, Command)>,
+    timer: Option<Guard>,
+}
+
+impl Notices {
+    pub fn new(platform: Rc<dyn Platform>) -> Notices {
+        Notices { platform, text: None, is_error: false, button: None, timer: None }
+    }
+
+    pub fn text(&self) -> Option<&str> {
+        self.text.as_deref()
+    }
+
+    pub fn is_error(&self) -> bool {
+        self.is_error
+    }
+
+    pub fn button(&self) -> Option<(&'static str, Command)> {
+        self.button.clone()
+    }
+
+    pub fn show(&mut self, text: String, is_error: bool) {
+        (self.text, self.is_error, self.button) = (Some(text), is_error, None);
+        self.expire_in(if is_error { 2 * NOTICE_DURATION_MS } else { NOTICE_DURATION_MS });
+    }
+
+    pub fn info(&mut self, text: String) {
+        self.show(text, false);
+    }
+
+    pub fn error(&mut self, text: String) {
+        self.show(text, true);
+    }
+
+    /// Adds a button to the current notice.
+    pub fn add_button(&mut self, button: (&'static str, Command)) {
+        self.button = Some(button);
+    }
+
+    pub fn dismiss(&mut self) {
+        (self.text, self.is_error, self.button) = (None, false, None);
+    }
+
+    pub fn expire_in(&mut self, ms: u32) {
+        self.timer = Some(self.platform.set_timeout(ms, Message::NoticeExpired));
+    }
+
+    /// Prepends warnings to the notice, unless it is an error. It then stays until it is dismissed or replaced.
+    pub fn add_warnings(&mut self, mut warnings: Vec<String>) {
+        if !warnings.is_empty() && !self.is_error {
+            warnings.extend(self.text.take());
+            (self.text, self.timer) = (Some(warnings.join(" ")), None);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! Replaces the open run with a scenario, a new run or the same run with another setup.
+
+use super::screen::load_saved_layout;
+use super::{Page, PageMode};
+use crate::branches::{BranchCommand, compare_settings};
+use crate::command::Command;
+use crate::command::SessionCommand;
+use crate::controllers::{actions, guide, program};
+use crate::log_viewer::to_sentence;
+use crate::screen::{Section, Sheet};
+use crate::session::{DrawCommand, Session};
+use lightcone_core::base::format::identifier_to_words;
+use lightcone_core::base::json::repair;
+use lightcone_core::diagram::svg;
+use lightcone_core::labs;
+use lightcone_core::scenario::Scenario;
+use lightcone_core::spec::LabSpec;
+
+/// The notice's button after a run was replaced.
+const UNDO_BUTTON: (&str, Command) = ("Undo", Command::Branch(BranchCommand::Undo));
+
+impl Page {
+    /// Replaces the session. `undo_label` labels the undo step.
+    pub fn replace_session(&mut self, mut session: Session, undo_label: String) {
+        session.set_orientation(self.store.read().view_state().orientation);
+        session.set_diagram_length(self.diagram_length());
+        self.guide.clear_animation_goal();
+        (self.on_start_screen, self.url.awaits_program) = (false, false);
+        if session.title() != self.store.read().title() {
+            self.screen.forget_views();
+        }
+        if self.mode == PageMode::Presentation {
+            session.wait_at_start();
+        }
+        let (before, lab) = (self.store.read().lab().spec().id, session.lab().spec().id);
+        if before != lab && self.mode == PageMode::Normal {
+            self.layout = load_saved_layout(self.platform.storage(), lab);
+            self.screen.collapse_sections();
+        }
+        self.store.change(|s| s.replace(session, undo_label));
+        self.uncover_diagram();
+        self.throttle.restart_clock();
+    }
+
+    pub fn open_scenario_json(&mut self, text: &str) {
+        match labs::parse(text) {
+            Ok(scenario) => {
+                self.notices.dismiss();
+                program::before_opening(self, scenario.lab);
+                let next = Session::new(scenario);
+                let undo_label = format!("open {}", next.title());
+                let was_custom_run = self.store.read().scenario().builtin().is_none();
+                self.open_in_new_history_entry(next, undo_label);
+                if was_custom_run {
+                    self.notices.info("Your previous run is saved. Press Undo to return to it.".into());
+                    self.notices.add_button(UNDO_BUTTON);
+                }
+            }
+            Err(e) => self.notices.error(format!("The scenario cannot be opened. {e}")),
+        }
+    }
+
+    /// Restarts the scenario without the user's actions.
+    pub fn reset_run(&mut self) {
+        let text = self.store.read().tree().original_scenario.to_json();
+        self.open_scenario_json(&text);
+    }
+
+    pub fn open_builtin(&mut self, spec: &'static LabSpec, id: &str) {
+        if let Some(builtin) = spec.scenario(id) {
+            self.open_scenario_json(&builtin.json());
+        }
+    }
+
+    /// Opens a scenario that a user wrote, or the one inside an exported figure.
+    pub fn open_user_scenario(&mut self, text: &str) {
+        let embedded = svg::extract_scenario(text);
+        if embedded.is_none() && text.trim_start().starts_with("<svg") {
+            let message = "The file cannot be opened. This SVG contains no scenario; only SVGs exported from a run do.";
+            return self.notices.error(message.into());
+        }
+        match repair(embedded.as_deref().unwrap_or(text)) {
+            Ok(repaired) => {
+                self.open_scenario_json(&repaired.text);
+                self.notices.add_warnings(repaired.notes.iter().map(|note| to_sentence(note)).collect());
+            }
+            Err(error) => self.notices.error(format!("The file cannot be opened. {}", to_sentence(&error))),
+        }
+    }
+
+    pub fn open_new_run(&mut self, scenario: Scenario) {
+        let mut session = Session::new(scenario);
+        session.pause();
+        self.dialogs.run_dialog = None;
+        self.notices.dismiss();
+        guide::leave(self);
+        self.open_in_new_history_entry(session, "start a new run".into());
+        if self.store.read().can_draw() {
+            actions::handle_draw_command(self, DrawCommand::Toggle);
+        } else if self.store.read().run().scenario().acts.is_empty() {
+            self.screen.sheet = Sheet::Section(Section::Request);
+        } else {
+            self.store.change(|s| s.handle(SessionCommand::SeekEdge { end: true }));
+        }
+    }
+
+    pub fn toggle_switch(&mut self, name: &'static str) {
+        let next = self.store.read().with_switch_toggled(name);
+        self.restart_with_setup(next, format!("switch “{}”", identifier_to_words(name)));
+    }
+
+    /// Restarts the run, unless the field affects only the display.
+    pub fn set_setup_field(&mut self, field: &'static str, json: &str) {
+        let result = if self.store.read().lab().spec().shows == Some(field) {
+            self.store.change(|s| s.set_display_setting(field, json))
+        } else {
+            let next = self.store.read().with_setup(field, json);
+            next.map(|next| self.restart_with_setup(next, format!("set {field} to {json}")))
+        };
+        if let Err(e) = result {
+            self.notices.error(compare_settings::describe_error(self.store.read().lab().spec(), &e));
+        }
+    }
+
+    /// Restarts the run with a changed setup.
+    fn restart_with_setup(&mut self, next: Session, undo_label: String) {
+        self.replace_session(next, undo_label);
+        self.notices
+            .info("This setting applies from the start, so the run was restarted. Your previous run is saved.".into());
+        self.notices.add_button(UNDO_BUTTON);
+    }
+}

@@ -1,0 +1,169 @@
+//! Opens and closes the parts of the lab screen, and stores their arrangement.
+
+use super::{Page, PageMode};
+use crate::command::LayoutCommand;
+use crate::controllers::log_viewer;
+use crate::panel_layout::{MainArea, PanelLayout, PanelSlot};
+use crate::platform::Region;
+use crate::screen::{ScreenCommand, Section, Sheet, Tool};
+use crate::storage::Storage;
+use crate::storage::StorageArea;
+use crate::view_state::{self, ViewCommand};
+
+pub(super) const TOOL_STORAGE_KEY: &str = "lightcone.panels";
+
+/// Storage key prefix; the lab id follows.
+const LAYOUT_STORAGE_PREFIX: &str = "lightcone.layout.";
+
+/// A lab's stored layout.
+pub(super) fn load_saved_layout(storage: &dyn Storage, lab: &str) -> PanelLayout {
+    storage
+        .read(StorageArea::Local, &format!("{LAYOUT_STORAGE_PREFIX}{lab}"))
+        .map(|text| PanelLayout::from_text(&text))
+        .unwrap_or_default()
+}
+
+impl Page {
+    pub fn handle_screen_command(&mut self, command: ScreenCommand) {
+        match command {
+            ScreenCommand::OpenTool(tool) => {
+                if tool.is_none() && self.layout.main_area == MainArea::Whole {
+                    self.handle_layout_command(LayoutCommand::ToggleMainArea(MainArea::Whole));
+                }
+                self.open_tool(tool);
+            }
+            ScreenCommand::SetPane(pane, title) => {
+                self.screen.set_pane(&self.store.read(), pane, title);
+                self.open_tool(None);
+            }
+            ScreenCommand::Expand(section, true) => self.expand_section(section),
+            ScreenCommand::Expand(section, false) => {
+                self.screen.set_expanded(section, false);
+                if section == Section::Settings {
+                    self.screen.sheet = Sheet::Pane;
+                }
+            }
+            ScreenCommand::ShowSheet(sheet) => self.screen.sheet = sheet,
+            ScreenCommand::Search { open: true } => {
+                // The log viewer has a field of its own.
+                self.screen.is_search_open |= !self.log_viewer.is_open();
+                self.platform.focus(Region::SearchField);
+            }
+            ScreenCommand::Search { open: false } => {
+                self.screen.is_search_open = false;
+                self.store.change(|s| view_state::handle(s, ViewCommand::Search(String::new())));
+                self.platform.focus(Region::Diagram);
+            }
+        }
+    }
+
+    /// Shows a tool, or with `None` the panes, even if their area was closed.
+    pub fn open_tool(&mut self, tool: Option<Tool>) {
+        (self.screen.tool, self.screen.sheet) = (tool, Sheet::Pane);
+        if !self.mode.is_embedded() {
+            self.reopen(PanelSlot::Below);
+            self.platform.storage().replace(StorageArea::Session, TOOL_STORAGE_KEY, tool.map(Tool::id));
+        }
+    }
+
+    /// Expands a section and scrolls to it, even if it was closed.
+    pub fn expand_section(&mut self, section: Section) {
+        self.screen.set_expanded(section, true);
+        self.screen.sheet = Sheet::Section(section);
+        if !self.mode.is_embedded() {
+            self.reopen(PanelSlot::Section(section));
+            let region = match section {
+                Section::Settings => Region::SettingsSection,
+                Section::Rules => Region::RulesSection,
+                _ => return,
+            };
+            // A phone would lose sight of the diagram.
+            if self.is_phone() { self.platform.scroll_into_view(region) } else { self.platform.scroll_to_top(region) }
+        }
+    }
+
+    pub fn show_step_editor(&mut self, has_new_step: bool) {
+        self.expand_section(Section::Steps);
+        self.screen.has_new_step = has_new_step;
+    }
+
+    /// Otherwise the user's text would be taken for shortcuts. A timer would not do: Yew lets timers run between
+    /// rendering a component and its children.
+    pub fn focus_new_step_after_render(&mut self) {
+        if std::mem::take(&mut self.screen.has_new_step) {
+            self.platform.select_step_text();
+        }
+    }
+
+    /// On a small screen, scrolls back to the diagram after a panel below it has changed what it shows.
+    pub fn scroll_to_diagram(&self) {
+        if self.platform.is_narrow_screen() {
+            self.platform.scroll_into_view(Region::DiagramCard);
+        }
+    }
+
+    fn reopen(&mut self, slot: PanelSlot) {
+        if !self.layout.is_open(slot) {
+            self.layout.toggle(slot);
+        }
+    }
+
+    /// Whether the page has the layout for phones, which shows one pane or section at a time.
+    pub fn is_phone(&self) -> bool {
+        self.platform.is_narrow_screen() && self.mode == PageMode::Normal
+    }
+
+    /// Whether a file that is unrelated to the run takes the diagram's place.
+    pub fn is_diagram_covered(&self) -> bool {
+        let has_history_file = self.history_check.state.read().file_name.is_some();
+        self.screen.tool == Some(Tool::MemoryTrace) || (self.screen.tool == Some(Tool::History) && has_history_file)
+    }
+
+    /// Closes whatever is shown instead of the diagram.
+    pub fn uncover_diagram(&mut self) {
+        log_viewer::close(self);
+        if self.is_diagram_covered() || self.screen.tool.is_some_and(|tool| !self.has_tool(tool)) {
+            self.open_tool(None);
+        }
+    }
+
+    /// Applies a layout command and stores the result.
+    pub fn handle_layout_command(&mut self, command: LayoutCommand) {
+        match command {
+            LayoutCommand::MoveSplitter(edge, size) => self.layout.set_size(edge, size),
+            LayoutCommand::ResetSplitter(edge) => self.layout.reset_size(edge),
+            LayoutCommand::TogglePanel(slot) => self.layout.toggle(slot),
+            LayoutCommand::ToggleMainArea(area) => {
+                self.layout.main_area = if self.layout.main_area == area { MainArea::Diagram } else { area };
+            }
+            LayoutCommand::ResetLayout => self.layout = PanelLayout::default(),
+        }
+        if self.layout.main_area != MainArea::Diagram {
+            self.reopen(PanelSlot::Below);
+        }
+        if !self.mode.is_embedded() {
+            let lab = self.store.read().lab().spec().id;
+            self.platform.storage().write(
+                StorageArea::Local,
+                &format!("{LAYOUT_STORAGE_PREFIX}{lab}"),
+                &self.layout.to_text(),
+            );
+        }
+    }
+
+    pub fn has_tool(&self, tool: Tool) -> bool {
+        let capabilities = *self.store.read().lab().capabilities();
+        match tool {
+            Tool::MemoryTrace => capabilities.memory_trace.is_some(),
+            Tool::History => capabilities.history || self.history_check.state.read().file_name.is_some(),
+            _ => true,
+        }
+    }
+
+    /// Opens the tool that was open before a reload. Older versions stored the ids of several tabs.
+    pub fn restore_tool(&mut self, stored: Option<String>) {
+        let is_stored = |id: &str| stored.iter().flat_map(|ids| ids.split(' ')).any(|stored| stored == id);
+        let found = Tool::ALL.into_iter().find(|(tool, id, _)| is_stored(id) && self.has_tool(*tool));
+        self.open_tool(found.map(|(tool, ..)| tool));
+    }
+}

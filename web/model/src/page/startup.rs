@@ -1,0 +1,130 @@
+//! Builds the page from the URL and from what earlier visits have stored.
+
+use super::frame_throttle::FrameThrottle;
+use super::screen::{TOOL_STORAGE_KEY, load_saved_layout};
+use super::url_sync::{UrlState, initial_session, is_start_url};
+use super::{Canvases, Dialogs, Notices, THEME_STORAGE_KEY};
+use super::{Message, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode};
+use crate::Store;
+use crate::canvas_state::SceneRef;
+use crate::controllers::history_check::HISTORY_STORAGE_KEY;
+use crate::controllers::memory_trace::MEMORY_TRACE_STORAGE_KEY;
+use crate::controllers::{
+    challenge, console, documents, embed, explore, export, guide, history_check, log_viewer, memory_trace,
+    presentation, program,
+};
+use crate::platform::Platform;
+use crate::screen::ScreenState;
+use crate::session::Session;
+use crate::storage::StorageArea;
+use lightcone_core::diagram::theme::Theme;
+use std::cell::Cell;
+use std::rc::Rc;
+
+impl Page {
+    pub fn open(platform: Rc<dyn Platform>) -> Page {
+        let _non_blocking = platform.limit_program_time(PROGRAM_COMMAND_BUDGET_MS);
+        let (session, error) = initial_session(&*platform);
+        let mut page = Page::new(platform, session);
+        let is_explained = page.finish_startup();
+        if let Some(text) = error.filter(|_| !is_explained) {
+            page.platform.send(Message::Notice { text, is_error: true });
+        }
+        page
+    }
+
+    fn new(platform: Rc<dyn Platform>, session: Session) -> Page {
+        let canvases = Canvases::new(Rc::clone(&platform));
+        Page {
+            layout: load_saved_layout(platform.storage(), session.lab().spec().id),
+            store: Store::new(session, session_change_hook(Rc::clone(&platform), canvases.scenes())),
+            throttle: FrameThrottle::new(Rc::clone(&platform)),
+            canvases,
+            notices: Notices::new(Rc::clone(&platform)),
+            dialogs: Dialogs::default(),
+            screen: ScreenState::default(),
+            url: UrlState::new(&*platform),
+            theme: initial_theme(&*platform),
+            mode: PageMode::Normal,
+            diagram_only: false,
+            on_start_screen: is_start_url(&*platform),
+            glossary: None,
+            parent_page: None,
+            challenge: challenge::Challenges::new(platform.storage()),
+            console: console::ConsoleState::new(platform.storage()),
+            documents: documents::DocumentDialogs::default(),
+            explore: explore::Exploration::new(),
+            export: export::ExportState::default(),
+            guide: guide::GuideState::default(),
+            history_check: history_check::HistoryCheck::new(),
+            log_viewer: log_viewer::LogViewer::new(),
+            memory_trace: memory_trace::MemoryTraceViewer::new(),
+            presentation: presentation::PresentationState::default(),
+            program: program::ProgramState::default(),
+            platform,
+        }
+    }
+
+    /// Applies the URL and the stored state. Returns whether the editor explains why the link did not open.
+    fn finish_startup(&mut self) -> bool {
+        self.platform.set_theme(self.theme);
+        if self.platform.query_param("present").is_some() {
+            self.mode = PageMode::Presentation;
+            self.store.change(Session::wait_at_start);
+        } else {
+            self.parent_page = embed::apply_query(self);
+        }
+        let width = self.diagram_length();
+        self.store.change(|s| s.set_diagram_length(width));
+        self.restore_files_and_tool();
+        guide::open_linked_guide(self);
+        documents::open_linked_exercise(self);
+        log_viewer::restore(self);
+        let is_explained = program::show_interrupted_link_program(self);
+        program::restore_editor(self);
+        self.platform.request_frame();
+        is_explained
+    }
+
+    /// Restores the history, the memory trace and the open tool.
+    fn restore_files_and_tool(&mut self) {
+        let [history, trace, tool] = [HISTORY_STORAGE_KEY, MEMORY_TRACE_STORAGE_KEY, TOOL_STORAGE_KEY]
+            .map(|key| self.platform.storage().take(StorageArea::Session, key));
+        if !self.platform.is_reload_or_history_navigation() || self.mode.is_embedded() {
+            return;
+        }
+        history_check::restore(self, history);
+        memory_trace::restore(self, trace);
+        self.restore_tool(tool);
+    }
+}
+
+/// The stored theme, or else the system's.
+fn initial_theme(platform: &dyn Platform) -> Theme {
+    // An embedding page may set the theme.
+    match platform
+        .query_param("theme")
+        .or_else(|| platform.storage().read(StorageArea::Local, THEME_STORAGE_KEY))
+        .as_deref()
+    {
+        Some("dark") => Theme::Dark,
+        Some("light") => Theme::Light,
+        _ if platform.prefers_dark_theme() => Theme::Dark,
+        _ => Theme::Light,
+    }
+}
+
+/// The store's change hook. Saves a changed scenario for the failure panel, and discards scenes with stale record ids.
+fn session_change_hook(platform: Rc<dyn Platform>, scenes: [SceneRef; 2]) -> impl Fn(&Session) {
+    let (scenario, records) = (Cell::new(None), Cell::new(None));
+    move |session| {
+        let key = Some(session.scenario_cache_key());
+        if scenario.replace(key) != key {
+            platform.set_crash_report_scenario(session.scenario().to_json());
+        }
+        let key = Some(session.record_ids_cache_key());
+        if records.replace(key) != key {
+            scenes.iter().for_each(SceneRef::clear);
+        }
+    }
+}

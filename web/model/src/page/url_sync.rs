@@ -1,0 +1,366 @@
+//! Keeps the URL, the browser's history and the stored run in step with the session.
+//!
+//! Each entry in the browser's history has its own run and undo steps, which Back and Forward restore.
+
+use super::notices::SAVE_FILE_BUTTON;
+use super::{Message, Page};
+use crate::branches::SavedSession;
+use crate::controllers::{documents, export, guide, program};
+use crate::platform::{Guard, HistoryEntryId, Platform};
+use crate::session::{Session, UndoHistory, default_scenario, landing_session};
+use crate::share_link::{self, Link, LinkTarget, join_sentences};
+use crate::storage::StorageArea;
+use lightcone_core::labs;
+use lightcone_core::spec::BuiltinScenario;
+use std::cell::RefCell;
+
+/// Debounce time for writing the URL.
+const URL_DEBOUNCE_MS: u32 = 350;
+/// The fragment for a run that is too long for a link.
+const STORED_RUN_FRAGMENT: &str = "s=stored";
+const RUN_STORAGE_KEY: &str = "lightcone.run";
+/// Storage key of the previous run, so that Back restores all its branches.
+const PREVIOUS_RUN_STORAGE_KEY: &str = "lightcone.left";
+/// Number of history entries whose runs stay in memory. Browsers keep about as many entries.
+const ENTRIES_MAX: usize = 50;
+
+/// Where a run is kept for a reload.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum RunStorage {
+    InLink,
+    /// Too long for a link; only in this browser's storage.
+    InBrowser,
+    /// Too long for a link, and storage is full or blocked.
+    Nowhere,
+}
+
+/// The URL and history entries as the page last saw them.
+pub(crate) struct UrlState {
+    hash: RefCell<String>,
+    /// The entry of the browser's history that the open run belongs to.
+    entry: HistoryEntryId,
+    /// The runs of the entries left most recently, oldest first, each with its own undo history.
+    previous_entries: Vec<PreviousEntry>,
+    /// The pending write.
+    write_timer: Option<Guard>,
+    /// Whether the user was warned that the run is not stored.
+    warned_not_stored: bool,
+    /// The address asks for a program that has not loaded yet. It and the stored run are kept for another attempt.
+    pub awaits_program: bool,
+}
+
+struct PreviousEntry {
+    id: HistoryEntryId,
+    session: SavedSession,
+    undo_history: UndoHistory,
+}
+
+impl UrlState {
+    pub(crate) fn new(platform: &dyn Platform) -> UrlState {
+        let (hash, entry) = (RefCell::new(platform.url_fragment()), platform.ensure_history_entry_id());
+        UrlState {
+            hash,
+            entry,
+            previous_entries: Vec::new(),
+            write_timer: None,
+            warned_not_stored: false,
+            awaits_program: false,
+        }
+    }
+
+    /// Rereads the fragment, because the browser may escape it differently.
+    fn reread_hash(&self, platform: &dyn Platform) {
+        *self.hash.borrow_mut() = platform.url_fragment();
+    }
+
+    /// Whether the browser has moved to another address or entry that the page has not opened yet.
+    fn is_outdated(&self, platform: &dyn Platform) -> bool {
+        platform.url_fragment() != *self.hash.borrow() || platform.history_entry_id().is_some_and(|id| id != self.entry)
+    }
+}
+
+impl Page {
+    /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be the very next
+    /// thing.
+    pub fn open_in_new_history_entry(&mut self, session: Session, undo_label: String) {
+        self.write_url_and_save();
+        self.platform.push_history_entry();
+        self.leave_history_entry();
+        self.replace_session(session, undo_label);
+        self.write_url_and_save();
+    }
+
+    /// Goes to the start screen. Back returns from it.
+    pub fn show_start_screen(&mut self) {
+        self.write_url_and_save();
+        self.platform.navigate_to_fragment("");
+    }
+
+    /// Keeps the open run for Back and Forward, after the browser has moved to another entry.
+    fn leave_history_entry(&mut self) {
+        self.platform.storage().replace(
+            StorageArea::Session,
+            PREVIOUS_RUN_STORAGE_KEY,
+            self.platform.storage().read(StorageArea::Session, RUN_STORAGE_KEY).as_deref(),
+        );
+        let entry = std::mem::replace(&mut self.url.entry, self.platform.ensure_history_entry_id());
+        // While a link waits for its program, the open run is only a stand-in. Back must open the link again.
+        if !self.url.awaits_program {
+            self.url.previous_entries.push(self.store.change(|s| PreviousEntry {
+                id: entry,
+                session: s.snapshot_for_storage(String::new()),
+                undo_history: s.undo_history().clone(),
+            }));
+        }
+        if self.url.previous_entries.len() > ENTRIES_MAX {
+            self.url.previous_entries.remove(0);
+        }
+        self.url.reread_hash(&*self.platform);
+    }
+
+    /// Opens the current address again.
+    pub fn reopen_url(&mut self) {
+        self.url.hash.borrow_mut().clear();
+        self.on_navigation();
+    }
+
+    /// Opens what the address asks for after Back, Forward or a link.
+    pub fn on_navigation(&mut self) {
+        if !self.url.is_outdated(&*self.platform) {
+            return;
+        }
+        if is_start_url(&*self.platform) {
+            self.leave_history_entry();
+            guide::leave(self);
+            self.notices.dismiss();
+            self.replace_session(landing_session(), "go to the start screen".into());
+            self.on_start_screen = true;
+            return;
+        }
+        self.platform.take_stopped_load();
+        let revisited = self.platform.history_entry_id().filter(|id| *id != self.url.entry);
+        let previous = self.url.previous_entries.extract_if(.., |entry| Some(entry.id) == revisited).last();
+        // Following a link can be undone. Back and Forward cannot: undo continues where it was in that entry.
+        let (target, history) = match previous {
+            Some(entry) => (Some(Ok((Session::from_saved(entry.session), None))), Some(entry.undo_history)),
+            None => (session_from_url(&*self.platform), revisited.map(|_| UndoHistory::default())),
+        };
+        self.leave_history_entry();
+        let (session, warning) = match target {
+            Some(Ok(opened)) => opened,
+            Some(Err(message)) => return self.notices.error(message),
+            None => return,
+        };
+        let orientation = session.view_state().orientation;
+        self.replace_session(session, "open a link".into());
+        self.store.change(|s| s.set_orientation(orientation));
+        if let Some(history) = history {
+            self.store.change(|s| s.set_undo_history(history));
+        }
+        // A notice may offer to undo something in the run that was left.
+        self.notices.dismiss();
+        let is_explained = program::show_interrupted_link_program(self);
+        if let Some(warning) = warning.filter(|_| !is_explained) {
+            self.notices.error(warning);
+        }
+        guide::leave(self);
+        guide::open_linked_guide(self);
+        documents::open_linked_exercise(self);
+    }
+
+    pub fn schedule_url_write(&mut self) {
+        let title = if self.on_start_screen { "Start".into() } else { self.store.read().title() };
+        self.platform.set_title(&format!("{title} · Lightcone"));
+        self.url.write_timer = Some(self.platform.set_timeout(URL_DEBOUNCE_MS, Message::WriteUrl));
+    }
+
+    /// Saves the run and warns once if that fails. Returns whether it warned.
+    pub fn save_run_or_warn(&mut self) -> bool {
+        // An embedded page stores nothing.
+        let lost = self.write_url_and_save() == RunStorage::Nowhere && !self.mode.is_embedded();
+        let already_warned = std::mem::replace(&mut self.url.warned_not_stored, lost);
+        if lost && !already_warned {
+            self.notices.error(
+                "This run is too long for browser storage and will be lost on reload. Save it as a file.".into(),
+            );
+            self.notices.add_button(SAVE_FILE_BUTTON);
+        }
+        lost && !already_warned
+    }
+
+    /// Writes the URL and stores the session for a reload.
+    pub fn write_url_and_save(&self) -> RunStorage {
+        if self.url.is_outdated(&*self.platform)
+            || self.url.awaits_program
+            || self.guide.is_loading
+            || self.on_start_screen
+        {
+            // Do not overwrite a URL that the user has just entered, or the last run with the start screen's.
+            return RunStorage::InLink;
+        }
+        let session = self.store.read();
+        let mut params = vec![("t", (session.view_us() as u64).to_string())];
+        let pairs = session.link_fields();
+        params.extend(pairs.iter().map(|(key, value)| (key.as_str(), value.clone())));
+        params.extend(self.guide.url_value().map(|guide| ("guide", guide)));
+        params.extend(self.documents.exercise_id.map(|choice| ("x", choice.to_link_value())));
+        let scenario = session.scenario();
+        let link = share_link::write_fragment(scenario.lab.spec().id, &scenario.to_json_line(), &params);
+        drop(session);
+        // A run too long for a link is restored from storage. Its guide is not stored with it.
+        let guide = self.guide.url_value().map(|guide| format!("&guide={}", share_link::percent_encode(&guide)));
+        let stored_hash = format!("{STORED_RUN_FRAGMENT}{}", guide.unwrap_or_default());
+        let fits = link.len() <= share_link::WRITTEN_CHARS_MAX;
+        let hash = if fits { link.as_str() } else { stored_hash.as_str() };
+        // An embedded page leaves storage alone. If the whole tree does not fit, store only the current branch.
+        let is_saved = !self.mode.is_embedded()
+            && (self
+                .platform
+                .storage()
+                .save(RUN_STORAGE_KEY, &self.store.change(|s| s.snapshot_for_storage(hash.into())).to_json())
+                || self.platform.storage().save(RUN_STORAGE_KEY, &link));
+        self.platform.replace_fragment(hash);
+        self.url.reread_hash(&*self.platform);
+        match (fits, is_saved) {
+            (true, _) => RunStorage::InLink,
+            (_, true) => RunStorage::InBrowser,
+            _ => RunStorage::Nowhere,
+        }
+    }
+
+    pub fn copy_text(&self, what: &'static str, text: &str) {
+        let on_done = self.callback(move |succeeded: bool| export::clipboard_notice(what, succeeded));
+        self.platform.copy_to_clipboard(text, on_done);
+    }
+
+    pub fn copy_link(&mut self) {
+        if self.write_url_and_save() != RunStorage::InLink {
+            self.notices.info("This run is too long for a link. Save it and share the file instead.".into());
+            self.notices.add_button(SAVE_FILE_BUTTON);
+            return;
+        }
+        let on_done = self.callback(move |succeeded: bool| {
+            let text =
+                if succeeded { "Copied the link to the clipboard." } else { "Copy the link from the address bar." };
+            Message::Notice { text: text.into(), is_error: false }
+        });
+        self.platform.copy_to_clipboard(&self.platform.current_url(), on_done);
+    }
+}
+
+/// Whether the URL asks for nothing in particular.
+pub(super) fn is_start_url(platform: &dyn Platform) -> bool {
+    platform.url_fragment().is_empty() && ["present", "embed"].iter().all(|mode| platform.query_param(mode).is_none())
+}
+
+/// The URL fragment and title of the run that was open last.
+pub fn last_run_hash_and_title(platform: &dyn Platform) -> Option<(String, Option<String>)> {
+    let read = |text: String| {
+        SavedSession::hash_and_title(&text).ok().or_else(|| share_link::holds_run(&text).then_some((text, None)))
+    };
+    platform.storage().load_saved(RUN_STORAGE_KEY).into_iter().find_map(read)
+}
+
+/// The initial session, and any problem with the link.
+pub(super) fn initial_session(platform: &dyn Platform) -> (Session, Option<String>) {
+    match session_from_url(platform) {
+        Some(Ok(opened)) => opened,
+        Some(Err(message)) => (Session::new(default_scenario()), Some(message)),
+        None => (landing_session(), None),
+    }
+}
+
+/// A session with an optional warning, or an error.
+type LinkResult = Result<(Session, Option<String>), String>;
+
+/// The session that the URL describes; `None` without a fragment.
+fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
+    let mut hash = platform.url_fragment();
+    if hash.is_empty() {
+        return None;
+    }
+    let saved_texts: Vec<String> = platform
+        .storage()
+        .load_saved(RUN_STORAGE_KEY)
+        .into_iter()
+        .chain(platform.storage().read(StorageArea::Session, PREVIOUS_RUN_STORAGE_KEY))
+        .collect();
+    // Prefer the state stored for this URL, which includes the other branches.
+    let saved = saved_texts
+        .iter()
+        .filter(|text| SavedSession::belongs_to_hash(text, &hash))
+        .find_map(|text| SavedSession::parse(text).ok());
+    if let Some(saved) = saved {
+        return Some(Ok((Session::from_saved(saved), None)));
+    }
+    if hash.split('&').next() == Some(STORED_RUN_FRAGMENT) {
+        hash = saved_texts.into_iter().find(|text| share_link::holds_run(text)).unwrap_or(hash);
+    }
+    let link = Link::parse(&hash);
+    let damage_warning = link.warning.clone().map(|message| format!("The link is damaged. {message}"));
+    Some(match &link.target {
+        LinkTarget::Run(text) => match labs::parse(text) {
+            Ok(scenario) => {
+                let (session, warning) = Session::from_link(scenario, &link);
+                Ok((session, join_sentences([damage_warning, warning])))
+            }
+            Err(e) => fall_back_to_lab(share_link::lab_id_in_json(text), &format!("The link cannot be opened. {e}")),
+        },
+        LinkTarget::Invalid(lab, message) => {
+            fall_back_to_lab(lab.as_deref(), &format!("The link cannot be opened. {message}"))
+        }
+        LinkTarget::Builtin(lab, id) => open_linked_builtin(platform, lab, id.as_deref(), &link),
+        LinkTarget::Guide(guide_name) => match guide::guide_from_hash(&hash) {
+            Some((name, _)) => {
+                session_from_builtin(&guide::initial_lab(name).scenarios[0]).map(|session| (session, None))
+            }
+            None => {
+                let available = crate::guide::builtin_names().collect::<Vec<_>>().join(", ");
+                Err(format!(
+                    "The link cannot be opened: there is no guide “{}”. Available guides: {available}.",
+                    share_link::truncate_for_error(guide_name)
+                ))
+            }
+        },
+    })
+}
+
+fn session_from_builtin(builtin: &BuiltinScenario) -> Result<Session, String> {
+    labs::parse(&builtin.json()).map(Session::new).map_err(|e| e.to_string())
+}
+
+/// Falls back to the first scenario of a broken link's lab.
+fn fall_back_to_lab(lab: Option<&str>, message: &str) -> LinkResult {
+    match lab.and_then(labs::find) {
+        Some(lab) => {
+            let warning = format!("{message} Opened the {} lab instead.", lab.spec().title);
+            session_from_builtin(&lab.spec().scenarios[0]).map(|session| (session, Some(warning)))
+        }
+        None => Err(message.to_string()),
+    }
+}
+
+/// Opens a built-in scenario with the link's view settings.
+fn open_linked_builtin(platform: &dyn Platform, lab: &str, id: Option<&str>, link: &Link) -> LinkResult {
+    let Some(spec) = labs::find(lab).map(|lab| lab.spec()) else {
+        if link.has_program() && !platform.is_python_loaded() {
+            return Err("The link cannot be opened: the Python interpreter could not be downloaded.".into());
+        }
+        let available = labs::all().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
+        return Err(format!(
+            "The link cannot be opened: there is no lab “{}”. Available labs: {available}.",
+            share_link::truncate_for_error(lab)
+        ));
+    };
+    let Some(builtin) = id.map_or(spec.scenarios.first(), |id| spec.scenario(id)) else {
+        let available = spec.scenarios.iter().map(|builtin| builtin.id).collect::<Vec<_>>().join(", ");
+        let id = share_link::truncate_for_error(id.unwrap_or_default());
+        let message = format!(
+            "The link cannot be opened: there is no scenario “{id}” in {lab}. Available scenarios: {available}."
+        );
+        return fall_back_to_lab(Some(lab), &message);
+    };
+    let mut session = session_from_builtin(builtin)?;
+    let warning = session.apply_link_view(link);
+    Ok((session, warning))
+}

@@ -1,0 +1,92 @@
+//! Decides which parts of the lab screen are shown.
+
+use super::{Page, PageMode};
+use crate::controllers::program;
+use crate::panel_layout::PanelSlot;
+use crate::screen::{Section, Sheet, Tool};
+use lightcone_core::base::format::with_thousands;
+
+/// From top to bottom.
+pub const SECTIONS: [Section; 6] =
+    [Section::Settings, Section::Steps, Section::Network, Section::Request, Section::Why, Section::Rules];
+
+/// What the progress bar shows.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Progress {
+    pub description: &'static str,
+    pub done: u64,
+    pub total: u64,
+    pub text: String,
+}
+
+impl Page {
+    /// Whether the first frames are still measuring the page.
+    pub fn is_laying_out(&self) -> bool {
+        self.throttle.is_laying_out()
+    }
+
+    /// Beside the editor, the sections lie above and below the diagram until one of them is expanded.
+    pub fn is_compact(&self) -> bool {
+        let is_wide = self.mode == PageMode::Normal && !self.is_phone();
+        is_wide && program::shows_editor(self) && !self.screen.has_expanded_section() && self.guide.player.is_none()
+    }
+
+    pub fn shows_panes(&self) -> bool {
+        match &self.mode {
+            PageMode::Presentation => true,
+            _ if self.is_phone() => self.screen.sheet == Sheet::Pane || self.is_code_missing(),
+            _ => self.layout.is_open(PanelSlot::Below),
+        }
+    }
+
+    fn is_code_missing(&self) -> bool {
+        self.screen.sheet == Sheet::Code && !program::shows_editor(self)
+    }
+
+    pub fn shows_section(&self, section: Section) -> bool {
+        match (&self.mode, section) {
+            (PageMode::Presentation, _) => false,
+            (PageMode::Embed(parts), _) => parts.iter().any(|part| Section::of_part(part) == Some(section)),
+            _ if self.is_phone() => self.screen.sheet == Sheet::Section(section),
+            (_, Section::Settings) => self.screen.is_expanded(section),
+            (_, Section::Steps) if self.guide.player.is_some() => false,
+            (_, Section::Steps | Section::Rules) if self.is_compact() => false,
+            (_, Section::Request) if self.is_compact() && self.store.read().lab().spec().operations.is_empty() => false,
+            _ => self.layout.is_open(PanelSlot::Section(section)),
+        }
+    }
+
+    pub fn has_column(&self) -> bool {
+        let has_text = self.guide.player.is_some() || self.mode == PageMode::Presentation;
+        has_text || SECTIONS.into_iter().any(|section| self.shows_section(section))
+    }
+
+    pub fn shown_tool(&self) -> Option<Tool> {
+        self.screen.tool.filter(|_| self.mode != PageMode::Presentation)
+    }
+
+    /// The index of each visible pane, and the title of its view.
+    pub fn shown_views(&self) -> Vec<(usize, String)> {
+        let s = self.store.read();
+        if self.shown_tool().is_some() || !self.shows_panes() {
+            return Vec::new();
+        }
+        if self.mode == PageMode::Presentation {
+            return self.screen.presented_views(&s).into_iter().enumerate().collect();
+        }
+        let mut views: Vec<(usize, String)> = self.screen.panes(&s).into_iter().enumerate().collect();
+        // Two runs side by side need the whole width for one view.
+        if self.platform.is_narrow_screen() || s.comparison().is_some() {
+            let shown = self.screen.single_pane(&s);
+            views.retain(|(pane, _)| *pane == shown);
+        }
+        views
+    }
+
+    /// The progress of a long seek or export.
+    pub fn progress(&self) -> Option<Progress> {
+        let Some((goal_us, now_us)) = self.store.read().long_seek_progress() else { return self.export.progress() };
+        let text = format!("{} ms", with_thousands(now_us as u64 / 1000));
+        Some(Progress { description: "Simulating", done: now_us as u64, total: goal_us as u64, text })
+    }
+}

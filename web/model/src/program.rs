@@ -1,0 +1,34 @@
+//! The commands of the editor and the gallery, and the drafts of programs.
+
+mod drafts;
+
+pub use drafts::ProgramDrafts;
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ProgramCommand {
+    /// Opens a program's first scenario, or shows the program's error in the editor.
+    Open(String),
+    /// Opens the program that was edited last, or else the first example.
+    OpenLatest,
+    /// The editor's text has changed.
+    Edit(String),
+    /// Sets `setup.processes` to this JSON.
+    SetProcesses(String),
+    /// Continues a run that was interrupted to keep the page responsive.
+    Resume,
+    /// Runs a program that did not finish on an earlier visit.
+    RunUnfinished,
+    /// Highlights the events of a line.
+    SelectLine(u32),
+    /// Selects the next event that runs a line.
+    GoToLine(u32),
+    /// Runs the program's tests in the background.
+    Test,
+    /// Stops the tests and hides their results.
+    CloseTests,
+    /// Opens the smallest run that fails the test with this index.
+    OpenFailure(usize),
+    Gallery {
+        open: bool,
+    },
+}

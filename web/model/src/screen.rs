@@ -1,0 +1,235 @@
+//! What the lab screen shows around the diagram: two panes or a tool, and a column of sections.
+
+use crate::descriptions::mentioned_panel;
+use crate::session::Session;
+use lightcone_core::trace::frame::Panel;
+use lightcone_guides::language::CLUSTER_VIEW;
+
+/// The views that the page offers in every lab, besides [`CLUSTER_VIEW`].
+pub const RELATION_VIEW: &str = "Relation";
+pub const CLOCK_TABLE_VIEW: &str = "Clock table";
+
+/// A tool takes the place of both panes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tool {
+    Events,
+    Metrics,
+    /// The consistency check of client operations.
+    History,
+    MemoryTrace,
+    ActionList,
+    Branches,
+    Explore,
+}
+
+impl Tool {
+    /// All tools, with the id for storage and styles, and the title.
+    pub const ALL: [(Tool, &'static str, &'static str); 7] = [
+        (Tool::Events, "events", "Events"),
+        (Tool::Metrics, "metrics", "Metrics"),
+        (Tool::History, "history", "History"),
+        (Tool::MemoryTrace, "memory", "Memory trace"),
+        (Tool::ActionList, "acts", "Action list"),
+        (Tool::Branches, "branches", "Branches"),
+        (Tool::Explore, "explore", "Explore"),
+    ];
+
+    pub fn id(self) -> &'static str {
+        Tool::ALL.iter().find(|(tool, ..)| *tool == self).map_or("", |(_, id, _)| id)
+    }
+
+    pub fn title(self) -> &'static str {
+        Tool::ALL.iter().find(|(tool, ..)| *tool == self).map_or("", |(.., title)| title)
+    }
+}
+
+/// A part of the column beside the diagram. Each has a short form and an expanded one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// Shown only while it is expanded.
+    Settings,
+    Steps,
+    Network,
+    Request,
+    Why,
+    Rules,
+}
+
+impl Section {
+    /// The section that contains a part of the page, as guides and embeds name it.
+    pub fn of_part(part: &str) -> Option<Section> {
+        Some(match part {
+            "act" => Section::Request,
+            "network" | "faults" => Section::Network,
+            "setup" => Section::Settings,
+            "inspect" => Section::Why,
+            "rules" | "switches" => Section::Rules,
+            _ => return None,
+        })
+    }
+}
+
+/// What a phone shows below the diagram.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Sheet {
+    /// One pane, or the tool.
+    #[default]
+    Pane,
+    Section(Section),
+    /// The editor.
+    Code,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ScreenCommand {
+    /// `None` returns to the panes.
+    OpenTool(Option<Tool>),
+    /// Shows the view with this title in the left (0) or right (1) pane.
+    SetPane(usize, String),
+    Expand(Section, bool),
+    ShowSheet(Sheet),
+    Search {
+        open: bool,
+    },
+}
+
+#[derive(Default)]
+pub struct ScreenState {
+    pub tool: Option<Tool>,
+    /// The views that the user has chosen.
+    chosen_views: [Option<String>; 2],
+    /// The pane that was set last, which is the one that a phone shows.
+    last_pane: Option<usize>,
+    /// The views that a guide's step names.
+    pub guide_views: Vec<String>,
+    expanded: Vec<Section>,
+    pub sheet: Sheet,
+    pub is_search_open: bool,
+    /// Whether a step was added since the last render.
+    pub has_new_step: bool,
+}
+
+/// The titles of all views: the lab's own, then the page's.
+pub fn view_titles(s: &Session) -> impl Iterator<Item = &str> {
+    s.panels().iter().map(Panel::title).chain([CLUSTER_VIEW, RELATION_VIEW, CLOCK_TABLE_VIEW])
+}
+
+fn has_view(s: &Session, title: &str) -> bool {
+    view_titles(s).any(|known| known == title)
+}
+
+/// Pictures go into the narrow left pane, and tables into the wide right one.
+fn preferred_pane(s: &Session, title: &str) -> usize {
+    let is_picture =
+        |panel: &Panel| panel.title() == title && matches!(panel, Panel::Graph { .. } | Panel::Ring { .. });
+    usize::from(![CLUSTER_VIEW, RELATION_VIEW].contains(&title) && !s.panels().iter().any(is_picture))
+}
+
+impl ScreenState {
+    /// The screen at the start of a guide's step.
+    pub fn for_guide(guide_views: Vec<String>) -> ScreenState {
+        ScreenState { guide_views, ..ScreenState::default() }
+    }
+
+    pub fn is_expanded(&self, section: Section) -> bool {
+        self.expanded.contains(&section)
+    }
+
+    pub fn has_expanded_section(&self) -> bool {
+        !self.expanded.is_empty()
+    }
+
+    pub fn set_expanded(&mut self, section: Section, is_expanded: bool) {
+        self.expanded.retain(|other| *other != section);
+        self.expanded.extend(is_expanded.then_some(section));
+    }
+
+    pub fn collapse_sections(&mut self) {
+        self.expanded.clear();
+    }
+
+    pub fn set_pane(&mut self, s: &Session, pane: usize, title: String) {
+        let shown = self.panes(s);
+        self.chosen_views = shown.clone().map(Some);
+        if shown[1 - pane] == title {
+            self.chosen_views.swap(0, 1);
+        }
+        (self.chosen_views[pane], self.last_pane, self.tool) = (Some(title), Some(pane), None);
+    }
+
+    pub fn forget_views(&mut self) {
+        (self.chosen_views, self.last_pane) = Default::default();
+        self.guide_views.clear();
+    }
+
+    /// The views that a guide's step or the scenario is about.
+    fn lesson_views<'a>(&'a self, s: &'a Session) -> Vec<&'a str> {
+        let builtin = s.builtin().filter(|builtin| !builtin.is_introduction());
+        let candidates = [
+            self.guide_views.iter().map(String::as_str).collect(),
+            builtin.map_or(Vec::new(), |builtin| builtin.lesson.to_vec()),
+            Vec::from_iter(builtin.and_then(|builtin| mentioned_panel(builtin.watch, s.panels()))),
+        ];
+        let existing = |titles: Vec<&'a str>| titles.into_iter().filter(|title| has_view(s, title)).take(2).collect();
+        candidates.into_iter().map(existing).find(|titles: &Vec<&str>| !titles.is_empty()).unwrap_or_default()
+    }
+
+    /// The views in the two panes: the user's, else the lesson's, else the lab's best.
+    pub fn panes(&self, s: &Session) -> [String; 2] {
+        if let [Some(left), Some(right)] = &self.chosen_views
+            && has_view(s, left)
+            && has_view(s, right)
+        {
+            return [left.clone(), right.clone()];
+        }
+        let fallback = [CLUSTER_VIEW, s.panels().first().map_or(CLOCK_TABLE_VIEW, Panel::title)];
+        let wanted = s.lab().spec().screen.panes;
+        let mut panes = if wanted.iter().all(|title| has_view(s, title)) { wanted } else { fallback };
+        let lesson = self.lesson_views(s);
+        for title in &lesson {
+            if !panes.contains(title) {
+                let pane = preferred_pane(s, title);
+                panes[if lesson.contains(&panes[pane]) { 1 - pane } else { pane }] = title;
+            }
+        }
+        panes.map(String::from)
+    }
+
+    /// The pane to show where only one fits. A comparison needs a table.
+    pub fn single_pane(&self, s: &Session) -> usize {
+        let of_lesson = || self.panes(s).iter().position(|title| self.lesson_views(s).first() == Some(&title.as_str()));
+        let of_lab = || self.panes(s).iter().rposition(|title| s.panels().iter().any(|panel| panel.title() == title));
+        self.last_pane.or_else(of_lesson).or_else(|| s.comparison().and_then(|_| of_lab())).unwrap_or(0)
+    }
+
+    /// A projector has room for two views only if the lesson needs both.
+    pub fn presented_views(&self, s: &Session) -> Vec<String> {
+        let lesson = self.lesson_views(s);
+        if lesson.is_empty() || self.last_pane.is_some() {
+            return vec![self.panes(s)[self.last_pane.unwrap_or(1)].clone()];
+        }
+        lesson.into_iter().map(String::from).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::session::default_scenario;
+
+    #[test]
+    fn choosing_the_view_of_the_other_pane_swaps_the_panes() {
+        let (s, mut screen) = (Session::new(default_scenario()), ScreenState::default());
+        let [left, right] = screen.panes(&s);
+        screen.set_pane(&s, 0, right.clone());
+        assert_eq!(screen.panes(&s), [right, left]);
+    }
+
+    #[test]
+    fn a_view_that_the_lab_does_not_have_gives_way_to_its_best_views() {
+        let (s, mut screen) = (Session::new(default_scenario()), ScreenState::default());
+        let best = screen.panes(&s);
+        screen.set_pane(&s, 1, "Votes and logs".into());
+        assert_eq!(screen.panes(&s), best);
+    }
+}

@@ -1,0 +1,583 @@
+//! Edits the action list. Each edit replays the run up to the current time, creates no branch and can be undone.
+//!
+//! A branch per edit would clutter the tree. An edit shifts later ids, so later actions are anchored to times instead
+//! of records, and name messages by their position on a link.
+//!
+//! Also finds the first event that an action in the past causes or prevents, to tell the user about it.
+
+use super::Session;
+use crate::branches::unique_records;
+use lightcone_core::base::json::{InputError, JsonValue, millis_text};
+use lightcone_core::diagram::tooltips::describe_event;
+use lightcone_core::engine::Run;
+use lightcone_core::scenario::ACTIONS_MAX;
+use lightcone_core::spec::TIME_US_MAX;
+use lightcone_core::trace::causality::is_event;
+use lightcone_core::trace::{
+    Action, ActionTime, MessageChange, MessageId, MessageSelector, NodeId, PlannedAction, RecordId, RecordKind,
+};
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct ActionRow {
+    /// Index in the scenario's actions.
+    pub index: usize,
+    pub when: ActionTime,
+    /// `None` if the action waits for a record that does not exist yet.
+    pub at_us: Option<u64>,
+    pub label: String,
+    pub json: String,
+    /// Whether the user added it.
+    pub is_user_added: bool,
+    /// Whether it is after the cursor.
+    pub is_after_cursor: bool,
+}
+
+/// Parses milliseconds and returns microseconds.
+pub fn parse_millis_as_us(text: &str) -> Result<u64, InputError> {
+    let parsed = JsonValue::parse(text.trim()).and_then(|doc| doc.millis(0, TIME_US_MAX));
+    parsed.map_err(|_| {
+        let max = millis_text(TIME_US_MAX);
+        InputError::new("time", format!("expected milliseconds from 0 to {max} with at most three decimals"))
+    })
+}
+
+impl Session {
+    /// The branch's actions, sorted by time.
+    pub fn action_rows(&self) -> Vec<ActionRow> {
+        let actions = &self.run.scenario().acts;
+        let user_added = self.tree.user_added_flags(actions);
+        let row = |(index, planned): (usize, &PlannedAction)| ActionRow {
+            index,
+            when: planned.when,
+            at_us: self.action_time_us(planned.when),
+            label: self.action_label(&planned.act),
+            json: planned.act.json(self.run.names()),
+            is_user_added: user_added[index],
+            is_after_cursor: match planned.when {
+                ActionTime::At(us) => us > self.playback.view_us as u64,
+                ActionTime::After(id) => id >= self.run.position(),
+            },
+        };
+        let mut rows: Vec<ActionRow> = actions.iter().enumerate().map(row).collect();
+        rows.sort_by_key(|r| (r.at_us.unwrap_or(u64::MAX), r.index));
+        rows
+    }
+
+    pub(super) fn action_time_us(&self, when: ActionTime) -> Option<u64> {
+        match when {
+            ActionTime::At(us) => Some(us),
+            ActionTime::After(id) => (id < self.run.trace().len()).then(|| self.run.trace().record(id).at_us),
+        }
+    }
+
+    /// Prepares the actions for an edit at `from_us`. Later records and messages will be renumbered, so their ids are
+    /// replaced by times and link positions.
+    pub(super) fn with_stable_references(&self, from_us: u64) -> Vec<PlannedAction> {
+        self.with_stable_references_where(|_, at_us| at_us >= from_us)
+    }
+
+    fn with_stable_references_where(&self, which: impl Fn(ActionTime, u64) -> bool) -> Vec<PlannedAction> {
+        let trace = self.run.trace();
+        let stabilise = |planned: &PlannedAction| {
+            let mut next = planned.clone();
+            let Some(at_us) = self.action_time_us(planned.when).filter(|&at| which(planned.when, at)) else {
+                return next;
+            };
+            next.when = ActionTime::At(at_us);
+            if let Action::Message { which, .. } = &mut next.act
+                && let MessageSelector::Id(id) = *which
+                && (id as usize) < trace.messages.len()
+            {
+                let m = trace.message(id);
+                *which = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
+            }
+            next
+        };
+        self.run.scenario().acts.iter().map(stabilise).collect()
+    }
+
+    /// Before acting in the past, drops the user's later actions, which stay in the old branch. They are kept if `actions`
+    /// only change messages ("what if this one were lost?"). The scenario's own actions are always kept.
+    pub(super) fn drop_later_user_actions(&mut self, actions: &[Action]) {
+        let (position, trace) = (self.run.position(), self.run.trace());
+        let Some(last) = trace.len().checked_sub(1).filter(|&last| last >= position) else { return };
+        let simulated_us = trace.record(last).at_us;
+        let is_after_cursor = |when: ActionTime| matches!(when, ActionTime::After(id) if id >= position);
+        let planned_actions = &self.run.scenario().acts;
+        if actions.iter().all(|action| matches!(action, Action::Message { .. })) {
+            if planned_actions.iter().any(|planned| is_after_cursor(planned.when)) {
+                let mut scenario = self.run.scenario().clone();
+                scenario.acts = self.with_stable_references_where(|when, _| is_after_cursor(when));
+                self.run = Run::new(scenario);
+                self.run.seek(position);
+            }
+            return;
+        }
+        let user_added = self.tree.user_added_flags(planned_actions);
+        let is_executed_user_action = |index: &usize| {
+            user_added[*index] && matches!(planned_actions[*index].when, ActionTime::At(us) if us <= simulated_us)
+        };
+        let later: Vec<usize> = self.run.planned_action_indices().into_iter().filter(is_executed_user_action).collect();
+        self.run.remove_planned_actions(&later);
+    }
+
+    pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
+        self.push_undo_step(description);
+        let mut scenario = self.run.scenario().clone();
+        let last_us =
+            actions.iter().filter_map(|a| if let ActionTime::At(us) = a.when { Some(us) } else { None }).max();
+        scenario.until_us = scenario.until_us.max(last_us.unwrap_or(0));
+        scenario.acts = actions;
+        self.replay(scenario);
+    }
+
+    fn planned_action(&self, index: usize) -> Result<(PlannedAction, u64, String), InputError> {
+        let actions = &self.run.scenario().acts;
+        let planned = actions.get(index).cloned();
+        let planned = planned.ok_or_else(|| {
+            InputError::new("acts", format!("there is no such action; the run has {}", actions.len()))
+        })?;
+        let at_us = self.action_time_us(planned.when).unwrap_or(u64::MAX);
+        let label = self.action_label(&planned.act);
+        Ok((planned, at_us, label))
+    }
+
+    pub fn move_action(&mut self, index: usize, millis: &str) -> Result<(), InputError> {
+        let (planned, old_us, label) = self.planned_action(index)?;
+        let at_us = parse_millis_as_us(millis)?;
+        if planned.when == ActionTime::At(at_us) {
+            return Ok(());
+        }
+        let mut actions = self.with_stable_references(at_us.min(old_us));
+        actions[index].when = ActionTime::At(at_us);
+        self.replace_actions(actions, format!("move “{label}” to {} ms", millis_text(at_us)));
+        Ok(())
+    }
+
+    pub fn change_action(&mut self, index: usize, line: &str) -> Result<(), InputError> {
+        let action = self.run.scenario().read_line(line)?;
+        let (planned, at_us, label) = self.planned_action(index)?;
+        if planned.act == action {
+            return Ok(());
+        }
+        let mut actions = self.with_stable_references(at_us);
+        actions[index] = PlannedAction { when: planned.when, act: action };
+        self.replace_actions(actions, format!("change “{label}”"));
+        Ok(())
+    }
+
+    pub fn duplicate_action(&mut self, index: usize) -> Result<(), InputError> {
+        let (planned, at_us, label) = self.planned_action(index)?;
+        self.check_action_limit()?;
+        let mut actions = self.with_stable_references(at_us);
+        actions[index] = planned.clone();
+        actions.insert(index + 1, planned);
+        self.replace_actions(actions, format!("duplicate “{label}”"));
+        Ok(())
+    }
+
+    pub fn remove_action(&mut self, index: usize) -> Result<(), InputError> {
+        let (_, at_us, label) = self.planned_action(index)?;
+        let mut actions = self.with_stable_references(at_us);
+        actions.remove(index);
+        self.replace_actions(actions, format!("delete “{label}”"));
+        Ok(())
+    }
+
+    pub fn add_action(&mut self, millis: &str, line: &str) -> Result<(), InputError> {
+        let at_us = parse_millis_as_us(millis)?;
+        let action = self.run.scenario().read_line(line)?;
+        self.check_action_limit()?;
+        let label = self.action_label(&action);
+        let mut actions = self.with_stable_references(at_us.saturating_add(1));
+        actions.push(PlannedAction { when: ActionTime::At(at_us), act: action });
+        self.replace_actions(actions, format!("add “{label}” at {} ms", millis_text(at_us)));
+        Ok(())
+    }
+
+    fn check_action_limit(&self) -> Result<(), InputError> {
+        if self.run.scenario().acts.len() < ACTIONS_MAX {
+            return Ok(());
+        }
+        Err(InputError::new("acts", format!("a scenario can have at most {ACTIONS_MAX} actions; delete one first")))
+    }
+}
+
+/// Records searched after the action.
+const LOOKAHEAD_RECORDS_MAX: u32 = 20_000;
+
+/// The first effect of an action.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct FirstEffect {
+    pub at_us: u64,
+    /// `None` for a prevented event.
+    pub record: Option<RecordId>,
+    pub description: String,
+    /// Whether playback was started only to reach it.
+    pub started_playback: bool,
+}
+
+/// Two futures from the same record on: with the action and without it.
+pub(super) struct RunPair<'a> {
+    pub(super) with_action: &'a Run,
+    pub(super) without_action: &'a Run,
+    /// The action's records, as a half-open range.
+    pub(super) action_records: (RecordId, RecordId),
+}
+
+impl RunPair<'_> {
+    pub(super) fn first_effect(&self, actions: &[Action]) -> Option<FirstEffect> {
+        match actions.last()? {
+            Action::Message { which: MessageSelector::Id(id) | MessageSelector::Copy(id, _), surgery: change } => {
+                self.message_change_effect(*id, *change)
+            }
+            Action::Request(request) => self.request_effect(request.node).or_else(|| self.first_unique_record()),
+            _ => self.first_unique_record(),
+        }
+    }
+
+    /// The arrival that a drop prevents, or the new arrival of a delayed or duplicated message.
+    fn message_change_effect(&self, id: MessageId, change: MessageChange) -> Option<FirstEffect> {
+        let arrival = |run: &Run, from: RecordId| {
+            let trace = run.trace();
+            (from..trace.len()).find(|&i| trace.record(i).kind == RecordKind::Receive && trace.record(i).message == id)
+        };
+        let old = arrival(self.without_action, self.action_records.0);
+        match change {
+            MessageChange::Drop => old.map(|id| self.prevented_event(id)),
+            MessageChange::DeliverIn(_) => {
+                arrival(self.with_action, self.action_records.1).map(|id| self.caused_event(id))
+            }
+            MessageChange::Duplicate => {
+                let first = arrival(self.with_action, self.action_records.1)?;
+                Some(self.caused_event(arrival(self.with_action, first + 1).unwrap_or(first)))
+            }
+        }
+    }
+
+    /// The arrival or loss of the request's first message, or its reply.
+    fn request_effect(&self, node: NodeId) -> Option<FirstEffect> {
+        let trace = self.with_action.trace();
+        let requested_us = trace.record(self.action_records.0).at_us;
+        let is_from_request = |id: MessageId| {
+            let message = trace.message(id);
+            message.from == node && message.sent_us == requested_us && message.send >= self.action_records.0
+        };
+        let found = (self.action_records.1..trace.len()).find(|&id| {
+            let record = trace.record(id);
+            match record.kind {
+                RecordKind::Receive | RecordKind::Drop => {
+                    record.message < trace.message_count() && is_from_request(record.message)
+                }
+                RecordKind::Reply => record.node == node,
+                _ => false,
+            }
+        });
+        found.map(|id| self.caused_event(id))
+    }
+
+    /// The first record that only one of the futures has.
+    fn first_unique_record(&self) -> Option<FirstEffect> {
+        let from = self.action_records.0;
+        let is_noticeable = |run: &Run, id: RecordId| {
+            !matches!(run.trace().record(id).kind, RecordKind::Persist | RecordKind::Boot | RecordKind::Link)
+        };
+        let caused = unique_records(self.with_action, self.without_action, from)
+            .find(|&id| id >= self.action_records.1 && is_noticeable(self.with_action, id));
+        let prevented = unique_records(self.without_action, self.with_action, from)
+            .find(|&id| is_noticeable(self.without_action, id));
+        match (caused.map(|id| self.caused_event(id)), prevented.map(|id| self.prevented_event(id))) {
+            (Some(a), Some(b)) => Some(if b.at_us < a.at_us { b } else { a }),
+            (a, b) => a.or(b),
+        }
+    }
+
+    fn caused_event(&self, id: RecordId) -> FirstEffect {
+        let event = describe_event(self.with_action, id);
+        let at_us = self.with_action.trace().record(id).at_us;
+        let description = format!("Result at {} ms: {event}.", millis_text(at_us));
+        FirstEffect { at_us, record: Some(id), description, started_playback: false }
+    }
+
+    fn prevented_event(&self, id: RecordId) -> FirstEffect {
+        let record = self.without_action.trace().record(id);
+        let event = match record.kind {
+            RecordKind::Timeout => {
+                format!("{}'s {}", self.without_action.names()[usize::from(record.node)], self.without_action.label(id))
+            }
+            _ => describe_event(self.without_action, id),
+        };
+        let at_us = record.at_us;
+        let description = format!("No longer happens: {event} at {} ms.", millis_text(at_us / 100 * 100));
+        FirstEffect { at_us, record: None, description, started_playback: false }
+    }
+}
+
+impl Session {
+    /// Plays to the first difference from the run `without_action` the action.
+    pub(super) fn play_to_first_effect(
+        &mut self,
+        without_action: Option<Run>,
+        actions: &[Action],
+        action_records: (RecordId, RecordId),
+    ) {
+        self.playback.awaited_effect = without_action.and_then(|mut without_action| {
+            // The effect may come after the scenario's end.
+            let until_us =
+                self.run.scenario().until_us.max(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
+            let mut with_action = self.run.fork();
+            with_action.seek_time(until_us, LOOKAHEAD_RECORDS_MAX);
+            without_action.seek_time(until_us, LOOKAHEAD_RECORDS_MAX);
+            RunPair { with_action: &with_action, without_action: &without_action, action_records }.first_effect(actions)
+        });
+        if let Some(effect) = &mut self.playback.awaited_effect {
+            effect.started_playback = !std::mem::replace(&mut self.playback.playing, true);
+        }
+    }
+
+    /// Describes the effect that playback has just stopped at. Returns it only once.
+    pub fn take_effect_description(&mut self) -> Option<String> {
+        self.playback.take_effect_description()
+    }
+
+    pub(super) fn stop_at_first_effect(&mut self) {
+        let Some(effect) = self.playback.reached_effect() else { return };
+        let happened = |&id: &RecordId| id < self.run.position() && is_event(self.run.trace().record(id));
+        self.selection.selected = [effect.record.filter(happened), None];
+        self.playback.playing = false;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::default_scenario;
+    use super::*;
+    use lightcone_core::{engine, labs};
+
+    fn simulated_session() -> Session {
+        let mut session = Session::new(default_scenario());
+        session.seek_time(1e6);
+        session.seek_time(60_000.0);
+        session
+    }
+
+    /// Asserts that replaying the scenario gives the same run.
+    fn assert_replay_matches(session: &mut Session) {
+        session.seek_time(1e6);
+        let replay = engine::run(labs::parse(&session.scenario().to_json()).expect("a written scenario parses"));
+        assert_eq!(session.run.hash(), replay.hash());
+        assert_eq!(session.tree.branches().len(), 1);
+    }
+
+    #[test]
+    fn editing_the_action_list_keeps_the_cursor() {
+        let mut session = simulated_session();
+        let before = session.action_rows();
+        assert!(before.iter().all(|r| !r.is_user_added));
+        session.add_action("59.5", r#"{"crash":{"node":"P3"}}"#).expect("the action is valid");
+        assert!((session.playback.view_us - 60_000.0).abs() < 0.5);
+        let user_rows: Vec<ActionRow> = session.action_rows().into_iter().filter(|r| r.is_user_added).collect();
+        assert_eq!((user_rows.len(), user_rows[0].label.as_str(), user_rows[0].at_us), (1, "crash P3", Some(59_500)));
+        let index = user_rows[0].index;
+        session.move_action(index, "10").expect("a time");
+        session.change_action(index, r#"{"pause":{"node":"P3"}}"#).expect("the action is valid");
+        session.duplicate_action(index).expect("the action is valid");
+        let duplicates = session.action_rows().into_iter().filter(|r| r.label == "pause P3" && r.at_us == Some(10_000));
+        assert_eq!(duplicates.count(), 2);
+        session.remove_action(index).expect("the action is valid");
+        session.remove_action(index).expect("the action is valid");
+        assert_eq!(session.action_rows(), before);
+        session.add_action("500", r#"{"crash":{"node":"P1"}}"#).expect("the action is valid");
+        assert_eq!(session.run.scenario().until_us, 500_000);
+        assert_replay_matches(&mut session);
+    }
+
+    /// Crashes P2 at the end of the first scenario, restarts it, and goes back to before that.
+    fn crashed_and_rewound() -> (Session, u32) {
+        let mut session = Session::new(default_scenario());
+        session.playback.playing = false;
+        session.seek_time(session.end_us());
+        let end = session.run.position();
+        session.apply_action(Action::Crash(1));
+        session.apply_action(Action::Restart(1));
+        assert_eq!(session.tree.branches().len(), 1);
+        session.seek_event(end - 1);
+        (session, end)
+    }
+
+    fn count_crashes(session: &mut Session) -> usize {
+        session.seek_time(session.end_us() + 1e6);
+        let trace = session.run.trace();
+        (0..trace.len()).filter(|&id| trace.record(id).kind == lightcone_core::trace::RecordKind::Crash).count()
+    }
+
+    #[test]
+    fn acting_in_the_past_leaves_later_user_actions_in_the_old_branch() {
+        let (mut session, _) = crashed_and_rewound();
+        let planned = session.run.scenario().acts.len();
+        session.apply_action(Action::Crash(2));
+        assert_eq!((session.tree.branches().len(), session.run.scenario().acts.len()), (2, planned - 1));
+        assert_eq!(count_crashes(&mut session), 1);
+        session.enter_branch(0);
+        assert_eq!(count_crashes(&mut session), 1, "the old future has its own");
+        assert_eq!(session.action_rows().iter().filter(|row| row.is_user_added).count(), 2);
+    }
+
+    #[test]
+    fn dropping_a_past_message_keeps_the_other_actions() {
+        let (mut session, end) = crashed_and_rewound();
+        // One action that waits for a record, too.
+        session.seek_event(end - 2);
+        session.apply_action(Action::Pause(0));
+        let (planned, message) = (session.run.scenario().acts.len(), 0);
+        session.change_sent_message(message, lightcone_core::trace::MessageChange::Drop);
+        let rows = session.action_rows();
+        assert_eq!(rows.len(), planned + 1);
+        assert_eq!(rows.iter().filter(|row| row.is_user_added).count(), 2, "the pause and the loss");
+        assert!(rows.iter().any(|row| row.label == "pause P1" && row.at_us.is_some()));
+    }
+
+    #[test]
+    fn an_invalid_edit_is_explained_and_changes_nothing() {
+        let mut session = simulated_session();
+        let before = session.scenario();
+        let invalid_edits = [
+            session.move_action(0, "soon"),
+            session.move_action(0, "-1"),
+            session.move_action(0, "1.2345"),
+            session.move_action(99, "1"),
+            session.change_action(0, "{"),
+            session.change_action(0, r#"{"crash":{"node":"P9"}}"#),
+            session.add_action("", r#"{"heal":{}}"#),
+            session.add_action("1", "nothing"),
+            session.remove_action(99),
+            session.duplicate_action(99),
+        ];
+        for result in invalid_edits {
+            let description = result.expect_err("it is wrong").to_string();
+            assert!(description.len() > 10, "{description}");
+        }
+        assert_eq!(session.scenario(), before);
+        assert_eq!(session.undo_history.undo_label(), None);
+        session.change_action(0, &session.action_rows()[0].json.clone()).expect("an unchanged action is valid");
+        assert_eq!(session.undo_history.undo_label(), None);
+    }
+
+    #[test]
+    fn references_to_records_and_messages_survive_an_earlier_edit() {
+        let completed = engine::run(default_scenario());
+        let trace = completed.trace();
+        let message = (0..trace.len()).find_map(|id| {
+            let m = trace.record(id).message;
+            (trace.record(id).kind == lightcone_core::trace::RecordKind::Send && id > 20).then_some(m)
+        });
+        let message = message.expect("a message is sent later");
+        let (send, link) = {
+            let m = trace.message(message);
+            (m.send, (m.from, m.to, m.n))
+        };
+        let mut session = Session::new(default_scenario());
+        session.playback.playing = false;
+        session.seek_event(send);
+        session
+            .apply_action_json(&format!(r#"{{"message":{{"id":{message},"drop":true}}}}"#))
+            .expect("the action is valid");
+        assert_eq!(session.tree.branches().len(), 1);
+        let anchored =
+            session.action_rows().into_iter().find(|r| r.is_user_added).expect("the user's action is listed");
+        session.add_action("0", r#"{"request":{"node":"P1","op":"local","args":{}}}"#).expect("the action is valid");
+        let stabilised = session
+            .action_rows()
+            .into_iter()
+            .find(|r| r.is_user_added && r.label.starts_with("drop"))
+            .expect("the drop action is listed");
+        assert_eq!(stabilised.at_us, anchored.at_us);
+        let planned = &session.run.scenario().acts[stabilised.index];
+        assert!(matches!(planned.when, ActionTime::At(_)));
+        let (from, to, n) = link;
+        let Action::Message { which, .. } = planned.act else { panic!("it is about a message") };
+        assert_eq!(which, MessageSelector::OnLink { from, to, n });
+    }
+
+    /// The first scenario, fully simulated, with the cursor at `at_us`.
+    fn session_rewound_to(at_us: f64) -> Session {
+        let mut s = Session::new(default_scenario());
+        s.seek_time(1e6);
+        s.seek_time(at_us);
+        s.pause();
+        s
+    }
+
+    fn play_to_effect(s: &mut Session) -> Option<String> {
+        assert!(s.playback.playing, "it plays on by itself");
+        while s.playback.playing {
+            s.tick(0.016);
+        }
+        s.take_effect_description()
+    }
+
+    #[test]
+    fn an_action_in_the_past_plays_to_its_first_effect() {
+        let mut s = session_rewound_to(20_000.0);
+        let message = s.frame().in_flight[0].message.expect("a message is under way");
+        let due_us = s.run().trace().message(message).due_us;
+        s.change_sent_message(message, MessageChange::Drop);
+        let description = play_to_effect(&mut s).expect("the action has an effect");
+        assert_eq!(s.playback.view_us as u64, due_us);
+        assert!(description.starts_with("No longer happens"), "{description}");
+        assert!(s.tree().current().name.contains(&s.run().message_label(message)), "{}", s.tree().current().name);
+
+        let mut s = session_rewound_to(20_000.0);
+        s.change_sent_message(message, MessageChange::DeliverIn(90_000));
+        play_to_effect(&mut s).expect("the delayed message arrives");
+        assert_eq!(s.playback.view_us as u64, s.run().trace().message(message).sent_us + 90_000);
+        let selected = s.selected()[0].expect("the arrival is selected");
+        assert_eq!(
+            (s.run().trace().record(selected).kind, s.run().trace().record(selected).message),
+            (RecordKind::Receive, message)
+        );
+
+        let mut s = session_rewound_to(20_000.0);
+        s.apply_action_json(r#"{"request":{"node":"P3","op":"send","args":{"to":"P1","message":"x"}}}"#)
+            .expect("the action is valid");
+        let description = play_to_effect(&mut s).expect("the message arrives");
+        assert!(description.contains("P1"), "{description}");
+    }
+
+    #[test]
+    fn no_effect_is_awaited_at_the_latest_event_or_after_stepping() {
+        let mut s = Session::new(default_scenario());
+        s.seek_time(20_000.0);
+        s.pause();
+        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
+        assert!(!s.playback.playing && s.playback.awaited_effect.is_none());
+        let mut s = session_rewound_to(20_000.0);
+        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
+        assert!(s.playback.playing && s.playback.awaited_effect.is_some());
+        s.step(true);
+        assert!(!s.playback.playing && s.playback.awaited_effect.is_none());
+        // An effect awaited in one branch must not stop another.
+        let mut s = session_rewound_to(20_000.0);
+        let main = s.tree().current().id;
+        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
+        assert!(s.playback.awaited_effect.is_some());
+        s.enter_branch(main);
+        assert!(s.playback.awaited_effect.is_none());
+    }
+
+    #[test]
+    fn a_crash_in_the_middle_has_an_effect_in_every_lab() {
+        for lab in labs::LABS {
+            let mut s = Session::new(labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
+            let until = s.run().scenario().until_us as f64;
+            s.seek_time(until);
+            s.seek_time(until / 4.0);
+            s.apply_action(Action::Crash(0));
+            if s.refusal().is_some() {
+                continue;
+            }
+            let description = play_to_effect(&mut s);
+            assert!(description.is_some() || !s.run().violations().is_empty(), "{}", lab.spec().id);
+        }
+    }
+}

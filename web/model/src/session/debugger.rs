@@ -1,0 +1,91 @@
+//! The handlers and variables of a program's run, computed when a view asks for them.
+
+use super::{RecordIdsCacheKey, Session};
+use lightcone_core::engine::Run;
+use lightcone_core::protocol::InterruptionKind;
+use lightcone_core::trace::debugger::{Handler, Variable};
+use lightcone_core::trace::frame::Status;
+use lightcone_core::trace::{NodeId, RecordId, RecordKind};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// Enough for the selected event, the hovered one and every process that has failed.
+const CACHED_HANDLERS_MAX: usize = 100;
+
+/// Finding a handler may replay part of the run.
+#[derive(Default)]
+pub(super) struct HandlerCache {
+    key: Cell<Option<RecordIdsCacheKey>>,
+    handlers: RefCell<BTreeMap<RecordId, Option<Rc<Handler>>>>,
+}
+
+/// A column of the table of variables.
+pub struct ProcessVariables {
+    pub variables: Vec<Variable>,
+    /// The handler that has just run, or the one whose exception ended the process.
+    pub handler: Option<Rc<Handler>>,
+}
+
+impl Session {
+    /// The handler behind a record. For a violation, it is that of the offending event.
+    pub fn handler(&self, id: RecordId) -> Option<Rc<Handler>> {
+        // Tracing would compete with a slow handler for the interpreter.
+        let is_waiting = self.run.interruption().is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
+        if self.program().is_none() || is_waiting {
+            return None;
+        }
+        let violation = self.run.violations().into_iter().find(|violation| violation.id == id);
+        let id = violation.map_or(Some(id), |violation| violation.events.last().copied())?;
+        let (key, mut handlers) = (Some(self.record_ids_cache_key()), self.handlers.handlers.borrow_mut());
+        if self.handlers.key.replace(key) != key || handlers.len() > CACHED_HANDLERS_MAX {
+            handlers.clear();
+        }
+        handlers.entry(id).or_insert_with(|| self.run.handler(id).map(Rc::new)).clone()
+    }
+
+    /// The handler that the editor marks. At the end of an uneventful run, nobody has asked for one.
+    pub fn debugged_handler(&self) -> Option<Rc<Handler>> {
+        let is_asked = self.selection.inspected().is_some() || !self.is_at_end() || self.run.is_violated();
+        self.explained_event().filter(|_| is_asked && !self.is_playing()).and_then(|id| self.handler(id))
+    }
+
+    fn recent_records(&self) -> impl Iterator<Item = RecordId> {
+        (self.run.trace().first()..self.run.position()).rev().take(Run::DEBUGGER_RECORDS_MAX as usize)
+    }
+
+    /// The variables of every process at the cursor.
+    pub fn process_variables(&self) -> Vec<ProcessVariables> {
+        let record = |id: RecordId| self.run.trace().record(id);
+        let latest =
+            self.recent_records().find(|id| !matches!(record(*id).kind, RecordKind::Violation | RecordKind::Drop));
+        let latest = latest.filter(|_| !self.is_playing());
+        let column = |node: NodeId| {
+            let is_down = self.process_status(node.into()) == Status::Crashed;
+            let event = match is_down {
+                true => {
+                    self.recent_records().find(|id| (record(*id).kind, record(*id).node) == (RecordKind::Crash, node))
+                }
+                false => latest.filter(|id| record(*id).node == node),
+            };
+            let handler = event.and_then(|id| self.handler(id));
+            let at_exception = handler.as_ref().filter(|handler| handler.trace.failure.is_some());
+            let variables = at_exception.map_or_else(|| self.run.variables(node), |handler| handler.after.clone());
+            ProcessVariables { handler: handler.clone().filter(|_| !is_down || at_exception.is_some()), variables }
+        };
+        (0..self.run.names().len() as NodeId).map(column).collect()
+    }
+
+    /// Selects the next event that runs a line, starting again from the beginning if necessary.
+    pub fn go_to_line(&mut self, line: u32) -> bool {
+        let Some(id) =
+            self.run.next_event_on_line(line, self.run.position()).or_else(|| self.run.next_event_on_line(line, 0))
+        else {
+            return false;
+        };
+        self.seek_event(id);
+        self.selection.selected = [Some(id), None];
+        self.selection.highlighted.clear();
+        true
+    }
+}

@@ -1,0 +1,220 @@
+//! Fits the diagram to a short run before it plays, so that its lanes and its axis stay still.
+
+use super::{ScenarioCacheKey, Session};
+use lightcone_core::diagram::{Axis, DefaultView, DiagramIndex, DiagramView, Framing, KeyEvent, Orientation};
+use lightcone_core::engine::Run;
+use lightcone_core::spec::ClockLabels;
+use lightcone_core::trace::NodeId;
+
+/// A longer run is not simulated in advance. Its axis is linear, and scrolls.
+pub(super) const RECORDS_MAX: u32 = 4_000;
+/// Playback continues past the end while messages are under way. The framing follows this many of them in a row.
+const OVERRUN_MESSAGES_MAX: usize = 8;
+
+/// Everything that a framing depends on.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct FramingKey {
+    scenario: ScenarioCacheKey,
+    until_us: u64,
+    trace_revision: u32,
+    length_px: f64,
+    axis: Axis,
+    orientation: Orientation,
+    clocks: ClockLabels,
+    is_summary: bool,
+    is_comparing: bool,
+    hidden_kinds: Vec<&'static str>,
+    lanes: [Vec<NodeId>; 3],
+    expanded_gaps: Vec<u64>,
+}
+
+/// A framing, and what it was made for.
+pub(super) struct FramingState {
+    key: FramingKey,
+    /// `None` if the run is long, or is being compared.
+    framing: Option<Framing>,
+    record_count: u32,
+}
+
+/// The story axis is fitted to a short run. A long one with evenly spread events is drawn to scale.
+pub(super) fn initial_axis(default: &DefaultView) -> Axis {
+    if default.length.is_some() { Axis::Story } else { default.axis }
+}
+
+impl Session {
+    fn framing_key(&self) -> FramingKey {
+        let state = &self.view_state;
+        FramingKey {
+            scenario: self.scenario_cache_key(),
+            until_us: self.run.scenario().until_us,
+            trace_revision: self.run.trace().revision(),
+            length_px: self.viewport.width_px,
+            axis: self.viewport.axis,
+            orientation: state.orientation,
+            clocks: self.detail_level.clock_labels,
+            is_summary: self.is_summary(),
+            is_comparing: self.comparison.is_some(),
+            hidden_kinds: self.detail_level.hidden_kinds.clone(),
+            lanes: [state.lane_order.clone(), state.collapsed.clone(), state.toggled_groups.clone()],
+            expanded_gaps: self.index.expanded_gaps().collect(),
+        }
+    }
+
+    pub fn needs_framing(&self) -> bool {
+        self.needs_story()
+            || self.framing.as_ref().is_none_or(|state| {
+                state.key != self.framing_key()
+                    || state.framing.is_some() && self.run.trace().len() > state.record_count
+            })
+    }
+
+    /// The framing, unless the run has changed since it was made.
+    pub(super) fn framing(&self) -> Option<&Framing> {
+        let is_current = |key: &FramingKey| key.scenario == self.scenario_cache_key() && key.axis == self.viewport.axis;
+        self.framing.as_ref().filter(|state| is_current(&state.key) && self.comparison.is_none())?.framing.as_ref()
+    }
+
+    /// Makes a new framing if the old one is out of date. A window that the user has not zoomed adapts to it.
+    pub fn update_framing(&mut self) {
+        if !self.needs_framing() {
+            return;
+        }
+        if self.comparison.is_none() && self.viewport.returns_to_story {
+            return self.set_axis(Axis::Story);
+        }
+        let run = self.simulated_to_end();
+        let index = run.as_ref().map(DiagramIndex::of);
+        if self.needs_story() {
+            self.index.update(&self.run);
+            self.update_story(run.as_ref().zip(index.as_ref()));
+        }
+        let framing = run.as_ref().zip(index).filter(|_| self.comparison.is_none()).map(|(run, mut index)| {
+            self.index.expanded_gaps().for_each(|from_us| index.toggle_gap(run, from_us));
+            let length = self.viewport.width_px as f32;
+            let base = self.unframed_view(length, length);
+            let mut view = DiagramView { chosen: [None; 2], ringed: Vec::new(), veil: None, ..base };
+            view.excerpt.events = self.drawn_steps().collect();
+            Framing::of(run, &index, view)
+        });
+        let is_unzoomed = self.viewport.window == self.default_window() || self.viewport.has_natural_span();
+        self.viewport.set_framing(framing.as_ref());
+        self.framing = Some(FramingState {
+            key: self.framing_key(),
+            framing,
+            record_count: run.map_or(0, |run| run.trace().len()),
+        });
+        if is_unzoomed && !self.viewport.is_window_restored && self.comparison.is_none() && !self.drawing {
+            self.viewport.restore_natural_span(self.default_window());
+            self.keep_cursor_in_view();
+        }
+    }
+
+    /// Two runs cannot share an axis that is fitted to one of them, so a comparison uses the run's linear axis.
+    pub(super) fn unfit_axis_for_comparison(&mut self) {
+        if self.comparison.is_some() && self.viewport.scale().is_some() {
+            let axis = self.viewport.default_view.axis;
+            self.set_axis(axis);
+            self.viewport.returns_to_story = axis != Axis::Story;
+        }
+    }
+
+    /// A copy of the run that has been simulated as far as playback would go, if that is quick.
+    fn simulated_to_end(&self) -> Option<Run> {
+        let budget = RECORDS_MAX.checked_sub(self.run.trace().len())?;
+        let mut run = self.run_at_latest_record();
+        let mut until_us = run.scenario().until_us.max(run.now_us());
+        let mut index = self.index.clone();
+        for _ in 0..=OVERRUN_MESSAGES_MAX {
+            if !run.seek_time(until_us, budget) || run.interruption().is_some() {
+                return None;
+            }
+            index.update(&run);
+            let Some(arrival_us) = super::last_significant_arrival_us(&run.frame(), &index) else { break };
+            until_us = arrival_us.min(2 * run.scenario().until_us).max(until_us);
+        }
+        Some(run)
+    }
+
+    /// Adds the framing to a view.
+    pub(super) fn apply_framing(&self, view: &mut DiagramView) {
+        if self.is_story_current() && self.comparison.is_none() {
+            let known = self.drawn_steps().filter(|step| step.id < self.run.trace().len());
+            (view.excerpt.events, view.excerpt.numbered) = (known.collect(), true);
+        }
+        let Some(framing) = self.framing() else { return };
+        view.scale.clone_from(&framing.scale);
+        view.left_out.clone_from(&framing.idle_lanes);
+        view.expanded = view.expanded_after_toggling(&framing.expanded);
+        view.order = self.lanes();
+    }
+
+    /// Numbers would be in the way while the user draws.
+    fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
+        self.steps().iter().filter(|_| !self.drawing).map(|step| step.event.clone())
+    }
+
+    /// The processes that the diagram leaves out because they do nothing.
+    pub fn idle_lanes(&self) -> &[NodeId] {
+        self.framing().map_or(&[], |framing| &framing.idle_lanes)
+    }
+
+    /// All lanes in display order.
+    pub fn lanes(&self) -> Vec<NodeId> {
+        match self.framing() {
+            Some(framing) if self.view_state.lane_order.is_empty() => framing.order.clone(),
+            _ => self.index.lane_order(self.run.names().len(), &self.view_state.lane_order),
+        }
+    }
+
+    /// Sets the order of all lanes. The lab's own order is stored as none, so that links need not mention it.
+    pub fn set_lane_order(&mut self, order: Vec<NodeId>) {
+        self.view_state.lane_order.clear();
+        if order != self.lanes() {
+            self.view_state.lane_order = order;
+        }
+    }
+
+    /// The visible length of a fitted axis, in pixels.
+    pub fn axis_px(&self) -> Option<f64> {
+        self.framing().map(|framing| framing.axis_px)
+    }
+
+    pub fn has_fitted_axis(&self) -> bool {
+        self.viewport.scale().is_some()
+    }
+
+    /// Where a time lies in the window, from 0 at its start to 1 at its end.
+    pub fn fraction_of_time(&self, us: f64) -> f64 {
+        match self.viewport.scale() {
+            Some(scale) => self.viewport.fraction_of_px(scale.px_at_time(us)),
+            None => self.fraction_of_units(self.index.units_at(self.viewport.axis, self.run.trace(), us)),
+        }
+    }
+
+    pub fn time_at_fraction(&self, fraction: f64) -> f64 {
+        match self.viewport.scale() {
+            Some(scale) => scale.time_at(self.viewport.px_at_fraction(fraction)),
+            None => self.index.us_at(self.viewport.axis, self.run.trace(), self.units_at_fraction(fraction)),
+        }
+    }
+
+    fn fraction_of_units(&self, units: f64) -> f64 {
+        self.viewport.fraction_of_px(self.viewport.px(units))
+    }
+
+    pub fn units_at_fraction(&self, fraction: f64) -> f64 {
+        self.viewport.units(self.viewport.px_at_fraction(fraction))
+    }
+
+    /// Where the cursor lies in the window.
+    pub fn cursor_fraction(&self) -> f64 {
+        match self.viewport.scale() {
+            Some(scale) => self.viewport.fraction_of_px(scale.px_of_cursor(
+                self.run.trace(),
+                self.frame.event,
+                self.playback.view_us as u64,
+            )),
+            None => self.fraction_of_units(self.cursor_units()),
+        }
+    }
+}

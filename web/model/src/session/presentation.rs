@@ -1,0 +1,158 @@
+//! Where a presentation stops: at the scenario's steps, or else at every highlight.
+
+use super::Session;
+use super::moments::LOOKAHEAD_RECORDS_MAX;
+use lightcone_core::diagram::{DiagramIndex, ResolvedSteps};
+use lightcone_core::engine::Run;
+use lightcone_core::trace::{NO_NODE, NodeId, RecordId, RecordKind};
+
+/// Whether a record is a highlight. Routine events and plain receipts are not.
+fn is_highlight(run: &Run, index: &DiagramIndex, id: RecordId) -> bool {
+    let record = run.trace().record(id);
+    if (index.is_routine(id) && record.kind != RecordKind::Violation) || record.kind == RecordKind::Boot {
+        return false;
+    }
+    let changes_band =
+        || id > 0 && record.node != NO_NODE && index.band(record.node, id) != index.band(record.node, id - 1);
+    let is_notable = !matches!(
+        record.kind,
+        RecordKind::Receive
+            | RecordKind::Persist
+            | RecordKind::State
+            | RecordKind::Link
+            | RecordKind::Drop
+            | RecordKind::Act
+    );
+    is_notable || changes_band()
+}
+
+/// What a presentation knows about its run in advance.
+pub struct PresentationPlan {
+    pub run: Run,
+    index: DiagramIndex,
+    pub steps: ResolvedSteps,
+    /// The processes that take no part in the run.
+    pub idle_lanes: Vec<NodeId>,
+}
+
+impl PresentationPlan {
+    pub fn from_session(s: &Session) -> PresentationPlan {
+        let run = s.completed_run();
+        let (index, steps, trace) = (DiagramIndex::of(&run), ResolvedSteps::of(&run), run.trace());
+        let steps = if steps.events.is_empty() { steps } else { steps.with_violation(&run) };
+        let mut idle = index.idle_lanes(trace, 0..trace.len());
+        idle.retain(|&node| steps.events.iter().all(|event| !event.concerns(&run, node)));
+        PresentationPlan { run, index, steps, idle_lanes: idle }
+    }
+
+    /// Whether this still describes the session's run.
+    pub fn is_up_to_date(&self, s: &Session) -> bool {
+        self.run.scenario() == s.run.scenario() && s.run.position() <= self.run.position()
+    }
+
+    fn stops_at(&self, s: &Session, id: RecordId) -> bool {
+        if self.steps.events.is_empty() {
+            return is_highlight(&self.run, &self.index, id) && !s.detail_level.hides(&self.run, id);
+        }
+        self.steps.events.iter().any(|event| event.id == id)
+    }
+
+    /// The first stop after the cursor.
+    pub fn next_stop(&self, s: &Session) -> Option<RecordId> {
+        (s.run.position()..self.run.position()).find(|&id| self.stops_at(s, id))
+    }
+
+    /// The stop that the cursor has reached last.
+    pub fn current_stop(&self, s: &Session) -> Option<RecordId> {
+        self.last_stop_before(s, s.run.position())
+    }
+
+    /// The stop before the current one. The cursor cannot rest between an event and the violations that it causes.
+    pub fn previous_stop(&self, s: &Session) -> Option<RecordId> {
+        let event =
+            (0..=self.current_stop(s)?).rfind(|&id| self.run.trace().record(id).kind != RecordKind::Violation)?;
+        self.last_stop_before(s, event)
+    }
+
+    /// What happens at time 0 belongs to the start.
+    fn last_stop_before(&self, s: &Session, end: RecordId) -> Option<RecordId> {
+        (self.run.trace().count_until(0)..end).rfind(|&id| self.stops_at(s, id))
+    }
+}
+
+impl Session {
+    /// A run that would play by itself waits at its start instead. One opened at a given time stays there.
+    pub fn wait_at_start(&mut self) {
+        if self.playback.playing {
+            self.pause_at(0.0);
+        }
+    }
+
+    /// A copy of the run with the cursor after the last record simulated so far.
+    pub fn run_at_latest_record(&self) -> Run {
+        let mut run = self.run.fork();
+        run.seek(run.trace().len());
+        run
+    }
+
+    /// A copy of the run that is simulated to its end, or for another [`LOOKAHEAD_RECORDS_MAX`] records.
+    pub fn completed_run(&self) -> Run {
+        let mut run = self.run_at_latest_record();
+        run.seek_time(run.scenario().until_us.max(run.now_us()), LOOKAHEAD_RECORDS_MAX);
+        run
+    }
+
+    /// Lets playback pass violations, because the presentation decides where to stop.
+    pub fn ignore_stops(&mut self) {
+        self.playback.last_violation_stop = Some(RecordId::MAX);
+    }
+
+    /// Makes the violations after the cursor stop playback again.
+    pub fn restore_stops(&mut self) {
+        self.playback.last_violation_stop = self.frame.event;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::guide::PlaybackTarget;
+    use lightcone_core::labs;
+
+    #[test]
+    fn a_presentation_without_steps_goes_back_from_a_violation() {
+        let builtin = labs::LABS[0].spec().scenario("broken-no-merge").expect("the lab and scenario are built in");
+        let mut scenario = labs::parse(&builtin.json()).expect("built-in scenarios parse");
+        scenario.title.clear();
+        let mut s = Session::new(scenario);
+        let plan = PresentationPlan::from_session(&s);
+        s.go_to_violation(false);
+        assert_eq!(plan.current_stop(&s), Some(plan.run.violations()[0].id));
+        PlaybackTarget::after_event(&plan.run, plan.previous_stop(&s).expect("a message was sent")).jump(&mut s);
+        assert!(!s.run().is_violated());
+    }
+
+    #[test]
+    fn a_presentation_plays_from_step_to_step_past_other_violations() {
+        let builtin = labs::find("raft-lock")
+            .and_then(|lab| lab.spec().scenario("broken-joint"))
+            .expect("the lab and scenario are built in");
+        let mut s = Session::new(labs::parse(&builtin.json()).expect("built-in scenarios parse"));
+        let (plan, mut stops) = (PresentationPlan::from_session(&s), Vec::new());
+        while let Some(id) = plan.next_stop(&s) {
+            s.ignore_stops();
+            let target =
+                PlaybackTarget::after_event(&plan.run, id).play_or_jump(&mut s, true).expect("the step is ahead");
+            while s.view_us() < target.at_us as f64 {
+                assert!(s.tick(0.1), "playback stopped before event {id}");
+            }
+            target.jump(&mut s);
+            assert!(plan.is_up_to_date(&s) && plan.current_stop(&s) == Some(id));
+            assert_eq!(plan.previous_stop(&s), stops.last().copied());
+            stops.push(id);
+        }
+        assert_eq!(stops.len(), 3);
+        s.apply_action_json(r#"{"crash":{"node":"S2"}}"#).expect("the action is valid");
+        assert!(!plan.is_up_to_date(&s) && PresentationPlan::from_session(&s).steps.events.is_empty());
+    }
+}

@@ -1,0 +1,64 @@
+//! Shared state with a version counter, so that components can compare properties cheaply.
+
+use super::session::Session;
+use std::cell::{Cell, Ref, RefCell};
+use std::rc::Rc;
+
+/// Shared state. Every [`Store::change`] increments its version.
+pub struct Store<T = Session> {
+    inner: RefCell<T>,
+    version: Cell<u64>,
+    on_change: Box<dyn Fn(&T)>,
+}
+
+impl<T: 'static> Store<T> {
+    /// Calls `on_change` now and after every change.
+    pub fn new(inner: T, on_change: impl Fn(&T) + 'static) -> Rc<Store<T>> {
+        on_change(&inner);
+        Rc::new(Store { inner: RefCell::new(inner), version: Cell::new(0), on_change: Box::new(on_change) })
+    }
+
+    pub fn read(&self) -> Ref<'_, T> {
+        self.inner.borrow()
+    }
+
+    pub fn change<R>(&self, change: impl FnOnce(&mut T) -> R) -> R {
+        let mut inner = self.inner.borrow_mut();
+        let result = change(&mut inner);
+        drop(inner);
+        self.version.set(self.version.get() + 1);
+        (self.on_change)(&self.inner.borrow());
+        result
+    }
+
+    /// A handle with the current version, for use as a property.
+    pub fn model(self: &Rc<Self>) -> Model<T> {
+        Model { store: Rc::clone(self), version: self.version.get() }
+    }
+}
+
+/// A store as a property. A component renders again only if the version differs.
+pub struct Model<T = Session> {
+    store: Rc<Store<T>>,
+    version: u64,
+}
+
+impl<T: 'static> Model<T> {
+    pub fn get(&self) -> Ref<'_, T> {
+        self.store.read()
+    }
+}
+
+impl<T> Clone for Model<T> {
+    // A derive would require `T: Clone`.
+    fn clone(&self) -> Self {
+        Model { store: Rc::clone(&self.store), version: self.version }
+    }
+}
+
+impl<T> PartialEq for Model<T> {
+    // Compares versions, not contents.
+    fn eq(&self, other: &Self) -> bool {
+        self.version == other.version && Rc::ptr_eq(&self.store, &other.store)
+    }
+}

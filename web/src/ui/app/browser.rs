@@ -1,0 +1,340 @@
+//! The model's [`Platform`] in a real browser.
+
+use crate::platform::{self, FrameScheduler, NonBlockingGuard, RegexWorker, ResizeWatcher, WebStorage, WorkerHandle};
+use crate::ui::cluster::MessageAnimation;
+use crate::ui::controls::scroll_into_view::PendingScrolls;
+use crate::ui::presentation::{self, TextFit};
+use gloo_timers::callback::Timeout;
+use lightcone_core::diagram::scene::Scene;
+use lightcone_core::diagram::theme::Theme;
+use lightcone_model::jobs::{Job, WorkerMessage};
+use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
+use lightcone_model::memory_trace::FileId;
+use lightcone_model::page::Message;
+use lightcone_model::platform::{
+    Callback, CanvasId, DecodedFiles, Guard, HistoryEntryId, Listener, Platform, PngImage, Region, StoppedLoad, Worker,
+};
+use lightcone_model::session::Session;
+use lightcone_model::storage::Storage;
+use std::cell::RefCell;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+use yew::NodeRef;
+
+/// A change to any of these needs the whole scene painted again.
+#[derive(Clone, PartialEq)]
+struct PaintTarget {
+    context: CanvasRenderingContext2d,
+    theme: Theme,
+    scale: f64,
+}
+
+pub(super) struct Browser {
+    pub diagram: NodeRef,
+    pub compared: NodeRef,
+    pub cluster_animation: MessageAnimation,
+    on_message: yew::Callback<Message>,
+    frames: FrameScheduler,
+    resize_watcher: ResizeWatcher,
+    diagram_target: RefCell<Option<PaintTarget>>,
+    scrolls: RefCell<PendingScrolls>,
+    text_fit: RefCell<TextFit>,
+}
+
+impl Browser {
+    pub(super) fn new(on_message: yew::Callback<Message>) -> Browser {
+        let on_frame = on_message.reform(Message::Frame);
+        let on_resize = on_message.reform(|()| Message::Resized);
+        Browser {
+            diagram: NodeRef::default(),
+            compared: NodeRef::default(),
+            cluster_animation: MessageAnimation::default(),
+            on_message,
+            frames: FrameScheduler::new(move |ms| on_frame.emit(ms)),
+            resize_watcher: ResizeWatcher::new(move || on_resize.emit(())),
+            diagram_target: RefCell::default(),
+            scrolls: RefCell::default(),
+            text_fit: RefCell::default(),
+        }
+    }
+
+    /// Fits a presentation's text into its column. The next presentation measures it anew.
+    pub(super) fn fit_text(&self, is_presenting: bool) {
+        if is_presenting {
+            self.text_fit.borrow_mut().update();
+        } else {
+            self.text_fit.take();
+        }
+    }
+
+    pub(super) fn after_render(&self) {
+        self.scrolls.borrow_mut().after_render();
+        self.resize_watcher.observe(self.diagram.cast());
+    }
+
+    fn canvas(&self, canvas: CanvasId) -> Option<HtmlCanvasElement> {
+        match canvas {
+            CanvasId::Diagram => self.diagram.cast(),
+            CanvasId::Compared => self.compared.cast(),
+        }
+    }
+}
+
+fn selector(region: Region) -> &'static str {
+    match region {
+        Region::Diagram => "#diagram",
+        Region::DiagramCard => ".card.diagram",
+        Region::SearchField => "#search",
+        Region::FirstSection => ".section:not([hidden])",
+        Region::PointedSection => ".section.pointed",
+        Region::SettingsSection => ".section.settings",
+        Region::RulesSection => ".section.rules",
+        Region::Switches => ".breaks",
+        Region::GuideAnswer => ".guide .ask [role=status]",
+        Region::GuideNavigation => ".guide-foot",
+        Region::PresentationText => ".present .guide",
+    }
+}
+
+fn paint_offscreen(image: PngImage<'_>) -> Option<HtmlCanvasElement> {
+    let (width, height) = image.size_px;
+    let (canvas, context) = platform::offscreen_canvas(width, height)?;
+    platform::paint(&context, image.scene, image.theme, image.scale);
+    Some(canvas)
+}
+
+impl Platform for Browser {
+    fn send(&self, message: Message) {
+        self.on_message.emit(message);
+    }
+
+    fn set_timeout(&self, delay_ms: u32, message: Message) -> Guard {
+        let on_message = self.on_message.clone();
+        Box::new(Timeout::new(delay_ms, move || on_message.emit(message)))
+    }
+
+    fn request_frame(&self) {
+        self.frames.request_frame();
+    }
+
+    fn now_ms(&self) -> f64 {
+        platform::now_ms()
+    }
+
+    fn current_url(&self) -> String {
+        platform::current_url()
+    }
+
+    fn base_url(&self) -> String {
+        platform::base_url()
+    }
+
+    fn url_fragment(&self) -> String {
+        platform::url_fragment()
+    }
+
+    fn query_param(&self, name: &str) -> Option<String> {
+        platform::query_param(name)
+    }
+
+    fn replace_fragment(&self, fragment: &str) {
+        platform::replace_fragment(fragment);
+    }
+
+    fn remove_query_string(&self) {
+        platform::remove_query_string();
+    }
+
+    fn navigate_to_fragment(&self, fragment: &str) {
+        let _ = platform::window().location().set_hash(fragment);
+    }
+
+    fn push_history_entry(&self) {
+        platform::push_history_entry();
+    }
+
+    fn history_entry_id(&self) -> Option<HistoryEntryId> {
+        platform::history_entry_id()
+    }
+
+    fn ensure_history_entry_id(&self) -> HistoryEntryId {
+        platform::ensure_history_entry_id()
+    }
+
+    fn is_reload_or_history_navigation(&self) -> bool {
+        platform::is_reload_or_history_navigation()
+    }
+
+    fn window_width(&self) -> f64 {
+        platform::window_width()
+    }
+
+    fn is_narrow_screen(&self) -> bool {
+        platform::is_narrow_screen()
+    }
+
+    fn is_tab_hidden(&self) -> bool {
+        platform::is_tab_hidden()
+    }
+
+    fn prefers_dark_theme(&self) -> bool {
+        platform::matches_media("(prefers-color-scheme: dark)")
+    }
+
+    fn prefers_reduced_motion(&self) -> bool {
+        platform::matches_media("(prefers-reduced-motion: reduce)")
+    }
+
+    fn set_title(&self, title: &str) {
+        platform::set_title(title);
+    }
+
+    fn set_theme(&self, theme: Theme) {
+        platform::set_root_attribute("data-theme", if theme == Theme::Dark { "dark" } else { "light" });
+    }
+
+    fn set_crash_report_scenario(&self, json: String) {
+        platform::set_crash_report_scenario(json);
+    }
+
+    fn post_to_parent(&self, json: &str, origin: &str) {
+        platform::post_to_parent(json, origin);
+    }
+
+    fn open_speaker_view(&self) -> bool {
+        let features = "popup,width=1000,height=640";
+        let opened = platform::window().open_with_url_and_target_and_features("speaker.html", "speaker", features);
+        matches!(opened, Ok(Some(_)))
+    }
+
+    fn print(&self) {
+        platform::print();
+    }
+
+    fn focus(&self, region: Region) {
+        platform::focus_selector(selector(region));
+    }
+
+    fn select_step_text(&self) {
+        platform::select_text_area(".step-editor.current textarea");
+    }
+
+    fn scroll_into_view(&self, region: Region) {
+        self.scrolls.borrow_mut().show(selector(region));
+    }
+
+    fn scroll_to_top(&self, region: Region) {
+        self.scrolls.borrow_mut().show_at_top(selector(region));
+    }
+
+    fn show_next_text_page(&self) -> bool {
+        // The layout may have changed since the last render.
+        self.text_fit.borrow_mut().update();
+        presentation::scroll_to_next_page()
+    }
+
+    fn show_first_text_page(&self) {
+        presentation::scroll_to_first_page();
+    }
+
+    fn canvas_size(&self, canvas: CanvasId) -> Option<(f64, f64)> {
+        let canvas = self.canvas(canvas)?;
+        Some((canvas.client_width().into(), canvas.client_height().into()))
+    }
+
+    fn paint(&self, canvas: CanvasId, scene: &Scene, previous: Option<&Scene>, theme: Theme, zoom: f64) {
+        let Some(surface) = self.canvas(canvas).as_ref().and_then(platform::fit_canvas) else { return };
+        let scale = surface.scale * zoom;
+        let target = Some(PaintTarget { context: surface.context.clone(), theme, scale });
+        let is_same_target = canvas == CanvasId::Diagram && self.diagram_target.replace(target.clone()) == target;
+        let Some(previous) = previous.filter(|_| is_same_target) else {
+            return platform::paint(&surface.context, scene, theme, scale);
+        };
+        if let Some(area) = scene.damage_since(previous) {
+            platform::paint_area(&surface.context, scene, area, theme, scale);
+        }
+    }
+
+    fn animate_cluster(&self, session: &Session) {
+        self.cluster_animation.on_animation_frame(session);
+    }
+
+    fn storage(&self) -> &dyn Storage {
+        &WebStorage
+    }
+
+    fn fetch(&self, path: &str, on_done: Callback<Option<Vec<u8>>>) {
+        platform::fetch_files([path], |files| on_done(files.map(|[bytes]| bytes)));
+    }
+
+    fn file_name_and_size(&self, file: FileId) -> (String, f64) {
+        platform::file_name_and_size(file)
+    }
+
+    fn read_chunk(&self, file: FileId, from: f64, to: f64, on_done: Callback<Option<Vec<u8>>>) {
+        platform::read_chunk(file, from, to, on_done);
+    }
+
+    fn read_texts(&self, files: Vec<FileId>, on_done: Callback<DecodedFiles>) {
+        platform::read_texts(files, on_done);
+    }
+
+    fn release_file(&self, file: FileId) {
+        platform::release_file(file);
+    }
+
+    fn download_text(&self, text: &str, name: &str, media_type: &str) {
+        platform::download_text(text, name, media_type);
+    }
+
+    fn download_png(&self, image: PngImage<'_>, name: String, on_error: Callback<()>) {
+        let Some(canvas) = paint_offscreen(image) else { return on_error(()) };
+        platform::download_png(&canvas, name, |succeeded| {
+            if !succeeded {
+                on_error(());
+            }
+        });
+    }
+
+    fn download_pdf(&self, scene: Scene, theme: Theme, title: String, name: String, on_error: Callback<String>) {
+        platform::download_pdf(vec![scene.into()], theme, title, name, on_error);
+    }
+
+    fn copy_to_clipboard(&self, text: &str, on_done: Callback<bool>) {
+        platform::copy_to_clipboard(text, on_done);
+    }
+
+    fn copy_png(&self, image: PngImage<'_>, on_done: Callback<bool>) {
+        match paint_offscreen(image) {
+            Some(canvas) => platform::copy_png(&canvas, on_done),
+            None => on_done(false),
+        }
+    }
+
+    fn start_worker(&self, job: &Job, on_report: Listener<WorkerMessage>) -> Option<Box<dyn Worker>> {
+        Some(Box::new(WorkerHandle::start(&job.to_json(), move |report| on_report(report))?))
+    }
+
+    fn start_regex_worker(&self, job: &MatchJob, on_result: Listener<Result<Utf16Matches, String>>) -> Option<Guard> {
+        Some(Box::new(RegexWorker::start(job, move |result| on_result(result))?))
+    }
+
+    fn is_python_loaded(&self) -> bool {
+        platform::is_python_loaded()
+    }
+
+    fn load_python(&self, on_done: Callback<bool>) {
+        platform::load_python(on_done);
+    }
+
+    fn limit_program_time(&self, budget_ms: f64) -> Guard {
+        Box::new(NonBlockingGuard::new(budget_ms))
+    }
+
+    fn take_stopped_load(&self) -> Option<StoppedLoad> {
+        platform::take_stopped_load()
+    }
+
+    fn allow_unfinished_program(&self) {
+        platform::allow_unfinished_program();
+    }
+}

@@ -1,0 +1,101 @@
+//! Connects the window's events and `window.lightcone` to the page.
+
+use super::App;
+use crate::platform;
+use crate::ui::open_files::install_paste_listener;
+use gloo_timers::callback::Interval;
+use lightcone_core::trace::RecordId;
+use lightcone_model::command::Command;
+use lightcone_model::controllers::export::printable_figure_html;
+use lightcone_model::page::{KeyPress, KeyTarget, Message, Page};
+use lightcone_model::program::ProgramCommand;
+use std::rc::Rc;
+use web_sys::{Element, Event, KeyboardEvent};
+use yew::html::Scope;
+
+/// A hidden tab gets no frames, so a timer drives its playback.
+const HIDDEN_TAB_INTERVAL_MS: u32 = 250;
+
+pub(super) fn install(app: &App, link: &Scope<App>) {
+    let sender = |message: fn() -> Message| {
+        let link = link.clone();
+        move || link.send_message(message())
+    };
+    let on_resize = sender(|| Message::Resized);
+    platform::add_window_listener("resize", move |_: Event| on_resize());
+    let on_navigation = sender(|| Message::Navigated);
+    platform::add_window_listener("popstate", move |_: Event| on_navigation());
+    platform::when_fonts_are_ready(sender(|| Message::Resized));
+    platform::on_python_resume(sender(|| Message::Command(Command::Program(ProgramCommand::Resume))));
+    Interval::new(HIDDEN_TAB_INTERVAL_MS, sender(|| Message::HiddenTabTick)).forget();
+    install_key_listener(link.clone());
+    install_paste_listener(link.callback(|message: Message| message));
+    install_print_listeners(&app.page);
+    platform::install_focus_recovery();
+    platform::install_api(&app.page.store, sender(|| Message::ChangedByScript), event_locator(app));
+}
+
+/// Listens for keys that no element has handled.
+fn install_key_listener(link: Scope<App>) {
+    platform::add_window_listener("keydown", move |e: KeyboardEvent| {
+        if e.default_prevented() {
+            return;
+        }
+        let press = key_press(&e);
+        // Prevent the default now, because Yew may handle the message too late. Skip Escape: it has no default, and
+        // looking it up would cancel a drag.
+        let app = link.get_component().filter(|_| press.key != "Escape");
+        let command = app.and_then(|app| app.page.command_for_key(&press));
+        if command.is_some() {
+            e.prevent_default();
+        }
+        match command {
+            // Send the command itself: the key would mean something else once the focus has moved.
+            Some(command) if press.key == " " => {
+                platform::blur_button();
+                link.send_message(Message::Command(command));
+            }
+            _ => link.send_message(Message::Key(press)),
+        }
+    });
+}
+
+fn key_press(e: &KeyboardEvent) -> KeyPress {
+    KeyPress {
+        key: e.key(),
+        shift: e.shift_key(),
+        control: e.ctrl_key() || e.meta_key(),
+        alt: e.alt_key(),
+        is_repeat: e.repeat(),
+        target: KeyTarget {
+            is_text_input: platform::is_text_input(e.target()),
+            is_form_field: platform::is_form_field(e.target()),
+            is_check_box: platform::is_check_box(e.target()),
+            is_scrollable: platform::is_scrollable(e.target()),
+            is_keyboard_focused_button: platform::is_keyboard_focused_button(e.target()),
+        },
+    }
+}
+
+/// Prints the sheet that a dialog has prepared, or else the run.
+fn install_print_listeners(page: &Page) {
+    let store = Rc::clone(&page.store);
+    let prepared_html = Rc::clone(&page.documents.html_to_print);
+    // The browser does not wait after this event, so a component would render too late.
+    platform::add_window_listener("beforeprint", move |_: Event| {
+        let figure = || printable_figure_html(&store.read(), &platform::base_url());
+        platform::set_print_html(&prepared_html.take().unwrap_or_else(figure));
+    });
+    platform::add_window_listener("afterprint", |_: Event| platform::set_print_html(""));
+}
+
+/// A function that finds a visible event's position in the browser window.
+fn event_locator(app: &App) -> impl Fn(RecordId) -> Option<(f64, f64)> + use<> {
+    let scene = app.page.canvases.scene.clone();
+    let canvas = app.browser.diagram.clone();
+    move |id| {
+        let (x, y) = scene.locate(id)?;
+        let rect = canvas.cast::<Element>()?.get_bounding_client_rect();
+        Some((rect.left() + f64::from(x), rect.top() + f64::from(y)))
+    }
+}

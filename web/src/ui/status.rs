@@ -1,0 +1,31 @@
+//! The notice and the progress bar.
+
+use lightcone_model::command::Command;
+use lightcone_model::page::{Page, Progress};
+use yew::prelude::*;
+
+pub(crate) fn notice_view(page: &Page, on_command: &Callback<Command>) -> Html {
+    let Some(text) = page.notices.text() else { return html! { <div role="status" class="sr"></div> } };
+    let is_error = page.notices.is_error();
+    html! {
+        <div class={classes!("notice", is_error.then_some("bad"))} role={if is_error { "alert" } else { "status" }}>
+            <span>{ text }</span>
+            if let Some((label, command)) = page.notices.button() {
+                <button onclick={on_command.reform(move |_| command.clone())}>{ label }</button>
+            }
+            <button class="plain" onclick={on_command.reform(|_| Command::DismissNotice)} aria-label="Dismiss">{ "×" }</button>
+        </div>
+    }
+}
+
+pub(crate) fn progress_view(page: &Page, on_command: &Callback<Command>) -> Html {
+    let Some(Progress { description, done, total, text }) = page.progress() else { return html! {} };
+    html! {
+        <div class="working" role="status">
+            <span>{ description }</span>
+            <progress max={total.max(1).to_string()} value={done.to_string()} aria-label={description}></progress>
+            <output>{ text }</output>
+            <button onclick={on_command.reform(|_| Command::CancelJob)}>{ "Stop" }</button>
+        </div>
+    }
+}
