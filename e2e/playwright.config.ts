@@ -1,10 +1,13 @@
 import { defineConfig } from '@playwright/test';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { IS_FULL } from './depth.ts';
 
 // `cargo xtask` passes the browser it found. Otherwise prefer Debian's headless shell, then its Chromium, then Playwright's.
 const debian = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 const executablePath = process.env.LIGHTCONE_CHROMIUM_PATH || debian.find((file) => existsSync(file));
+
+const fullOnly = IS_FULL ? [] : [/@full(?!-)/];
 
 export default defineConfig({
   testDir: 'tests',
@@ -45,13 +48,13 @@ export default defineConfig({
     },
   },
   projects: [
-    { name: 'desktop', use: { viewport: { width: 1440, height: 900 } } },
-    ...['firefox', 'webkit'].map((name) => ({ name, testDir: 'engines' })),
-    // Only layout and touch differ on a phone, so run those specs (except keyboard tests) and tests tagged @phone.
+    { name: 'desktop', grepInvert: [/@only-phone/, ...fullOnly], use: { viewport: { width: 1440, height: 900 } } },
+    ...(IS_FULL ? ['firefox', 'webkit'] : []).map((name) => ({ name, testDir: 'engines' })),
+    // Only layout and touch differ on a phone, so it runs only the tests that ask for it.
     {
       name: 'phone',
-      grep: /(a11y|act|actions|cluster|diagram|hands|lanes|layout|words)\.spec|@phone/,
-      grepInvert: /^(?!.*@phone).*(keyboard|keys)/,
+      grep: IS_FULL ? /@(only-|full-)?phone/ : /@(only-)?phone/,
+      grepInvert: fullOnly,
       use: { viewport: { width: 390, height: 844 }, hasTouch: true },
     },
   ],
