@@ -15,7 +15,7 @@ export const SITE_FOLDER = process.env.LIGHTCONE_SITE || join(import.meta.dirnam
 
 /** LIGHTCONE_CASES scales the number of random cases, in percent. */
 export function cases(usual: number): number {
-  const percent = Number(process.env.LIGHTCONE_CASES ?? 100);
+  const percent = Number(process.env.LIGHTCONE_CASES ?? 10);
   return Math.max(1, Math.round((usual * (Number.isFinite(percent) ? percent : 100)) / 100));
 }
 

@@ -3,7 +3,7 @@
 
 use crate::finalize_site::fingerprint;
 use crate::process::{background_cargo, cargo, command, run, target_folder};
-use crate::test::{cargo_test, suite_program};
+use crate::test_build::{TestBuild, suite_program};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -139,7 +139,7 @@ impl Bundler<'_> {
 pub(crate) fn write_guides(root: &Path, kind: BuildKind, site: &Path) -> Result<(), String> {
     if kind == BuildKind::Test {
         // The guides' tests build the converter too, so using theirs saves one more build of core.
-        run(&mut cargo_test(root, &["--no-run", "--test", "guides"]))?;
+        TestBuild::run(root, &["--test", "guides"])?;
         return run(command(root, suite_program(root, "lightcone-guides"), &[]).arg(site));
     }
     let guides = ["run", "--quiet", "--package", "lightcone-guides", "--profile", "guides"];

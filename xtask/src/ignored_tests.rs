@@ -2,6 +2,7 @@
 //!
 //! A running test cannot report itself as skipped: returning early counts as passing. So a test that needs a tool or the
 //! external data has `#[ignore = "reason"]`, and `cargo xtask test` runs it in a second pass if it has what it needs.
+//! The reason `slow` keeps a test for `--full`.
 
 use crate::process::{command, output};
 use crate::tools::typst;
@@ -16,6 +17,10 @@ pub(crate) struct IgnoredTest {
 }
 
 impl IgnoredTest {
+    pub(crate) fn is_slow(&self) -> bool {
+        self.reason == "slow"
+    }
+
     /// Reads libtest's line `test NAME ... ignored, REASON`.
     pub(crate) fn parse(line: &str) -> Option<IgnoredTest> {
         let (name, reason) = line.strip_prefix("test ")?.split_once(" ... ignored, ")?;
@@ -54,11 +59,14 @@ pub(crate) fn select(root: &Path, tests: Vec<IgnoredTest>, has_data: bool) -> Se
     })
 }
 
-/// A reason that names no tool stands for the external data.
+/// Any other reason than a tool or `slow` stands for the external data.
 fn select_with(tests: Vec<IgnoredTest>, has_data: bool, succeeds: Probe<'_>) -> Selection {
     let mut by_reason = BTreeMap::new();
     let (runnable, skipped) = tests.into_iter().partition(|test| {
-        *by_reason.entry(test.reason.clone()).or_insert_with(|| has_tool(&test.reason, succeeds).unwrap_or(has_data))
+        test.is_slow()
+            || *by_reason
+                .entry(test.reason.clone())
+                .or_insert_with(|| has_tool(&test.reason, succeeds).unwrap_or(has_data))
     });
     Selection { runnable, skipped }
 }
@@ -72,6 +80,7 @@ mod tests {
         test in_go ... ignored, needs go\n\
         test in_js ... ignored, needs node\n\
         test a::with_data ... ignored, reads the data beside the project\n\
+        test search ... ignored, slow\n\
         test src/lib.rs - example (line 3) ... ignored\n\
         test result: ok. 1 passed; 0 failed; 4 ignored";
 
@@ -79,7 +88,7 @@ mod tests {
     fn a_test_runs_only_if_it_has_what_it_needs() {
         let names = |tests: Vec<IgnoredTest>| tests.into_iter().map(|test| test.name).collect::<Vec<_>>().join(" ");
         for (has_data, runnable, skipped) in
-            [(true, "in_js a::with_data", "in_go"), (false, "in_js", "in_go a::with_data")]
+            [(true, "in_js a::with_data search", "in_go"), (false, "in_js search", "in_go a::with_data")]
         {
             let ignored = OUTPUT.lines().filter_map(IgnoredTest::parse).collect();
             let selection = select_with(ignored, has_data, &|words| words[0] == "node");

@@ -22,7 +22,9 @@ mod python;
 mod release;
 mod serve;
 mod test;
+mod test_build;
 mod test_counts;
+mod test_times;
 mod tools;
 
 use process::Failure;
@@ -38,7 +40,7 @@ cargo xtask <command>
             --release     the optimised page that `dist` makes (builds more slowly)
   test    Run every check; the last line gives the totals
             --quick             only fmt, rust and clippy, with fewer random cases
-            --full              all random cases ten times over, and the release build of the page
+            --full              all random cases, searches and sweeps, on the release build of the page
             --without-browser   skip the browser tests
             [stage...]          only these: fmt rust tools wasm browser clippy
             [-- arguments]      passed to Playwright

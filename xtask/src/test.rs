@@ -2,8 +2,10 @@
 
 use crate::bundle::BuildKind;
 use crate::ignored_tests::{self, IgnoredTest};
-use crate::process::{Failure, cargo, command, run as run_command, run_lines, target_folder, with_low_priority};
+use crate::process::{Failure, cargo, command, run as run_command, run_lines, with_low_priority};
+use crate::test_build::{TestBuild, TestProgram, cargo_test, suite_program};
 use crate::test_counts::{self, TestCounts};
+use crate::test_times::TestTimes;
 use crate::tools::{self, browser, debian, node, pip, typst};
 use crate::{bench, compress, dist, leak_check, python};
 use std::fs::File;
@@ -11,9 +13,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitCode};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
-
-/// The Cargo profile of the Rust tests.
-const PROFILE: &str = "suite";
 
 /// The variable that scales the number of random cases, in percent.
 const CASES: &str = "LIGHTCONE_CASES";
@@ -25,19 +24,6 @@ const DATA: &str = "LIGHTCONE_DATA";
 fn data(root: &Path) -> Option<PathBuf> {
     let named = std::env::var_os(DATA).map(PathBuf::from);
     named.or_else(|| Some(root.parent()?.join("shared/data"))).filter(|folder| folder.is_dir())
-}
-
-/// `cargo test` with the suite's profile. Selecting single crates would enable different features of shared
-/// dependencies, and rebuild core each time.
-pub(crate) fn cargo_test(root: &Path, args: &[&str]) -> Command {
-    let mut test = cargo(root, &["test", "--no-fail-fast", "--profile", PROFILE, "--workspace"]);
-    test.args(args);
-    test
-}
-
-/// The path of a program that [`cargo_test`] builds.
-pub(crate) fn suite_program(root: &Path, name: &str) -> PathBuf {
-    target_folder(root).join(PROFILE).join(format!("{name}{}", std::env::consts::EXE_SUFFIX))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,10 +70,13 @@ impl Depth {
 
     /// The value for `LIGHTCONE_CASES`; `None` leaves the user's.
     fn cases_percent(self) -> Option<&'static str> {
+        let percent = std::env::var(CASES).ok().and_then(|text| text.parse::<u64>().ok());
         match self {
-            Depth::Quick => Some("20"),
+            Depth::Quick => Some("1"),
             Depth::Normal => None,
-            Depth::Full => Some("1000"),
+            // The user may ask for still more.
+            Depth::Full if percent.is_some_and(|percent| percent > 100) => None,
+            Depth::Full => Some("100"),
         }
     }
 }
@@ -198,6 +187,7 @@ struct Suite<'a> {
     installer: Option<JoinHandle<()>>,
     /// The Rust tests that lacked a tool or data.
     skipped: Vec<IgnoredTest>,
+    times: TestTimes,
 }
 
 /// Runs the command.
@@ -212,8 +202,15 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             debian::install_figure_checkers(&folder);
         })
     });
-    let mut suite =
-        Suite { root, options: &options, page: None, background: Vec::new(), installer, skipped: Vec::new() };
+    let mut suite = Suite {
+        root,
+        options: &options,
+        page: None,
+        background: Vec::new(),
+        installer,
+        skipped: Vec::new(),
+        times: TestTimes::default(),
+    };
     for (index, stage) in options.stages.iter().enumerate() {
         println!("\n== {} ==", stage.name());
         if let Some(later) = stage_to_overlap(&options.stages, index) {
@@ -235,7 +232,10 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 
 /// Prints the table of stages, with the totals on the last line.
 fn summary(suite: &Suite<'_>, all: &[StageResult]) -> ExitCode {
-    let Suite { root, options, skipped, .. } = suite;
+    let Suite { root, options, skipped, times, .. } = suite;
+    if let Some(table) = times.slowest() {
+        println!("\n{table}");
+    }
     println!("\n{:<8} {:>7}", "stage", "minutes");
     let mut total = TestCounts::default();
     for result in all {
@@ -259,6 +259,20 @@ fn summary(suite: &Suite<'_>, all: &[StageResult]) -> ExitCode {
     }
     println!("{total}");
     if total.failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+/// Runs Rust tests, counts them, and passes each line of their output to `on_line`.
+fn run_libtest(test: &mut Command, count: &mut TestCounts, mut on_line: impl FnMut(&str)) -> Result<(), String> {
+    let mut own = TestCounts::default();
+    let result = run_lines(test, |line| {
+        own += test_counts::parse_libtest(line).unwrap_or_default();
+        on_line(line);
+    });
+    if result.is_err() {
+        own.failed = own.failed.max(1);
+    }
+    *count += own;
+    result
 }
 
 impl Suite<'_> {
@@ -300,11 +314,15 @@ impl Suite<'_> {
     }
 
     fn clippy(&self, count: &mut TestCounts) -> Result<(), String> {
-        tools::component(self.root, "clippy", "clippy")?;
-        let mut clippy = cargo(self.root, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"]);
-        let native = self.check(&mut clippy, count);
-        let wasm = if self.options.depth == Depth::Full { self.clippy_for_wasm(count) } else { Ok(()) };
-        native.and(wasm).and(self.lint_anysystem_ring(count)).and(self.lint_python(count)).and(self.lint_scripts(count))
+        // These come first because the build of the tests may still hold Cargo's lock.
+        let scripts = self.lint_python(count).and(self.lint_scripts(count));
+        let is_full = self.options.depth == Depth::Full;
+        let targets: &[&str] = if is_full { &["--tests", "--bench", "*"] } else { &[] };
+        let native = TestBuild::run(self.root, targets).and_then(|build| build.deny_warnings());
+        count.passed += u64::from(native.is_ok());
+        count.failed += u64::from(native.is_err());
+        let others = if is_full { self.clippy_for_wasm(count).and(self.lint_anysystem_ring(count)) } else { Ok(()) };
+        scripts.and(native).and(others)
     }
 
     fn lint_anysystem_ring(&self, count: &mut TestCounts) -> Result<(), String> {
@@ -316,14 +334,11 @@ impl Suite<'_> {
         self.check(clippy.args(["--", "-D", "warnings"]), count)
     }
 
-    /// Lints what the native run cannot see: the interpreter's exports, and dead code in the page's model. Both need
-    /// all their dependencies checked again, which takes minutes.
+    /// Lints the interpreter's exports, which the native build cannot see. Checking their dependencies takes minutes.
     fn clippy_for_wasm(&self, count: &mut TestCounts) -> Result<(), String> {
         tools::wasm_target(self.root)?;
-        let page = cargo(self.root, &["clippy", "-p", "lightcone-web", "--target", "wasm32-unknown-unknown"]);
-        let [page, interpreter] = [page, python::cargo_command(self.root, "clippy")?]
-            .map(|mut clippy| self.check(clippy.args(["--no-deps", "--", "-D", "warnings"]), count));
-        page.and(interpreter)
+        let mut clippy = python::cargo_command(self.root, "clippy")?;
+        self.check(clippy.args(["--no-deps", "--", "-D", "warnings"]), count)
     }
 
     /// Runs ESLint and the type check of JavaScript. Without Node or its packages, they count as skipped.
@@ -363,41 +378,59 @@ impl Suite<'_> {
 
     /// Runs the Rust tests, and then the ignored ones whose tools or data are present.
     fn rust(&mut self, count: &mut TestCounts) -> Result<(), String> {
-        let mut ignored = Vec::new();
-        let first = self.libtest(&[], count, |line| ignored.extend(IgnoredTest::parse(line)));
-        self.wait_for_installer();
-        let selection = ignored_tests::select(self.root, ignored, data(self.root).is_some());
-        self.skipped = selection.skipped;
-        if selection.runnable.is_empty() {
-            return first;
+        let build = TestBuild::run(self.root, &[])?;
+        let mut result = Ok(());
+        let mut second_pass = Vec::new();
+        for program in &build.programs {
+            let mut ignored = Vec::new();
+            result = result.and(self.run_program(program, &[], count, &mut ignored));
+            second_pass.push((program, ignored));
         }
-        let mut args = vec!["--tests", "--", "--ignored", "--exact"];
-        args.extend(selection.runnable.iter().map(|test| test.name.as_str()));
-        let mut late = TestCounts::default();
-        let second = self.libtest(&args, &mut late, |_| {});
-        // The first pass counted these tests as skipped.
-        count.skipped = count.skipped.saturating_sub(late.passed + late.failed);
-        *count += late;
-        first.and(second)
+        // Only doctests have this in their names. `--doc` would also start rustdoc for crates with `doctest = false`.
+        let mut doctests = cargo_test(self.root, &["--quiet", "--", "(line"])?;
+        result = result.and(run_libtest(&mut doctests, count, |_| {}));
+        self.wait_for_installer();
+        for (program, ignored) in second_pass {
+            result = result.and(self.run_ignored(program, ignored, count));
+        }
+        result
     }
 
-    /// Runs `cargo test` on the workspace, counts its tests, and passes each line of its output to `on_line`.
-    fn libtest(&self, args: &[&str], count: &mut TestCounts, mut on_line: impl FnMut(&str)) -> Result<(), String> {
-        let mut test = cargo_test(self.root, args);
-        // A quiet libtest would not name the ignored tests.
-        test.env("CARGO_TERM_QUIET", "false");
+    fn run_ignored(
+        &mut self,
+        program: &TestProgram,
+        mut ignored: Vec<IgnoredTest>,
+        count: &mut TestCounts,
+    ) -> Result<(), String> {
+        // The first pass counted all of these as skipped.
+        count.skipped = count.skipped.saturating_sub(ignored.len() as u64);
+        ignored.retain(|test| self.options.depth == Depth::Full || !test.is_slow());
+        let selection = ignored_tests::select(self.root, ignored, data(self.root).is_some());
+        count.skipped += selection.skipped.len() as u64;
+        self.skipped.extend(selection.skipped);
+        if selection.runnable.is_empty() {
+            return Ok(());
+        }
+        let mut args = vec!["--ignored", "--exact"];
+        args.extend(selection.runnable.iter().map(|test| test.name.as_str()));
+        self.run_program(program, &args, count, &mut Vec::new())
+    }
+
+    fn run_program(
+        &mut self,
+        program: &TestProgram,
+        args: &[&str],
+        count: &mut TestCounts,
+        ignored: &mut Vec<IgnoredTest>,
+    ) -> Result<(), String> {
+        let mut test = program.command();
         typst::add_to_python_path(&mut test);
         self.set_cases(&mut test);
-        let mut own = TestCounts::default();
-        let result = run_lines(&mut test, |line| {
-            own += test_counts::parse_libtest(line).unwrap_or_default();
-            on_line(line);
-        });
-        if result.is_err() {
-            own.failed = own.failed.max(1);
-        }
-        *count += own;
-        result
+        let package = program.package_folder.strip_prefix(self.root).unwrap_or(&program.package_folder);
+        run_libtest(test.args(args), count, |line| {
+            ignored.extend(IgnoredTest::parse(line));
+            self.times.add_libtest(&package.to_string_lossy(), line);
+        })
     }
 
     fn set_cases(&self, command: &mut Command) {
@@ -479,7 +512,9 @@ impl Suite<'_> {
         }
         let browser = browser::find(self.root)?;
         println!("Using the browser at {}.", browser.display());
-        browser::other_engines(self.root);
+        if self.options.depth == Depth::Full {
+            browser::other_engines(self.root);
+        }
         let folder = node::packages(self.root)?;
         let site = self.site()?;
         let types = self.check(&mut node::type_check(&folder), count);
@@ -490,13 +525,13 @@ impl Suite<'_> {
         playwright.args(&self.options.playwright);
         playwright.env("LIGHTCONE_SITE", site);
         playwright.env("LIGHTCONE_CHROMIUM_PATH", browser);
-        if self.options.stages.contains(&Stage::Rust) {
-            // Reuse the command line that the `rust` stage built, which has assertions enabled.
-            playwright.env("LIGHTCONE_CLI", suite_program(self.root, "lightcone"));
-        }
+        // Use the command line of the Rust tests, which saves a build of the interpreter and has assertions enabled.
+        TestBuild::run(self.root, &["--test", "all"])?;
+        playwright.env("LIGHTCONE_CLI", suite_program(self.root, "lightcone"));
         self.set_cases(&mut playwright);
         let result = run_command(&mut playwright);
         let json = std::fs::read_to_string(&report).unwrap_or_default();
+        self.times.add_playwright(&json);
         let mut own = test_counts::parse_playwright(&json).unwrap_or_default();
         // The log of the linters follows, and a CI service may keep only the end.
         let result = result.map_err(|error| error + &test_counts::playwright_failures(&json).concat());

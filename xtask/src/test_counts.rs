@@ -63,24 +63,33 @@ pub(crate) fn parse_playwright(json: &str) -> Option<TestCounts> {
 
 /// For each failed test in Playwright's JSON report, indented lines with its place, title and the start of its error.
 pub(crate) fn playwright_failures(json: &str) -> Vec<String> {
-    let mut failures = Vec::new();
-    collect_failures(&serde_json::from_str(json).unwrap_or_default(), &mut failures);
-    failures
+    let failed = playwright_tests(json).into_iter().filter(|(_, test)| test["status"] == "unexpected");
+    let describe = |(name, test): (String, Value)| {
+        let error = test["results"][0]["error"]["message"].as_str().unwrap_or_default();
+        let lines = error.lines().filter(|line| !line.trim().is_empty()).take(ERROR_LINES_MAX);
+        let error: String = lines.flat_map(|line| ["\n    ", line]).collect();
+        format!("\n  {name}{error}")
+    };
+    failed.map(describe).collect()
 }
 
-fn collect_failures(suite: &Value, failures: &mut Vec<String>) {
+/// Each test in Playwright's JSON report, with its place and title.
+pub(crate) fn playwright_tests(json: &str) -> Vec<(String, Value)> {
+    let mut tests = Vec::new();
+    collect_tests(&serde_json::from_str(json).unwrap_or_default(), &mut tests);
+    tests
+}
+
+fn collect_tests(suite: &Value, tests: &mut Vec<(String, Value)>) {
     let items = |value: &Value, key: &str| value[key].as_array().cloned().unwrap_or_default();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     for spec in items(suite, "specs") {
-        for test in items(&spec, "tests").iter().filter(|test| test["status"] == "unexpected") {
+        for test in items(&spec, "tests") {
             let (project, file, title) = (text(&test["projectName"]), text(&spec["file"]), text(&spec["title"]));
-            let error = text(&test["results"][0]["error"]["message"]);
-            let lines = error.lines().filter(|line| !line.trim().is_empty()).take(ERROR_LINES_MAX);
-            let error: String = lines.flat_map(|line| ["\n    ", line]).collect();
-            failures.push(format!("\n  [{project}] {file}:{}: {title}{error}", spec["line"]));
+            tests.push((format!("[{project}] {file}:{}: {title}", spec["line"]), test));
         }
     }
-    items(suite, "suites").iter().for_each(|inner| collect_failures(inner, failures));
+    items(suite, "suites").iter().for_each(|inner| collect_tests(inner, tests));
 }
 
 #[cfg(test)]
