@@ -52,8 +52,8 @@ pub(crate) fn play_steps(guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<Guide
     for (i, step) in guide.steps.iter().enumerate().take_while(|_| records_processed.get() <= RECORDS_PROCESSED_MAX) {
         if let Some(start) = &step.start {
             page = Some(SimulatedPage::new(start.clone(), &records_processed));
-        } else if let Some(which) = why_needs_scenario(guide, i) {
-            errors.push(error_at(step.line)(format!("{which} must open a scenario, with load or a scenario block")));
+        } else if let Some(reason) = why_needs_scenario(guide, i) {
+            errors.push(error_at(step.line)(format!("{reason} must open a scenario, with load or a scenario block")));
             page = None;
         }
         match page.as_mut().map(|page| page.run_step(step)) {
@@ -152,8 +152,8 @@ impl<'a> SimulatedPage<'a> {
     fn run_command(&mut self, command: &StepCommand) -> Result<(), String> {
         command.events().into_iter().try_for_each(|event| self.check_event_exists(event))?;
         match command {
-            StepCommand::Load(which) => {
-                *self = SimulatedPage::new(load_scenario(which)?, self.records_processed);
+            StepCommand::Load(source) => {
+                *self = SimulatedPage::new(load_scenario(source)?, self.records_processed);
                 self.simulate_to_end()?;
                 seek_within_limit(&mut self.run, 0)?;
             }

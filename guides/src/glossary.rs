@@ -56,8 +56,8 @@ impl Glossary {
             if at < end || inside {
                 continue;
             }
-            let here = spellings.iter().find_map(|(spelling, entry)| Some((match_end(text, at, spelling)?, *entry)));
-            if let Some((until, entry)) = here {
+            let matched = spellings.iter().find_map(|(spelling, entry)| Some((match_end(text, at, spelling)?, *entry)));
+            if let Some((until, entry)) = matched {
                 found.push((at..until, entry));
                 end = until;
             }
@@ -136,9 +136,9 @@ fn parse_entry(doc: &JsonValue<'_>) -> Result<GlossaryEntry, InputError> {
     let mut text = |key: &str| o.need(key)?.string();
     let (term, definition, group) = (text("term")?, text("text")?, text("group")?);
     let mut texts = |key: &str| o.need(key)?.list()?.iter().map(JsonValue::string).collect::<Result<Vec<_>, _>>();
-    let (also, labs) = (texts("also")?, texts("labs")?);
+    let (aliases, labs) = (texts("also")?, texts("labs")?);
     o.finish()?;
-    Ok(GlossaryEntry { term, also, labs, text: definition, group })
+    Ok(GlossaryEntry { term, also: aliases, labs, text: definition, group })
 }
 
 #[cfg(test)]
@@ -147,9 +147,9 @@ mod tests {
 
     fn glossary_of(terms: &[(&str, &[&str], &[&str])]) -> Glossary {
         let texts = |texts: &[&str]| texts.iter().map(ToString::to_string).collect::<Vec<_>>();
-        let entry = |(term, also, labs): &(&str, &[&str], &[&str])| GlossaryEntry {
+        let entry = |(term, aliases, labs): &(&str, &[&str], &[&str])| GlossaryEntry {
             term: (*term).into(),
-            also: texts(also),
+            also: texts(aliases),
             labs: texts(labs),
             text: "It is so.".into(),
             group: "G".into(),

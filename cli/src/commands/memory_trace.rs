@@ -71,14 +71,14 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let (files, cpus) = (&options.files, options.cpus as usize);
     let geometry = CacheGeometry::new(options.cache_bytes, options.ways, options.line_bytes)
-        .map_err(|what| input_error(format!("--size, --ways, --line: {what}")))?;
+        .map_err(|problem| input_error(format!("--size, --ways, --line: {problem}")))?;
     let config = config_from_names(if options.msi { "msi" } else { options.protocol }, options.write, options.supplier)
-        .map_err(|(option_index, what)| {
-            input_error(format!("{}: {what}", ["--protocol", "--write", "--supplier"][option_index]))
+        .map_err(|(option_index, problem)| {
+            input_error(format!("{}: {problem}", ["--protocol", "--write", "--supplier"][option_index]))
         })?;
     if files.len() > cpus {
-        let told = format!("{} files were given, one per processor, but --cpus is {cpus}", files.len());
-        return Err(input_error(told));
+        let message = format!("{} files were given, one per processor, but --cpus is {cpus}", files.len());
+        return Err(input_error(message));
     }
     if files.iter().filter(|file| file.as_os_str() == "-").count() > 1 {
         return Err(input_error("only one file can be - (standard input)"));
@@ -100,12 +100,12 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         files => interleave_traces(files, reader, &mut caches)?,
     }
     if caches.access_count == 0 {
-        let what = "this trace is empty: it has no accesses";
+        let problem = "this trace is empty: it has no accesses";
         // Empty input is normal in a pipeline with a filter.
         if files[0].as_os_str() != "-" {
-            return Err(input_error(format!("{}: {what}", files[0].display())));
+            return Err(input_error(format!("{}: {problem}", files[0].display())));
         }
-        warn_about("standard input", [what]);
+        warn_about("standard input", [problem]);
     }
     if let Some(table) = caches.table {
         table.write_result?;

@@ -115,9 +115,9 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     let run = run(options.scenario_options.read(name)?);
     let index = match &options.story_of {
-        Some(what) => DiagramIndex::filtered(
+        Some(selector) => DiagramIndex::filtered(
             &run,
-            parse_record_filter(&run, what).map_err(|what| input_error(format!("--story-of: {what}")))?,
+            parse_record_filter(&run, selector).map_err(|problem| input_error(format!("--story-of: {problem}")))?,
         ),
         None => DiagramIndex::of(&run),
     };

@@ -492,7 +492,8 @@ impl TraceAnalysis {
             (0..bus.processors()).map(|p| bus.state(p, access.address)).collect()
         };
         let before = states(&self.bus_at_cursor);
-        let BusOutcome { asked, then, evicted, from } = self.bus_at_cursor.serve(access);
+        let BusOutcome { asked: first_transaction, then: second_transaction, evicted, from } =
+            self.bus_at_cursor.serve(access);
         self.position = number;
         let changes = before.into_iter().zip(states(&self.bus_at_cursor)).enumerate();
         let line = self.geometry.line(access.address);
@@ -501,8 +502,8 @@ impl TraceAnalysis {
             line: self.geometry.base_address(line),
             set: self.geometry.set(line),
             course: self.outcomes[index],
-            asked,
-            then,
+            asked: first_transaction,
+            then: second_transaction,
             from,
             evicted: evicted.map(|(line, state)| (self.geometry.base_address(line), state)),
             changes: changes.filter(|(_, (from, to))| from != to).map(|(p, (from, to))| (p, from, to)).collect(),

@@ -122,14 +122,14 @@ fn format_violation(history: &History, result: &CheckResult) -> String {
 
 /// Describes an operation with its process, call and return.
 pub fn describe_operation(operation: &Operation) -> String {
-    let when = match operation.returned {
+    let interval = match operation.returned {
         Some(returned) if returned.line == operation.invoked.line => format_position(operation.invoked, ""),
         Some(returned) => {
             format!("{}, {}", format_position(operation.invoked, "called "), format_position(returned, "returned "))
         }
         None => format!("{}, never returned", format_position(operation.invoked, "called ")),
     };
-    format!("{operation}, by {} ({when})", operation.process)
+    format!("{operation}, by {} ({interval})", operation.process)
 }
 
 fn format_position(position: HistoryPosition, prefix: &str) -> String {

@@ -231,8 +231,8 @@ impl Selector<'_> {
                 continue;
             }
             let may_share = self.view.shares_marks();
-            let own = &mut self.content.marks[first_mark..];
-            match own.iter_mut().rfind(|mark| mark.chip.is_none()) {
+            let new_marks = &mut self.content.marks[first_mark..];
+            match new_marks.iter_mut().rfind(|mark| mark.chip.is_none()) {
                 Some(host)
                     if may_share
                         && record.kind == RecordKind::Send
@@ -283,7 +283,7 @@ impl Selector<'_> {
         let shows_tick = is_timeout
             && self.view.labels != ClockLabels::None
             && (self.is_pinned(first) || has_marks && !self.index.is_routine(first));
-        let own = match input.kind {
+        let extra_mark = match input.kind {
             _ if shows_tick => Some(first),
             _ if has_marks => None,
             RecordKind::Timeout
@@ -296,13 +296,13 @@ impl Selector<'_> {
             }
             _ => needed,
         };
-        if let Some(id) = own {
+        if let Some(id) = extra_mark {
             let mark = self.new_mark(id, lane, step);
             self.content.marks.insert(first_mark, mark);
         } else if is_timeout && !has_marks && !self.content.lanes.all[lane].is_group {
             self.note_hidden("timers");
         }
-        for &id in unmarked.iter().filter(|&&id| Some(id) != own) {
+        for &id in unmarked.iter().filter(|&&id| Some(id) != extra_mark) {
             let is_hidden_message = matches!(self.trace.record(id).kind, RecordKind::Send | RecordKind::Receive);
             let is_hidden_tick = self.trace.record(id).kind.ticks() && self.view.labels != ClockLabels::None;
             let (hints, note) = (self.hints(id).cloned().unwrap_or_default(), self.default_note(id));

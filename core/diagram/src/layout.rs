@@ -298,11 +298,11 @@ fn lane_positions(lanes: &Lanes, view: &DiagramView, plot: &Rect) -> (Vec<f32>, 
     let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
     let room = plot.h - narrow * thin;
     // Each lane is in the middle of its strip. The outer halves of the outer strips need only the margin.
-    let even = room / open.max(1.0);
+    let even_spacing = room / open.max(1.0);
     let inner = if down == 0 && open > 1.0 && thin == 0.0 {
-        (room - 2.0 * LANE_MARGIN.min(even * 0.62)) / (open - 1.0)
+        (room - 2.0 * LANE_MARGIN.min(even_spacing * 0.62)) / (open - 1.0)
     } else {
-        even
+        even_spacing
     };
     let spacing = inner.min(LANE_SPACING_MAX[down]);
     let mut at = plot.y + (room - spacing * open) / 2.0;

@@ -2,7 +2,7 @@
 
 mod spacing;
 
-pub(crate) use spacing::{Comfort, Spacing};
+pub(crate) use spacing::{LabelRoom, Spacing};
 
 use lightcone_trace::{RecordId, Trace};
 use std::ops::Range;

@@ -87,8 +87,8 @@ impl ItemWriter<'_> {
     fn write_row(&self, out: &mut String, items: &[SceneItem], offset: f32) {
         for stretch in items.chunk_by(|a, b| a.clipped == b.clipped) {
             let clip = stretch[0].clipped.then(|| "clip-path=\"url(#plot)\"".to_string());
-            let back = (offset > 0.0).then(|| format!("transform=\"translate({} 0)\"", format_number(-offset)));
-            let groups: Vec<String> = clip.into_iter().chain(back).collect();
+            let undo_offset = (offset > 0.0).then(|| format!("transform=\"translate({} 0)\"", format_number(-offset)));
+            let groups: Vec<String> = clip.into_iter().chain(undo_offset).collect();
             groups.iter().for_each(|attribute| _ = writeln!(out, "<g {attribute}>"));
             for part in stretch.chunk_by(|a, b| a.part == b.part) {
                 self.write_part(out, part, offset);

@@ -84,7 +84,7 @@ impl BucketSamples {
             longest_queue: vec![None; BUCKETS],
         };
         let on_disk = run.scenario().lab.spec().buffers_on_disk;
-        let mut begun_at: BTreeMap<MessageKey, u64> = BTreeMap::new();
+        let mut start_times: BTreeMap<MessageKey, u64> = BTreeMap::new();
         let mut delivered: BTreeSet<(NodeId, MessageKey)> = BTreeSet::new();
         let mut received_at: BTreeMap<(NodeId, MessageKey), u64> = BTreeMap::new();
         let mut waiting = vec![0u64; run.names().len()];
@@ -98,7 +98,7 @@ impl BucketSamples {
                 (RecordKind::Send, item) => {
                     s.sent[b] += u64::from(record.count);
                     if let Some(item) = item {
-                        begun_at.entry(item).or_insert(at_us);
+                        start_times.entry(item).or_insert(at_us);
                     }
                 }
                 // Duplicates do not count as waiting.
@@ -111,7 +111,7 @@ impl BucketSamples {
                 (RecordKind::Deliver, Some(item)) => {
                     s.delivered[b] += 1;
                     // Some protocols deliver locally before they send.
-                    let start_us = *begun_at.entry(item).or_insert(at_us);
+                    let start_us = *start_times.entry(item).or_insert(at_us);
                     // Skip immediate local deliveries, which would skew the latency.
                     let is_immediate_local = node == item.origin && at_us == start_us;
                     if delivered.insert((node, item)) && !is_immediate_local {
@@ -257,8 +257,8 @@ fn first_per_key(samples: &[(usize, Sample)]) -> Vec<(usize, Sample)> {
 }
 
 fn percentile_lines(samples: &[Vec<u64>]) -> Vec<ChartLine> {
-    let of = |percent| samples.iter().map(|v| percentile(v, percent)).collect();
-    vec![ChartLine::new("median", of(50)), ChartLine::new("95 %", of(95))]
+    let percentiles = |percent| samples.iter().map(|v| percentile(v, percent)).collect();
+    vec![ChartLine::new("median", percentiles(50)), ChartLine::new("95 %", percentiles(95))]
 }
 
 fn bucket_sums(samples: &[Vec<u64>]) -> Vec<Option<u64>> {
@@ -375,18 +375,24 @@ mod tests {
     #[test]
     fn a_total_grows_and_a_level_stays_until_it_is_moved() {
         let sample = |b, value, of| (b, Sample { series: 0, value, of });
-        let of = |fold, samples: &[(usize, Sample)]| {
+        let aggregated = |fold, samples: &[(usize, Sample)]| {
             let series = Series { title: "", line: "", unit: "", fold };
             let line = series_lines(&series, samples, FINISHED).remove(0);
             assert_eq!(line.now, line.values[BUCKETS - 1]);
             line.values[..4].to_vec()
         };
         let numbers = |values: [u64; 4]| values.map(Some).to_vec();
-        assert_eq!(of(Aggregation::Total, &[sample(1, 2, 0), sample(1, 1, 0), sample(3, 4, 0)]), numbers([0, 3, 3, 7]));
+        assert_eq!(
+            aggregated(Aggregation::Total, &[sample(1, 2, 0), sample(1, 1, 0), sample(3, 4, 0)]),
+            numbers([0, 3, 3, 7])
+        );
         // Seven from the start; two are added, one is taken away.
-        assert_eq!(of(Aggregation::Level, &[sample(1, 9, 7), sample(3, 8, 9)]), numbers([7, 9, 9, 8]));
+        assert_eq!(aggregated(Aggregation::Level, &[sample(1, 9, 7), sample(3, 8, 9)]), numbers([7, 9, 9, 8]));
         // Two overlapping holds, each going from 0 to 1.
-        assert_eq!(of(Aggregation::Level, &[sample(1, 1, 0), sample(2, 1, 0), sample(2, 0, 1)]), numbers([0, 1, 1, 1]));
+        assert_eq!(
+            aggregated(Aggregation::Level, &[sample(1, 1, 0), sample(2, 1, 0), sample(2, 0, 1)]),
+            numbers([0, 1, 1, 1])
+        );
     }
 
     #[test]

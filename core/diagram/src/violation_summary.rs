@@ -195,12 +195,12 @@ impl CauseSearch<'_> {
             let id = injected().find(|&id| self.can_influence(id)).or_else(|| injected().next())?;
             let record = trace.record(id);
             let end = self.of_kind(to).filter(|&end| end > id && trace.record(end).node == record.node).last();
-            let back = end.map_or_else(String::new, |end| {
+            let recovery = end.map_or_else(String::new, |end| {
                 format!(" and {starts} at {} ms", millis_text(trace.record(end).at_us))
             });
             Some(Explanation::new(
                 id,
-                format!("{} {stops} at {} ms{back}.", self.name(record.node), millis_text(record.at_us)),
+                format!("{} {stops} at {} ms{recovery}.", self.name(record.node), millis_text(record.at_us)),
                 &[],
             ))
         };
@@ -213,13 +213,16 @@ impl CauseSearch<'_> {
             let lost = losses().take_while(|&lost| lost > id).last().map(|lost| trace.record(lost).message);
             Some(Explanation::new(id, format!("A partition isolates {}.", side.join(" and ")), &[lost]))
         };
-        let about = |id, outcome| self.explain_message(id, trace.record(id).message, outcome);
+        let explain = |id, outcome| self.explain_message(id, trace.record(id).message, outcome);
         outage(RecordKind::Crash, RecordKind::Restart, ("crashes", "restarts"))
             .or_else(|| outage(RecordKind::Pause, RecordKind::Resume, ("is paused", "resumes")))
             .or_else(partition)
-            .or_else(|| Some(about(losses().next()?, "is lost")))
+            .or_else(|| Some(explain(losses().next()?, "is lost")))
             .or_else(|| {
-                Some(about(self.of_kind(RecordKind::Receive).find(|&id| trace.record(id).count > 1)?, "arrives twice"))
+                Some(explain(
+                    self.of_kind(RecordKind::Receive).find(|&id| trace.record(id).count > 1)?,
+                    "arrives twice",
+                ))
             })
     }
 

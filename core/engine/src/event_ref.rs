@@ -160,12 +160,14 @@ impl EventRef {
         let (trace, names) = (run.trace(), run.names());
         let record = trace.record(id);
         let name = |node: u16| names.get(usize::from(node)).filter(|_| node != NO_NODE);
-        let is = |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
+        let name_matches = |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
         let sender = || match record.kind {
             RecordKind::Receive | RecordKind::Drop if record.message != NONE => trace.message(record.message).from,
             _ => NO_NODE,
         };
-        record.kind == self.kind && is(&self.node, record.node) && (self.from.is_none() || is(&self.from, sender()))
+        record.kind == self.kind
+            && name_matches(&self.node, record.node)
+            && (self.from.is_none() || name_matches(&self.from, sender()))
     }
 
     /// All matching events, ignoring the ordinal. A text that no label contains may be in a label's former wording.

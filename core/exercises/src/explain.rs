@@ -80,18 +80,20 @@ impl Exercise {
         (0..correct.len()).filter(|&i| answer.get(i) != Some(&correct[i])).map(reason).collect::<Vec<_>>().join(" ")
     }
 
-    fn explain_order(&self, Question { about, .. }: &Question, answer: &[String]) -> String {
+    fn explain_order(&self, Question { about: subjects, .. }: &Question, answer: &[String]) -> String {
         let position = |event: &String| answer.iter().position(|word| *word == event.to_lowercase());
-        if !answer.is_empty() && (answer.len() != about.len() || about.iter().any(|event| position(event).is_none())) {
-            return format!("List each of {} exactly once.", join_with_and(about));
+        if !answer.is_empty()
+            && (answer.len() != subjects.len() || subjects.iter().any(|event| position(event).is_none()))
+        {
+            return format!("List each of {} exactly once.", join_with_and(subjects));
         }
-        let pairs = about.iter().flat_map(|a| about.iter().map(move |b| (a, b)));
+        let pairs = subjects.iter().flat_map(|a| subjects.iter().map(move |b| (a, b)));
         let mistake =
             pairs.filter(|(a, b)| position(a) > position(b)).find_map(|(a, b)| self.explain_happened_before(a, b));
-        mistake.unwrap_or_else(|| format!("The order must have {}.", join_with_and(&self.order_constraints(about))))
+        mistake.unwrap_or_else(|| format!("The order must have {}.", join_with_and(&self.order_constraints(subjects))))
     }
 
-    fn explain_cut(&self, Question { about, accept, .. }: &Question, answer: &[String]) -> String {
+    fn explain_cut(&self, Question { about: subjects, accept, .. }: &Question, answer: &[String]) -> String {
         if answer.iter().any(|word| word == "inconsistent" || word == "no") && accept[0] != "consistent" {
             return "The cut is inconsistent. Answer with just the name of a message that makes it so.".into();
         }
@@ -100,7 +102,8 @@ impl Exercise {
             return "Every message received inside the cut is also sent inside it, so the cut is consistent.".into();
         };
         let (id, send) = (&message.id, &message.sent);
-        match (is_inside_cut(send, about), message.received.iter().find(|receipt| is_inside_cut(receipt, about))) {
+        match (is_inside_cut(send, subjects), message.received.iter().find(|receipt| is_inside_cut(receipt, subjects)))
+        {
             (false, Some(receipt)) => {
                 format!("{id} is received inside the cut, at {receipt}, but sent outside it, at {send}.")
             }
@@ -112,8 +115,12 @@ impl Exercise {
         }
     }
 
-    fn explain_hold_back_answer(&self, Question { about, accept, reason, .. }: &Question, answer: &[String]) -> String {
-        let (process, correct) = (split_event_id(&about[0]).0, normalise_answer(&accept[0], self.kind));
+    fn explain_hold_back_answer(
+        &self,
+        Question { about: subjects, accept, reason, .. }: &Question,
+        answer: &[String],
+    ) -> String {
+        let (process, correct) = (split_event_id(&subjects[0]).0, normalise_answer(&accept[0], self.kind));
         let Some(extra) = answer.iter().find(|word| !correct.contains(word) && *word != "none") else {
             return reason.clone();
         };
@@ -121,7 +128,7 @@ impl Exercise {
         let events: Vec<&String> = copies.flat_map(|message| message.received.iter().chain([&message.sent])).collect();
         if events.is_empty() {
             format!("The figure has no multicast “{extra}”. Answer with letters separated by commas, or with “none”.")
-        } else if events.iter().any(|event| is_inside_cut(event, about)) {
+        } else if events.iter().any(|event| is_inside_cut(event, subjects)) {
             format!("{process} has already delivered {extra}. {reason}")
         } else {
             format!("{process} does not have {extra} yet, so it cannot hold it back. {reason}")

@@ -73,9 +73,11 @@ impl GivenEvents {
 /// The first setup field that lacks the value the exercise needs.
 pub(super) fn first_mismatched_setting(scenario: &Scenario, protocol_exercise: &LabExercise) -> Option<&'static str> {
     let fits = |(field, value): &&(&str, &str)| {
-        let with = scenario.with_setup_field(field, value);
+        let changed = scenario.with_setup_field(field, value);
         let params = scenario.lab.spec().setup;
-        with.is_ok_and(|with| with.setup.fields.with_defaults(params) == scenario.setup.fields.with_defaults(params))
+        changed.is_ok_and(|changed| {
+            changed.setup.fields.with_defaults(params) == scenario.setup.fields.with_defaults(params)
+        })
     };
     protocol_exercise.needs.iter().find(|need| !fits(need)).map(|(field, _)| *field)
 }
@@ -146,14 +148,14 @@ fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<Re
 fn first_sequential_requests(run: &Run, max_events: usize) -> Vec<RecordId> {
     let trace = run.trace();
     let (mut records, mut answered): (Vec<RecordId>, usize) = (Vec::new(), 0);
-    let about = |id: RecordId| run.action_of(id).and_then(request_subject);
+    let subject_of = |id: RecordId| run.action_of(id).and_then(request_subject);
     for id in 0..trace.len() {
         match trace.record(id).kind {
             RecordKind::Reply => answered += 1,
             RecordKind::Crash | RecordKind::Pause | RecordKind::Drop => break,
             RecordKind::Request if records.len() == max_events || answered != records.len() => break,
             // All requests must have the same subject.
-            RecordKind::Request if records.first().is_some_and(|first| about(*first) != about(id)) => break,
+            RecordKind::Request if records.first().is_some_and(|first| subject_of(*first) != subject_of(id)) => break,
             RecordKind::Request => records.push(id),
             _ => {}
         }

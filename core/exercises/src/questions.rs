@@ -14,8 +14,8 @@ const ORDERS_MAX: usize = 8;
 /// Number of random cuts or event sets to try.
 const SAMPLES: usize = 40;
 
-fn new_question(about: Vec<String>, text: String, accept: Vec<String>) -> Question {
-    Question { about, text, accept, ..Question::default() }
+fn new_question(subjects: Vec<String>, text: String, accept: Vec<String>) -> Question {
+    Question { about: subjects, text, accept, ..Question::default() }
 }
 
 /// A random number in `0..count`. `count` must be positive.
@@ -91,17 +91,17 @@ pub(super) fn order_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng)
             continue;
         }
         let name = |id: &RecordId| given.event_names[id].clone();
-        let about: Vec<String> = set.iter().map(name).collect();
-        let mut sorted = about.clone();
+        let subjects: Vec<String> = set.iter().map(name).collect();
+        let mut sorted = subjects.clone();
         sorted.sort();
         if questions.iter().any(|known| sorted.iter().all(|name| known.about.contains(name))) {
             continue;
         }
-        let text = format!("Put {} in an order that respects happened-before.", join_with_and(&about));
+        let text = format!("Put {} in an order that respects happened-before.", join_with_and(&subjects));
         let format_order = |order: &Vec<RecordId>| order.iter().map(name).collect::<Vec<_>>().join(", ");
         let mut accept: Vec<String> = accepted.iter().map(format_order).collect();
         accept.sort();
-        questions.push(new_question(about, text, accept));
+        questions.push(new_question(subjects, text, accept));
     }
     questions
 }
@@ -143,8 +143,8 @@ pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -
         let bound = |lane: usize| of_lane(lane).nth(counts[lane]).unwrap_or(trace.len());
         let bounds: Vec<RecordId> = (0..lanes).map(bound).collect();
         let last = |lane: usize| format!("{}.{}", given.lanes[lane].process, counts[lane]);
-        let about: Vec<String> = (0..lanes).map(last).collect();
-        if questions.iter().any(|known| known.about == about) {
+        let subjects: Vec<String> = (0..lanes).map(last).collect();
+        if questions.iter().any(|known| known.about == subjects) {
             continue;
         }
         // Receipts after the given events are outside the cut.
@@ -159,16 +159,16 @@ pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -
         } else {
             breaking.into_iter().map(message_name).collect()
         };
-        let text = cut_question_text(&about);
-        questions.push(new_question(about, text, accept));
+        let text = cut_question_text(&subjects);
+        questions.push(new_question(subjects, text, accept));
     }
     questions
 }
 
 /// The question about the cut that ends at these events.
-pub(super) fn cut_question_text(about: &[String]) -> String {
+pub(super) fn cut_question_text(subjects: &[String]) -> String {
     // Event 0 means that the cut contains no event of that process.
-    let (none, some): (Vec<String>, Vec<String>) = about.iter().cloned().partition(|event| event.ends_with(".0"));
+    let (none, some): (Vec<String>, Vec<String>) = subjects.iter().cloned().partition(|event| event.ends_with(".0"));
     let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
     let none = if none.is_empty() { String::new() } else { format!(" (with no events from {})", join_with_and(&none)) };
     format!(

@@ -156,8 +156,8 @@ impl Report<'_> {
         run.seek(run.trace().len());
         let panel = run.views().into_iter().find(|panel| panel.title() == title)?;
         let table::TextTable { columns, rows, conclusion } = table::TextTable::from_panel(&panel)?;
-        let says = format!("The run up to {} ms. {conclusion}", millis_text(run.trace().last_us()));
-        Some(TextTable { title: title.into(), says: says.trim_end().into(), columns, rows })
+        let caption = format!("The run up to {} ms. {conclusion}", millis_text(run.trace().last_us()));
+        Some(TextTable { title: title.into(), says: caption.trim_end().into(), columns, rows })
     }
 
     /// The events in the questions. Those in the figures are listed too, unless the lab's table takes their place.

@@ -73,8 +73,8 @@ impl Exercise {
         while picked.len() < QUESTIONS_MAX {
             let rank = |i: &usize| {
                 let (is_obvious, question) = &remaining[*i];
-                let alike = self.count_same_answer(&picked, question);
-                (alike, alike > 0 && question.accept[0] == "none", *is_obvious)
+                let same_answers = self.count_same_answer(&picked, question);
+                (same_answers, same_answers > 0 && question.accept[0] == "none", *is_obvious)
             };
             let Some(next) = (0..remaining.len()).min_by_key(rank) else { break };
             picked.push(remaining.remove(next).1);
@@ -84,23 +84,24 @@ impl Exercise {
 
     /// How many of `others` have the same answer. All inconsistent cuts count as one answer.
     fn count_same_answer(&self, others: &[Question], question: &Question) -> usize {
-        let is_alike = |other: &&Question| match self.kind {
+        let has_same_answer = |other: &&Question| match self.kind {
             ExerciseKind::Cut => (other.accept[0] == "consistent") == (question.accept[0] == "consistent"),
             _ => other.accept[0] == question.accept[0],
         };
-        others.iter().filter(is_alike).count()
+        others.iter().filter(has_same_answer).count()
     }
 
     /// Whether nobody would consider any answer but the correct one.
-    fn is_obvious(&self, Question { about, accept, .. }: &Question) -> bool {
+    fn is_obvious(&self, Question { about: subjects, accept, .. }: &Question) -> bool {
         let mut arrows = self.messages.iter().flat_map(|m| m.received.iter().map(move |receipt| (&m.sent, receipt)));
         match self.kind {
-            ExerciseKind::Relation => arrows.any(|(send, receipt)| about.contains(send) && about.contains(receipt)),
-            ExerciseKind::Cut => {
-                arrows.all(|(send, receipt)| super::is_inside_cut(send, about) == super::is_inside_cut(receipt, about))
+            ExerciseKind::Relation => {
+                arrows.any(|(send, receipt)| subjects.contains(send) && subjects.contains(receipt))
             }
-            ExerciseKind::Order => accept.contains(&about.join(", ")),
-            ExerciseKind::HoldBack => arrows.all(|(_, receipt)| *receipt != about[0]),
+            ExerciseKind::Cut => arrows
+                .all(|(send, receipt)| super::is_inside_cut(send, subjects) == super::is_inside_cut(receipt, subjects)),
+            ExerciseKind::Order => accept.contains(&subjects.join(", ")),
+            ExerciseKind::HoldBack => arrows.all(|(_, receipt)| *receipt != subjects[0]),
             ExerciseKind::Clocks | ExerciseKind::States => false,
         }
     }

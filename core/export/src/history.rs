@@ -244,8 +244,8 @@ impl LockTracker {
             }
             (Some("create"), Some(path)) if self.lock_znodes.contains(&path) => {
                 let owner = session("ephemeral_owner").and_then(|session| self.sessions.get(&session));
-                let by = || string_field(txn.get("by")?, "client");
-                if let Some(owner) = owner.cloned().or_else(by) {
+                let client_name = || string_field(txn.get("by")?, "client");
+                if let Some(owner) = owner.cloned().or_else(client_name) {
                     self.owners.insert(path, (owner, zxid));
                 }
                 Vec::new()

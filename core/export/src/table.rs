@@ -207,16 +207,16 @@ A \& B.
     #[test]
     fn short_lists_and_wide_cells_keep_the_columns_aligned() {
         let csv = |panel| TextTable::from_panel(&panel).map(|table| table.write(TableFormat::Csv));
-        let (title, says) = (String::new, String::new);
+        let (title, caption) = (String::new, String::new);
         let lists = vec![("a".into(), vec![Cell::plain("1")]), ("b".into(), vec![Cell::plain("2"), Cell::plain("3")])];
-        assert_eq!(csv(Panel::Lists { title: title(), says: says(), lists }).as_deref(), Some("a,b\n1,2\n,3\n"));
+        assert_eq!(csv(Panel::Lists { title: title(), says: caption(), lists }).as_deref(), Some("a,b\n1,2\n,3\n"));
         let cell =
             |text: &str, span| MatrixCell { text: text.into(), span, word: "ok".into(), ..MatrixCell::default() };
         let rows =
             vec![MatrixRow { head: "S1".into(), cells: vec![cell("x", 2), cell("y", 1)], ..MatrixRow::default() }];
         let columns = ["1", "2", "3", "4"].map(String::from).to_vec();
-        let matrix = Panel::Matrix { title: title(), says: says(), columns, rows };
+        let matrix = Panel::Matrix { title: title(), says: caption(), columns, rows };
         assert_eq!(csv(matrix).as_deref(), Some(",1,2,3,4\nS1,x (ok),,y (ok),\n"));
-        assert_eq!(csv(Panel::Graph { title: title(), says: says(), nodes: Vec::new(), edges: Vec::new() }), None);
+        assert_eq!(csv(Panel::Graph { title: title(), says: caption(), nodes: Vec::new(), edges: Vec::new() }), None);
     }
 }

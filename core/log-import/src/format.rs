@@ -74,7 +74,7 @@ pub fn suggested_expression(text: &str) -> Option<String> {
 
 /// What a text in no known format seems to be, and how to write it instead.
 pub fn describe_unknown_log(text: &str) -> String {
-    let seems = match clock_like_value(text) {
+    let clock_hint = match clock_like_value(text) {
         _ if suggested_expression(text).is_some() => {
             return "this seems to be a log with vector clocks that have no brackets; check the expression for them"
                 .into();
@@ -82,7 +82,7 @@ pub fn describe_unknown_log(text: &str) -> String {
         Some(example) => format!("a log with vector clocks such as “{example}”, but no word fits them as the host"),
         None => "text in which no word names a process".into(),
     };
-    format!("this seems to be {seems}; start each line with a name such as P1")
+    format!("this seems to be {clock_hint}; start each line with a name such as P1")
 }
 
 /// An example of the values that look like vector clocks, if many lines have one.

@@ -105,8 +105,8 @@ pub fn is_log_expression(line: &str) -> bool {
 /// The group names of a log expression, in order. Fails if a required group is missing.
 pub fn validated_group_names(source: &str) -> Result<Vec<String>, String> {
     let names = group_names(source);
-    let has = |group: &str| names.iter().any(|name| name == group);
-    match REQUIRED_GROUPS.iter().find(|group| !has(group)) {
+    let has_group = |group: &str| names.iter().any(|name| name == group);
+    match REQUIRED_GROUPS.iter().find(|group| !has_group(group)) {
         Some(missing) => {
             Err(format!("the expression has no group (?<{missing}>…); it needs host and event, and may have clock"))
         }

@@ -149,7 +149,7 @@ fn read_groups(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Vec<Vec<Nod
 }
 
 fn read_message_action(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
-    let which = match inner.take("id") {
+    let selector = match inner.take("id") {
         Some(id) => {
             let id = id.int(0, u64::from(u32::MAX - 1))? as u32;
             match inner.take("copy") {
@@ -177,7 +177,7 @@ fn read_message_action(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> R
         changes.push(MessageChange::DeliverIn(doc.millis(DELAY_US_MIN, TIME_US_MAX)?));
     }
     match changes.as_slice() {
-        [surgery] => Ok(Action::Message { which, surgery: *surgery }),
+        [change] => Ok(Action::Message { which: selector, surgery: *change }),
         _ => Err(InputError::new(path, "exactly one of drop, duplicate and deliver_in_ms must be given")),
     }
 }

@@ -233,8 +233,8 @@ impl Trace {
             lightcone_base::clock::merge(clock, row);
         } else {
             // The row spans two blocks, or was kept from a discarded block.
-            for (process, mine) in clock.iter_mut().enumerate() {
-                *mine = (*mine).max(*self.stamps.at(start + process));
+            for (process, entry) in clock.iter_mut().enumerate() {
+                *entry = (*entry).max(*self.stamps.at(start + process));
             }
         }
         let sender = &mut clock[usize::from(record.node)];

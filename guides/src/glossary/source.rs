@@ -55,14 +55,14 @@ pub fn parse_glossary(source: &str) -> Result<Glossary, GuideError> {
 fn parse_entry(item: &str, group: &str) -> Result<GlossaryEntry, String> {
     const SYNTAX_ERROR: &str = "an entry is written as - **term** (also: …; labs: …): One sentence.";
     let (term, rest) = item.strip_prefix("**").and_then(|rest| rest.split_once("**")).ok_or(SYNTAX_ERROR)?;
-    let (mut also, mut lab_ids) = (Vec::new(), Vec::new());
+    let (mut aliases, mut lab_ids) = (Vec::new(), Vec::new());
     let text = if let Some(rest) = rest.strip_prefix(" (") {
         let (fields, text) = rest.split_once("): ").ok_or(SYNTAX_ERROR)?;
         for field in fields.split("; ") {
             let (key, values) = field.split_once(": ").ok_or(SYNTAX_ERROR)?;
             let values = values.split(", ").map(|v| v.trim().to_string()).collect();
             match key {
-                "also" if also.is_empty() && lab_ids.is_empty() => also = values,
+                "also" if aliases.is_empty() && lab_ids.is_empty() => aliases = values,
                 "labs" if lab_ids.is_empty() => lab_ids = values,
                 _ => return Err(format!("the parentheses may contain also: … followed by labs: …, not {key}")),
             }
@@ -72,7 +72,7 @@ fn parse_entry(item: &str, group: &str) -> Result<GlossaryEntry, String> {
         rest.strip_prefix(": ").ok_or(SYNTAX_ERROR)?
     };
     if let Some(empty) =
-        std::iter::once(term).chain(also.iter().map(String::as_str)).find(|s| s.trim() != *s || s.is_empty())
+        std::iter::once(term).chain(aliases.iter().map(String::as_str)).find(|s| s.trim() != *s || s.is_empty())
     {
         return Err(format!("a term must not be empty or have surrounding spaces: “{empty}”"));
     }
@@ -80,7 +80,7 @@ fn parse_entry(item: &str, group: &str) -> Result<GlossaryEntry, String> {
         return Err(format!("there is no lab {id} (available: {})", lightcone_labs::native_lab_ids().join(", ")));
     }
     check_definition(text.trim())?;
-    Ok(GlossaryEntry { term: term.into(), also, labs: lab_ids, text: text.trim().into(), group: group.into() })
+    Ok(GlossaryEntry { term: term.into(), also: aliases, labs: lab_ids, text: text.trim().into(), group: group.into() })
 }
 
 /// Checks that a text is one short sentence without markup.

@@ -111,10 +111,10 @@ fn merge_stats(a: SearchStats, b: SearchStats) -> SearchStats {
 
 fn result_json(totals: &SearchTotals, rate: f64, outcome: &SearchOutcome) -> JsonObject {
     let mut o = JsonObject::new();
-    let SearchStats { states, again, ends, cut, longest, unreal } = totals.stats;
+    let SearchStats { states, again: revisited, ends, cut, longest, unreal: unreproducible } = totals.stats;
     o.int("runs", totals.runs).int("whole", totals.exhaustive_runs).int("states", states);
-    o.raw("states_per_s", &format!("{rate:.0}")).int("known_again", again);
-    o.int("ends", ends).int("cut", cut).int("longest", longest as u64).int("unreal", unreal);
+    o.raw("states_per_s", &format!("{rate:.0}")).int("known_again", revisited);
+    o.int("ends", ends).int("cut", cut).int("longest", longest as u64).int("unreal", unreproducible);
     outcome.add_to_json(&mut o);
     o
 }

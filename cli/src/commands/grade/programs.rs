@@ -77,13 +77,13 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
 
 /// The folder that was asked for, or else `grades-feedback` beside `grades.csv`.
 fn feedback_path(options: &Options) -> Option<PathBuf> {
-    let beside = |table: &PathBuf| {
+    let sibling_path = |table: &PathBuf| {
         let mut name = table.file_stem()?.to_os_string();
         name.push("-feedback");
         Some(table.with_file_name(name))
     };
     let table = options.output.as_ref().filter(|table| is_replaceable(table) && !options.no_feedback);
-    options.feedback.clone().or_else(|| table.and_then(beside))
+    options.feedback.clone().or_else(|| table.and_then(sibling_path))
 }
 
 /// Keeps the programs and the unreadable archives, and warns about students who handed in neither.

@@ -8,11 +8,11 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{RecordId, RecordKind};
 
-/// Font sizes of clocks, and of clocks that are the lab's subject in a small and in a roomy diagram.
+/// Font sizes of clocks, and of clocks that are the lab's subject in a small and in a large diagram.
 const PLAIN_SIZE: f32 = 12.0;
 const LARGE_SIZES: [f32; 2] = [14.0, 18.0];
-/// A diagram is roomy from this width and height on. A figure's height follows from its clocks.
-const ROOMY_PX: (f32, f32) = (700.0, 240.0);
+/// A diagram is large from this width and height on. A figure's height follows from its clocks.
+const LARGE_VIEW_PX: (f32, f32) = (700.0, 240.0);
 /// Longer vectors are never large, or never get the largest size.
 const LARGE_ENTRIES_MAX: usize = 5;
 const LARGEST_ENTRIES_MAX: usize = 3;
@@ -53,10 +53,10 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
     }
     let is_featured = index.hints.run.features_clocks && view.folded && !view.numbers_events;
     let has_room = run.names().len() <= LARGE_ENTRIES_MAX;
-    let is_roomy = run.names().len() <= LARGEST_ENTRIES_MAX
-        && view.width >= ROOMY_PX.0
-        && (view.footer || view.height >= ROOMY_PX.1);
-    let size = if is_featured && has_room { LARGE_SIZES[usize::from(is_roomy)] } else { PLAIN_SIZE };
+    let fits_largest = run.names().len() <= LARGEST_ENTRIES_MAX
+        && view.width >= LARGE_VIEW_PX.0
+        && (view.footer || view.height >= LARGE_VIEW_PX.1);
+    let size = if is_featured && has_room { LARGE_SIZES[usize::from(fits_largest)] } else { PLAIN_SIZE };
     for mark in marks {
         let record = run.trace().record(mark.id);
         // A delivery does not tick, but it may change the protocol's own clock.
@@ -76,9 +76,9 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
 }
 
 fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: bool, clock: &mut Clock) {
-    let (lamport, own) = (run.trace().record(id).lamport, run.own_clock(id));
+    let (lamport, protocol_clock) = (run.trace().record(id).lamport, run.own_clock(id));
     let vector = run.observer_clock(id).unwrap_or_default();
-    let text = match (view.labels, &own) {
+    let text = match (view.labels, &protocol_clock) {
         (ClockLabels::None, _) | (ClockLabels::Own, None) => return,
         _ if view.veil.is_some_and(|from| id >= from) => return clock.runs.push(("?".into(), true)),
         (ClockLabels::Lamport, _) => return clock.runs.push((lamport.to_string(), marks_changes)),
@@ -87,7 +87,7 @@ fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: b
         (ClockLabels::Both, _) => format!("{lamport} {}", format_vector(&vector)),
     };
     let is_comparable = run.scenario().lab.spec().own_clock.is_none();
-    match own {
+    match protocol_clock {
         Some((_, after)) if is_comparable && after != vector => {
             clock.is_wrong = true;
             clock.runs.push((format!("{} ≠ {text}", format_vector(&after)), false));

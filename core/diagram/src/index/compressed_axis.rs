@@ -64,7 +64,7 @@ pub(crate) struct CompressedAxis {
 }
 
 impl CompressedAxis {
-    /// Like `again`, with the gap at `from_us` toggled.
+    /// Like `cleared`, with the gap at `from_us` toggled.
     pub(crate) fn with_gap_toggled(&self, from_us: u64) -> CompressedAxis {
         let mut axis = self.cleared();
         if !axis.expanded_gaps.remove(&from_us) {
@@ -228,8 +228,11 @@ mod tests {
         let (run, index) = run_and_index(MOSTLY_IDLE);
         for us in [0.0, 5_000.0, 10_000.0, 15_000.0, 20_000.0, 25_000.0, 1_000_000.0, 50_000_000.0, 50_004_000.0] {
             let position = index.units_at(Axis::Story, run.trace(), us);
-            let again = index.us_at(Axis::Story, run.trace(), position);
-            assert!((again - us).abs() <= us * 1e-6 + 1.0, "{us} stands at {position}, which is {again}");
+            let round_trip_us = index.us_at(Axis::Story, run.trace(), position);
+            assert!(
+                (round_trip_us - us).abs() <= us * 1e-6 + 1.0,
+                "{us} stands at {position}, which is {round_trip_us}"
+            );
         }
     }
 }

@@ -93,9 +93,9 @@ impl RowLayout<'_> {
         };
         let (past, future) = (band(Hue::Blue, "Past"), band(Hue::Green, "Future"));
         for lane in 0..self.content.lanes.all.len() {
-            let own = || self.content.marks.iter().filter(move |mark| mark.lane == lane).map(|mark| mark.id);
-            let last_past = own().rfind(|&id| id == focus || happened_before(self.trace, id, focus));
-            let first_future = own().find(|&id| id == focus || happened_before(self.trace, focus, id));
+            let lane_marks = || self.content.marks.iter().filter(move |mark| mark.lane == lane).map(|mark| mark.id);
+            let last_past = lane_marks().rfind(|&id| id == focus || happened_before(self.trace, id, focus));
+            let first_future = lane_marks().find(|&id| id == focus || happened_before(self.trace, focus, id));
             let span = |from: f32, to: f32, hint: &Rc<BandHint>| BandSpan {
                 y: self.lane_y(lane),
                 from: from.max(self.plot.x),

@@ -85,13 +85,13 @@ impl RowLayout<'_> {
     }
 
     /// Draws the rings of the records that a mark stands for.
-    pub(super) fn draw_rings(&mut self, spot: &MarkSpot, stands_for: &dyn Fn(RecordId) -> bool) {
+    pub(super) fn draw_rings(&mut self, spot: &MarkSpot, represents: &dyn Fn(RecordId) -> bool) {
         let view = self.view;
         let selected = view.chosen.into_iter().flatten().chain(view.focus).chain(view.ringed.iter().copied());
         let rings = [
-            (selected.into_iter().any(stands_for), ColourRole::Accent),
-            (view.lit.iter().copied().any(stands_for), ColourRole::Bad),
-            (view.hits.iter().copied().any(stands_for), ColourRole::Future),
+            (selected.into_iter().any(represents), ColourRole::Accent),
+            (view.lit.iter().copied().any(represents), ColourRole::Bad),
+            (view.hits.iter().copied().any(represents), ColourRole::Future),
         ];
         for (n, (_, ink)) in rings.into_iter().filter(|(applies, _)| *applies).enumerate() {
             let distance = 4.0 + 3.5 * n as f32;

@@ -37,13 +37,13 @@ impl RowLayout<'_> {
         let marks = marks.map(|(kind, meaning)| {
             (LegendSymbol::Event(kind), if kind == RecordKind::Deliver { hints.chip_meaning } else { meaning })
         });
-        let is_lit = self.view.lit.iter().any(|&id| self.content.mark_of(id).is_some());
+        let has_highlight = self.view.lit.iter().any(|&id| self.content.mark_of(id).is_some());
         let tear = if self.view.excerpt.keeps_bands { "Messages left out" } else { "Events left out" };
         let others = [
             (has_stroke(Stroke::Faint) && self.index.hints.is_from_lab(), LegendSymbol::Routine, hints.faint_meaning),
             (has_stroke(Stroke::Dashed), LegendSymbol::Notification, hints.dashed_meaning),
             (self.painter.scene.is_torn, LegendSymbol::Tear, tear),
-            (is_lit, LegendSymbol::Violation, "Violates the rule"),
+            (has_highlight, LegendSymbol::Violation, "Violates the rule"),
         ];
         let others = others.into_iter().filter(|(applies, _, meaning)| *applies && !meaning.is_empty());
         let legend =

@@ -503,11 +503,11 @@ fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<(f32, String)> {
     calls.sort_by(|a, b| a.0.total_cmp(&b.0));
     let mut last = f32::MIN;
     calls.retain(|(x, _)| {
-        let far = x - last >= TICK_DISTANCE_PX;
-        if far {
+        let has_room = x - last >= TICK_DISTANCE_PX;
+        if has_room {
             last = *x;
         }
-        far
+        has_room
     });
     calls.into_iter().map(|(x, at_us)| (x, format!("{} ms", millis_text(at_us)))).collect()
 }

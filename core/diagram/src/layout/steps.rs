@@ -116,9 +116,15 @@ impl RowLayout<'_> {
         self.painter.owner = None;
         self.painter.scene.events.push(EventHitbox { id, at: (x, at.1), folded: cross.is_some() });
         // A violation's number goes to the event that completes it.
-        let culprit = self.view.lit.iter().copied().filter(|&lit| lit < id && kind == RecordKind::Violation).max();
+        let culprit = self
+            .view
+            .lit
+            .iter()
+            .copied()
+            .filter(|&highlighted| highlighted < id && kind == RecordKind::Violation)
+            .max();
         let culprit = culprit
-            .and_then(|lit| Some(&self.spots[self.content.mark_of(lit)?]))
+            .and_then(|highlighted| Some(&self.spots[self.content.mark_of(highlighted)?]))
             .filter(|spot| (spot.x - x).abs() < 1.0);
         Some(culprit.map_or(at, |spot| spot.at))
     }

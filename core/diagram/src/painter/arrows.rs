@@ -162,16 +162,18 @@ impl Painter {
         for (shortening, text) in first.wordings.iter().enumerate() {
             let size = self.text_size(text, style);
             for line in round.arrows.iter().take(ARROWS_TRIED).map(|&i| &lines[i]) {
-                let haste = 0.25 * (1.0 - duration(line) / longest);
-                let penalty =
-                    haste + shortening as f32 * 0.45 + if line.is_minor() && !first.is_minor() { 0.3 } else { 0.0 };
+                let short_arrow_penalty = 0.25 * (1.0 - duration(line) / longest);
+                let penalty = short_arrow_penalty
+                    + shortening as f32 * 0.45
+                    + if line.is_minor() && !first.is_minor() { 0.3 } else { 0.0 };
                 // A label right beside another round's arrow could be read as that one's.
-                let doubt = |rect: &Rect| 0.2 * self.placer.crossings(&rect.padded(12.0, 7.0), Some(number)).min(3.0);
+                let ambiguity_penalty =
+                    |rect: &Rect| 0.2 * self.placer.crossings(&rect.padded(12.0, 7.0), Some(number)).min(3.0);
                 let places = self
                     .places_beside(line, size)
                     .into_iter()
                     .filter(|(rect, _)| self.placer.cover(rect) < CROWDED_COST);
-                let mut places = places.map(|(rect, cost)| (rect, cost + penalty + doubt(&rect)));
+                let mut places = places.map(|(rect, cost)| (rect, cost + penalty + ambiguity_penalty(&rect)));
                 if let Some((rect, cost)) =
                     self.placer.cheapest(&mut places, best.map_or(CROWDED_COST, |(cost, ..)| cost))
                 {

@@ -136,9 +136,10 @@ impl Painter {
                 is_idle && band.x > bounds.x + 12.0 && band.x + band.w > bounds.x + bounds.w - 12.0 && !is_letter;
             let is_above = |(word, x): &&(String, f32)| word == text && (first..=right).contains(x) && !is_letter;
             let above = self.idle_words.iter().rev().take(16).find(is_above).map(|(_, x)| *x);
-            let home = above.unwrap_or(if is_tail { right - 6.0 } else { first });
-            let places =
-                xs.chain([home.max(first)]).map(|x| (at(x).padded(3.5, 0.0), (x - home).abs() * 0.000_3 - LANE_COST));
+            let preferred_x = above.unwrap_or(if is_tail { right - 6.0 } else { first });
+            let places = xs
+                .chain([preferred_x.max(first)])
+                .map(|x| (at(x).padded(3.5, 0.0), (x - preferred_x).abs() * 0.000_3 - LANE_COST));
             self.placer.cheapest(&mut places.filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST), cost_max)
         };
         let Some((rect, cost)) = place else { return false };

@@ -40,7 +40,7 @@ const HEADING_PADDING: f32 = 36.0;
 
 /// How much room words get. Marks and clocks always get theirs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Comfort {
+pub(crate) enum LabelRoom {
     /// None.
     Bare,
     /// Each word of a band once on each lane, and half of each label.
@@ -54,7 +54,7 @@ pub(crate) enum Comfort {
 /// The start of a band, or the end of one.
 #[derive(Clone, Copy, Debug, Default)]
 struct BandNeed {
-    /// The room that its word needs, for each [`Comfort`].
+    /// The room that its word needs, for each [`LabelRoom`].
     word_px: [f32; 4],
     is_solid: bool,
 }
@@ -102,7 +102,7 @@ struct Pass {
     px_per_us: f64,
     /// Longer intervals shrink.
     to_scale_us: f64,
-    comfort: Comfort,
+    label_room: LabelRoom,
 }
 
 /// What is known about a lane during a pass.
@@ -120,8 +120,8 @@ struct LaneCursor {
 
 impl LaneCursor {
     /// The least position at which the current band may end.
-    fn band_end_min(&self, comfort: Comfort) -> f32 {
-        let needed = self.band.word_px[comfort as usize];
+    fn band_end_min(&self, label_room: LabelRoom) -> f32 {
+        let needed = self.band.word_px[label_room as usize];
         match self.band.is_solid {
             true => self.band_start + needed,
             false if needed > self.widest_gap => self.edge.max(self.band_start) + needed,
@@ -402,8 +402,8 @@ impl Spacing {
     }
 
     /// The shortest length in which everything has its room.
-    pub(crate) fn length_min(&self, comfort: Comfort) -> f32 {
-        self.place(Pass { px_per_us: 0.0, to_scale_us: f64::MAX, comfort }).length
+    pub(crate) fn length_min(&self, label_room: LabelRoom) -> f32 {
+        self.place(Pass { px_per_us: 0.0, to_scale_us: f64::MAX, label_room }).length
     }
 
     fn interval_px(&self, before: &Item, item: &Item, pass: Pass) -> f32 {
@@ -422,7 +422,7 @@ impl Spacing {
         let lanes = self.first_bands.iter().map(|&band| LaneCursor { band, ..LaneCursor::default() }).collect();
         let gap_edges = vec![0.0; self.first_bands.len() + 1];
         let mut state = PassState {
-            comfort: pass.comfort,
+            label_room: pass.label_room,
             lanes,
             gap_edges,
             heading_edge: 0.0,
@@ -460,12 +460,12 @@ impl Spacing {
         }
         let needs = state.lanes.iter().flat_map(|lane| {
             // The last clock may have to move to the right of an arrow.
-            let slack = if pass.comfort >= Comfort::Readable {
+            let slack = if pass.label_room >= LabelRoom::Readable {
                 0.6 * (lane.clock_edges[1] - lane.edge).clamp(0.0, 50.0)
             } else {
                 0.0
             };
-            [lane.edge + 4.0, lane.clock_edges[0], lane.clock_edges[1] + slack, lane.band_end_min(pass.comfort)]
+            [lane.edge + 4.0, lane.clock_edges[0], lane.clock_edges[1] + slack, lane.band_end_min(pass.label_room)]
         });
         let labels = state.gap_edges.iter().copied();
         let length = needs.chain(labels).fold((end + MARGIN_PX).max(state.heading_edge), f32::max);
@@ -485,7 +485,7 @@ impl Spacing {
     }
 
     /// The pass with the largest scale that fits in `length`, or scale 0.
-    fn largest_scale(&self, length: f32, to_scale_us: f64, comfort: Comfort) -> Pass {
+    fn largest_scale(&self, length: f32, to_scale_us: f64, label_room: LabelRoom) -> Pass {
         let intervals = self.items.windows(2).filter(|pair| pair[1].interval == Interval::Timed);
         let timed_us: f64 = intervals.map(|pair| ((pair[1].at_us - pair[0].at_us) as f64).min(to_scale_us)).sum();
         // A lone instant needs some scale for the times in its margins.
@@ -493,26 +493,27 @@ impl Spacing {
             (0.0, f64::from(length) / if timed_us > 0.0 { timed_us } else { 4.0 * self.delay_us });
         for _ in 0..16 {
             let px_per_us = f64::midpoint(low, high);
-            *(if self.place(Pass { px_per_us, to_scale_us, comfort }).length <= length {
+            *(if self.place(Pass { px_per_us, to_scale_us, label_room }).length <= length {
                 &mut low
             } else {
                 &mut high
             }) = px_per_us;
         }
-        Pass { px_per_us: low, to_scale_us, comfort }
+        Pass { px_per_us: low, to_scale_us, label_room }
     }
 
-    /// The most comfortable scale for a length. The scale is longer if marks and clocks need more.
+    /// The scale with the most label room for a length. The scale is longer if marks and clocks need more.
     pub(crate) fn fit(&self, length: f32) -> AxisScale {
-        let levels = [Comfort::Readable, Comfort::Tight];
-        let comfort = levels.into_iter().find(|&comfort| self.length_min(comfort) <= length).unwrap_or(Comfort::Bare);
-        let mut pass = self.largest_scale(length, f64::MAX, comfort);
+        let levels = [LabelRoom::Readable, LabelRoom::Tight];
+        let label_room =
+            levels.into_iter().find(|&label_room| self.length_min(label_room) <= length).unwrap_or(LabelRoom::Bare);
+        let mut pass = self.largest_scale(length, f64::MAX, label_room);
         if self.has_columns || self.place(pass).pushed > DISTORTION_MAX * length {
             let delays = if self.has_columns { 1.0 } else { TO_SCALE_DELAYS };
-            pass = self.largest_scale(length, delays * self.delay_us, comfort);
+            pass = self.largest_scale(length, delays * self.delay_us, label_room);
         }
         // The longest wordings get room only if that costs time little of its scale. Columns have no scale to lose.
-        let ample = self.largest_scale(length, pass.to_scale_us, Comfort::Ample);
+        let ample = self.largest_scale(length, pass.to_scale_us, LabelRoom::Ample);
         if ample.px_per_us > if self.has_columns { 0.0 } else { AMPLE_SCALE_MIN * pass.px_per_us }
             && self.place(pass).pushed >= 1.0
         {
@@ -590,7 +591,7 @@ impl Spacing {
 
 /// The state of one pass from left to right.
 struct PassState {
-    comfort: Comfort,
+    label_room: LabelRoom,
     lanes: Vec<LaneCursor>,
     /// How far arrows and their labels reach in the gap below each lane.
     gap_edges: Vec<f32>,
@@ -600,11 +601,11 @@ struct PassState {
 
 impl PassState {
     fn label_px(&self, item: &Item) -> f32 {
-        item.label_px * [0.0, 0.5, 1.0, 1.0][self.comfort as usize]
+        item.label_px * [0.0, 0.5, 1.0, 1.0][self.label_room as usize]
     }
 
     /// The gap that has most room for the label of an arrow.
-    fn freest_gap(&self, gaps: [usize; 2]) -> usize {
+    fn least_crowded_gap(&self, gaps: [usize; 2]) -> usize {
         (gaps[0]..gaps[1]).min_by(|&a, &b| self.gap_edges[a].total_cmp(&self.gap_edges[b])).unwrap_or(gaps[0])
     }
 
@@ -613,13 +614,13 @@ impl PassState {
         if let Some((sender, gaps)) = item.arrow {
             least = least.max(self.px.get(sender).map_or(0.0, |sent| sent + SLANT_PX));
             if item.label_px > 0.0 {
-                least = least.max(self.gap_edges[self.freest_gap(gaps)] + self.label_px(item));
+                least = least.max(self.gap_edges[self.least_crowded_gap(gaps)] + self.label_px(item));
             }
         }
         let Some(lane) = item.lane.map(|lane| &self.lanes[lane]) else { return least };
         if item.band.is_some() {
-            least =
-                least.max(lane.band_end_min(self.comfort) + if lane.band.is_solid { 0.0 } else { MARK_SPACING / 2.0 });
+            least = least
+                .max(lane.band_end_min(self.label_room) + if lane.band.is_solid { 0.0 } else { MARK_SPACING / 2.0 });
         }
         if item.band.is_some_and(|band| band.is_solid) {
             least = least.max(lane.edge + WORD_PADDING);
@@ -634,13 +635,17 @@ impl PassState {
         self.px.push(px);
         if item.heading_px > 0.0 {
             self.heading_edge = px
-                + if self.comfort > Comfort::Tight { item.heading_px } else { item.heading_px - HEADING_PADDING / 2.0 };
+                + if self.label_room > LabelRoom::Tight {
+                    item.heading_px
+                } else {
+                    item.heading_px - HEADING_PADDING / 2.0
+                };
         }
         if let Some((sender, gaps)) = item.arrow {
-            let (freest, middle) = (self.freest_gap(gaps), f32::midpoint(self.px[sender], px));
-            let labelled = self.gap_edges[freest] + self.label_px(item);
+            let (least_crowded, middle) = (self.least_crowded_gap(gaps), f32::midpoint(self.px[sender], px));
+            let labelled = self.gap_edges[least_crowded] + self.label_px(item);
             self.gap_edges[gaps[0]..gaps[1]].iter_mut().for_each(|edge| *edge = edge.max(middle));
-            self.gap_edges[freest] = self.gap_edges[freest].max(labelled);
+            self.gap_edges[least_crowded] = self.gap_edges[least_crowded].max(labelled);
         }
         let Some(lane) = item.lane.map(|lane| &mut self.lanes[lane]) else { return };
         if let Some(band) = item.band {

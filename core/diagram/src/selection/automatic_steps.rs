@@ -69,9 +69,9 @@ pub fn automatic_steps(run: &Run, index: &DiagramIndex, records: Range<RecordId>
 /// A step at an event, with a sentence that describes it.
 pub fn step_at(run: &Run, index: &DiagramIndex, id: RecordId) -> KeyEvent {
     let text = shorten(&sentence(run, index, id), SENTENCE_CHARS_MAX);
-    let says = if text.ends_with(['.', '…']) { text } else { text + "." };
+    let sentence = if text.ends_with(['.', '…']) { text } else { text + "." };
     let event = EventRef::to_record(run, id).to_string();
-    KeyEvent { id, step: Step { event, says, notes: String::new(), figure: true } }
+    KeyEvent { id, step: Step { event, says: sentence, notes: String::new(), figure: true } }
 }
 
 fn importance(run: &Run, index: &DiagramIndex, id: RecordId) -> Option<Importance> {

@@ -7,7 +7,7 @@ use crate::content::Content;
 use crate::lanes::Lanes;
 use crate::layout::{EXPORT_MARKS_MAX, axis_length, height_for, lay_out};
 use crate::painter::SMALL_FONT;
-use crate::scale::{Comfort, Spacing};
+use crate::scale::{LabelRoom, Spacing};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
@@ -21,7 +21,7 @@ const HEIGHT_MAX_MM: f32 = 215.0;
 const SLIDE_ZOOMS: [f32; 4] = [1.0, 1.125, 1.286, 1.5];
 /// The share of the axis that words take at most, and on a slide that could still shrink.
 const FILL_MAX: f32 = 0.97;
-const FILL_ROOMY: f32 = 0.78;
+const FILL_PREFERRED: f32 = 0.78;
 /// Estimates of the height of the footer, and of a caption's title and each of its lines of steps.
 const FOOTER_PX: f32 = 26.0;
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
@@ -175,8 +175,8 @@ pub fn fit_figure(run: &Run, index: &DiagramIndex, base: DiagramView, request: F
     let trace = run.trace();
     let bound = |units: f64| index.first_record_after(base.axis, trace, units);
     let filtered = index.filter().and_then(RecordFilter::ends).map(|(first, last)| first..last + 1);
-    let asked = request.range.map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5))).or(filtered);
-    let records = asked.clone().unwrap_or(0..trace.len());
+    let requested = request.range.map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5))).or(filtered);
+    let records = requested.clone().unwrap_or(0..trace.len());
     let view = DiagramView {
         excerpt: if request.shows_steps { Highlights::among(run, index, &records) } else { Highlights::default() },
         left_out: index.filter().map(RecordFilter::excluded_lanes).unwrap_or_default(),
@@ -193,7 +193,7 @@ pub fn fit_figure(run: &Run, index: &DiagramIndex, base: DiagramView, request: F
     }
     planner.view.expanded =
         planner.view.expanded_after_toggling(&groups_to_expand(run, index, &planner.view, &planner.records));
-    if asked.is_none() && request.may_skip && planner.view.excerpt.has_story(run) {
+    if requested.is_none() && request.may_skip && planner.view.excerpt.has_story(run) {
         planner.records = Cutter::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
     }
     planner.hide_idle_lanes();
@@ -204,12 +204,12 @@ pub fn fit_figure(run: &Run, index: &DiagramIndex, base: DiagramView, request: F
     }
 }
 
-/// A width with a number of rows, and the least comfort for which it is good enough.
+/// A width with a number of rows, and the least label room for which it is good enough.
 #[derive(Clone, Copy, Debug)]
 struct Canvas {
     width: f32,
     rows: u8,
-    comfort: Comfort,
+    label_room: LabelRoom,
     /// The share of the length that words may take. The rest shows how long things take.
     fill: f32,
 }
@@ -245,8 +245,8 @@ impl Planner<'_> {
     fn lane_spacings(&self) -> [f32; 2] {
         // A wider figure is taller too, or its arrows would be flat.
         let total = (self.view.width * 0.27).clamp(210.0, 290.0);
-        let roomy = (total / self.lanes().all.len().saturating_sub(1).max(1) as f32).min(total * 0.45);
-        if self.has_clocks() { [roomy.max(76.0), 62.0] } else { [roomy.max(58.0), 44.0] }
+        let preferred = (total / self.lanes().all.len().saturating_sub(1).max(1) as f32).min(total * 0.45);
+        if self.has_clocks() { [preferred.max(76.0), 62.0] } else { [preferred.max(58.0), 44.0] }
     }
 
     /// The height of a slide that is left for the lanes.
@@ -259,7 +259,7 @@ impl Planner<'_> {
     fn canvases(&self) -> Vec<Canvas> {
         let (width, [_, spacing_min]) = (self.view.width, self.lane_spacings());
         let row_min = height_for(self.lanes().all.len(), spacing_min);
-        let canvas = |width: f32, rows: u8, comfort: Comfort| Canvas { width, rows, comfort, fill: FILL_MAX };
+        let canvas = |width: f32, rows: u8, label_room: LabelRoom| Canvas { width, rows, label_room, fill: FILL_MAX };
         let own_rows = if self.view.orientation == Orientation::Down || !self.has_clocks() || self.request.may_skip {
             1
         } else {
@@ -268,22 +268,23 @@ impl Planner<'_> {
         match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => {
                 let widths = SLIDE_ZOOMS.map(|zoom| width * zoom);
-                let roomy = widths
+                let preferred = widths
                     .into_iter()
                     .filter(|&width| self.slide_room(width) >= height_for(self.lanes().all.len(), spacing_min + 8.0));
-                let mut all: Vec<Canvas> =
-                    roomy.map(|width| Canvas { fill: FILL_ROOMY, ..canvas(width, 1, Comfort::Readable) }).collect();
-                for (rows, comfort) in [
-                    (1, Comfort::Readable),
-                    (1, Comfort::Tight),
-                    (2, Comfort::Readable),
-                    (2, Comfort::Tight),
-                    (3, Comfort::Tight),
+                let mut all: Vec<Canvas> = preferred
+                    .map(|width| Canvas { fill: FILL_PREFERRED, ..canvas(width, 1, LabelRoom::Readable) })
+                    .collect();
+                for (rows, label_room) in [
+                    (1, LabelRoom::Readable),
+                    (1, LabelRoom::Tight),
+                    (2, LabelRoom::Readable),
+                    (2, LabelRoom::Tight),
+                    (3, LabelRoom::Tight),
                 ] {
                     let tall = widths.into_iter().filter(|&width| self.slide_room(width) >= f32::from(rows) * row_min);
-                    all.extend(tall.map(|width| canvas(width, rows, comfort)));
+                    all.extend(tall.map(|width| canvas(width, rows, label_room)));
                 }
-                if all.is_empty() { vec![canvas(widths[widths.len() - 1], 1, Comfort::Tight)] } else { all }
+                if all.is_empty() { vec![canvas(widths[widths.len() - 1], 1, LabelRoom::Tight)] } else { all }
             }
             FigureSize::Preset(preset) => {
                 let on_page = ((HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX) / row_min).max(1.0) as u8;
@@ -293,14 +294,14 @@ impl Planner<'_> {
                     _ => on_page,
                 };
                 (1..=rows_max)
-                    .map(|rows| canvas(width, rows, Comfort::Readable))
-                    .chain([canvas(width, rows_max, Comfort::Tight)])
+                    .map(|rows| canvas(width, rows, LabelRoom::Readable))
+                    .chain([canvas(width, rows_max, LabelRoom::Tight)])
                     .collect()
             }
             FigureSize::FixedWidth => (1..=own_rows)
-                .map(|rows| canvas(width, rows, if self.request.may_skip { Comfort::Tight } else { Comfort::Bare }))
+                .map(|rows| canvas(width, rows, if self.request.may_skip { LabelRoom::Tight } else { LabelRoom::Bare }))
                 .collect(),
-            FigureSize::Growing => vec![canvas(width, 1, Comfort::Bare)],
+            FigureSize::Growing => vec![canvas(width, 1, LabelRoom::Bare)],
         }
     }
 
@@ -316,7 +317,7 @@ impl Planner<'_> {
         canvases.iter().copied().find(|&canvas| {
             let row = self.row_length(&content.lanes, canvas);
             spacing.set_rows(row, canvas.rows > 1);
-            spacing.length_min(canvas.comfort) <= canvas.fill * row * f32::from(canvas.rows)
+            spacing.length_min(canvas.label_room) <= canvas.fill * row * f32::from(canvas.rows)
         })
     }
 
@@ -327,7 +328,7 @@ impl Planner<'_> {
             self.view.hides_faint = true;
             canvas = self.first_fitting(&canvases);
             if canvas.is_none() {
-                self.cut_to_fit(Canvas { comfort: Comfort::Readable, ..canvases[canvases.len() - 1] });
+                self.cut_to_fit(Canvas { label_room: LabelRoom::Readable, ..canvases[canvases.len() - 1] });
                 self.hide_idle_lanes();
                 canvas = self.first_fitting(&canvases);
             }
@@ -337,7 +338,7 @@ impl Planner<'_> {
         let content = self.content();
         let mut spacing = Spacing::new(self.run, self.index, &self.view, &content, None);
         if self.request.size == FigureSize::Growing && self.has_clocks() {
-            let missing = spacing.length_min(Comfort::Tight) * 1.05 - axis_length(&content.lanes, &self.view);
+            let missing = spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&content.lanes, &self.view);
             self.grow_axis(missing.max(0.0));
         }
         self.set_height();

@@ -3,7 +3,7 @@
 use super::KeyEvent;
 use crate::content::Content;
 use crate::layout::{EXPORT_MARKS_MAX, axis_length, visible_records};
-use crate::scale::{Comfort, Spacing};
+use crate::scale::{LabelRoom, Spacing};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_trace::hints::Hue;
@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 /// On screen, users act on idle lanes too. So they are hidden only if there are more lanes than this.
-const ROOMY_LANES_MAX: usize = 5;
+const UNCROWDED_LANES_MAX: usize = 5;
 /// A run that has to scroll gets this much more than the length that its words need, which leaves room for time.
 const SCROLLING_SLACK: f32 = 1.2;
 /// A run that is at most this much too long for readable words is shown whole anyway.
@@ -39,7 +39,7 @@ impl Framing {
         let expanded = groups_to_expand(run, index, &view, &records);
         view.expanded = view.expanded_after_toggling(&expanded);
         let mut content = Content::select(run, index, &view, records.clone(), EXPORT_MARKS_MAX);
-        if content.lanes.all.len() > ROOMY_LANES_MAX && view.folded && !run.scenario().lab.capabilities().drawing {
+        if content.lanes.all.len() > UNCROWDED_LANES_MAX && view.folded && !run.scenario().lab.capabilities().drawing {
             view.left_out = idle_lanes(run, index, &view, &content);
             content = Content::select(run, index, &view, records, EXPORT_MARKS_MAX);
         }
@@ -47,8 +47,8 @@ impl Framing {
         let scale = (view.axis == Axis::Story).then(|| {
             let mut spacing = Spacing::new(run, index, &view, &content, Some(run.scenario().until_us));
             spacing.set_rows(axis_px, false);
-            let readable = spacing.length_min(Comfort::Readable);
-            let fits = spacing.length_min(Comfort::Bare) <= axis_px && readable <= CROWDING_MAX * axis_px.max(600.0);
+            let readable = spacing.length_min(LabelRoom::Readable);
+            let fits = spacing.length_min(LabelRoom::Bare) <= axis_px && readable <= CROWDING_MAX * axis_px.max(600.0);
             let mut scale = spacing.fit(if fits { axis_px } else { readable * SCROLLING_SLACK });
             // The run may grow while this framing is in use.
             scale.records.end = RecordId::MAX;

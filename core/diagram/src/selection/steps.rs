@@ -64,12 +64,12 @@ impl ResolvedSteps {
         let violations = run.violations();
         let is_described = violations.iter().any(|violation| self.events.iter().any(|event| event.id == violation.id));
         if let Some(first) = violations.first().filter(|_| !is_described) {
-            let says = format!(
+            let sentence = format!(
                 "The rule “{}” is violated. {}",
                 run.scenario().lab.spec().plain_name(first.rule),
                 first.explain
             );
-            let step = Step { event: "violation".into(), says, notes: String::new(), figure: true };
+            let step = Step { event: "violation".into(), says: sentence, notes: String::new(), figure: true };
             self.events.insert(self.count_before(first.id), KeyEvent { id: first.id, step });
         }
         self

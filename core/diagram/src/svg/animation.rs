@@ -119,7 +119,7 @@ pub fn animation_frame(scene: &Scene, progress: f32) -> Scene {
     let mut items = Vec::with_capacity(scene.items.len());
     for item in &scene.items {
         match reveal_timing(scene, item) {
-            RevealTiming::At(when) if when > progress => {}
+            RevealTiming::At(reveal_at) if reveal_at > progress => {}
             RevealTiming::Grows(first, _) if first > progress => {}
             RevealTiming::Grows(_, last) if last > progress => items.push(truncate_at_cursor(scene, item, progress)),
             _ => items.push(item.clone()),

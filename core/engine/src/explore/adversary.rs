@@ -453,17 +453,17 @@ impl Adversary<'_> {
     /// Drops a message that was just sent, or delays and/or duplicates it.
     fn inject_message_fault(&mut self, run: &mut Run, record: Record) {
         let message = record.message + self.rng.range(0, u64::from(record.count.max(1)) - 1) as u32;
-        let which = MessageSelector::Id(message);
+        let selector = MessageSelector::Id(message);
         let delay_us = self.random_duration_us();
         let (limits, fault_budget) = (self.limits, self.fault_budget as usize);
         let mut drawn = (0..DRAWS_MAX).map(|_| self.random_message_changes(delay_us));
         let fits = |changes: &Vec<MessageChange>| {
             changes.len() <= fault_budget
-                && changes.iter().all(|&surgery| limits.allows(&Action::Message { which, surgery }))
+                && changes.iter().all(|&change| limits.allows(&Action::Message { which: selector, surgery: change }))
         };
         let Some(selected_changes) = drawn.find(fits) else { return };
-        for surgery in selected_changes {
-            self.inject_fault(run, Action::Message { which, surgery });
+        for change in selected_changes {
+            self.inject_fault(run, Action::Message { which: selector, surgery: change });
         }
     }
 }

@@ -356,8 +356,8 @@ mod tests {
         let minimised = Shrinker::with_limits(&found.scenario, limits, DEFAULT_BUDGET / 10)
             .expect("the condition holds in the run that was found")
             .finish();
-        let again = run(labs::parse(&minimised.scenario.to_json()).expect("a saved scenario parses"));
-        assert_eq!(condition.expect("the condition parses").find(&again), Some(minimised.violation));
+        let replayed = run(labs::parse(&minimised.scenario.to_json()).expect("a saved scenario parses"));
+        assert_eq!(condition.expect("the condition parses").find(&replayed), Some(minimised.violation));
         assert!(minimised.after.acts <= 2, "{:?}", minimised.scenario.acts);
     }
 }

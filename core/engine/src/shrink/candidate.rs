@@ -168,9 +168,9 @@ fn truncate_scenario(scenario: &mut Scenario, at_us: u64) {
 /// Refers to an action's message by link and sequence number, which is more stable than its id.
 fn with_stable_message_selector(action: &Action, run: &Run) -> Action {
     match action {
-        Action::Message { which: MessageSelector::Id(id), surgery } if *id < run.trace().message_count() => {
+        Action::Message { which: MessageSelector::Id(id), surgery: change } if *id < run.trace().message_count() => {
             let m = run.trace().message(*id);
-            Action::Message { which: MessageSelector::OnLink { from: m.from, to: m.to, n: m.n }, surgery: *surgery }
+            Action::Message { which: MessageSelector::OnLink { from: m.from, to: m.to, n: m.n }, surgery: *change }
         }
         other => other.clone(),
     }
@@ -242,10 +242,12 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
         if m.from == m.to || m.sent_us > until_us {
             continue;
         }
-        let which = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
-        let mut plan = |surgery| {
-            actions
-                .push(CandidateAction { trigger: Trigger::At(m.sent_us), action: Action::Message { which, surgery } })
+        let selector = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
+        let mut plan = |change| {
+            actions.push(CandidateAction {
+                trigger: Trigger::At(m.sent_us),
+                action: Action::Message { which: selector, surgery: change },
+            })
         };
         match arrival_times.get(&id).map(Vec::as_slice) {
             None if lost.contains_key(&id) => plan(MessageChange::Drop),

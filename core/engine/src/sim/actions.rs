@@ -45,7 +45,9 @@ impl World {
                 self.record_action(shared, RecordKind::Network, action);
                 Ok(())
             }
-            Action::Message { which, surgery } => self.change_message(shared, action, *which, *surgery),
+            Action::Message { which: selector, surgery: change } => {
+                self.change_message(shared, action, *selector, *change)
+            }
             Action::Timeout { node, timer } => self.force_timeout(shared, *node, timer),
             Action::Timer { node, timer, due_in_us } => self.reschedule_timer(shared, action, *node, timer, *due_in_us),
             Action::Request(request) => self.submit_request(shared, action, request),
@@ -233,13 +235,13 @@ impl World {
         &mut self,
         shared: &mut RunShared<'_>,
         action: &Arc<Action>,
-        which: MessageSelector,
-        surgery: MessageChange,
+        selector: MessageSelector,
+        change: MessageChange,
     ) -> Result<(), String> {
         let trace = &shared.store.trace;
         let found = self.flights.iter().position(|f| {
             f.event_seq != 0
-                && match which {
+                && match selector {
                     MessageSelector::Id(id) => f.message == id,
                     MessageSelector::Copy(id, copy) => f.message == id && f.copy == copy,
                     MessageSelector::OnLink { from, to, n } => {
@@ -254,7 +256,7 @@ impl World {
             return Err("this message is not in transit".into());
         };
         let flight = self.flights[slot];
-        match surgery {
+        match change {
             MessageChange::Drop => {
                 self.flights[slot].event_seq = 0;
                 self.free_flight_slots.push(slot as u32);

@@ -52,11 +52,11 @@ impl SettleState {
 
 impl World {
     /// Notes the end of a message or timer that began at `began_us`. The built-in labs keep their released traces.
-    pub(super) fn end_activity(&mut self, shared: &RunShared<'_>, began_us: u64, is_timer: bool) {
+    pub(super) fn end_activity(&mut self, shared: &RunShared<'_>, start_us: u64, is_timer: bool) {
         let SettleState::On { last_progress_us, grace_end_us, .. } = &mut self.settling else { return };
         // Shorter timers are usually periodic, and have had the rest of the quiet time.
         let is_late = !is_timer || self.now_us >= *last_progress_us + QUIET_US;
-        if began_us <= *last_progress_us && is_late && shared.store.machine.spec().program.is_some() {
+        if start_us <= *last_progress_us && is_late && shared.store.machine.spec().program.is_some() {
             *grace_end_us = self.now_us + GRACE_US;
         }
     }

@@ -48,9 +48,10 @@ impl Obstacles {
             for shift in [0.0, -0.2, 0.2, -0.4, 0.4, -0.6, 0.6_f32] {
                 for side in [-1.0, 1.0] {
                     let centre = (at.0 + shift * w, at.1 + side * (offset + h / 2.0));
-                    let is_rival =
+                    let is_competing_mark =
                         |mark: &Point| *mark != at && point_distance(*mark, centre) < point_distance(at, centre) + 1.5;
-                    let ambiguity_cost = if self.marks.iter().any(is_rival) { Obstacles::MISPLACED_COST } else { 0 };
+                    let ambiguity_cost =
+                        if self.marks.iter().any(is_competing_mark) { Obstacles::MISPLACED_COST } else { 0 };
                     candidates
                         .push((centred_rect(centre, w, h), cost + ambiguity_cost + (shift.abs() * 15.0) as usize));
                 }

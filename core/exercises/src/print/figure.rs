@@ -290,8 +290,8 @@ fn label_candidates(arrows: &[RoutedArrow], arrow_index: usize, w: f32) -> Vec<(
         let segment = (along as usize).min(path.len() - 2);
         let (a, b, fraction) = (path[segment], path[segment + 1], along - segment as f32);
         let (nx, ny) = ((b.1 - a.1) / point_distance(a, b), (a.0 - b.0) / point_distance(a, b));
-        let beside = (w * nx.abs() + SMALL_SIZE * ny.abs()) / 2.0 + 1.0;
-        for off in [beside, -beside, 0.0] {
+        let side_offset = (w * nx.abs() + SMALL_SIZE * ny.abs()) / 2.0 + 1.0;
+        for off in [side_offset, -side_offset, 0.0] {
             let at = (a.0 + (b.0 - a.0) * fraction + nx * off, a.1 + (b.1 - a.1) * fraction + ny * off);
             let others = arrows.iter().enumerate().filter(|(i, _)| *i != arrow_index);
             let lead = others.map(|(_, other)| distance_to_path(at, &other.path)).fold(99.0, f32::min) - off.abs();

@@ -141,10 +141,10 @@ fn choose_layout(rows: &[QuestionRow]) -> RowLayout {
     let heading_width = rows.iter().map(|row| body_text_width(&row.heading, true)).fold(0.0, f32::max);
     let fields = rows.iter().map(QuestionRow::fields_width).fold(0.0, f32::max);
     let indent = if heading_width > 0.0 { heading_width + 2.0 * FIELD_GAP } else { FIELD_GAP };
-    let beside = NUMBER_WIDTH + indent + fields;
-    if beside <= half {
+    let inline_width = NUMBER_WIDTH + indent + fields;
+    if inline_width <= half {
         RowLayout { columns: 2, width: half, indent, fields_below: false }
-    } else if beside <= TEXT_WIDTH {
+    } else if inline_width <= TEXT_WIDTH {
         RowLayout { columns: 1, width: TEXT_WIDTH, indent, fields_below: false }
     } else {
         RowLayout { columns: 1, width: TEXT_WIDTH, indent: 0.0, fields_below: true }

@@ -26,9 +26,13 @@ impl Report<'_> {
         blocks.extend((1..=self.drawing.figures.len()).map(|n| format!("![Space-time diagram {n}](figure-{n}.svg)")));
         blocks.extend(self.draft.caption.lines().map(escape_markdown));
         blocks.push(escape_markdown(&self.drawing.extent));
-        for TextTable { title, says, columns, rows } in self.tables() {
+        for TextTable { title, says: caption, columns, rows } in self.tables() {
             let lines = table::TextTable { columns, rows, conclusion: String::new() }.write(TableFormat::Markdown);
-            blocks.extend([format!("## {}", escape_markdown(&title)), escape_markdown(&says), lines.trim_end().into()]);
+            blocks.extend([
+                format!("## {}", escape_markdown(&title)),
+                escape_markdown(&caption),
+                lines.trim_end().into(),
+            ]);
         }
         for (i, (question, answer)) in self.answers().iter().enumerate() {
             blocks.extend((i == 0).then(|| format!("## {QUESTIONS_HEADING}")));

@@ -391,9 +391,9 @@ impl PdfPainter<'_> {
         let Some((face, _)) = faces.iter().find(|(face, _)| face.bold == *bold) else { return };
         let codes = face.encode(text);
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
-        let back = font::text_width(text, *size, *bold) * anchor_fraction(*anchor);
+        let anchor_offset = font::text_width(text, *size, *bold) * anchor_fraction(*anchor);
         // The page's y axis points down here, but the glyphs' points up.
-        let matrix = [dx, dy, dy, -dx, at.0 - back * dx, at.1 - back * dy];
+        let matrix = [dx, dy, dy, -dx, at.0 - anchor_offset * dx, at.1 - anchor_offset * dy];
         if let Some(raster_text) = find_raster_text(self.raster_texts, &item.shape) {
             let Rect { x, y, w, h } = raster_text.area;
             self.set_fill(item.ink);

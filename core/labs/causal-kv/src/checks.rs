@@ -87,11 +87,11 @@ struct CausalOrder {
 impl CausalOrder {
     fn new(nodes: usize) -> CausalOrder {
         let applied = vec![vec![0; nodes]; nodes];
-        let (past, knows, pending, latest) = Default::default();
+        let (past, known, pending, latest) = Default::default();
         CausalOrder {
             applied,
             causal_pasts: past,
-            client_pasts: knows,
+            client_pasts: known,
             request_pasts: pending,
             latest_client_writes: latest,
         }
@@ -103,9 +103,9 @@ impl CausalOrder {
     }
 
     fn check_apply(&mut self, ctx: &Ctx, id: RecordId, node: NodeId, version: &Version) -> Option<RuleViolation> {
-        let (here, origin) = (usize::from(node), usize::from(version.origin));
+        let (replica, origin) = (usize::from(node), usize::from(version.origin));
         if node == version.origin {
-            let mut past = self.applied[here].clone();
+            let mut past = self.applied[replica].clone();
             if let Some(known) = self.request_pasts.get(&(version.client, version.request_number)) {
                 clock::merge(&mut past, known);
             }
@@ -121,10 +121,10 @@ impl CausalOrder {
         }
         let (mut needs, origin_record) = self.causal_pasts.get(&version.id())?.clone();
         needs[origin] = needs[origin].max(version.seq - 1);
-        let have = &self.applied[here];
-        let missing: Vec<u32> = needs.iter().zip(have).map(|(&n, &h)| if n > h { n } else { 0 }).collect();
-        let is_duplicate = have[origin] >= version.seq;
-        self.applied[here][origin] = self.applied[here][origin].max(version.seq);
+        let applied_clock = &self.applied[replica];
+        let missing: Vec<u32> = needs.iter().zip(applied_clock).map(|(&n, &h)| if n > h { n } else { 0 }).collect();
+        let is_duplicate = applied_clock[origin] >= version.seq;
+        self.applied[replica][origin] = self.applied[replica][origin].max(version.seq);
         let (name, write) = (ctx.name(node), format_id(ctx, version.id()));
         let mut events = vec![origin_record, id];
         events.dedup();
@@ -389,29 +389,29 @@ impl Check<CausalKv> for EqualStores {
             return None;
         }
         let Some(Note::Applied { version, clock, stored, .. }) = applied_note(cx, record) else { return None };
-        let here = usize::from(record.node);
-        self.clocks[here] = clock.to_vec();
-        self.stores[here].insert(Arc::clone(&version.key), *stored);
-        self.last_apply_records[here] = id;
-        let same = |&there: &usize| there != here && self.clocks[there] == self.clocks[here];
-        let differs = |there: &usize| self.stores[*there] != self.stores[here];
-        let there = (0..self.clocks.len()).filter(same).find(differs)?;
-        let (mine, theirs) = (&self.stores[here], &self.stores[there]);
-        let key = mine.keys().chain(theirs.keys()).find(|key| mine.get(*key) != theirs.get(*key))?;
+        let replica = usize::from(record.node);
+        self.clocks[replica] = clock.to_vec();
+        self.stores[replica].insert(Arc::clone(&version.key), *stored);
+        self.last_apply_records[replica] = id;
+        let same = |&peer: &usize| peer != replica && self.clocks[peer] == self.clocks[replica];
+        let differs = |peer: &usize| self.stores[*peer] != self.stores[replica];
+        let peer = (0..self.clocks.len()).filter(same).find(differs)?;
+        let (own_store, peer_store) = (&self.stores[replica], &self.stores[peer]);
+        let key = own_store.keys().chain(peer_store.keys()).find(|key| own_store.get(*key) != peer_store.get(*key))?;
         let ctx = cx.ctx;
         let text = |id: Option<&VersionId>| id.map_or_else(|| "nothing".into(), |id| format_id(ctx, *id));
         let explain = format!(
             "{} and {} both have clock {}, but disagree on key {key}: {} has {} and {} has {}.",
             ctx.name(record.node),
-            ctx.name(there as NodeId),
+            ctx.name(peer as NodeId),
             clock::format_vector(clock),
             ctx.name(record.node),
-            text(mine.get(key)),
-            ctx.name(there as NodeId),
-            text(theirs.get(key)),
+            text(own_store.get(key)),
+            ctx.name(peer as NodeId),
+            text(peer_store.get(key)),
             key = quote_name(key)
         );
-        Some(RuleViolation { explain, events: vec![self.last_apply_records[there], id] })
+        Some(RuleViolation { explain, events: vec![self.last_apply_records[peer], id] })
     }
 }
 
@@ -456,8 +456,8 @@ impl Check<CausalKv> for Convergence {
         let mut all = clocks[0].clone();
         clocks.iter().for_each(|other| clock::merge(&mut all, other));
         let behind = clocks.iter().position(|other| **other != all)?;
-        let lacking = |k: usize| (all[k] > clocks[behind][k]).then_some((k as NodeId, clocks[behind][k] + 1));
-        let missing: Vec<VersionId> = (0..all.len()).filter_map(lacking).collect();
+        let first_missing = |k: usize| (all[k] > clocks[behind][k]).then_some((k as NodeId, clocks[behind][k] + 1));
+        let missing: Vec<VersionId> = (0..all.len()).filter_map(first_missing).collect();
         let explain = format!(
             "{} ends with clock {} instead of {}: it is missing {}.",
             ctx.name(behind as NodeId),

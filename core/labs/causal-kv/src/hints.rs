@@ -84,9 +84,9 @@ impl Hints {
         let node = cx.record.node;
         match cx.note() {
             _ if cx.record.kind == RecordKind::Crash => self.held.clear(node),
-            Some(Note::Arrived { fate, .. }) => {
-                fate.held.iter().for_each(|(id, _)| self.held.hold(node, *id));
-                let (_, missing) = fate.held.first()?;
+            Some(Note::Arrived { fate: arrival, .. }) => {
+                arrival.held.iter().for_each(|(id, _)| self.held.hold(node, *id));
+                let (_, missing) = arrival.held.first()?;
                 return self.only_name((0..).zip(missing).filter(|(_, count)| **count > 0)).map(String::from);
             }
             Some(Note::Applied { version, .. }) if cx.record.kind == RecordKind::Deliver => {

@@ -83,9 +83,9 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
                     format_request(request)
                 }
                 ClientRequest::Keys | ClientRequest::Status => {
-                    let ask = format_request(request);
-                    data.text("ask", &ask);
-                    ask
+                    let request_text = format_request(request);
+                    data.text("ask", &request_text);
+                    request_text
                 }
             };
             data.int("n", *n).raw("deps", &vector_json(ctx, deps));

@@ -84,7 +84,9 @@ pub(super) fn views(prefix: &TracePrefix<'_, CausalKv>, processes: &[ProcessView
         match (record.kind, note) {
             (RecordKind::Crash, _) => log.clear(record.node),
             (RecordKind::Deliver, Some(Note::Applied { version, .. })) => log.deliver(id, record, &**version),
-            (_, Some(Note::Arrived { fate, .. })) => fate.held.iter().for_each(|(write, _)| log.hold(record, *write)),
+            (_, Some(Note::Arrived { fate: arrival, .. })) => {
+                arrival.held.iter().for_each(|(write, _)| log.hold(record, *write))
+            }
             _ => {}
         }
     }

@@ -107,10 +107,10 @@ impl CausalOrder {
         message: &Message,
     ) -> Option<RuleViolation> {
         let (known, send) = self.direct_messages.get(&(message.origin, message.direct_number?))?;
-        let have = &self.highest_seqs[usize::from(me)];
-        let origin = known.iter().zip(have).position(|(known, have)| known > have)?;
+        let highest = &self.highest_seqs[usize::from(me)];
+        let origin = known.iter().zip(highest).position(|(known, highest)| known > highest)?;
         let log = &self.sent.0[origin];
-        let before = log.get(log.partition_point(|multicast| multicast.seq <= have[origin]))?;
+        let before = log.get(log.partition_point(|multicast| multicast.seq <= highest[origin]))?;
         Some(RuleViolation {
             explain: format!(
                 "{} delivers “{}” from {} before {} (“{}”), which {} had {} earlier.",
@@ -217,9 +217,9 @@ impl NothingPending {
     fn describe_wait(&self, ctx: &Context<CausalMulticast>, vector: &[u32], message: &Message) -> String {
         let unmet = missing_dependencies(vector, message);
         let Some(first) = unmet.first() else { return "is ready, but the buffer is never checked again".into() };
-        let lost = self.sent.find(first.component, first.has + 1).is_none();
-        let never = if lost { ", which was never sent" } else { "" };
-        format!("is waiting for {}{never}", format_all_missing(ctx, &unmet))
+        let lost = self.sent.find(first.component, first.actual + 1).is_none();
+        let unsent_remark = if lost { ", which was never sent" } else { "" };
+        format!("is waiting for {}{unsent_remark}", format_all_missing(ctx, &unmet))
     }
 }
 

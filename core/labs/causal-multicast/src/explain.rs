@@ -46,7 +46,7 @@ fn explain_hold_back(
             .explanation(format!("{start} has not scanned its buffer again yet."), &[arrived])
             .at(past.arrival(arrived));
     };
-    let seq = dependency.has + 1;
+    let seq = dependency.actual + 1;
     let copy_to =
         |to| past.last_sent(&|m, other| m.to == to && other.multicast_id() == Some((dependency.component, seq.into())));
     let awaited = copy_to(me);

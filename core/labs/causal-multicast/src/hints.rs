@@ -47,7 +47,7 @@ impl DiagramHints<CausalMulticast> for Hints {
             Some(EventKind::Received(message, ArrivalResult::Held(missing))) => {
                 self.held.hold(node, message.id());
                 if let [only] = &missing[..] {
-                    cause = self.held.item((only.component, only.needs)).map(|item| item.name.clone());
+                    cause = self.held.item((only.component, only.required)).map(|item| item.name.clone());
                 }
             }
             Some(EventKind::Received(_, ArrivalResult::Duplicate)) => {

@@ -35,9 +35,9 @@ pub(super) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoti
         EventKind::Local => Some("local event".into()),
         EventKind::Sent | EventKind::SentDirect | EventKind::Received(_, ArrivalResult::Ready) => None,
         EventKind::Received(message, ArrivalResult::Held(missing)) => {
-            if let Some(MissingDependency { component, has, needs }) = missing.first() {
+            if let Some(MissingDependency { component, actual, required }) = missing.first() {
                 let mut held = JsonObject::new();
-                held.text("component", ctx.name(*component)).int("has", *has).int("needs", *needs);
+                held.text("component", ctx.name(*component)).int("has", *actual).int("needs", *required);
                 data.raw("held", &held.end());
             }
             Some(format!("{} held", payload_label(message, quoting)))
@@ -62,16 +62,22 @@ pub(super) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoti
 /// Names the missing multicasts of one process: `P1's multicast 2` or `P1's multicasts 2 to 4`.
 fn format_missing(ctx: &Ctx, m: &MissingDependency) -> String {
     let name = ctx.name(m.component);
-    match m.needs - m.has {
-        1 => format!("{name}'s multicast {}", m.needs),
-        _ => format!("{name}'s multicasts {} to {}", m.has + 1, m.needs),
+    match m.required - m.actual {
+        1 => format!("{name}'s multicast {}", m.required),
+        _ => format!("{name}'s multicasts {} to {}", m.actual + 1, m.required),
     }
 }
 
 /// Lists all multicasts that a message is waiting for, with the actual and required counts.
 pub(super) fn format_all_missing(ctx: &Ctx, missing: &[MissingDependency]) -> String {
     let format_one = |m: &MissingDependency| {
-        format!("{} (component {}: has {}, needs {})", format_missing(ctx, m), ctx.name(m.component), m.has, m.needs)
+        format!(
+            "{} (component {}: has {}, needs {})",
+            format_missing(ctx, m),
+            ctx.name(m.component),
+            m.actual,
+            m.required
+        )
     };
     missing.iter().map(format_one).collect::<Vec<_>>().join(" and ")
 }

@@ -152,9 +152,9 @@ struct Delivery {
 fn missing_dependencies(vector: &[u32], message: &Message) -> Vec<MissingDependency> {
     let needed = |(k, &count): (usize, &u32)| {
         let own_increment = u32::from(message.direct_number.is_none() && k == usize::from(message.origin));
-        MissingDependency { component: k as NodeId, has: vector[k], needs: count - own_increment }
+        MissingDependency { component: k as NodeId, actual: vector[k], required: count - own_increment }
     };
-    message.timestamp.iter().enumerate().map(needed).filter(|m| m.has < m.needs).collect()
+    message.timestamp.iter().enumerate().map(needed).filter(|m| m.actual < m.required).collect()
 }
 
 /// Scans the buffer in order of arrival until no more messages are deliverable. Returns the deliveries in order and

@@ -10,8 +10,8 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(crate) struct MissingDependency {
     pub(crate) component: NodeId,
-    pub(crate) has: u32,
-    pub(crate) needs: u32,
+    pub(crate) actual: u32,
+    pub(crate) required: u32,
 }
 
 /// What happens to a message when it arrives.

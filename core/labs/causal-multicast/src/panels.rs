@@ -24,10 +24,10 @@ pub(super) fn views(
             (RecordKind::Deliver, Some(EventKind::Delivered(message, _))) => Some(message.id()),
             _ => None,
         }));
-    let says = "If one multicast depends on another, every process delivers them in the same order.";
+    let caption = "If one multicast depends on another, every process delivers them in the same order.";
     vec![
         buffers_panel(ctx, processes, &log, &hues),
-        log.panel(prefix, processes, &hues, says, "This is allowed only for concurrent multicasts."),
+        log.panel(prefix, processes, &hues, caption, "This is allowed only for concurrent multicasts."),
         vectors_panel(ctx, processes),
     ]
 }
@@ -65,7 +65,8 @@ fn buffers_panel(
             let held = Chip::new(text, ChipStyle::Soft, hues.of(message.id())).with_question(Topic::Held.about(me, i));
             let mut awaited = Vec::new();
             for missing in missing_dependencies(&disk.vector, message) {
-                let text = format!("{}: needs {}, has {}", ctx.name(missing.component), missing.needs, missing.has);
+                let text =
+                    format!("{}: needs {}, has {}", ctx.name(missing.component), missing.required, missing.actual);
                 let question = Topic::Waiting.about(me, i * ctx.processes() + usize::from(missing.component));
                 awaited.push(Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(question));
             }
@@ -78,8 +79,8 @@ fn buffers_panel(
         1..=ROWS_MAX => "A message leaves once everything that it depends on has been delivered.".into(),
         _ => format!("Only the first {ROWS_MAX} messages of each buffer are shown."),
     };
-    let says = "Messages received but not yet delivered, and the components of V that are still too small.";
-    Panel::chips("Held back", says, &["Process", "V", "Held back", "Waits for"], rows, conclusion)
+    let caption = "Messages received but not yet delivered, and the components of V that are still too small.";
+    Panel::chips("Held back", caption, &["Process", "V", "Held back", "Waits for"], rows, conclusion)
 }
 
 fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> Panel {
@@ -92,15 +93,15 @@ fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
             }
         }
         let cell = |k: usize| {
-            let mine = disk.vector[k];
-            let highlight = match mine.cmp(&processes[k].durable.vector[k]) {
+            let own_entry = disk.vector[k];
+            let highlight = match own_entry.cmp(&processes[k].durable.vector[k]) {
                 _ if me == k => Highlight::Own,
                 _ if awaited[k].is_some() => Highlight::Missing,
                 std::cmp::Ordering::Less => Highlight::Behind,
                 std::cmp::Ordering::Equal => Highlight::Plain,
                 std::cmp::Ordering::Greater => Highlight::Ahead,
             };
-            Cell::marked(mine.to_string(), highlight).with_question(awaited[k])
+            Cell::marked(own_entry.to_string(), highlight).with_question(awaited[k])
         };
         (name.clone(), (0..ctx.processes()).map(cell).collect())
     };

@@ -249,7 +249,7 @@ fn missing_dependencies_follow_section_5_1_step_2() {
     let unmet = |v: [u32; 3], origin, stamp| -> Vec<(u16, u32, u32)> {
         missing_dependencies(&v, &test_message(origin, stamp))
             .into_iter()
-            .map(|MissingDependency { component, has, needs }| (component, has, needs))
+            .map(|MissingDependency { component, actual, required }| (component, actual, required))
             .collect()
     };
     assert_eq!(unmet([0, 0, 0], 0, [1, 0, 0]), [], "the first one of P1");

@@ -125,7 +125,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         prefix: &TracePrefix<'_, P>,
         processes: &[ProcessView<'_, P>],
         hues: &ItemHues,
-        says: &str,
+        caption: &str,
         if_different: &str,
     ) -> Panel {
         let names = self.distinct_names();
@@ -154,7 +154,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
             conclusion += " Earlier deliveries are left out.";
         }
         let rows = (0..processes.len()).map(row).collect();
-        Panel::chips("Deliveries", says, &["Process", "Order of delivery", "Latest"], rows, conclusion.trim_start())
+        Panel::chips("Deliveries", caption, &["Process", "Order of delivery", "Latest"], rows, conclusion.trim_start())
     }
 
     fn compare_orders<P: Protocol>(

@@ -58,8 +58,8 @@ pub fn initial_vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, In
         object.finish()?;
         for (i, vector) in all.iter().enumerate() {
             if let Some(k) = (0..size).find(|&k| vector[k] > all[k][k]) {
-                let (i, k, knows, has) = (i + 1, k + 1, vector[k], all[k][k]);
-                return doc.error(format!("P{i}'s component for P{k} is {knows}, but P{k}'s own is only {has}"));
+                let (i, k, known, actual) = (i + 1, k + 1, vector[k], all[k][k]);
+                return doc.error(format!("P{i}'s component for P{k} is {known}, but P{k}'s own is only {actual}"));
             }
         }
         Ok(all.into_iter().map(Vector::from).collect())

@@ -211,7 +211,7 @@ impl<'a> BusStep<'a> {
     /// Persists the bus state and commits the open transaction if it is due.
     fn finish(mut self) {
         let note = std::mem::take(&mut self.note);
-        let has_note = note.ended.is_some() || note.began.is_some() || note.crashed_cache.is_some();
+        let has_note = note.ended.is_some() || note.started.is_some() || note.crashed_cache.is_some();
         let write = Write(DiskChange::Bus(Box::new((self.bus.clone(), self.stats))));
         self.out.annotate_input(has_note.then_some(Note::Bus(note)), Some(write));
         if self.should_commit {
@@ -401,7 +401,7 @@ impl<'a> BusStep<'a> {
         self.bus.last_txn += 1;
         let (txn, transaction, line, requester) =
             (self.bus.last_txn, request.transaction, request.line.clone(), request.requester);
-        self.note.began = Some(TransactionStart { txn, transaction, line, requester });
+        self.note.started = Some(TransactionStart { txn, transaction, line, requester });
         let responses = vec![Some(SnoopResponse::NO_COPY); self.ctx.setup.caches];
         let (phase, since_us) = (BusPhase::Address, self.out.now_us());
         self.bus.open = Some(OpenTransaction {

@@ -39,7 +39,7 @@ pub(super) struct CacheState {
     /// The last snoop response, kept for retransmission.
     last_response: Option<SentResponse>,
     /// The last transaction in which this cache gave up a dirty line without updating memory.
-    gave_away_txn: Option<Txn>,
+    dirty_handover_txn: Option<Txn>,
     /// The last transaction granted to this cache.
     last_granted_txn: Txn,
     /// The line most recently accessed or changed.
@@ -80,7 +80,7 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cac
         pending: None,
         highest_txn: 0,
         last_response: None,
-        gave_away_txn: None,
+        dirty_handover_txn: None,
         last_granted_txn: 0,
         last_line: None,
         invalidated_lines: BTreeSet::new(),
@@ -319,10 +319,11 @@ impl CacheStep<'_> {
         let way = self.state.lines.at(slot);
         let before = way.value.clone();
         let from = bus_transaction.map_or(way.state, |(_, from)| from);
-        let wrote = access.value.clone().map(|value| (Rc::clone(&access.key), value));
+        let written_word = access.value.clone().map(|value| (Rc::clone(&access.key), value));
         let write_id = self.current_write_id();
-        let after =
-            wrote.as_ref().map_or_else(|| before.clone(), |(key, value)| before.with_write(key, value, write_id));
+        let after = written_word
+            .as_ref()
+            .map_or_else(|| before.clone(), |(key, value)| before.with_write(key, value, write_id));
         self.state.lines.set_value(slot, after.clone());
         self.state.lines.set_state(slot, to);
         let bus_transaction = bus_transaction.map(|(transaction, _)| transaction);
@@ -332,7 +333,7 @@ impl CacheStep<'_> {
             from,
             to,
             after,
-            written_word: wrote,
+            written_word,
             transaction: bus_transaction,
             ..change
         };

@@ -17,26 +17,26 @@ pub(crate) fn explain_event(past: &PastSearch<'_, Mesi>) -> Option<Explanation> 
         let arrow = past.arrow().filter(|_| change.cause != ChangeCause::Crash);
         let snooped =
             arrow.filter(|&id| matches!(past.message(id).1, Message::Snoop { line, .. } if *line == change.line));
-        let began = snooped.and_then(|id| current_transaction(&past.until(past.message(id).0.send)));
-        let Some(began) = began.filter(|began| began.transaction != Transaction::BusRd) else {
+        let started = snooped.and_then(|id| current_transaction(&past.until(past.message(id).0.send)));
+        let Some(started) = started.filter(|started| started.transaction != Transaction::BusRd) else {
             return past.rule_explanation(&[arrow]);
         };
         let (name, writer, line) =
-            (past.ctx.name(past.record().node), past.ctx.name(began.requester), short_name(&change.line.name));
+            (past.ctx.name(past.record().node), past.ctx.name(started.requester), short_name(&change.line.name));
         let sentence = format!(
             "{name} loses its copy of {line} because {writer} writes to that line with a {}.",
-            began.transaction.name()
+            started.transaction.name()
         );
-        return Some(past.explanation(sentence, &[arrow, last_request_from(past, began.requester)]));
+        return Some(past.explanation(sentence, &[arrow, last_request_from(past, started.requester)]));
     }
     let arrow = past.arrow().filter(|_| past.record().kind == RecordKind::Receive)?;
     let (m, Message::Request { .. }) = past.message(arrow) else { return None };
-    let began = current_transaction(past).filter(|began| began.requester != m.from)?;
+    let started = current_transaction(past).filter(|started| started.requester != m.from)?;
     Some(explain_bus_busy(
         past,
         m.from,
-        began.requester,
-        &format!("{} {}", began.transaction.name(), short_name(&began.line.name)),
+        started.requester,
+        &format!("{} {}", started.transaction.name(), short_name(&started.line.name)),
     ))
 }
 
@@ -57,9 +57,9 @@ pub(crate) fn explain_panel_item(
     }
     let bus = &processes[usize::from(ctx.setup.bus())];
     let (queued, open) =
-        (bus.durable.bus.queue.iter().any(|asked| asked.requester == me), bus.durable.bus.open.as_ref());
-    let asked = past.last_sent(&|m, x| m.from == me && matches!(x, Message::Request { .. }));
-    let waits_because = |reason: &str| past.explanation(format!("{name} waits because {reason}."), &[asked]);
+        (bus.durable.bus.queue.iter().any(|bus_request| bus_request.requester == me), bus.durable.bus.open.as_ref());
+    let bus_request = past.last_sent(&|m, x| m.from == me && matches!(x, Message::Request { .. }));
+    let waits_because = |reason: &str| past.explanation(format!("{name} waits because {reason}."), &[bus_request]);
     let explanation = match open {
         _ if bus.state.is_none() => waits_because("the bus is down"),
         Some(open) if queued => explain_bus_busy(past, me, open.request.requester, &transaction_label(open)),
@@ -69,18 +69,18 @@ pub(crate) fn explain_panel_item(
         {
             explanation
         }
-        _ if past.arrival(asked).is_some() => {
+        _ if past.arrival(bus_request).is_some() => {
             past.explanation(format!("{name} waits because the bus does not have its new request yet."), &[])
         }
-        _ => waits_because(&format!("its request to the bus {}", past.delivery_status(asked))),
+        _ => waits_because(&format!("its request to the bus {}", past.delivery_status(bus_request))),
     };
-    Some(explanation.at(asked.map(|id| past.message(id).0.send)))
+    Some(explanation.at(bus_request.map(|id| past.message(id).0.send)))
 }
 
 /// The transaction on the bus.
 fn current_transaction<'a>(past: &PastSearch<'a, Mesi>) -> Option<&'a TransactionStart> {
     past.notes().find_map(|(.., note)| match note {
-        Note::Bus(bus) if bus.began.is_some() || bus.ended.is_some() => Some(bus.began.as_ref()),
+        Note::Bus(bus) if bus.started.is_some() || bus.ended.is_some() => Some(bus.started.as_ref()),
         _ => None,
     })?
 }

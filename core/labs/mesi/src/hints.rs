@@ -137,7 +137,7 @@ impl DiagramHints<Mesi> for Hints {
                 }
                 hints.push(Hint::Band(bus, None));
             }
-            Some(Note::Bus(BusNote { began: Some(start), .. })) => {
+            Some(Note::Bus(BusNote { started: Some(start), .. })) => {
                 hints.push(Hint::Band(bus, Some(self.transaction_box(start.transaction, &start.line))));
             }
             Some(Note::Bus(BusNote { ended: Some(_), .. })) => hints.push(Hint::Band(bus, None)),

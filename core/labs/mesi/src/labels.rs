@@ -87,9 +87,9 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
 pub(super) fn snoop_response_label(answer: &SnoopResponse) -> String {
     match (answer.previous_state, answer.flush) {
         (LineState::I, _) => "no copy".into(),
-        (had, true) => format!("had {}, flushed", had.letter()),
-        (had, false) if answer.must_supply => format!("had {}, supplied", had.letter()),
-        (had, false) => format!("had {}", had.letter()),
+        (previous, true) => format!("had {}, flushed", previous.letter()),
+        (previous, false) if answer.must_supply => format!("had {}, supplied", previous.letter()),
+        (previous, false) => format!("had {}", previous.letter()),
     }
 }
 
@@ -182,10 +182,10 @@ fn describe_bus_note(ctx: &Ctx, note: &BusNote, data: &mut JsonObject) -> Option
     if let Some(closed) = &note.ended {
         data.raw("ends", &JsonObject::new().int("txn", closed.txn).text("line", &closed.line.name).end());
     }
-    if let Some(began) = &note.began {
+    if let Some(started) = &note.started {
         let mut o = JsonObject::new();
-        o.int("txn", began.txn).text("transaction", began.transaction.name()).text("line", &began.line.name);
-        data.raw("begins", &o.text("by", ctx.name(began.requester)).end());
+        o.int("txn", started.txn).text("transaction", started.transaction.name()).text("line", &started.line.name);
+        data.raw("begins", &o.text("by", ctx.name(started.requester)).end());
     }
     note.crashed_cache.map(|cache| {
         data.text("down", ctx.name(cache));

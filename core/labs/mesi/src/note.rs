@@ -143,7 +143,7 @@ impl CoherenceMiss {
 #[derive(Clone, Debug, Default, BorshSerialize)]
 pub struct BusNote {
     pub(super) ended: Option<TransactionEnd>,
-    pub(super) began: Option<TransactionStart>,
+    pub(super) started: Option<TransactionStart>,
     pub(super) crashed_cache: Option<NodeId>,
 }
 

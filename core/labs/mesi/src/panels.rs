@@ -96,8 +96,8 @@ pub(super) fn band(ctx: &Ctx, process: &ProcessView<'_, Mesi>) -> Option<Band> {
     let Some(cache_state) = cache_state_of(process) else {
         let open = process.durable.bus.open.as_ref()?;
         let tone = if open.request.transaction == Transaction::BusRd { 0 } else { 1 };
-        let about = InlineString::new(&open.request.line.name);
-        return Some(Band { word: open.request.transaction.name(), about, number: None, tone });
+        let subject = InlineString::new(&open.request.line.name);
+        return Some(Band { word: open.request.transaction.name(), about: subject, number: None, tone });
     };
     let line = ctx.setup.shown_line.as_ref().or(cache_state.last_line.as_ref())?;
     if let Some((waiting, name)) = cache_state.transient_state(ctx.setup.protocol())
@@ -230,7 +230,7 @@ fn value_text(ctx: &Ctx, content: &LineContent) -> String {
 
 fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
     let active_transaction = |open: &OpenTransaction| {
-        let asked = |(i, answer): (usize, &Option<super::SnoopResponse>)| {
+        let response_row = |(i, answer): (usize, &Option<super::SnoopResponse>)| {
             (ctx.names[i].clone(), answer.as_ref().map(snoop_response_label))
         };
         let others = open.snoop_responses.iter().enumerate().filter(|(i, _)| *i != usize::from(open.request.requester));
@@ -240,14 +240,14 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
             line: shorten(&open.request.line.name),
             by: ctx.name(open.request.requester).into(),
             phase: phase_label(open.phase).into(),
-            answers: if open.phase == BusPhase::Address { Vec::new() } else { others.map(asked).collect() },
+            answers: if open.phase == BusPhase::Address { Vec::new() } else { others.map(response_row).collect() },
         }
     };
-    let waiting = bus.queue.iter().map(|asked| BusRequest {
-        why: Some(Topic::Waiting.about(asked.requester, 0)),
-        by: ctx.name(asked.requester).into(),
-        what: asked.transaction.name().into(),
-        line: shorten(&asked.line.name),
+    let waiting = bus.queue.iter().map(|request| BusRequest {
+        why: Some(Topic::Waiting.about(request.requester, 0)),
+        by: ctx.name(request.requester).into(),
+        what: request.transaction.name().into(),
+        line: shorten(&request.line.name),
     });
     BusPanelData { now: bus.open.as_ref().map(active_transaction), queue: waiting.collect(), log: Vec::new() }
 }

@@ -64,8 +64,8 @@ fn variable_rows(processes: Vec<Vec<Field>>) -> Vec<(String, Vec<Cell>)> {
 }
 
 fn variables_table(ctx: &Context<Python>, rows: Vec<(String, Vec<Cell>)>) -> Panel {
-    let says = "The attributes of each process. Only its disk survives a crash.".into();
-    Panel::Table { title: VARIABLES_VIEW.into(), says, columns: ctx.names.clone(), rows }
+    let caption = "The attributes of each process. Only its disk survives a crash.".into();
+    Panel::Table { title: VARIABLES_VIEW.into(), says: caption, columns: ctx.names.clone(), rows }
 }
 
 fn output(prefix: &TracePrefix<'_, Python>) -> Panel {
@@ -96,6 +96,6 @@ fn output(prefix: &TracePrefix<'_, Python>) -> Panel {
         true => format!("These are the last {}. Go back in time for earlier ones.", with_thousands(rows.len() as u64)),
         false => String::new(),
     };
-    let says = "What print() and logging write appears here.";
-    Panel::chips(OUTPUT_VIEW, says, &["ms", "By", "Printed"], rows, conclusion)
+    let caption = "What print() and logging write appears here.";
+    Panel::chips(OUTPUT_VIEW, caption, &["ms", "By", "Printed"], rows, conclusion)
 }

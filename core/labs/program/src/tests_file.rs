@@ -51,18 +51,19 @@ pub(crate) fn describe_with_tests(
         Some(_) => ProgramError { message: format!("Error: {}", error.message), ..error },
         None => error,
     };
-    let (program, own) = describe(program, Role::Tested { overrides }).map_err(own_error)?;
-    let [wanted, found] =
-        [&outline.processes, &own.processes].map(|all| all.iter().map(|p| p.name.as_str()).collect::<Vec<_>>());
+    let (program, program_description) = describe(program, Role::Tested { overrides }).map_err(own_error)?;
+    let [wanted, found] = [&outline.processes, &program_description.processes]
+        .map(|all| all.iter().map(|p| p.name.as_str()).collect::<Vec<_>>());
     if wanted != found {
         return Err(ProgramError { line: 1, message: format!("the tests need the processes {}", wanted.join(", ")) });
     }
-    let operations = serde_json::to_string(&own.operations).expect("texts and lists are valid JSON");
+    let operations = serde_json::to_string(&program_description.operations).expect("texts and lists are valid JSON");
     // The tests have loaded once, so an error now comes from the operations' parameters.
-    let (tests, theirs) = describe_tests(tests, operations).map_err(|error| ProgramError { line: 1, ..error })?;
+    let (tests, tests_description) =
+        describe_tests(tests, operations).map_err(|error| ProgramError { line: 1, ..error })?;
     let Description {
         help, processes, settings, switches, kinds, timers, states, has_start, routine, anysystem, ..
-    } = own;
+    } = program_description;
     let both = Description {
         help,
         processes,
@@ -74,7 +75,7 @@ pub(crate) fn describe_with_tests(
         has_start,
         routine,
         anysystem,
-        ..theirs
+        ..tests_description
     };
     Ok((program, tests, both))
 }

@@ -129,8 +129,8 @@ fn on_message(cx: StepContext<'_, Queue>, broker: &mut Broker, from: NodeId, mes
         Message::Copy { queue, items } if is_from_store => completion::on_fetched(cx, broker, queue, items, out),
         Message::Copy { queue, items } => replication::on_copy(cx, broker, from, queue, items, out),
         Message::Offer { queue, ids } => replication::on_offer(cx, broker, from, queue, ids, out),
-        Message::Stored { queue, has, .. } if is_from_store => {
-            completion::on_stored_remote(cx, broker, queue, has, out)
+        Message::Stored { queue, has: stored, .. } if is_from_store => {
+            completion::on_stored_remote(cx, broker, queue, stored, out)
         }
         Message::Stored { .. } => replication::on_stored(cx, broker, from, message, out),
         Message::Mark { queue, id, delivery } => replication::on_delivery_mark(broker, queue, *id, *delivery),

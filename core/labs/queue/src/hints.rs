@@ -68,7 +68,9 @@ impl Hints {
             Message::Copy { items, .. } if items.iter().any(|item| item.phase == MessagePhase::Live) => {
                 MessageHint::new(Hue::Blue).saying(&["copy"])
             }
-            Message::Stored { has, .. } if has.iter().any(|(_, stage)| stage.phase == MessagePhase::Live) => {
+            Message::Stored { has: stored, .. }
+                if stored.iter().any(|(_, stage)| stage.phase == MessagePhase::Live) =>
+            {
                 let answers_offer = matches!(cx.trigger(), Some((_, Message::Offer { .. })));
                 if answers_offer { minor.hidden_as(UPDATES) } else { minor.saying(&["stored"]) }
             }

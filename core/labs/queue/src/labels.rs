@@ -117,14 +117,17 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             data.text("queue", queue).list("messages", ids.iter().map(|id| quote(&id_text(ctx, *id))));
             format!("have {}?", format_ids(ctx, &ids))
         }
-        Message::Stored { queue, has, lacks, safe, .. } => {
+        Message::Stored { queue, has: stored, lacks: missing, safe, .. } => {
             let names = |ids: &[Id]| list(ids.iter().map(|id| quote(&id_text(ctx, *id))));
-            let ids: Vec<Id> = has.iter().map(|(id, _)| *id).collect();
-            data.text("queue", queue).raw("stored", &names(&ids)).raw("lacks", &names(lacks)).raw("safe", &names(safe));
-            match (ids.len(), lacks.len()) {
-                (0, _) => format!("lacks {}", format_ids(ctx, lacks)),
+            let ids: Vec<Id> = stored.iter().map(|(id, _)| *id).collect();
+            data.text("queue", queue)
+                .raw("stored", &names(&ids))
+                .raw("lacks", &names(missing))
+                .raw("safe", &names(safe));
+            match (ids.len(), missing.len()) {
+                (0, _) => format!("lacks {}", format_ids(ctx, missing)),
                 (_, 0) => format!("stored {}", format_ids(ctx, &ids)),
-                (has, lacks) => format!("has {has}, lacks {lacks}"),
+                (stored, missing) => format!("has {stored}, lacks {missing}"),
             }
         }
         Message::Mark { queue, id, delivery } => {

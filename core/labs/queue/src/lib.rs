@@ -27,7 +27,7 @@
 //! until its peers confirm that it has caught up. Both sides of a partition keep serving, so duplicates are possible
 //! but nothing is lost. A side with fewer than `min_replicas` brokers (by default R) cannot answer a producer.
 //!
-//! **Membership.** A table has one seat per broker, which only that broker changes ([`members`]). A joining broker
+//! **Membership.** A table has one entry per broker, which only that broker changes ([`members`]). A joining broker
 //! receives its copies before it becomes a member; a leaving one serves until it has handed everything over. A broker
 //! deletes a copy only if it is not a replica of the queue and the owner, using the same table, confirms that all R
 //! replicas have the message on disk. This is safe: in the newest table under which a copy was deleted, all R replicas

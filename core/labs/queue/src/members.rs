@@ -1,7 +1,7 @@
-//! Ring membership: a table with one seat per broker, which only that broker changes.
+//! Ring membership: a table with one entry per broker, which only that broker changes.
 //!
-//! There is no coordinator. A broker that joins or leaves increments its seat's version. Heartbeats carry the table,
-//! and the receiver keeps the newer version of each seat, so all tables converge.
+//! There is no coordinator. A broker that joins or leaves increments its entry's version. Heartbeats carry the table,
+//! and the receiver keeps the newer version of each entry, so all tables converge.
 
 use super::Ctx;
 use super::ring::Ring;
@@ -67,7 +67,7 @@ impl MembershipTable {
         self.0.iter().enumerate().filter(move |(_, entry)| predicate(entry.standing)).map(|(i, _)| i as NodeId)
     }
 
-    /// The table after a broker has changed its own seat.
+    /// The table after a broker has changed its own entry.
     pub fn with_status(&self, broker: NodeId, status: MemberStatus) -> MembershipTable {
         let mut entries = self.0.to_vec();
         let entry = &mut entries[usize::from(broker)];
@@ -75,12 +75,12 @@ impl MembershipTable {
         MembershipTable(entries.into())
     }
 
-    /// Combines two tables, keeping the newer version of each seat.
+    /// Combines two tables, keeping the newer version of each entry.
     pub fn merged(&self, other: &MembershipTable) -> MembershipTable {
         MembershipTable(self.0.iter().zip(other.0.iter()).map(|(a, b)| *a.max(b)).collect())
     }
 
-    /// All seats in the order of brokers.
+    /// All entries in the order of brokers.
     pub fn entries(&self) -> &[MemberEntry] {
         &self.0
     }

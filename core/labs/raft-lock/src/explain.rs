@@ -17,7 +17,7 @@ pub(super) fn explain_event(past: &PastSearch<'_, RaftLock>) -> Option<Explanati
         Some(Note::Voted(voted)) => explain_refused_vote(past, me, voted),
         Some(Note::Appended(appended)) => {
             let cause = match appended.result {
-                AppendResult::StaleTerm { mine } => message_announcing_term(past, me, mine),
+                AppendResult::StaleTerm { current } => message_announcing_term(past, me, current),
                 AppendResult::Rejected { .. } => last_append_message(past, me),
                 _ => return None,
             };
@@ -204,7 +204,7 @@ fn explain_refused_vote(past: &PastSearch<'_, RaftLock>, me: NodeId, voted: &Vot
         VoteReason::AlreadyVoted(other) => past.last_sent(&|envelope, body| {
             (envelope.from, envelope.to) == (me, other) && matches!(body, Message::Vote { granted: true, .. })
         }),
-        VoteReason::StaleTerm { mine, .. } => message_announcing_term(past, me, mine),
+        VoteReason::StaleTerm { current, .. } => message_announcing_term(past, me, current),
         VoteReason::LogOutdated { .. } => last_append_message(past, me),
         VoteReason::HasLeader(leader) => {
             past.last_received(&|envelope, _| (envelope.from, envelope.to) == (leader, me))
@@ -292,13 +292,14 @@ fn explain_lock_effect(
     let request = last_acquire_request(past, me, Some(&effect.resource));
     let state = |other| latest_effect(past, until, &|e| e.client == other && e.resource == effect.resource);
     let clients = (ctx.setup.servers.count() as NodeId..ctx.processes() as NodeId).filter(|&other| other != me);
-    let rivals = clients.filter_map(state).filter(|EffectRecord { effect: e, .. }| {
+    let competitors = clients.filter_map(state).filter(|EffectRecord { effect: e, .. }| {
         matches!(e.kind, LockEffectKind::Granted | LockEffectKind::Queued) && !e.mode.is_compatible_with(effect.mode)
     });
-    let rival = rivals
-        .min_by_key(|rival| (rival.effect.kind != LockEffectKind::Granted, rival.applied.index))
-        .map(|rival| rival.effect);
-    let rival_request = rival.and_then(|rival| last_acquire_request(past, rival.client, Some(&rival.resource)));
+    let competitor = competitors
+        .min_by_key(|competitor| (competitor.effect.kind != LockEffectKind::Granted, competitor.applied.index))
+        .map(|competitor| competitor.effect);
+    let competing_request =
+        competitor.and_then(|competitor| last_acquire_request(past, competitor.client, Some(&competitor.resource)));
     match (effect.kind, applied.cycles.first()) {
         (LockEffectKind::Expired, _) => {
             let sentence = format!(
@@ -328,23 +329,29 @@ fn explain_lock_effect(
             };
             past.explanation(
                 format!("{client_name} is aborted because {reason}."),
-                &[last_acquire_request(past, me, None), rival_request],
+                &[last_acquire_request(past, me, None), competing_request],
             )
         }
         _ => {
-            let Some(rival) = rival.filter(|_| effect.kind == LockEffectKind::Queued) else {
+            let Some(competitor) = competitor.filter(|_| effect.kind == LockEffectKind::Queued) else {
                 let sentence = format!("{client_name} waits because its request conflicts with another client's.");
                 return past.explanation(sentence, &[last_acquire_request(past, me, None)]);
             };
-            let relation =
-                if rival.kind == LockEffectKind::Granted { "holds it" } else { "is ahead in the queue and wants it" };
-            let is_rival_grant = |body: &Message| matches!(body, Message::Answer { answer: ClientReply::Outcome(Outcome::Granted(token)), .. } if *token == rival.token);
+            let relation = if competitor.kind == LockEffectKind::Granted {
+                "holds it"
+            } else {
+                "is ahead in the queue and wants it"
+            };
+            let is_competing_grant = |body: &Message| matches!(body, Message::Answer { answer: ClientReply::Outcome(Outcome::Granted(token)), .. } if *token == competitor.token);
             let sentence = format!(
                 "{client_name} waits for {lock_name} because {} {relation} in {} mode.",
-                ctx.name(rival.client),
-                rival.mode.name()
+                ctx.name(competitor.client),
+                competitor.mode.name()
             );
-            past.explanation(sentence, &[request, rival_request, past.last_sent(&|_, body| is_rival_grant(body))])
+            past.explanation(
+                sentence,
+                &[request, competing_request, past.last_sent(&|_, body| is_competing_grant(body))],
+            )
         }
     }
 }

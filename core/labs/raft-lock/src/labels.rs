@@ -252,9 +252,9 @@ fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) 
                 }
             }
         }
-        Message::Answer { session, serial, told, answer } => {
+        Message::Answer { session, serial, told: session_status, answer } => {
             data.int("session", *session).int("serial", *serial);
-            told.iter().for_each(|told| write_session_status(told, data));
+            session_status.iter().for_each(|session_status| write_session_status(session_status, data));
             match answer {
                 ClientReply::Outcome(outcome) => {
                     data.text("result", outcome_name(*outcome));

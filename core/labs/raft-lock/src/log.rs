@@ -100,10 +100,10 @@ impl Log {
         let len = self.entries.len().min(other.entries.len());
         let mut prefix_len = 0;
         while prefix_len < len {
-            let (mine, theirs) =
+            let (own_entries, other_entries) =
                 (self.entries.slice_in_block(prefix_len, len), other.entries.slice_in_block(prefix_len, len));
-            let pairs = mine.iter().zip(theirs);
-            let count = mine.len().min(theirs.len()).min(len - prefix_len);
+            let pairs = own_entries.iter().zip(other_entries);
+            let count = own_entries.len().min(other_entries.len()).min(len - prefix_len);
             let equal = |(a, b): &(&Entry, &Entry)| a.term == b.term && Rc::ptr_eq(&a.command, &b.command);
             let equal_count = pairs.take(count).take_while(equal).count();
             prefix_len += equal_count;

@@ -103,16 +103,16 @@ pub struct VoteNote {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum VoteReason {
     Granted,
-    StaleTerm { mine: Term, asked: Term },
+    StaleTerm { current: Term, proposed: Term },
     AlreadyVoted(NodeId),
-    LogOutdated { mine: LogEnd, asked: LogEnd },
+    LogOutdated { current: LogEnd, proposed: LogEnd },
     HasLeader(NodeId),
     NotVoter,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum AppendResult {
-    StaleTerm { mine: Term },
+    StaleTerm { current: Term },
     Rejected { prev_index: Index, prev_term: Term, conflict: Conflict },
     Accepted { new: u32, dropped: u32, commit: Index },
     Snapshot { index: Index, needed: bool },

@@ -89,8 +89,8 @@ pub(super) fn band(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -
                 tone: 1,
             });
         }
-        let about = InlineString::list(client.held.keys().map(|name| &**name));
-        return (!about.is_empty()).then_some(Band { word: "holds", about, number: None, tone: 2 });
+        let subject = InlineString::list(client.held.keys().map(|name| &**name));
+        return (!subject.is_empty()).then_some(Band { word: "holds", about: subject, number: None, tone: 2 });
     }
     let server = as_server(process)?;
     let config = server.config(ctx);

@@ -124,8 +124,8 @@ fn vote_reason(ctx: &Ctx, name: &str, voted: &VoteNote) -> (String, &'static str
             };
             (format!("{reason}, so {candidate} would get its vote. A PreVote changes no term or vote."), "thesis 9.6")
         }
-        VoteReason::StaleTerm { mine, asked } if voted.pre => (
-            format!("{candidate} sends a PreVote for term {asked}, but {name} is already in term {mine}."),
+        VoteReason::StaleTerm { current, proposed } if voted.pre => (
+            format!("{candidate} sends a PreVote for term {proposed}, but {name} is already in term {current}."),
             "thesis 9.6",
         ),
         VoteReason::Granted if ctx.setup.broken.no_election_restriction => (
@@ -140,9 +140,10 @@ fn vote_reason(ctx: &Ctx, name: &str, voted: &VoteNote) -> (String, &'static str
             ),
             "§5.2, §5.4.1",
         ),
-        VoteReason::StaleTerm { mine, asked } => {
-            (format!("{candidate} requests a vote for term {asked}, but {name} is already in term {mine}."), "§5.1")
-        }
+        VoteReason::StaleTerm { current, proposed } => (
+            format!("{candidate} requests a vote for term {proposed}, but {name} is already in term {current}."),
+            "§5.1",
+        ),
         VoteReason::NotVoter => (
             format!(
                 "Broken on purpose: {name} ignores the request, because its own log does not yet say that it is a voter."
@@ -152,10 +153,10 @@ fn vote_reason(ctx: &Ctx, name: &str, voted: &VoteNote) -> (String, &'static str
         VoteReason::AlreadyVoted(other) => {
             (format!("{name} has already voted for {} in this term and cannot vote twice.", ctx.name(other)), "§5.2")
         }
-        VoteReason::LogOutdated { mine, asked } => (
+        VoteReason::LogOutdated { current, proposed } => (
             format!(
                 "{candidate}'s log ends at index {} (term {}), but {name}'s ends at index {} (term {}). A candidate that lacks {name}'s entries might be missing committed ones.",
-                asked.index, asked.term, mine.index, mine.term
+                proposed.index, proposed.term, current.index, current.term
             ),
             "§5.4.1",
         ),
@@ -177,8 +178,8 @@ fn vote_reason(ctx: &Ctx, name: &str, voted: &VoteNote) -> (String, &'static str
 
 fn append_reason(ctx: &Ctx, name: &str, result: &AppendResult) -> (String, &'static str) {
     match *result {
-        AppendResult::StaleTerm { mine } => {
-            (format!("Rejected: the sender's term is older than {name}'s term {mine}."), "§5.1")
+        AppendResult::StaleTerm { current } => {
+            (format!("Rejected: the sender's term is older than {name}'s term {current}."), "§5.1")
         }
         AppendResult::Rejected { prev_index, prev_term, conflict } => match conflict.term {
             None => (
@@ -313,18 +314,22 @@ fn apply_reason(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> CitedReason {
         };
     }
     for effect in applied.effects.iter() {
-        let (client_name, what) = (ctx.name(effect.client), quoted(&shorten(&effect.resource)));
+        let (client_name, resource_name) = (ctx.name(effect.client), quoted(&shorten(&effect.resource)));
         text += &match effect.kind {
             LockEffectKind::Granted => {
-                format!("{client_name} gets {what} in {} mode with token {}. ", effect.mode.name(), effect.token)
+                format!(
+                    "{client_name} gets {resource_name} in {} mode with token {}. ",
+                    effect.mode.name(),
+                    effect.token
+                )
             }
             LockEffectKind::Queued => format!(
-                "{client_name} must wait for {what}: its {} request conflicts with a holder or an earlier waiter. ",
+                "{client_name} must wait for {resource_name}: its {} request conflicts with a holder or an earlier waiter. ",
                 effect.mode.name()
             ),
-            LockEffectKind::Released => format!("{client_name} releases {what}. "),
-            LockEffectKind::Aborted => format!("{client_name} is aborted and loses {what}. "),
-            LockEffectKind::Expired => format!("{client_name}'s session has ended, so it loses {what}. "),
+            LockEffectKind::Released => format!("{client_name} releases {resource_name}. "),
+            LockEffectKind::Aborted => format!("{client_name} is aborted and loses {resource_name}. "),
+            LockEffectKind::Expired => format!("{client_name}'s session has ended, so it loses {resource_name}. "),
         };
     }
     match applied.reply {
@@ -334,13 +339,13 @@ fn apply_reason(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> CitedReason {
         _ => {}
     }
     if text.is_empty() {
-        let what = command_text(ctx, &applied.entry.command);
+        let command = command_text(ctx, &applied.entry.command);
         text = match *applied.entry.command {
             Command::Noop => {
                 "A majority stores this no-op of the leader's own term, so it is committed, with all entries before it."
                     .into()
             }
-            _ => format!("{name} applies: {what}. "),
+            _ => format!("{name} applies: {command}. "),
         };
     }
     Some((text.trim_end().into(), if applied.cycles.is_empty() { "§5.3, §8" } else { "wait-for graph" }))

@@ -56,11 +56,15 @@ fn describe_message_mismatch(
     (node, actual): NodeValue<'_, (NodeId, u32)>,
 ) -> String {
     let (ctx, name) = (cx.ctx, |&(origin, seq): &(NodeId, u32)| labels::multicast_name(cx.ctx, origin, seq));
-    let (here, there) = (ctx.name(node), ctx.name(first));
+    let (node_name, first_name) = (ctx.name(node), ctx.name(first));
     match k {
-        0 => format!("{here} delivered {} first, but {there} delivered {} first.", name(actual), name(expected)),
+        0 => format!(
+            "{node_name} delivered {} first, but {first_name} delivered {} first.",
+            name(actual),
+            name(expected)
+        ),
         _ => format!(
-            "{here} delivered {} in position {}, but {there} delivered {}.",
+            "{node_name} delivered {} in position {}, but {first_name} delivered {}.",
             name(actual),
             k + 1,
             name(expected)
@@ -76,12 +80,12 @@ fn delivered_balance(cx: &CheckContext<'_, TotalOrder>, record: &Record) -> Opti
 fn describe_balance_mismatch(
     cx: &CheckContext<'_, TotalOrder>,
     k: usize,
-    (first, theirs): NodeValue<'_, i64>,
-    (node, mine): NodeValue<'_, i64>,
+    (first, first_value): NodeValue<'_, i64>,
+    (node, own_value): NodeValue<'_, i64>,
 ) -> String {
-    let (here, there) = (cx.ctx.name(node), cx.ctx.name(first));
-    let (mine, theirs) = (account::format_cents(*mine), account::format_cents(*theirs));
-    format!("After delivery {}, the balance is {mine} at {here} but {theirs} at {there}.", k + 1)
+    let (node_name, first_name) = (cx.ctx.name(node), cx.ctx.name(first));
+    let (own_value, first_value) = (account::format_cents(*own_value), account::format_cents(*first_value));
+    format!("After delivery {}, the balance is {own_value} at {node_name} but {first_value} at {first_name}.", k + 1)
 }
 
 /// Once the run has settled, every process has delivered every message and all queues are empty.

@@ -80,14 +80,15 @@ pub(super) fn describe_note(
         }
         Note::Multicast { before, after, message } => {
             // A `send` record gets these fields from its message. In a group of one, there is no message.
-            let alone = kind == RecordKind::Local;
-            if alone {
+            let is_only_member = kind == RecordKind::Local;
+            if is_only_member {
                 add_multicast_fields(ctx, message, data);
             }
             (
                 before,
                 after,
-                alone.then(|| format!("{} (no other processes)", multicast_name(ctx, message.origin, message.seq))),
+                is_only_member
+                    .then(|| format!("{} (no other processes)", multicast_name(ctx, message.origin, message.seq))),
             )
         }
         Note::Receive { before, after, head } => {

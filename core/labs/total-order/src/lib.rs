@@ -338,13 +338,13 @@ impl TotalOrder {
         if ready.is_empty() {
             return;
         }
-        let heard = view.latest_timestamps(ctx);
+        let latest = view.latest_timestamps(ctx);
         let mut balance = view.durable.balance;
         for (i, (key, message)) in ready.into_iter().enumerate() {
             balance = account::apply_change(balance, message.change);
             let position = view.durable.delivered_count + i as u32 + 1;
-            let heard = Arc::clone(&heard);
-            let note = Note::Deliver { clock, position, balance, message, heard };
+            let latest = Arc::clone(&latest);
+            let note = Note::Deliver { clock, position, balance, message, heard: latest };
             out.deliver(note, Some(Write::Deliver(key, balance)));
         }
     }
@@ -524,7 +524,7 @@ impl Durable {
     }
 
     fn record_timestamp(&mut self, from: NodeId, timestamp: u32) {
-        let heard = &mut self.latest_timestamps[usize::from(from)];
-        *heard = (*heard).max(timestamp);
+        let latest = &mut self.latest_timestamps[usize::from(from)];
+        *latest = (*latest).max(timestamp);
     }
 }

@@ -67,10 +67,10 @@ pub(super) fn views(prefix: &TracePrefix<'_, TotalOrder>, processes: &[ProcessVi
         Note::Multicast { message, .. } => Some(message.id()),
         _ => None,
     }));
-    let says = "Each process's order must be a prefix of the longest one.";
+    let caption = "Each process's order must be a prefix of the longest one.";
     let mut panels = vec![
         queues_panel(ctx, processes, &log, &hues),
-        log.panel(prefix, processes, &hues, says, "This breaks total order."),
+        log.panel(prefix, processes, &hues, caption, "This breaks total order."),
         accounts_panel(ctx, processes),
     ];
     panels.extend(ctx.setup.sequencer.then(|| message_counts_panel(processes)));
@@ -110,11 +110,15 @@ fn queues_panel(
         if ctx.setup.sequencer {
             cells.push(sequencer::describe_blocker(ctx, durable).map_or_else(dash, |blocker| vec![awaited(blocker)]));
         } else if let Some(BlockedHead { awaited: missing, .. }) = queue_head(ctx, me, durable) {
-            let heard = (0..ctx.processes() as NodeId).filter(|other| *other != me && !missing.contains(other));
-            let heard: Vec<&str> = heard.map(|other| ctx.name(other)).collect();
+            let heard_from = (0..ctx.processes() as NodeId).filter(|other| *other != me && !missing.contains(other));
+            let heard_from: Vec<&str> = heard_from.map(|other| ctx.name(other)).collect();
             // These switches deliver without hearing from anyone.
             let is_checked = !ctx.setup.no_acks && !ctx.setup.deliver_on_receive;
-            cells.push(if heard.is_empty() || !is_checked { dash() } else { vec![Chip::text(heard.join(", "))] });
+            cells.push(if heard_from.is_empty() || !is_checked {
+                dash()
+            } else {
+                vec![Chip::text(heard_from.join(", "))]
+            });
             let title = |&other: &NodeId| process_title(ctx, other.into(), &processes[usize::from(other)]);
             cells.push(if missing.is_empty() { dash() } else { missing.iter().map(title).map(awaited).collect() });
         } else {
@@ -122,7 +126,7 @@ fn queues_panel(
         }
         ChipRow::new(cells)
     };
-    let (says, columns, rule): (_, &[&str], _) = if ctx.setup.sequencer {
+    let (caption, columns, rule): (_, &[&str], _) = if ctx.setup.sequencer {
         (
             "Messages received but not yet delivered, with their sequence numbers.",
             &["Process", "Queue", "Waits for"],
@@ -137,7 +141,7 @@ fn queues_panel(
     };
     let is_idle = processes.iter().all(|process| process.durable.queue.is_empty());
     let conclusion = if is_idle { log.describe_empty_queues() } else { rule.into() };
-    Panel::chips("Hold-back queues", says, columns, (0..ctx.processes() as NodeId).map(row).collect(), conclusion)
+    Panel::chips("Hold-back queues", caption, columns, (0..ctx.processes() as NodeId).map(row).collect(), conclusion)
 }
 
 fn queue_cell(ctx: &Context<TotalOrder>, me: NodeId, durable: &Durable, hues: &ItemHues) -> Vec<Chip> {

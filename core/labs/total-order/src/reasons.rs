@@ -65,8 +65,8 @@ pub(super) fn rule_for_event(
         Note::Receive { before, after, head } => {
             (receive_reason(ctx, me, *before, *after, head.as_deref()), ORDERING_SOURCE)
         }
-        Note::Deliver { clock: _, position, message, heard, .. } => {
-            (delivery_reason(ctx, node, *position, message, heard), ORDERING_SOURCE)
+        Note::Deliver { clock: _, position, message, heard: timestamps, .. } => {
+            (delivery_reason(ctx, node, *position, message, timestamps), ORDERING_SOURCE)
         }
     })
 }
@@ -134,7 +134,7 @@ fn delivery_reason(
     node: NodeId,
     position: u32,
     message: &Multicast,
-    heard: &[u32],
+    timestamps: &[u32],
 ) -> String {
     let me = ctx.name(node);
     let name = multicast_name(ctx, message.origin, message.seq);
@@ -145,11 +145,12 @@ fn delivery_reason(
         return format!("Broken on purpose: {me} delivers {name} without waiting to hear from the other processes.");
     }
     let others = (0..ctx.processes() as NodeId).filter(|&q| q != node && q != message.origin);
-    let heard: Vec<String> = others.map(|q| format!("{} from {}", heard[usize::from(q)], ctx.name(q))).collect();
+    let timestamps: Vec<String> =
+        others.map(|q| format!("{} from {}", timestamps[usize::from(q)], ctx.name(q))).collect();
     let key = format!("({}, {})", message.timestamp, ctx.name(message.origin));
-    let basis = match heard.is_empty() {
+    let basis = match timestamps.is_empty() {
         true => "There is no other process to wait for".to_string(),
-        false => format!("Every other process has sent an equal or later timestamp ({})", heard.join(", ")),
+        false => format!("Every other process has sent an equal or later timestamp ({})", timestamps.join(", ")),
     };
     let safety_text = if ctx.setup.raw_links {
         "Broken on purpose: these links can reorder messages, so an earlier one may still be in transit."

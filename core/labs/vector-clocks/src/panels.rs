@@ -9,15 +9,15 @@ use lightcone_trace::frame::{Cell, Highlight, Panel};
 pub(super) fn panels(ctx: &Context<VectorClocks>, processes: &[ProcessView<'_, VectorClocks>]) -> Vec<Panel> {
     let row = |(me, name): (usize, &String)| {
         let cell = |k: usize| {
-            let (mine, theirs) = (processes[me].durable[k], processes[k].durable[k]);
-            let highlight = match mine.cmp(&theirs) {
+            let (known, actual) = (processes[me].durable[k], processes[k].durable[k]);
+            let highlight = match known.cmp(&actual) {
                 _ if me == k => Highlight::Own,
                 std::cmp::Ordering::Less => Highlight::Behind,
                 std::cmp::Ordering::Equal => Highlight::Plain,
                 std::cmp::Ordering::Greater => Highlight::Ahead,
             };
             let question = (highlight == Highlight::Behind).then_some(Topic::Waiting.about(me as NodeId, k));
-            Cell::marked(mine.to_string(), highlight).with_question(question)
+            Cell::marked(known.to_string(), highlight).with_question(question)
         };
         (name.clone(), (0..ctx.processes()).map(cell).collect())
     };

@@ -153,9 +153,9 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
     }
     match input {
         Input::Request { id, request } => on_request(ctx, client, id, request, out),
-        Input::Message { message: Message::ToClient { conn, says }, .. } => {
+        Input::Message { message: Message::ToClient { conn, says: body }, .. } => {
             if *conn == client.conn {
-                on_server_message(ctx, client, says, out);
+                on_server_message(ctx, client, body, out);
             }
         }
         Input::Message { message: Message::Accessed { token, n, verdict }, .. } => {
@@ -304,8 +304,8 @@ fn send_next_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 /// Sends or resends the pending request on the current connection.
 fn send_request(ctx: &Ctx, client: &Client, out: &mut Effects) {
     let Some(PendingRequest { op, .. }) = &client.pending else { return };
-    let says = ToServer::Request { cxid: client.cxid, seen: client.pushes_handled, op: op.clone() };
-    let message = Message::ToServer { conn: client.conn, says };
+    let body = ToServer::Request { cxid: client.cxid, seen: client.pushes_handled, op: op.clone() };
+    let message = Message::ToServer { conn: client.conn, says: body };
     out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
     out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
 }

@@ -174,13 +174,13 @@ fn request_message(past: &PastSearch<'_, ZkLock>, origin: Option<Origin>) -> Opt
 
 /// Names the nearest conflicting node ahead of a client's; `None` if there is none.
 fn explain_wait(past: &PastSearch<'_, ZkLock>, client: NodeId, node: &Path, nodes: &[&Path]) -> Option<Explanation> {
-    let (mine, lock) = (parse_queue_position(node_name(node))?, parent(node)?);
+    let (own_position, lock) = (parse_queue_position(node_name(node))?, parent(node)?);
     let queue = nodes
         .iter()
         .filter(|other| parent(other) == Some(lock))
         .filter_map(|other| Some((*other, parse_queue_position(node_name(other))?)));
-    let ahead = queue.filter(|(_, other)| other.seq < mine.seq && !(other.shared && mine.shared));
-    let (other, theirs) = ahead.max_by_key(|(_, other)| other.seq)?;
+    let ahead = queue.filter(|(_, other)| other.seq < own_position.seq && !(other.shared && own_position.shared));
+    let (other, other_position) = ahead.max_by_key(|(_, other)| other.seq)?;
     let origin = create_origin(past, other);
     let owner = origin.map_or("another client", |origin| past.ctx.name(origin.client));
     let (client_name, lock) = (past.ctx.name(client), quote_name(lock));
@@ -196,7 +196,7 @@ fn explain_wait(past: &PastSearch<'_, ZkLock>, client: NodeId, node: &Path, node
     };
     let sentence = format!(
         "{client_name} waits for {lock} because {owner}'s node #{} is ahead of its node #{}{remark}.",
-        theirs.seq, mine.seq
+        other_position.seq, own_position.seq
     );
     let explanation = past.explanation(sentence, &[request_message(past, create_origin(past, node)), created]);
     // The sentence is true from the later of these two events.

@@ -100,7 +100,7 @@ impl Hints {
                 session(cx.record.node, MessageHint::new(Hue::Black).saying(&["connect"]))
             }
             Message::ToServer { says: ToServer::Ping { .. }, .. } => minor.hidden_as(UPKEEP),
-            Message::ToClient { says, .. } => match says {
+            Message::ToClient { says: body, .. } => match body {
                 ToClient::Pong { .. } => minor.hidden_as(UPKEEP),
                 ToClient::Push { what: Push::Answer { result, .. }, .. } => answer_hint(result),
                 ToClient::Push { .. } => MessageHint::new(Hue::Magenta).saying(&["watch fires", "fires"]),

@@ -43,23 +43,23 @@ pub(super) fn message_kind(message: &Message) -> &'static str {
 /// Label and `data` of a message.
 pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
     match message {
-        Message::Notification { round, vote, stands } => {
+        Message::Notification { round, vote, stands: sender_state } => {
             data.int("round", *round).raw("vote", &vote_json(ctx, *vote));
-            data.text("standing", server_state_name(*stands));
-            match stands {
+            data.text("standing", server_state_name(*sender_state));
+            match sender_state {
                 ServerState::Looking => format!("vote {}", vote_text(ctx, *vote)),
                 ServerState::Following => format!("follows {}", ctx.name(vote.leader)),
                 ServerState::Leading => "leads".into(),
             }
         }
         Message::Zab(zab) => self::describe_zab(ctx, zab, data),
-        Message::ToServer { conn, says } => {
+        Message::ToServer { conn, says: body } => {
             data.int("connection", *conn);
-            describe_to_server(says, data)
+            describe_to_server(body, data)
         }
-        Message::ToClient { conn, says } => {
+        Message::ToClient { conn, says: body } => {
             data.int("connection", *conn);
-            describe_to_client(says, data)
+            describe_to_client(body, data)
         }
         Message::Access(FileRequest { token, seq: n, op: file_op }) => {
             data.raw("token", &zxid_json(*token)).int("n", *n).text("deed", file_op.name());
@@ -333,9 +333,9 @@ fn describe_to_client(body: &ToClient, data: &mut JsonObject) -> String {
         ToClient::SessionClosed => "session closed".into(),
         ToClient::Closed => "connection closed".into(),
         ToClient::Pong { .. } => "pong".into(),
-        ToClient::Push { seq, zxid, what } => {
+        ToClient::Push { seq, zxid, what: push } => {
             data.int("seq", *seq).raw("zxid", &zxid_json(*zxid));
-            match what {
+            match push {
                 Push::Event { watch, happened, .. } => {
                     data.text("event", happened.name()).text("path", &watch.path);
                     format!("{} {}", happened.name(), short_name(tree::node_name(&watch.path)))

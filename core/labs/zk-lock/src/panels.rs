@@ -203,8 +203,8 @@ pub(super) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Vec<(N
                         None => BadgeStatus::Open,
                     };
                     let name = ctx.name(other).to_string();
-                    let says = format!("{name} votes for {} too", ctx.name(server.vote.leader));
-                    Badge { sign, name, says }
+                    let tooltip = format!("{name} votes for {} too", ctx.name(server.vote.leader));
+                    Badge { sign, name, says: tooltip }
                 })
                 .collect(),
             // Show no badges while all proposals are committed.
@@ -219,8 +219,8 @@ pub(super) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Vec<(N
                         None => BadgeStatus::Open,
                     };
                     let name = ctx.name(other).to_string();
-                    let says = format!("{name} has {} on disk", server.log.last_zxid());
-                    Badge { sign, name, says }
+                    let tooltip = format!("{name} has {} on disk", server.log.last_zxid());
+                    Badge { sign, name, says: tooltip }
                 })
                 .collect(),
         };

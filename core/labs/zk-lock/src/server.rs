@@ -98,11 +98,11 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, 
     server.last_step_us = cx.now_us;
     match input {
         Input::Message { from, message } => match message {
-            Message::Notification { round, vote, stands } => {
-                election::on_notification(cx, server, from, *round, *vote, *stands, out);
+            Message::Notification { round, vote, stands: sender_state } => {
+                election::on_notification(cx, server, from, *round, *vote, *sender_state, out);
             }
             Message::Zab(zab) => on_zab(cx, server, from, zab, out),
-            Message::ToServer { conn, says } => clients::on_client_message(cx, server, from, *conn, says, out),
+            Message::ToServer { conn, says: body } => clients::on_client_message(cx, server, from, *conn, body, out),
             Message::ToClient { .. } | Message::Access(_) | Message::Accessed { .. } => {
                 unreachable!("these messages are never sent to a server")
             }

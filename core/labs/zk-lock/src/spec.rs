@@ -126,8 +126,8 @@ static SET_ARGS: [Param; 3] = [NODE_PATH, DATA, VERSION];
 static READ_NODE_ARGS: [Param; 2] = [NODE_PATH, WATCH];
 static DELETE_ARGS: [Param; 2] = [NODE_PATH, VERSION];
 
-const fn client_operation(name: &'static str, args: &'static [Param], says: &'static str) -> Operation {
-    Operation { name, at: &["client"], args, says }
+const fn client_operation(name: &'static str, args: &'static [Param], description: &'static str) -> Operation {
+    Operation { name, at: &["client"], args, says: description }
 }
 
 static OPERATIONS: [Operation; 15] = [

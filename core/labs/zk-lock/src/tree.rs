@@ -469,8 +469,8 @@ mod tests {
         let prepare = |tree: &Tree, op: Op| tree.prepare(1, &op, false);
         assert_eq!(create(&tree, "/a/b", CreateFlags::default()), TreeChange::Failed(OpError::NoNode));
         for (counter, path) in [(1, "/a"), (2, "/a/b")] {
-            let made = create(&tree, path, CreateFlags::default());
-            tree.apply(Zxid { epoch: 1, counter }, &made, 0);
+            let created = create(&tree, path, CreateFlags::default());
+            tree.apply(Zxid { epoch: 1, counter }, &created, 0);
         }
         assert_eq!(create(&tree, "/a", CreateFlags::default()), TreeChange::Failed(OpError::NodeExists));
         let delete = |path: &str, version| Op::Delete { path: path.into(), version };

@@ -2,8 +2,8 @@
 
 use super::tokens::{Token, tokenize};
 use super::vocabulary::{
-    ANSWER_STEMS, ASKING_VERBS, ELECTION_STEMS, EVERYBODY, FAILURES, FILLERS, MESSAGE_ID_KEYS, OTHER_NOUNS, QUANTITIES,
-    RECEIVE_STEMS, RECEIVE_VERBS, REPLIES, REPLY_STEMS, SEND_STEMS, is_process_noun,
+    ANSWER_STEMS, ASKING_VERBS, BROADCAST_TARGETS, ELECTION_STEMS, FAILURES, FILLERS, MESSAGE_ID_KEYS, OTHER_NOUNS,
+    QUANTITIES, RECEIVE_STEMS, RECEIVE_VERBS, REPLIES, REPLY_STEMS, SEND_STEMS, is_process_noun,
 };
 use std::collections::BTreeMap;
 
@@ -70,7 +70,7 @@ impl HostNames {
             }
         }
         // "a" is an article unless the name is written like it, and "2 peers" is a count.
-        let is_count = first.is_number && tokens.get(1).is_some_and(|next| EVERYBODY.contains(next.text));
+        let is_count = first.is_number && tokens.get(1).is_some_and(|next| BROADCAST_TARGETS.contains(next.text));
         let is_other_number =
             is_process_noun(first.text) && tokens.get(1).is_some_and(|next| next.is_number && next.is_attached());
         if let Some(host) =
@@ -126,7 +126,7 @@ impl Sentence<'_> {
             (Some(left), Some(right)) if left != self.host && right == self.host => {
                 Some((!rightwards, Some(left), verb))
             }
-            (_, None) if rightwards && EVERYBODY.contains(self.tokens[at].text) => Some((true, None, verb)),
+            (_, None) if rightwards && BROADCAST_TARGETS.contains(self.tokens[at].text) => Some((true, None, verb)),
             _ => None,
         }
     }

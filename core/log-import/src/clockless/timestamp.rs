@@ -21,13 +21,13 @@ impl TimestampFinder {
     pub(crate) fn new(sample: &[&str]) -> TimestampFinder {
         let numbers: Vec<&str> = sample.iter().filter_map(|line| Some(&line[leading_number(line)?])).collect();
         let distinct = numbers.iter().collect::<BTreeSet<_>>().len();
-        let falls = numbers.windows(2).filter(|pair| parse_time(pair[1]) < parse_time(pair[0])).count();
+        let decreases = numbers.windows(2).filter(|pair| parse_time(pair[1]) < parse_time(pair[0])).count();
         let is_formatted = |number: &&str| {
             !number.bytes().all(|b| b.is_ascii_digit())
                 || number.len() > 5
                 || number.len() > 3 && number.starts_with('0')
         };
-        let counts_up = 5 * falls < numbers.len() && 3 * distinct > 2 * numbers.len() && numbers.len() > 3;
+        let counts_up = 5 * decreases < numbers.len() && 3 * distinct > 2 * numbers.len() && numbers.len() > 3;
         let starts_with_time = numbers.iter().all(is_formatted) || counts_up || distinct > PROCESS_NUMBERS_MAX;
         TimestampFinder { starts_with_time }
     }

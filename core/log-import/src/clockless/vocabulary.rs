@@ -47,7 +47,7 @@ pub(super) const FILLERS: Words = Words(
     "a an the its his her my i it this that some another any new one for to from of on in at with by and or is was \
      has have will be now back just all rpc rpcs msg message messages ing ed d s es out up not no if",
 );
-pub(super) const EVERYBODY: Words = Words("all everyone everybody peers followers others");
+pub(super) const BROADCAST_TARGETS: Words = Words("all everyone everybody peers followers others");
 
 /// Stems, longest first, so that what follows in the same word is the kind of message.
 pub(super) const SEND_STEMS: Words =

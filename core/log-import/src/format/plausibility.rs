@@ -26,7 +26,7 @@ impl LogFormat {
         let is_on_most_lines = 2 * covered >= text.lines().filter(|line| !line.trim().is_empty()).count();
         let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
         // One counter among other values, as in `{Term:1 Vote:2}` or a leader's `matchIndex`, is no vector clock.
-        let is_lonely = hosts.len() == 1 && clocks.iter().any(|(_, clock)| clock.counters.len() > 1);
+        let is_single_host_record = hosts.len() == 1 && clocks.iter().any(|(_, clock)| clock.counters.len() > 1);
         let rising = count_rising(own_counters(&clocks));
         let has_other_processes =
             || guess_processes(text).first().is_some_and(|choice| choice.is_likely && choice.has_several());
@@ -34,7 +34,11 @@ impl LogFormat {
             return false;
         }
         // A program with a bug in its clocks still prints them with most events.
-        if is_on_most_lines { 2 * rising >= clocks.len() } else { !is_lonely && 10 * rising >= 9 * clocks.len() }
+        if is_on_most_lines {
+            2 * rising >= clocks.len()
+        } else {
+            !is_single_host_record && 10 * rising >= 9 * clocks.len()
+        }
     }
 }
 

@@ -44,13 +44,13 @@ fn leading_key(text: &str) -> Option<&str> {
 /// The value at `offset`: up to the next space, or to the closing quote or bracket.
 fn scan_value(line: &str, offset: usize) -> Result<&str, InputError> {
     let text = &line[offset..];
-    let error = |at: usize, what: String| Err(InputError::new(format!("column {}", column(line, at)), what));
+    let error = |at: usize, problem: String| Err(InputError::new(format!("column {}", column(line, at)), problem));
     if !text.starts_with(['"', '{', '[']) {
         return Ok(&text[..text.find(char::is_whitespace).unwrap_or(text.len())]);
     }
     let Some(len) = delimited_len(text) else {
-        let what = if text.starts_with('"') { "this quote" } else { "this bracket" };
-        return error(offset, format!("{what} is not closed"));
+        let problem = if text.starts_with('"') { "this quote" } else { "this bracket" };
+        return error(offset, format!("{problem} is not closed"));
     };
     if text[len..].starts_with(|c: char| !c.is_whitespace()) {
         return error(offset + len, "expected a space".into());

@@ -100,9 +100,9 @@ impl LogCut {
         host: usize,
     ) -> Point {
         let outside = self.first_step_outside[host];
-        let own = scene.events.iter().filter(|event| execution.events[event.id as usize].host as usize == host);
+        let lane_events = scene.events.iter().filter(|event| execution.events[event.id as usize].host as usize == host);
         let (mut before, mut after) = (f32::MIN, f32::MAX);
-        for event in own {
+        for event in lane_events {
             if geometry.step(event.id) < outside {
                 before = before.max(event.at.0);
             } else {

@@ -63,10 +63,10 @@ impl SystematicSearch {
                 let (end, lost) =
                     outcomes.get(&MessageKey { from: m.from, to: m.to, n: m.n }).copied().unwrap_or(never);
                 let events = end.saturating_sub(position).max(1) as u64;
-                let surgery = if lost { MessageChange::Drop } else { MessageChange::DeliverIn(events * interval_us) };
+                let change = if lost { MessageChange::Drop } else { MessageChange::DeliverIn(events * interval_us) };
                 if lost || events > 1 {
-                    let which = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
-                    run.apply_action(Action::Message { which, surgery }, run.now_us());
+                    let selector = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
+                    run.apply_action(Action::Message { which: selector, surgery: change }, run.now_us());
                 }
             }
             if let Some(transition) = self.path.get(position) {

@@ -36,9 +36,9 @@ fn held_items(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, CausalKv>, hues: 
 
 /// Names the first write that a node needs and has not applied.
 fn describe_missing(ctx: &Ctx, nodes: &[ProcessView<'_, CausalKv>], me: NodeId, needs: &[u32]) -> Option<String> {
-    let has = &nodes[usize::from(me)].durable.replica.clock;
-    let origin = needs.iter().zip(has).position(|(needs, has)| needs > has)?;
-    let id = (origin as NodeId, has[origin] + 1);
+    let clock = &nodes[usize::from(me)].durable.replica.clock;
+    let origin = needs.iter().zip(clock).position(|(required, actual)| required > actual)?;
+    let id = (origin as NodeId, clock[origin] + 1);
     let write = nodes[origin].durable.log.iter().rfind(|version| version.id() == id);
     let content = write.map(|version| format!(", {}", format_write(version, Quoting::Off))).unwrap_or_default();
     Some(format!("{} is missing {}'s write {}{content}.", ctx.name(me), ctx.name(id.0), id.1))
@@ -53,11 +53,11 @@ pub(super) fn panel(
     let (mut rows, mut missing, mut longest) = (Vec::new(), None, 0);
     for (me, process) in (0..).zip(nodes) {
         let header = process_header(ctx, nodes, me);
-        let has = vec![Chip::text(format_vector(&process.durable.replica.clock))];
+        let clock = vec![Chip::text(format_vector(&process.durable.replica.clock))];
         let items = held_items(ctx, me, process, hues);
         longest = longest.max(items.len());
         if items.is_empty() {
-            rows.push(ChipRow::new(vec![header.clone(), vec![Chip::muted("Empty")], dash(), has.clone()]));
+            rows.push(ChipRow::new(vec![header.clone(), vec![Chip::muted("Empty")], dash(), clock.clone()]));
         }
         for (chip, needs) in items.into_iter().take(ROWS_MAX) {
             let is_current = missing.is_none() && {
@@ -66,7 +66,7 @@ pub(super) fn panel(
             };
             let needs = Chip::new(format_vector(&needs), ChipStyle::Bold, Hue::Amber).with_question(chip.why);
             rows.push(ChipRow {
-                cells: vec![header.clone(), vec![chip], vec![needs], has.clone()],
+                cells: vec![header.clone(), vec![chip], vec![needs], clock.clone()],
                 is_current,
                 event: None,
             });
@@ -77,6 +77,6 @@ pub(super) fn panel(
         1..=ROWS_MAX => missing.unwrap_or_default(),
         _ => format!("Only the first {ROWS_MAX} items of each buffer are shown."),
     };
-    let says = "Replicated writes and client requests that wait until the node's clock has caught up.";
-    Panel::chips("Buffers", says, &["Node", "Held back", "Needs", "Has"], rows, conclusion)
+    let caption = "Replicated writes and client requests that wait until the node's clock has caught up.";
+    Panel::chips("Buffers", caption, &["Node", "Held back", "Needs", "Has"], rows, conclusion)
 }

@@ -44,8 +44,8 @@ pub(super) fn panel(ctx: &Ctx, nodes: &[ProcessView<'_, CausalKv>], hues: &ItemH
     if keys.len() > ROWS_MAX {
         conclusion += &format!(" Only the first {ROWS_MAX} keys are shown.");
     }
-    let says = "The value at each node, in the colour of the write that it came from.".into();
-    Panel::Chips { title: "Stores".into(), says, columns, rows, conclusion }
+    let caption = "The value at each node, in the colour of the write that it came from.".into();
+    Panel::Chips { title: "Stores".into(), says: caption, columns, rows, conclusion }
 }
 
 fn value_cell(nodes: &[ProcessView<'_, CausalKv>], hues: &ItemHues, me: NodeId, key: &Arc<str>) -> Vec<Chip> {

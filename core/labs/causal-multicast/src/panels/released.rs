@@ -33,7 +33,7 @@ fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
                     .with_question(Topic::Held.about(me as NodeId, i)),
             );
             for m in missing_dependencies(&disk.vector, message) {
-                let wait_text = format!("{}: needs {}, has {}", ctx.name(m.component), m.needs, m.has);
+                let wait_text = format!("{}: needs {}, has {}", ctx.name(m.component), m.required, m.actual);
                 let question = Topic::Waiting.about(me as NodeId, i * ctx.processes() + usize::from(m.component));
                 cells.push(Cell::marked(wait_text, Highlight::Missing).with_question(question));
             }

@@ -44,7 +44,7 @@ impl CacheState {
             .collect();
         if let Some(SentResponse { txn, line, response: SnoopResponse { content: Some(content), flush, .. } }) =
             &self.last_response
-            && (*flush || self.gave_away_txn == Some(*txn))
+            && (*flush || self.dirty_handover_txn == Some(*txn))
             && response_was_sent
             && *txn == self.highest_txn
         {

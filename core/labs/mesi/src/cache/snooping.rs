@@ -60,7 +60,7 @@ impl CacheStep<'_> {
         let must_supply = table_entry.does == CacheAction::Supply && !withholds;
         let supplied_dirty = must_supply && from.is_dirty();
         if supplied_dirty && !to.is_valid() {
-            self.state.gave_away_txn = Some(txn);
+            self.state.dirty_handover_txn = Some(txn);
         }
         let includes_content =
             !withholds && (supplies_line(self.ctx.setup.coherence, from, event) || self.offers_backup_copy(from));

@@ -139,8 +139,8 @@ impl ObserverModel {
                 if bus.ended.is_some() {
                     self.open_line = None;
                 }
-                if let Some(began) = &bus.began {
-                    self.open_line = Some(Rc::clone(&began.line.name));
+                if let Some(started) = &bus.started {
+                    self.open_line = Some(Rc::clone(&started.line.name));
                 }
             }
             Note::Served(served) => return self.apply_access(id, node, served),

@@ -39,7 +39,7 @@ fn transaction_start_us(prefix: &TracePrefix<'_, Mesi>, cache: NodeId, transitio
         return None;
     }
     prefix.recent().rev().find_map(|(_, record, note)| {
-        let Note::Bus(BusNote { began: Some(start), .. }) = note? else { return None };
+        let Note::Bus(BusNote { started: Some(start), .. }) = note? else { return None };
         let is_cause = start.line == transition.line && (start.requester == cache) != is_snoop(transition);
         (is_cause && record.at_us < transition.at_us).then_some(record.at_us)
     })
@@ -93,12 +93,12 @@ fn describe_holders(ctx: &Ctx, holders: &[NodeId]) -> String {
 
 /// Grid positions: M, E, S and I are the corners of a square, which is larger if O or F needs room.
 fn grid_position(state: LineState, states: &[LineState]) -> (u8, u8) {
-    let far = if states.iter().any(|state| matches!(state, LineState::O | LineState::F)) { 2 } else { 1 };
+    let far_edge = if states.iter().any(|state| matches!(state, LineState::O | LineState::F)) { 2 } else { 1 };
     match state {
         LineState::M | LineState::V => (0, 0),
-        LineState::E => (far, 0),
-        LineState::S => (0, far),
-        LineState::I => (far, far),
+        LineState::E => (far_edge, 0),
+        LineState::S => (0, far_edge),
+        LineState::I => (far_edge, far_edge),
         // No edge crosses this position, since MOESI has no transition from M to S.
         LineState::O => (0, 1),
         LineState::F => (1, 3),

@@ -39,11 +39,11 @@ pub(super) fn on_stored_remote(
     cx: StepContext<'_, Queue>,
     broker: &mut Broker,
     queue: &Rc<str>,
-    has: &[(Id, MessageStage)],
+    stored: &[(Id, MessageStage)],
     out: &mut Effects,
 ) {
     let mut completed: Vec<(StoredMessage, AfterWrite)> = Vec::new();
-    for (id, stage) in has {
+    for (id, stage) in stored {
         let key = (Rc::clone(queue), *id);
         if broker.remote_writes.get(&key).is_none_or(|remote| remote.item.stage() > *stage) {
             continue;

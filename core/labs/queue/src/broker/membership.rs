@@ -173,12 +173,12 @@ impl Broker {
     /// Whether the handover is complete and no request is pending. At least R remaining members must know of the
     /// departure, so concurrent departures cannot leave too few.
     fn can_leave(&self, cx: StepContext<'_, Queue>) -> bool {
-        let stays = |b: &NodeId| {
+        let is_remaining = |b: &NodeId| {
             let peer = &self.peers[usize::from(*b)];
             *b != cx.me && peer.has_same_table && !peer.suspected
         };
         // Count only full members, since a join may still be cancelled.
-        if self.membership.brokers_where(|status| status == MemberStatus::Member).filter(stays).count()
+        if self.membership.brokers_where(|status| status == MemberStatus::Member).filter(is_remaining).count()
             < cx.ctx.setup.replicas
         {
             return false;

@@ -289,8 +289,8 @@ impl QueueState {
         let is_replica = |b: &NodeId| {
             Some(*b) != self.owner && (self.required_replicas.contains(b) || self.target_replicas.contains(b))
         };
-        let lacks = |b: &NodeId| self.replication.get(b).and_then(|progress| progress.stage(id)).is_none();
-        self.ring_order.iter().copied().filter(is_replica).filter(lacks).collect()
+        let is_missing_message = |b: &NodeId| self.replication.get(b).and_then(|progress| progress.stage(id)).is_none();
+        self.ring_order.iter().copied().filter(is_replica).filter(is_missing_message).collect()
     }
 
     /// Whether a recipient has nothing left to confirm about a message.

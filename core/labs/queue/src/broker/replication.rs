@@ -141,12 +141,12 @@ pub(super) fn send_storage_status(
 ) {
     let table = broker.membership.clone();
     let queue_state = broker.queue_mut(cx, queue);
-    let has: Vec<(Id, MessageStage)> =
+    let stored: Vec<(Id, MessageStage)> =
         ids.iter().filter_map(|id| Some((*id, queue_state.items.get(id)?.stage()))).collect();
-    let lacks: Vec<Id> = ids.iter().copied().filter(|id| !queue_state.items.contains_key(id)).collect();
+    let missing: Vec<Id> = ids.iter().copied().filter(|id| !queue_state.items.contains_key(id)).collect();
     let safe: Vec<Id> = ids.iter().copied().filter(|id| queue_state.is_fully_replicated(cx, *id)).collect();
     let queue = Rc::clone(queue);
-    out.send(to, Message::Stored { queue, has: has.into(), lacks: lacks.into(), safe: safe.into(), table });
+    out.send(to, Message::Stored { queue, has: stored.into(), lacks: missing.into(), safe: safe.into(), table });
 }
 
 pub(super) fn on_stored(
@@ -156,12 +156,12 @@ pub(super) fn on_stored(
     message: &Message,
     out: &mut Effects,
 ) {
-    let Message::Stored { queue, has, lacks, safe, table } = message else { return };
+    let Message::Stored { queue, has: stored, lacks: missing, safe, table } = message else { return };
 
     let same_table = *table == broker.membership;
     let Some(queue_state) = broker.queues.get_mut(queue) else { return };
     let Some(progress) = queue_state.replication.get_mut(&from) else { return };
-    for (id, stage) in has.iter() {
+    for (id, stage) in stored.iter() {
         let copy_status = progress.copies.entry(*id).or_default();
         // Replies may be reordered, but the stage on a disk only advances.
         *copy_status = CopyStatus {
@@ -175,7 +175,7 @@ pub(super) fn on_stored(
             progress.unconfirmed.insert(*id);
         }
     }
-    for id in lacks.iter() {
+    for id in missing.iter() {
         // The sender has deleted the message or never had it.
         progress.copies.insert(*id, CopyStatus::default());
         progress.unconfirmed.insert(*id);
@@ -183,7 +183,7 @@ pub(super) fn on_stored(
     for id in safe.iter().filter(|_| same_table) {
         progress.copies.entry(*id).or_default().is_safe = true;
     }
-    commit::send_commits_to_replica(queue_state, from, has, out);
+    commit::send_commits_to_replica(queue_state, from, stored, out);
     replicate_queue(cx, broker, queue, true, out);
     drop_surplus_copies(cx, broker, queue, out);
     owner::confirm_to_producers(cx, broker, queue, out);

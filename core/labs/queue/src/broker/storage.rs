@@ -26,9 +26,9 @@ impl Broker {
 
     /// Starts the next batch if the disk is idle. Called at the end of a step, so that its writes share a batch.
     pub(super) fn begin_write(&mut self, cx: StepContext<'_, Queue>, out: &mut Effects) {
-        let begun = self.journal.begin_batch();
-        if !begun.is_empty() {
-            self.input_writes.extend(begun);
+        let batch = self.journal.begin_batch();
+        if !batch.is_empty() {
+            self.input_writes.extend(batch);
             out.arm(Timer::Disk, cx.ctx.setup.disk_us, cx.ctx.setup.disk_us);
         }
     }

@@ -71,9 +71,9 @@ fn on_copy(ctx: &Ctx, store: &mut SharedStore, from: NodeId, items: &[StoredMess
 
 /// Starts the next batch if the disk is idle.
 fn begin_write(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
-    let begun = store.journal.begin_batch();
-    if !begun.is_empty() {
-        out.annotate_input(None, Some(Write(begun)));
+    let batch = store.journal.begin_batch();
+    if !batch.is_empty() {
+        out.annotate_input(None, Some(Write(batch)));
         out.arm(Timer::Disk, ctx.setup.disk_us, ctx.setup.disk_us);
     }
 }

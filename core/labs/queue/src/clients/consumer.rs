@@ -180,13 +180,13 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
     match (current_phase, answer) {
         (Some(JobPhase::Requesting(_)), BrokerReply::Delivered { item, delivery, depth, lag, .. }) => {
             let latency_us = out.now_us().saturating_sub(item.born_us);
-            let came = Note::Came {
+            let arrival_note = Note::Came {
                 latency_us: Some(latency_us),
                 late: false,
                 levels: Some((*depth, *lag)),
                 count: delivery.count,
             };
-            out.annotate_input(Some(came), Some(Write(vec![DiskChange::Received { latency_us }])));
+            out.annotate_input(Some(arrival_note), Some(Write(vec![DiskChange::Received { latency_us }])));
             start_processing(ctx, consumer, item, *delivery, out);
         }
         (Some(JobPhase::Requesting(queue)), BrokerReply::Empty) => {

@@ -164,6 +164,6 @@ pub(super) fn panel(prefix: &TracePrefix<'_, Queue>, processes: &[ProcessView<'_
             (pluralize(deliveries, "delivery", "deliveries"), pluralize(messages.len() as u64, "message", "messages"));
         format!("{deliveries} of {count}.{}", omission_note(messages.len() > ROWS_MAX))
     };
-    let says = "A message stays in its queue until a consumer acknowledges it.";
-    Panel::chips("Deliveries", says, &["Message", "To", "Sent", "Receipt", "Outcome", "State"], rows, conclusion)
+    let caption = "A message stays in its queue until a consumer acknowledges it.";
+    Panel::chips("Deliveries", caption, &["Message", "To", "Sent", "Receipt", "Outcome", "State"], rows, conclusion)
 }

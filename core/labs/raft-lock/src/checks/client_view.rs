@@ -35,13 +35,13 @@ pub(super) struct NoConflictingViews {
 
 impl NoConflictingViews {
     fn find_conflict(&self, cx: &CheckContext<'_, RaftLock>, client: NodeId) -> Option<RuleViolation> {
-        let mine = self.views.get(&client).filter(|view| !view.paused)?;
+        let own_view = self.views.get(&client).filter(|view| !view.paused)?;
         let valid_locks = |view: &ClientLockView| -> Vec<(Rc<str>, HeldLock)> {
             view.held.iter().filter(|(_, held)| !self.aborted_tokens.contains(&held.token)).cloned().collect()
         };
-        let own_locks = valid_locks(mine);
-        for (&other, theirs) in self.views.iter().filter(|(other, view)| **other != client && !view.paused) {
-            for (resource, HeldLock { mode, token, .. }) in valid_locks(theirs) {
+        let own_locks = valid_locks(own_view);
+        for (&other, other_view) in self.views.iter().filter(|(other, view)| **other != client && !view.paused) {
+            for (resource, HeldLock { mode, token, .. }) in valid_locks(other_view) {
                 let conflict = own_locks
                     .iter()
                     .find(|(own_resource, own)| *own_resource == resource && !own.mode.is_compatible_with(mode));
@@ -53,7 +53,7 @@ impl NoConflictingViews {
                     mode.name(),
                     resource = quote_name(&resource)
                 );
-                let events = BTreeSet::from([mine.changed_at, theirs.changed_at]);
+                let events = BTreeSet::from([own_view.changed_at, other_view.changed_at]);
                 return Some(RuleViolation { explain, events: events.into_iter().collect() });
             }
         }

@@ -20,33 +20,33 @@ pub(super) struct LockExclusion {
 
 impl LockExclusion {
     fn apply(&mut self, ctx: &Ctx, id: RecordId, effect: &LockEffect) -> Option<RuleViolation> {
-        let LockEffect { client: who, serial, token, ref resource, .. } = *effect;
+        let LockEffect { client: grantee, serial, token, ref resource, .. } = *effect;
         match effect.kind {
             LockEffectKind::Queued => {}
             // A release ends only grants that were requested before it.
-            LockEffectKind::Released => self.locks.release(resource, who, serial),
+            LockEffectKind::Released => self.locks.release(resource, grantee, serial),
             LockEffectKind::Aborted | LockEffectKind::Expired if token > 0 => {
-                self.locks.release(resource, who, u32::MAX)
+                self.locks.release(resource, grantee, u32::MAX)
             }
             LockEffectKind::Aborted | LockEffectKind::Expired => {}
             LockEffectKind::Granted => {
-                let holder = Holder { who, shared: effect.mode == Mode::Shared, serial, since: id };
+                let holder = Holder { who: grantee, shared: effect.mode == Mode::Shared, serial, since: id };
                 let error = self.locks.grant(Rc::clone(resource), holder, token)?;
-                let who = ctx.name(who);
+                let grantee = ctx.name(grantee);
                 return Some(match error {
                     GrantError::Clash(other) => {
-                        let theirs = if other.shared { Mode::Shared } else { Mode::Exclusive };
-                        let (mine, theirs) = (effect.mode.name(), theirs.name());
+                        let other_mode = if other.shared { Mode::Shared } else { Mode::Exclusive };
+                        let (own_mode, other_mode) = (effect.mode.name(), other_mode.name());
                         let other_name = ctx.name(other.who);
                         let explain = format!(
-                            "{who} is granted {resource} in {mine} mode while {other_name} holds it in {theirs} mode.",
+                            "{grantee} is granted {resource} in {own_mode} mode while {other_name} holds it in {other_mode} mode.",
                             resource = quote_name(resource)
                         );
                         RuleViolation { explain, events: vec![other.since, id] }
                     }
                     GrantError::Token(last) => {
                         let explain =
-                            format!("{who} is given token {token}, but token {last} has already been issued.");
+                            format!("{grantee} is given token {token}, but token {last} has already been issued.");
                         RuleViolation { explain, events: vec![id] }
                     }
                 });

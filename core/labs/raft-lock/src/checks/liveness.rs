@@ -115,8 +115,10 @@ impl NotStuck {
         for (i, server) in servers.iter().enumerate().filter(|(i, _)| config.is_member(*i as NodeId)) {
             let name = &ctx.names[i];
             if server.applied != leader.applied && knows_commit {
-                let (mine, theirs) = (server.applied, leader.applied);
-                return Some(format!("{name} has applied up to index {mine}, but the leader is at {theirs}."));
+                let (server_applied, leader_applied) = (server.applied, leader.applied);
+                return Some(format!(
+                    "{name} has applied up to index {server_applied}, but the leader is at {leader_applied}."
+                ));
             }
             // A follower's extra entries are removed only when the leader overwrites them with a new entry.
             if server.log.last_index() != leader.log.last_index() && knows_commit {

@@ -133,16 +133,16 @@ impl LogMatching {
     /// Compares two logs starting at `from`: entries with the same term must have the same command and the same
     /// preceding term. Returns `other` and the index of the first mismatch.
     fn find_pair_mismatch(&self, node: NodeId, other: NodeId, from: Index) -> Option<(NodeId, Index)> {
-        let (mine, theirs) = (self.logs.log_of(node), self.logs.log_of(other));
-        for index in from.max(1)..=mine.last_index().min(theirs.last_index()) {
-            let (Some(a), Some(b)) = (mine.entry(index), theirs.entry(index)) else { continue };
+        let (own_log, other_log) = (self.logs.log_of(node), self.logs.log_of(other));
+        for index in from.max(1)..=own_log.last_index().min(other_log.last_index()) {
+            let (Some(a), Some(b)) = (own_log.entry(index), other_log.entry(index)) else { continue };
             if a.term != b.term {
                 continue;
             }
             if a.command != b.command {
                 return Some((other, index));
             }
-            if let (Some(a), Some(b)) = (mine.term_at(index - 1), theirs.term_at(index - 1))
+            if let (Some(a), Some(b)) = (own_log.term_at(index - 1), other_log.term_at(index - 1))
                 && a != b
             {
                 return Some((other, index - 1));
@@ -354,11 +354,11 @@ pub(super) fn describe_mismatch(
     first: (NodeId, &AppliedEffects),
     other: (NodeId, &AppliedEffects),
 ) -> String {
-    let ((first, theirs), (node, mine)) = (first, other);
+    let ((first, other_applied), (node, own_applied)) = (first, other);
     let (index, one, two) = (position + 1, cx.ctx.name(node), cx.ctx.name(first));
-    let (mine, theirs) = (mine.entry.term, theirs.entry.term);
+    let (own_term, other_term) = (own_applied.entry.term, other_applied.entry.term);
     format!(
-        "At index {index}, {one} applies an entry from term {mine}, but {two} applied a different one from term {theirs}."
+        "At index {index}, {one} applies an entry from term {own_term}, but {two} applied a different one from term {other_term}."
     )
 }
 

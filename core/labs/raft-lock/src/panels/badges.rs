@@ -58,8 +58,8 @@ fn queue_position_badges(servers: &[ProcessView<'_, RaftLock>]) -> BTreeMap<Node
     for (lock, resource) in most_applied_server(servers).into_iter().flat_map(|server| &server.machine.resources) {
         for (i, waiter) in resource.queue.iter().enumerate() {
             let name = (i + 1).to_string();
-            let says = format!("position {name} in the queue for {}", shorten(lock));
-            all.entry(waiter.client).or_default().push(Badge { sign: BadgeStatus::Open, name, says });
+            let tooltip = format!("position {name} in the queue for {}", shorten(lock));
+            all.entry(waiter.client).or_default().push(Badge { sign: BadgeStatus::Open, name, says: tooltip });
         }
     }
     all

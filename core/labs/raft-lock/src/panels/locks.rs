@@ -104,14 +104,14 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
     let clients: Vec<NodeId> = if data.edges.is_empty() { Vec::new() } else { data.ages.keys().copied().collect() };
     let node = |client: &NodeId| {
         let age = data.ages[client];
-        let (mark, says) = match data.victim {
+        let (mark, description) = match data.victim {
             Some(victim) if victim == *client => (Highlight::Bad, format!("age {age}, victim")),
             _ if data.cycle.contains(client) => (Highlight::Held, format!("age {age}")),
             _ => (Highlight::Plain, format!("age {age}")),
         };
         let tone = Some((client % 7) as u8);
         let why = data.edges.iter().any(|wait| wait.waiter == *client).then_some(Topic::Waiting.about(*client, 0));
-        GraphNode { label: ctx.name(*client).into(), says, tone, mark, at: None, why }
+        GraphNode { label: ctx.name(*client).into(), says: description, tone, mark, at: None, why }
     };
     let position = |client: NodeId| clients.iter().position(|c| *c == client);
     let edge = |wait: &WaitEdge| {

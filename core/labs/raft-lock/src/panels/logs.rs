@@ -88,13 +88,13 @@ fn entry_cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Ser
     let overwritten_term =
         server.and_then(|s| s.overwritten.iter().rev().find(|(i, _)| *i == index)).map(|(_, term)| *term);
     let Some(entry) = log.entry(index) else {
-        let was = overwritten_term.map(|term| term.to_string());
-        return MatrixCell { span: 1, was, ..MatrixCell::default() };
+        let overwritten = overwritten_term.map(|term| term.to_string());
+        return MatrixCell { span: 1, was: overwritten, ..MatrixCell::default() };
     };
     let (commit, applied) = server.map_or((0, 0), |s| (s.commit, s.applied));
     let leader_entry_term =
         leader.filter(|l| server.is_none_or(|s| l.term >= s.term)).and_then(|l| l.log.term_at(index));
-    let (look, status) = match leader_entry_term {
+    let (style, status) = match leader_entry_term {
         _ if index <= applied => (CellStyle::Solid, "applied"),
         _ if index <= commit => (CellStyle::Solid, "committed"),
         Some(term) if term != entry.term => (CellStyle::Struck, "conflicts with the leader"),
@@ -104,7 +104,7 @@ fn entry_cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Ser
         text: entry.term.to_string() + if matches!(*entry.command, Command::Configure(_)) { "c" } else { "" },
         span: 1,
         tone: Some(((entry.term + TONES - 1) % TONES) as u8),
-        look,
+        look: style,
         why: None,
         word: format!("{status}: {}", command_text(ctx, &entry.command)),
         was: overwritten_term.filter(|term| *term != entry.term).map(|term| term.to_string()),
@@ -114,14 +114,14 @@ fn entry_cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Ser
 fn row_pins(i: usize, server: Option<&Server>, leader: Option<&Server>, range: IndexRange) -> Vec<Pin> {
     let mut pins = Vec::new();
     if let Some(server) = server {
-        let says = format!("commitIndex {}", server.commit);
-        pins.push(Pin { before: range.column_before(server.commit + 1), says, look: PinStyle::Line });
+        let description = format!("commitIndex {}", server.commit);
+        pins.push(Pin { before: range.column_before(server.commit + 1), says: description, look: PinStyle::Line });
     }
     let is_leader = server.is_some_and(|s| s.role == Role::Leader);
     if let Some(leader_state) = leader.and_then(|l| l.leader_state.as_ref()).filter(|_| !is_leader) {
         let (next, matched) = (leader_state.next_index[i], leader_state.match_index[i]);
-        let says = format!("matchIndex {matched}");
-        pins.push(Pin { before: range.column_before(matched + 1), says, look: PinStyle::Filled });
+        let description = format!("matchIndex {matched}");
+        pins.push(Pin { before: range.column_before(matched + 1), says: description, look: PinStyle::Filled });
         pins.push(Pin { before: range.column_before(next), says: format!("nextIndex {next}"), look: PinStyle::Open });
     }
     pins

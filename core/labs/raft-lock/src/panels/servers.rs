@@ -49,7 +49,8 @@ fn describe_uncommitted_entry(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) 
     let ends = logs.iter().filter(|(log, _)| log.last_index() > log.base());
     let ends = ends.filter_map(|(log, _)| Some((log.term_at(log.last_index())?, log.last_index())));
     let is_committed = |&(term, index): &(Term, Index)| {
-        logs.iter().any(|(log, commit)| *commit >= index && log.term_at(index).is_none_or(|there| there == term))
+        logs.iter()
+            .any(|(log, commit)| *commit >= index && log.term_at(index).is_none_or(|stored_term| stored_term == term))
     };
     let (term, index) = ends.filter(|end| !is_committed(end)).max()?;
     let holders = (0..).zip(&logs).filter(|(_, (log, _))| log.term_at(index) == Some(term)).map(|(node, _)| node);

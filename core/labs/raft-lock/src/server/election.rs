@@ -98,7 +98,7 @@ pub(crate) fn on_request_vote(
             .annotate_input(Some(Note::Voted(VoteNote { pre, candidate: from, reason: VoteReason::NotVoter })), None);
     }
     let reason = if term < server.term || pre && term == server.term {
-        VoteReason::StaleTerm { mine: server.term, asked: term }
+        VoteReason::StaleTerm { current: server.term, proposed: term }
     } else if let Some(leader) = active_leader(cx, server)
         && !transfer
         && (pre || setup.check_quorum && term > server.term)
@@ -125,12 +125,20 @@ pub(crate) fn on_request_vote(
 }
 
 /// Grants the vote if it is still available and the candidate's log is at least as up-to-date (§5.4.1).
-fn decide_vote(cx: StepContext<'_, RaftLock>, server: &Server, from: NodeId, asked: LogEnd, pre: bool) -> VoteReason {
+fn decide_vote(
+    cx: StepContext<'_, RaftLock>,
+    server: &Server,
+    from: NodeId,
+    proposed: LogEnd,
+    pre: bool,
+) -> VoteReason {
     let log = &server.log;
     match server.voted_for {
         Some(other) if !pre && !can_vote_for(server.voted_for, from) => VoteReason::AlreadyVoted(other),
-        _ if !log.is_candidate_up_to_date(asked.term, asked.index) && !cx.ctx.setup.broken.no_election_restriction => {
-            VoteReason::LogOutdated { mine: LogEnd { term: log.last_term(), index: log.last_index() }, asked }
+        _ if !log.is_candidate_up_to_date(proposed.term, proposed.index)
+            && !cx.ctx.setup.broken.no_election_restriction =>
+        {
+            VoteReason::LogOutdated { current: LogEnd { term: log.last_term(), index: log.last_index() }, proposed }
         }
         _ => VoteReason::Granted,
     }

@@ -220,7 +220,7 @@ pub(crate) fn on_append(
     };
     let (round, note) = (*round, |result| Some(Note::Appended(AppendNote { result })));
     if *term < server.term {
-        out.annotate_input(note(AppendResult::StaleTerm { mine: server.term }), None);
+        out.annotate_input(note(AppendResult::StaleTerm { current: server.term }), None);
         let result = Err(Conflict { term: None, index: 0 });
         return server.send(cx, from, Message::AppendReply { term: server.term, result, round }, out);
     }

@@ -146,8 +146,8 @@ pub(crate) fn send_reply(
     out: &mut Effects,
 ) {
     let CommandId { client, session, serial } = call;
-    let told = session_status(cx, server, client, session);
-    server.send(cx, client, Message::Answer { session, serial, told, answer }, out);
+    let status = session_status(cx, server, client, session);
+    server.send(cx, client, Message::Answer { session, serial, told: status, answer }, out);
 }
 
 /// Collects the replies for an applied entry: to its own client, and to clients that gained or lost a lock.

@@ -85,8 +85,8 @@ fn nth_delivery(durable: &Durable, position: usize) -> Option<(NodeId, u32)> {
 }
 
 fn deliveries_panel(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrder>]) -> Panel {
-    let differs = |position, mine| {
-        processes.iter().filter_map(|s| nth_delivery(s.durable, position)).any(|theirs| theirs != mine)
+    let differs = |position, own_entry| {
+        processes.iter().filter_map(|s| nth_delivery(s.durable, position)).any(|other_entry| other_entry != own_entry)
     };
     let list = |(me, s): (usize, &ProcessView<'_, TotalOrder>)| {
         let mut cells = Vec::new();

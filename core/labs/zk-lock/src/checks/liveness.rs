@@ -50,8 +50,8 @@ impl NotStuck {
                 return Some(format!("{name} has not found a leader."));
             }
             if server.applied != leader.applied {
-                let (mine, theirs) = (server.applied.zxid, leader.applied.zxid);
-                return Some(format!("{name} has applied up to {mine}, but the leader is at {theirs}."));
+                let (server_zxid, leader_zxid) = (server.applied.zxid, leader.applied.zxid);
+                return Some(format!("{name} has applied up to {server_zxid}, but the leader is at {leader_zxid}."));
             }
             if server.tree != leader.tree {
                 return Some(format!("{name}'s tree differs from the leader's."));
@@ -176,7 +176,7 @@ impl ClientsAgree {
                     let explain =
                         format!("{client_name} believes it holds {}, but its node is gone", quote_name(&attempt.path));
                     return Some(match self.deleted.get(&node.path) {
-                        Some((by, id)) => (format!("{explain}: {} deleted it.", ctx.name(*by)), vec![*id]),
+                        Some((deleter, id)) => (format!("{explain}: {} deleted it.", ctx.name(*deleter)), vec![*id]),
                         None => (format!("{explain}."), Vec::new()),
                     });
                 }

@@ -20,8 +20,8 @@ pub(super) fn connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 
 fn send_connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let watches = client.watches.iter().cloned().collect();
-    let says = ToServer::Connect { session: client.session, zxid: client.last_zxid, watches };
-    let message = Message::ToServer { conn: client.conn, says };
+    let body = ToServer::Connect { session: client.session, zxid: client.last_zxid, watches };
+    let message = Message::ToServer { conn: client.conn, says: body };
     out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
     out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
 }
@@ -88,8 +88,8 @@ pub(super) fn reset_silence_timer(client: &mut Client, out: &mut Effects) {
 
 pub(super) fn on_ping_timer(client: &mut Client, out: &mut Effects) {
     if client.state == ConnectionState::Connected {
-        let says = ToServer::Ping { seen: client.pushes_handled, at_us: out.now_us() };
-        out.send(client.picker.server, Message::ToServer { conn: client.conn, says });
+        let body = ToServer::Ping { seen: client.pushes_handled, at_us: out.now_us() };
+        out.send(client.picker.server, Message::ToServer { conn: client.conn, says: body });
         out.arm(Timer::Ping, client.setup.ping_interval_us(), client.setup.ping_interval_us());
     }
 }

@@ -68,7 +68,7 @@ fn entry_cell(
     let Some(entry) = log.entry(index) else { return MatrixCell { span: 1, ..MatrixCell::default() } };
     let conflicting =
         leader.and_then(|leader| leader.entry(index)).filter(|conflicting| conflicting.zxid != entry.zxid);
-    let (look, status) = match conflicting {
+    let (style, status) = match conflicting {
         _ if index <= applied => (CellStyle::Solid, "applied"),
         _ if entry.zxid <= committed => (CellStyle::Solid, "committed"),
         Some(_) => (CellStyle::Struck, "conflicts with the leader"),
@@ -78,7 +78,7 @@ fn entry_cell(
         text: entry.zxid.to_string(),
         span: 1,
         tone: Some(((entry.zxid.epoch + TONES - 1) % TONES) as u8),
-        look,
+        look: style,
         word: format!("{status}: {}", change_text(ctx, &entry.txn.change)),
         was: None,
         why: None,

@@ -45,8 +45,8 @@ pub(super) fn access_log_panel(prefix: &TracePrefix<'_, ZkLock>, processes: &[Pr
         let omission = omission_note(rows.len() < file.access_log.len());
         conclusion = format!("The counter is {}, and the highest token is {}.{omission}", file.counter, file.fence);
     }
-    let says = "Fencing: the file rejects any token lower than the highest it has seen.";
-    Panel::chips("File access log", says, &["Time", "Client", "Access", "Token", "Result"], rows, conclusion)
+    let caption = "Fencing: the file rejects any token lower than the highest it has seen.";
+    Panel::chips("File access log", caption, &["Time", "Client", "Access", "Token", "Result"], rows, conclusion)
 }
 
 fn access_cells(ctx: &Ctx, index: usize, entry: &AccessLogEntry, counter: u64) -> Vec<Vec<Chip>> {

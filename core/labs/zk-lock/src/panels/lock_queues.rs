@@ -40,12 +40,12 @@ pub(crate) fn watcher_names(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>], pa
 /// All nodes: owners, numbers, versions and watches.
 pub(super) fn tree_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "Tree".to_string();
-    let says =
+    let caption =
         "The tree on the most up-to-date server. For each node: its session, the transaction that created it, its version, its next sequence number, and the clients watching it or its children."
             .into();
     let Some(server) = most_applied_server(ctx, processes) else {
-        let says = "No server is running.".into();
-        return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
+        let caption = "No server is running.".into();
+        return Panel::Table { title, says: caption, columns: Vec::new(), rows: Vec::new() };
     };
     let row = |(i, (path, node)): (usize, (&Path, &Znode))| {
         let depth = path.matches('/').count();
@@ -70,7 +70,7 @@ pub(super) fn tree_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Pa
     };
     let rows: Vec<_> = server.tree.nodes.iter().take(NODES_MAX).enumerate().map(row).collect();
     let columns = ["Session", "Created", "Version", "Next number", "Watched by"].map(String::from).to_vec();
-    Panel::Table { title, says, columns, rows }
+    Panel::Table { title, says: caption, columns, rows }
 }
 
 fn zxid_text(zxid: Zxid) -> String {

@@ -95,11 +95,11 @@ pub(super) fn panel(prefix: &TracePrefix<'_, ZkLock>, processes: &[ProcessView<'
     let ctx = prefix.ctx;
     let tree = most_applied_server(ctx, processes).map(|server| &server.tree);
     let mut nodes = lock_nodes(prefix, tree);
-    let gone_count = nodes.iter().filter(|node| node.removal.is_some()).count();
-    let mut gone_so_far = 0;
+    let removed_count = nodes.iter().filter(|node| node.removal.is_some()).count();
+    let mut removed_so_far = 0;
     nodes.retain(|node| {
-        gone_so_far += usize::from(node.removal.is_some());
-        node.removal.is_none() || gone_so_far + ROWS_MAX > gone_count
+        removed_so_far += usize::from(node.removal.is_some());
+        node.removal.is_none() || removed_so_far + ROWS_MAX > removed_count
     });
     let has_several_locks = nodes.iter().any(|node| parent(node.path) != parent(nodes[0].path));
     let latest = nodes.iter().filter_map(|node| node.record).max();
@@ -135,7 +135,7 @@ pub(super) fn panel(prefix: &TracePrefix<'_, ZkLock>, processes: &[ProcessView<'
             if has_several_locks { "locks" } else { "the lock" }
         ),
     };
-    let conclusion = conclusion + omission_note(gone_count > ROWS_MAX || prefix.is_truncated());
+    let conclusion = conclusion + omission_note(removed_count > ROWS_MAX || prefix.is_truncated());
     Panel::chips("Queue", "The lowest number holds the lock.", &["Node", "Client", "State", "Detail"], rows, conclusion)
 }
 
@@ -163,9 +163,9 @@ fn describe_attempt(node: &LockNode<'_>, attempt: &LockAttempt, nodes: &[LockNod
             (Chip::new("Leaves", ChipStyle::Soft, Hue::Grey), Chip::muted("Deletes its node"))
         }
         (AttemptPhase::Wait(watched), _) => {
-            let is_gone = !nodes.iter().any(|other| other.path == watched && other.removal.is_none());
+            let is_removed = !nodes.iter().any(|other| other.path == watched && other.removal.is_none());
             let text = match sequence_number(watched) {
-                Some(number) if is_gone => format!("Watches #{number}, which is gone"),
+                Some(number) if is_removed => format!("Watches #{number}, which is gone"),
                 Some(number) => format!("Watches #{number}"),
                 None => "Watches all nodes".into(),
             };

@@ -62,16 +62,16 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let queues = tree.map(queues_by_lock).unwrap_or_default();
     let Some(tree) = tree.filter(|_| !queues.is_empty()) else {
         let has_attempts = processes.iter().filter_map(as_client).any(|client| !client.locks.is_empty());
-        let says = if has_attempts { "The queue is empty." } else { "No client is holding or waiting for a lock." };
-        return Panel::Graph { title, says: says.into(), nodes: Vec::new(), edges: Vec::new() };
+        let caption = if has_attempts { "The queue is empty." } else { "No client is holding or waiting for a lock." };
+        return Panel::Graph { title, says: caption.into(), nodes: Vec::new(), edges: Vec::new() };
     };
     let mut graph = QueueGraph::default();
     let mut row = 0;
     for (lock, queue) in queues.into_iter().take(LOCKS_MAX) {
         row = draw_queue(ctx, processes, tree, lock, &queue, row, &mut graph);
     }
-    let says = "Each lock's nodes in sequence order. Arrows show what each waiting client watches.".into();
-    Panel::Graph { title, says, nodes: graph.nodes, edges: graph.edges }
+    let caption = "Each lock's nodes in sequence order. Arrows show what each waiting client watches.".into();
+    Panel::Graph { title, says: caption, nodes: graph.nodes, edges: graph.edges }
 }
 
 /// The queues drawn so far.
@@ -105,7 +105,7 @@ fn draw_queue(
     for (i, (path, node)) in shown.iter().enumerate() {
         let position = parse_queue_position(node_name(path)).expect("a queue lists only nodes with a sequence number");
         let at = Some(((i % NODES_PER_ROW) as u8, row + 1 + (i / NODES_PER_ROW) as u8));
-        let (label, says, mark) = match find_attempt(processes, path, node.czxid) {
+        let (label, caption, mark) = match find_attempt(processes, path, node.czxid) {
             Some((client, attempt)) => {
                 let status = match &attempt.phase {
                     AttemptPhase::Held if attempt.is_held() && position.shared => "shares",
@@ -125,9 +125,16 @@ fn draw_queue(
         let count = find_attempt(processes, path, node.czxid)
             .map(|(_, attempt)| hold_count_suffix(attempt))
             .unwrap_or_default();
-        let says = format!("{says} #{}{count}", position.seq);
+        let caption = format!("{caption} #{}{count}", position.seq);
         let item = tree.nodes.keys().position(|other| other == *path).filter(|_| mark != Highlight::Own);
-        nodes.push(GraphNode { label, says, tone: None, mark, at, why: item.map(|i| Topic::Waiting.about(0, i)) });
+        nodes.push(GraphNode {
+            label,
+            says: caption,
+            tone: None,
+            mark,
+            at,
+            why: item.map(|i| Topic::Waiting.about(0, i)),
+        });
         let watched = find_attempt(processes, path, node.czxid).and_then(|(_, a)| match &a.phase {
             AttemptPhase::Wait(watched_path) => Some(Rc::clone(watched_path)),
             _ => None,
@@ -152,8 +159,8 @@ fn draw_queue(
 fn access_log_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "File access log".to_string();
     let Some(file) = find_file(ctx, processes).filter(|file| !file.access_log.is_empty()) else {
-        let says = "No accesses yet.".into();
-        return Panel::Table { title, says, columns: Vec::new(), rows: Vec::new() };
+        let caption = "No accesses yet.".into();
+        return Panel::Table { title, says: caption, columns: Vec::new(), rows: Vec::new() };
     };
     let row = |(i, entry): (usize, &AccessLogEntry)| {
         let (result, mark) = match entry.accepted {

@@ -15,8 +15,8 @@ const BAR_COLUMNS: u64 = 10;
 pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "Sessions".to_string();
     let Some((me, leader)) = current_leader(ctx, processes) else {
-        let says = "There is no leader, so sessions cannot expire.".into();
-        return Panel::Matrix { title, says, columns: Vec::new(), rows: Vec::new() };
+        let caption = "There is no leader, so sessions cannot expire.".into();
+        return Panel::Matrix { title, says: caption, columns: Vec::new(), rows: Vec::new() };
     };
     let Role::Leading(leader_state) = &leader.role else {
         unreachable!("current_leader returns only a leading server")
@@ -29,7 +29,7 @@ pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
         let remaining_us = tracked.expires_us().saturating_sub(leader.last_step_us);
         let filled_columns = (remaining_us * BAR_COLUMNS).div_ceil(session_us).min(BAR_COLUMNS);
         let client_view = client.and_then(|c| as_client(&processes[usize::from(c)])).map(|c| (c.session, c.state));
-        let says = match client_view {
+        let caption = match client_view {
             None => "client is down",
             Some((client_session, _)) if client_session != *session => "client left this session",
             Some((_, ConnectionState::Connected)) => "connected",
@@ -55,18 +55,18 @@ pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
             });
         }
         let head = client.map_or_else(|| session.to_string(), |client| format!("{session} {}", ctx.name(client)));
-        let says = if all_equal {
-            says.into()
+        let caption = if all_equal {
+            caption.into()
         } else {
-            format!("{says}, timeout {} ms", millis_text(tracked.setup.session_us))
+            format!("{caption}, timeout {} ms", millis_text(tracked.setup.session_us))
         };
-        MatrixRow { head, says, tone: None, cells, pins: Vec::new(), why: None }
+        MatrixRow { head, says: caption, tone: None, cells, pins: Vec::new(), why: None }
     };
     let rows: Vec<MatrixRow> = leader_state.sessions.iter().map(row).collect();
     // Label only the middle and last columns; there is no room for more.
     let column = |part: u64| {
-        let says = (part * 2).is_multiple_of(BAR_COLUMNS);
-        if says { millis_text(session_us * part / BAR_COLUMNS / 1000 * 1000) } else { String::new() }
+        let is_labelled = (part * 2).is_multiple_of(BAR_COLUMNS);
+        if is_labelled { millis_text(session_us * part / BAR_COLUMNS / 1000 * 1000) } else { String::new() }
     };
     Panel::Matrix {
         title,

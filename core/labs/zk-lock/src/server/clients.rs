@@ -113,8 +113,8 @@ fn on_connect(
     let applied = server.applied.zxid;
     if let Some(conn) = server.connections.get(&from).filter(|conn| conn.number >= number) {
         if conn.number == number && conn.open {
-            let says = ToClient::Connected { session: conn.session, zxid: applied };
-            out.send(from, Message::ToClient { conn: number, says });
+            let body = ToClient::Connected { session: conn.session, zxid: applied };
+            out.send(from, Message::ToClient { conn: number, says: body });
         }
         return;
     }
@@ -122,8 +122,8 @@ fn on_connect(
     if behind || !server.is_serving() {
         let reason = if behind { RejectReason::Behind { seen: client_zxid, applied } } else { RejectReason::NoLeader };
         out.annotate_input(Some(Note::TurnedAway(reason)), None);
-        let says = ToClient::Refused { behind: behind.then_some(applied) };
-        return out.send(from, Message::ToClient { conn: number, says });
+        let body = ToClient::Refused { behind: behind.then_some(applied) };
+        return out.send(from, Message::ToClient { conn: number, says: body });
     }
     let conn = Connection {
         number,
@@ -214,9 +214,9 @@ fn open_connection(server: &mut Server, client: NodeId, session: SessionId, out:
     conn.watches = std::mem::take(&mut conn.watches).into_iter().map(Watch::normalised).collect();
 }
 
-fn close_connection(server: &mut Server, client: NodeId, says: ToClient, out: &mut Effects) {
+fn close_connection(server: &mut Server, client: NodeId, body: ToClient, out: &mut Effects) {
     if let Some(conn) = server.connections.remove(&client) {
-        out.send(client, Message::ToClient { conn: conn.number, says });
+        out.send(client, Message::ToClient { conn: conn.number, says: body });
     }
 }
 
@@ -268,18 +268,19 @@ fn execute_read(server: &Server, op: &Op) -> OpResult {
 }
 
 /// Sends a push and keeps it until the client acknowledges it.
-fn send_push(client: NodeId, conn: &mut Connection, zxid: Zxid, what: Push, out: &mut Effects) {
+fn send_push(client: NodeId, conn: &mut Connection, zxid: Zxid, notification: Push, out: &mut Effects) {
     conn.push_count += 1;
     let seq = conn.push_count;
-    conn.unacked.push_back(UnackedPush { seq, zxid, push: what.clone(), pushed_us: out.now_us() });
-    out.send(client, Message::ToClient { conn: conn.number, says: ToClient::Push { seq, zxid, what } });
+    conn.unacked.push_back(UnackedPush { seq, zxid, push: notification.clone(), pushed_us: out.now_us() });
+    out.send(client, Message::ToClient { conn: conn.number, says: ToClient::Push { seq, zxid, what: notification } });
 }
 
 fn resend_pushes(client: NodeId, conn: &Connection, until_us: u64, out: &mut Effects) {
-    for UnackedPush { seq, zxid, push: what, .. } in conn.unacked.iter().filter(|unacked| unacked.pushed_us <= until_us)
+    for UnackedPush { seq, zxid, push: notification, .. } in
+        conn.unacked.iter().filter(|unacked| unacked.pushed_us <= until_us)
     {
-        let says = ToClient::Push { seq: *seq, zxid: *zxid, what: what.clone() };
-        out.send(client, Message::ToClient { conn: conn.number, says });
+        let body = ToClient::Push { seq: *seq, zxid: *zxid, what: notification.clone() };
+        out.send(client, Message::ToClient { conn: conn.number, says: body });
     }
 }
 
