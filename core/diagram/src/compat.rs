@@ -1,5 +1,8 @@
 //! The names that methods had in released versions, for code outside this repository.
 
+mod histogram;
+pub(crate) mod overview;
+
 use crate::scene::{Point, Rect, Scene};
 use crate::search::{Query, Search};
 use crate::{Axis, DiagramIndex, LogCut, LogGeometry, RecordFilter};

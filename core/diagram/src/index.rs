@@ -2,20 +2,18 @@
 
 mod compressed_axis;
 mod hints;
-pub(super) mod histogram;
 mod moments;
 mod phases;
 mod routine;
 
-use super::{Axis, LINK_LAYER, RecordFilter};
+use super::{LINK_LAYER, RecordFilter};
 use compressed_axis::CompressedAxis;
 pub use compressed_axis::IdleGap;
 use hints::HintTable;
 pub(crate) use hints::{RecordHints, sent_messages};
-use histogram::Histogram;
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
-use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, Trace};
 pub use moments::KeyMoment;
 pub use phases::Phase;
 use std::collections::BTreeMap;
@@ -126,10 +124,6 @@ pub struct DiagramIndex {
     indexed_band_changes: usize,
     phases: phases::PhaseTracker,
     moments: moments::MomentTracker,
-    /// Event density along each axis.
-    by_time: Histogram,
-    by_step: Histogram,
-    by_position: Histogram,
     /// Message kinds in order of first appearance.
     message_kinds: Vec<&'static str>,
     filter: Option<Rc<RecordFilter>>,
@@ -227,10 +221,6 @@ impl DiagramIndex {
             self.hints.add_record(run, id, band_change, &|message| {
                 self.compressed_axis.routine().is_routine_message(message)
             });
-            if record.node != NO_NODE && has_mark(record.kind) {
-                self.by_time.add(record.at_us);
-                self.by_step.add(u64::from(self.steps[id as usize]));
-            }
             if let Some((from_us, arrow)) = arrow_ending_at(trace, id, record) {
                 self.arrows.push(from_us, record.at_us, arrow);
             }
@@ -277,7 +267,6 @@ impl DiagramIndex {
     /// Expands or collapses the gap that starts at `from_us`.
     pub fn toggle_gap(&mut self, run: &Run, from_us: u64) {
         self.compressed_axis = self.compressed_axis.with_gap_toggled(from_us);
-        self.by_position = Histogram::default();
         for id in 0..self.indexed_records {
             self.add_to_compressed_axis(run, id);
         }
@@ -292,9 +281,6 @@ impl DiagramIndex {
         let record = run.trace().record(id);
         let kept = !self.excludes(id);
         self.compressed_axis.add_record(run, id, record, kept);
-        if record.node != NO_NODE && has_mark(record.kind) {
-            self.by_position.add(self.compressed_axis.position(id) as u64);
-        }
     }
 
     /// A process's band changes in `first..end`, preceded by the last one before `first`.
@@ -364,15 +350,6 @@ impl DiagramIndex {
 
     pub fn violations(&self) -> &[RecordId] {
         &self.violations
-    }
-
-    /// Event counts along an axis.
-    pub(super) fn density(&self, axis: Axis) -> &Histogram {
-        match axis {
-            Axis::Time => &self.by_time,
-            Axis::Logical => &self.by_step,
-            Axis::Story => &self.by_position,
-        }
     }
 
     /// Whether a record is routine, such as a heartbeat, its reply or its timer.

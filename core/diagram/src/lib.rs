@@ -19,7 +19,6 @@ mod layout;
 pub mod legend;
 pub mod marks;
 mod message_kinds;
-mod overview;
 mod painter;
 mod scale;
 pub mod scene;
@@ -32,6 +31,7 @@ pub mod tooltips;
 pub mod violation_summary;
 
 pub use axis::{Axis, LOGICAL_STEP};
+pub use compat::overview::{Overview, lay_out_overview};
 pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
 pub use layout::{
     HistoryGeometry, HistoryViewport, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport,
@@ -39,7 +39,6 @@ pub use layout::{
     visible_records,
 };
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
-pub use overview::{Overview, lay_out_overview};
 pub use scale::AxisScale;
 pub use selection::{
     DefaultView, FIT_TOLERANCE, FigurePreset, FigureRequest, FigureSize, Framing, Highlights, KeyEvent, RecordFilter,

@@ -2,9 +2,7 @@
 //!
 //! Labels are formatted on demand, which is slow, so a long run is searched in slices.
 
-use super::Axis;
 use super::index::DiagramIndex;
-use super::index::histogram::Histogram;
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 
@@ -161,9 +159,6 @@ pub struct Search {
     /// The first record not yet examined.
     next: RecordId,
     revision: u32,
-    by_time: Histogram,
-    by_step: Histogram,
-    by_position: Histogram,
 }
 
 impl Search {
@@ -181,9 +176,6 @@ impl Search {
         for id in self.next..end {
             if self.query.matches_with_bands(run, Some(index), id) {
                 self.hits.push(id);
-                self.by_time.add(trace.record(id).at_us);
-                self.by_step.add(u64::from(index.step(id)));
-                self.by_position.add(index.units(Axis::Story, trace, id) as u64);
             }
         }
         self.next = end;
@@ -214,14 +206,6 @@ impl Search {
             self.hits.get(after).or(self.hits.first()).copied()
         } else {
             before.checked_sub(1).and_then(|i| self.hits.get(i)).or(self.hits.last()).copied()
-        }
-    }
-
-    pub(super) fn histogram(&self, axis: Axis) -> &Histogram {
-        match axis {
-            Axis::Time => &self.by_time,
-            Axis::Logical => &self.by_step,
-            Axis::Story => &self.by_position,
         }
     }
 }

@@ -1,12 +1,13 @@
 //! The overview strip: event density, faults and the visible range of a whole run.
 
-use super::index::DiagramIndex;
-use super::scene::{Rect, Scene, SceneItem, Shape};
-use super::search::Search;
-use super::theme::ColourRole;
-use super::{Axis, LOGICAL_STEP};
+use super::histogram::Histogram;
+use crate::index::{DiagramIndex, has_mark};
+use crate::scene::{Rect, Scene, SceneItem, Shape};
+use crate::search::Search;
+use crate::theme::ColourRole;
+use crate::{Axis, LOGICAL_STEP};
 use lightcone_engine::Run;
-use lightcone_trace::{RecordId, RecordKind};
+use lightcone_trace::{NO_NODE, RecordId, RecordKind};
 
 /// Width of a column, in pixels.
 const COLUMN_PX: f32 = 3.0;
@@ -56,7 +57,7 @@ impl Overview<'_> {
     }
 }
 
-/// Lays out the overview strip.
+/// Lays out the overview strip, in time linear in the length of the run.
 pub fn lay_out_overview(run: &Run, index: &DiagramIndex, view: &Overview<'_>) -> Scene {
     let mut strip = OverviewLayout { run, index, view, items: Vec::new() };
     strip.draw_columns();
@@ -96,9 +97,33 @@ impl OverviewLayout<'_> {
         (self.view.plot_width() / COLUMN_PX).ceil() as usize
     }
 
+    /// The run may have lost records at either end since the index and the search last saw it.
+    fn is_in_trace(&self, id: RecordId) -> bool {
+        let trace = self.run.trace();
+        (trace.first()..trace.len()).contains(&id)
+    }
+
+    fn count_per_column(&self, records: impl Iterator<Item = RecordId>) -> Vec<f32> {
+        let mut histogram = Histogram::default();
+        for id in records {
+            histogram.add(match self.view.axis {
+                Axis::Time => self.run.trace().record(id).at_us,
+                Axis::Logical => u64::from(self.index.step(id)),
+                Axis::Story => self.index.compressed_axis.position(id) as u64,
+            });
+        }
+        histogram.resample(self.column_count(), self.histogram_end())
+    }
+
     /// Draws the density histogram as one shape, however long the run is.
     fn draw_columns(&mut self) {
-        let columns = self.index.density(self.view.axis).resample(self.column_count(), self.histogram_end());
+        let trace = self.run.trace();
+        let (_, indexed_records) = self.index.progress();
+        let is_marked = |&id: &RecordId| {
+            let record = trace.record(id);
+            record.node != NO_NODE && has_mark(record.kind)
+        };
+        let columns = self.count_per_column((0..indexed_records).filter(|&id| self.is_in_trace(id)).filter(is_marked));
         let max_count = columns.iter().copied().fold(1.0, f32::max);
         let (floor, available_px) = (self.view.height - 2.0, self.view.height - MARKS_HEIGHT - 4.0);
         let mut points = vec![(MARGIN, floor)];
@@ -167,7 +192,8 @@ impl OverviewLayout<'_> {
 
     fn draw_hits(&mut self) {
         let Some(search) = self.view.search else { return };
-        let columns = search.histogram(self.view.axis).resample(self.column_count(), self.histogram_end());
+        let hits = search.hits().iter().copied().filter(|&id| self.is_in_trace(id));
+        let columns = self.count_per_column(hits);
         for (i, _) in columns.iter().enumerate().filter(|(_, count)| **count > 0.0) {
             let x = MARGIN + i as f32 * COLUMN_PX;
             self.fill(x, 1.0, COLUMN_PX - 1.0, self.view.height - 3.0, ColourRole::Future, 0.85);
@@ -192,6 +218,7 @@ impl OverviewLayout<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::search::Query;
     use lightcone_engine::run;
 
     #[test]
@@ -241,5 +268,56 @@ mod tests {
             lay_out_overview(&run, &index, &view).items.len()
         };
         assert_eq!(shapes(100), shapes(3_000));
+    }
+
+    const THREE_BURSTS: &str = r#"{"format":"lightcone/1","lab":"vector-clocks","network":{"delay_ms":10},"until_ms":1000,"acts":[
+        {"at_ms":10,"act":{"workload":{"op":"send","nodes":["P1"],"count":12,"every_ms":9}}},
+        {"at_ms":400,"act":{"workload":{"op":"send","nodes":["P2"],"count":3,"every_ms":40}}},
+        {"at_ms":800,"act":{"crash":{"node":"P3"}}},
+        {"at_ms":850,"act":{"workload":{"op":"send","nodes":["P1"],"count":6,"every_ms":2}}}]}"#;
+
+    /// The height of each of ten columns in pixels, and the columns in which P1 sends.
+    fn heights_and_hits(run: &Run, index: &DiagramIndex, axis: Axis) -> (Vec<u32>, Vec<u32>) {
+        let mut search = Search::new(Query::parse("kind:send node:P1", run, index).expect("a query"));
+        while !search.advance(run, index, 7) {}
+        let end = index.end(axis, 1_000_000.0);
+        let view =
+            Overview { width: 50.0, height: 1000.0, axis, end, window: (0.0, end), now: 0.0, search: Some(&search) };
+        let (mut heights, mut hits) = (Vec::new(), Vec::new());
+        for item in lay_out_overview(run, index, &view).items {
+            match (item.shape, item.ink) {
+                (Shape::Polygon(points), ColourRole::Lane) => {
+                    let floor = points[0].1;
+                    heights.extend(points[1..].chunks_exact(2).map(|top| (floor - top[0].1).round() as u32));
+                }
+                (Shape::Fill(rect), ColourRole::Future) => hits.push(((rect.x - MARGIN) / COLUMN_PX) as u32),
+                _ => {}
+            }
+        }
+        (heights, hits)
+    }
+
+    #[test]
+    fn columns_and_hits_are_as_released_on_every_axis() {
+        let run = run(lightcone_labs::parse(THREE_BURSTS).expect("a scenario"));
+        let index = DiagramIndex::of(&run);
+        let mut expanded = index.clone();
+        expanded.toggle_gap(&run, index.folds(0.0, f64::MAX)[0].from_us);
+        assert_eq!(
+            heights_and_hits(&run, &index, Axis::Time),
+            (vec![988, 595, 0, 0, 507, 394, 0, 231, 763, 0], vec![0, 1, 8])
+        );
+        assert_eq!(
+            heights_and_hits(&run, &index, Axis::Logical),
+            (vec![988, 810, 891, 810, 891, 780, 865, 916, 838, 464], vec![0, 1, 2, 3, 4, 5, 7, 8])
+        );
+        assert_eq!(
+            heights_and_hits(&run, &index, Axis::Story),
+            (vec![828, 928, 896, 568, 436, 568, 507, 343, 988, 343], vec![0, 1, 2, 3, 8])
+        );
+        assert_eq!(
+            heights_and_hits(&run, &expanded, Axis::Story),
+            (vec![901, 988, 308, 0, 0, 0, 387, 583, 543, 803], vec![0, 1, 8, 9])
+        );
     }
 }
