@@ -1,15 +1,20 @@
-//! The names that methods had in released versions, for code outside this repository.
+//! Former names of methods, and released functions that nothing here calls, for code outside this repository.
 
 mod histogram;
 pub(crate) mod overview;
 
+use crate::legend::LegendSymbol;
 use crate::scene::{Point, Rect, Scene};
 use crate::search::{Query, Search};
-use crate::{Axis, DiagramIndex, LogCut, LogGeometry, RecordFilter};
+use crate::{
+    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Highlights, LogCut, LogGeometry,
+    RecordFilter, fit_figure,
+};
 use lightcone_base::ids::{NodeId, RecordId};
 use lightcone_engine::Run;
 use lightcone_log_import::Execution;
-use lightcone_trace::Trace;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::{RecordKind, Trace};
 
 #[doc(hidden)]
 impl DiagramIndex {
@@ -67,6 +72,10 @@ impl LogGeometry {
 
 #[doc(hidden)]
 impl Query {
+    /// Whether a record matches all terms. Unlike a [`Search`], this does not look at bands.
+    pub fn matches(&self, run: &Run, id: RecordId) -> bool {
+        self.matches_with_bands(run, None, id)
+    }
     pub fn fits(&self, run: &Run, id: RecordId) -> bool {
         self.matches(run, id)
     }
@@ -104,4 +113,62 @@ impl Search {
     pub fn seen(&self) -> u32 {
         self.examined_count()
     }
+}
+
+#[doc(hidden)]
+impl Highlights {
+    /// The total length of the skips, in axis units.
+    pub fn skipped(&self) -> f64 {
+        self.skips.iter().map(|(from, to)| to - from).sum()
+    }
+}
+
+#[doc(hidden)]
+impl LegendSymbol {
+    /// The symbols that are visible in a picture, with their meanings.
+    pub fn visible_in(scene: &Scene, _run: &Run) -> Vec<(LegendSymbol, &'static str)> {
+        scene.legend.clone()
+    }
+
+    /// Whether a record is drawn with this symbol. `folded` says that a summary hides it.
+    pub fn marks(self, run: &Run, id: RecordId, folded: bool) -> bool {
+        let kind = run.trace().record(id).kind;
+        match self {
+            LegendSymbol::Event(own) => own == kind && !folded,
+            LegendSymbol::Violation => kind == RecordKind::Violation,
+            _ => false,
+        }
+    }
+}
+
+/// A summary of the key events, within `fixed_range` if given. It skips what has no room.
+#[doc(hidden)]
+pub fn key_events_view(
+    run: &Run,
+    index: &DiagramIndex,
+    axis: Axis,
+    preset: FigurePreset,
+    fixed_range: Option<(f64, f64)>,
+) -> DiagramView {
+    fit_figure(
+        run,
+        index,
+        DiagramView::summary(run, index, axis),
+        FigureRequest::story(FigureSize::Preset(preset), fixed_range),
+    )
+}
+
+/// The range and the highlights for an axis that is `length_px` long. `fixed_range` fixes the range.
+#[doc(hidden)]
+pub fn fit_highlights(
+    run: &Run,
+    index: &DiagramIndex,
+    axis: Axis,
+    length_px: f64,
+    fixed_range: Option<(f64, f64)>,
+) -> ((f64, f64), Highlights) {
+    let base =
+        DiagramView { width: length_px as f32, labels: ClockLabels::None, ..DiagramView::summary(run, index, axis) };
+    let view = fit_figure(run, index, base, FigureRequest::story(FigureSize::FixedWidth, fixed_range));
+    ((view.from, view.to), view.excerpt)
 }

@@ -1,5 +1,6 @@
 //! Fast lookups for the diagram: arrows and holds by time, logical steps, status changes.
 
+mod compat;
 mod compressed_axis;
 mod hints;
 mod moments;
@@ -198,11 +199,6 @@ impl DiagramIndex {
         self.filter.as_ref().is_some_and(|filter| filter.excludes(id))
     }
 
-    /// The trace revision and the number of records indexed.
-    pub const fn progress(&self) -> (u32, u32) {
-        (self.revision, self.indexed_records)
-    }
-
     /// Indexes the records added since the last call.
     pub fn update(&mut self, run: &Run) {
         let trace = run.trace();
@@ -324,13 +320,6 @@ impl DiagramIndex {
     /// The arrows that overlap a time range.
     pub fn arrows_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &Arrow> {
         self.arrows.overlapping(from_us, to_us)
-    }
-
-    /// The finished holds that overlap a time range, followed by all unfinished ones.
-    pub fn holds_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = HoldBack> {
-        let open =
-            self.waiting.iter().map(|(key, &from)| HoldBack { node: key.receiver, origin: key.origin, from, to: None });
-        self.holds.overlapping(from_us, to_us).copied().chain(open)
     }
 
     /// Message kinds in order of first appearance.

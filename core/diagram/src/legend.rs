@@ -6,9 +6,8 @@ use crate::painter::{FAINT_ALPHA, MARK_RADIUS, SMALL_FONT, TextStyle};
 use crate::scene::{Rect, Scene, SceneItem, Shape, TextAnchor};
 use crate::tear_edges;
 use crate::theme::ColourRole;
-use lightcone_engine::Run;
+use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;
-use lightcone_trace::{RecordId, RecordKind};
 
 const ROW_HEIGHT: f32 = 18.0;
 /// The margin at the sides, the gap between a symbol and its meaning, and the gap after that.
@@ -82,21 +81,6 @@ impl DiagramNote {
 }
 
 impl LegendSymbol {
-    /// The symbols that are visible in a picture, with their meanings.
-    pub fn visible_in(scene: &Scene, _run: &Run) -> Vec<(LegendSymbol, &'static str)> {
-        scene.legend.clone()
-    }
-
-    /// Whether a record is drawn with this symbol. `folded` says that a summary hides it.
-    pub fn marks(self, run: &Run, id: RecordId, folded: bool) -> bool {
-        let kind = run.trace().record(id).kind;
-        match self {
-            LegendSymbol::Event(own) => own == kind && !folded,
-            LegendSymbol::Violation => kind == RecordKind::Violation,
-            _ => false,
-        }
-    }
-
     /// A small picture of the symbol alone.
     pub fn icon(self) -> Scene {
         let (width, items) = self.shapes();

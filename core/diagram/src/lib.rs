@@ -32,6 +32,7 @@ pub mod violation_summary;
 
 pub use axis::{Axis, LOGICAL_STEP};
 pub use compat::overview::{Overview, lay_out_overview};
+pub use compat::{fit_highlights, key_events_view};
 pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
 pub use layout::{
     HistoryGeometry, HistoryViewport, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport,
@@ -42,8 +43,8 @@ pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, mes
 pub use scale::AxisScale;
 pub use selection::{
     DefaultView, FIT_TOLERANCE, FigurePreset, FigureRequest, FigureSize, Framing, Highlights, KeyEvent, RecordFilter,
-    ResolvedSteps, automatic_steps, axis_range, default_view, figure_view, fit_figure, fit_highlights, key_events_view,
-    landing_time_us, range_with_margins, step_at,
+    ResolvedSteps, automatic_steps, axis_range, default_view, figure_view, fit_figure, landing_time_us,
+    range_with_margins, step_at,
 };
 
 use lightcone_engine::Run;

@@ -50,12 +50,8 @@ impl Query {
         self.terms.is_empty()
     }
 
-    /// Whether a record matches all terms. Unlike a [`Search`], this does not look at bands.
-    pub fn matches(&self, run: &Run, id: RecordId) -> bool {
-        self.matches_with_bands(run, None, id)
-    }
-
-    fn matches_with_bands(&self, run: &Run, index: Option<&DiagramIndex>, id: RecordId) -> bool {
+    /// Whether a record matches all terms. Bands count only if `index` is given.
+    pub(crate) fn matches_with_bands(&self, run: &Run, index: Option<&DiagramIndex>, id: RecordId) -> bool {
         let record = run.trace().record(id);
         let (plain, words): (Vec<&Term>, Vec<&Term>) = self.terms.iter().partition(|t| !matches!(t, Term::Word(_)));
         // Check the cheap terms first, to avoid formatting labels.

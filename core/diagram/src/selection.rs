@@ -11,7 +11,7 @@ mod time_range;
 
 pub use automatic_steps::{automatic_steps, step_at};
 pub use default_view::{DefaultView, FIT_TOLERANCE, default_view, landing_time_us, range_with_margins};
-pub use figure::{FigurePreset, FigureRequest, FigureSize, figure_view, fit_figure, fit_highlights, key_events_view};
+pub use figure::{FigurePreset, FigureRequest, FigureSize, figure_view, fit_figure};
 pub use filter::RecordFilter;
 pub use framing::Framing;
 pub(crate) use framing::with_scale;

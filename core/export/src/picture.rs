@@ -10,6 +10,7 @@ pub mod tex;
 mod tex_escape;
 pub mod typst;
 
+pub use crate::compat::add_legend;
 pub use caption::{add_caption, caption_words, lay_out_with_caption};
 pub use lightcone_diagram::legend::{LegendSymbol, wrap_text};
 pub use tex_escape::tex_escape;
@@ -35,11 +36,6 @@ impl From<Scene> for Page {
     fn from(scene: Scene) -> Page {
         Page { scene, links: Vec::new() }
     }
-}
-
-/// Adds the legend and the note below a picture, unless it has them already.
-pub fn add_legend(scene: &mut Scene, _run: &lightcone_engine::Run) {
-    lightcone_diagram::legend::add_footer(scene);
 }
 
 /// Points per scene unit.

@@ -3,21 +3,13 @@
 //! For distinct events, a → b exactly when `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So each query costs one
 //! comparison, and a light cone is one pass over the visible records.
 
+pub use crate::compat::reaches;
 use crate::{LAYER_LINK, MessageId, NO_NODE, NONE, Record, RecordId, RecordKind, Trace};
 use lightcone_base::clock::Relation;
 
 /// Whether a record is an event, that is, advances its process's clock.
 pub fn is_event(record: &Record) -> bool {
     record.kind.ticks()
-}
-
-/// Whether everything known at `a` was known at `b`; true for `a = b`.
-pub fn reaches(trace: &Trace, a: &Record, b: &Record) -> bool {
-    if a.node == NO_NODE || b.node == NO_NODE {
-        return false;
-    }
-    let process = usize::from(a.node);
-    trace.component(b, process) >= trace.component(a, process)
 }
 
 /// Whether program order and messages lead from record `a` to record `b`.

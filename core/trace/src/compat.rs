@@ -1,8 +1,8 @@
-//! The names that methods had in released versions, for code outside this repository.
+//! Former names of methods, and released functions that nothing here calls, for code outside this repository.
 
 use crate::explanation::Question;
 use crate::frame::{Band, Cell};
-use crate::{Action, Detail, Record, RequestAction, Trace};
+use crate::{Action, Detail, NO_NODE, Record, RequestAction, Trace};
 use lightcone_base::ids::MessageId;
 use lightcone_base::shared_vec::LargeSharedVec;
 
@@ -55,4 +55,14 @@ impl Trace {
     pub const fn bytes_a_record(processes: usize) -> usize {
         Self::bytes_per_record(processes)
     }
+}
+
+/// Whether everything known at `a` was known at `b`; true for `a = b`.
+#[doc(hidden)]
+pub fn reaches(trace: &Trace, a: &Record, b: &Record) -> bool {
+    if a.node == NO_NODE || b.node == NO_NODE {
+        return false;
+    }
+    let process = usize::from(a.node);
+    trace.component(b, process) >= trace.component(a, process)
 }

@@ -118,7 +118,7 @@ impl DiagramIndex {
     }
 }
 
-/// A summary in a preset size: everything in `fixed_range`, or else the run's [`key_events_view`].
+/// A summary in a preset size: everything in `fixed_range`, or else the run's key events.
 pub fn figure_view(
     run: &Run,
     index: &DiagramIndex,
@@ -131,36 +131,6 @@ pub fn figure_view(
         ..FigureRequest::story(FigureSize::Preset(preset), fixed_range)
     };
     fit_figure(run, index, DiagramView::summary(run, index, axis), request)
-}
-
-/// A summary of the key events, within `fixed_range` if given. It skips what has no room.
-pub fn key_events_view(
-    run: &Run,
-    index: &DiagramIndex,
-    axis: Axis,
-    preset: FigurePreset,
-    fixed_range: Option<(f64, f64)>,
-) -> DiagramView {
-    fit_figure(
-        run,
-        index,
-        DiagramView::summary(run, index, axis),
-        FigureRequest::story(FigureSize::Preset(preset), fixed_range),
-    )
-}
-
-/// The range and the highlights for an axis that is `length_px` long. `fixed_range` fixes the range.
-pub fn fit_highlights(
-    run: &Run,
-    index: &DiagramIndex,
-    axis: Axis,
-    length_px: f64,
-    fixed_range: Option<(f64, f64)>,
-) -> ((f64, f64), Highlights) {
-    let base =
-        DiagramView { width: length_px as f32, labels: ClockLabels::None, ..DiagramView::summary(run, index, axis) };
-    let view = fit_figure(run, index, base, FigureRequest::story(FigureSize::FixedWidth, fixed_range));
-    ((view.from, view.to), view.excerpt)
 }
 
 impl FigureRequest {

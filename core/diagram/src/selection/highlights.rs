@@ -49,11 +49,6 @@ impl Highlights {
         self.events.iter().any(|event| event.id == id)
     }
 
-    /// The total length of the skips, in axis units.
-    pub fn skipped(&self) -> f64 {
-        self.skips.iter().map(|(from, to)| to - from).sum()
-    }
-
     /// The skip that contains a position.
     pub fn skip_at(&self, units: f64) -> Option<(f64, f64)> {
         let next = self.skips.partition_point(|&(_, to)| to <= units);
