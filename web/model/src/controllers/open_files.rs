@@ -23,7 +23,7 @@ use std::rc::Rc;
 /// Opens a pasted guide, log, history or scenario. Other text was probably meant for another page, so it causes no error.
 pub fn message_for_paste(text: String) -> Option<Message> {
     let is_known = text.trim_start().starts_with(['{', '<'])
-        || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|is| is(&text));
+        || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|detect| detect(&text));
     is_known.then(|| open_command_for_text("pasted.log".into(), text).map_or_else(refusal, Message::Command))
 }
 

@@ -25,7 +25,7 @@ fn run_as_worker(explorer: &mut Explorer, job: &Job) -> String {
         now_ms += 10.0;
         notice = explorer.handle_worker_message(WorkerMessage::from_json(&message.to_json()), now_ms).or(notice);
     }
-    notice.expect("the answer is told")
+    notice.expect("the search ends with a notice")
 }
 
 #[test]

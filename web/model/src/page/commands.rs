@@ -81,7 +81,7 @@ impl Page {
             }
             Command::CancelJob => self.cancel_job(),
             Command::CopyLink => self.copy_link(),
-            Command::CopyText(what, text) => self.copy_text(what, &text),
+            Command::CopyText(subject, text) => self.copy_text(subject, &text),
             Command::DiagramOnly => self.toggle_diagram_only(),
             Command::ToggleTheme => self.toggle_theme(),
             Command::Help { open } => self.dialogs.help_open = open,

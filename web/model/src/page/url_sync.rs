@@ -228,8 +228,8 @@ impl Page {
         }
     }
 
-    pub fn copy_text(&self, what: &'static str, text: &str) {
-        let on_done = self.callback(move |succeeded: bool| export::clipboard_notice(what, succeeded));
+    pub fn copy_text(&self, subject: &'static str, text: &str) {
+        let on_done = self.callback(move |succeeded: bool| export::clipboard_notice(subject, succeeded));
         self.platform.copy_to_clipboard(text, on_done);
     }
 

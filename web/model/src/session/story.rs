@@ -73,14 +73,14 @@ impl Session {
             true => (ResolvedSteps::of(completed.as_ref().unwrap_or(run)), self.first_record_after_user_action(run)),
             false => self.steps_shared_with_original(run),
         };
-        let told = events.len();
+        let authored_count = events.len();
         if let Some(from) = untold_from {
             let from = from.max(events.last().map_or(0, |last| last.id + 1));
             events.extend(automatic_steps(run, index, from..run.trace().len(), events.len()));
         }
         let trace = completed.as_ref().unwrap_or(run).trace();
         self.story = Story {
-            first_of_change: if told < events.len() { told } else { 0 },
+            first_of_change: if authored_count < events.len() { authored_count } else { 0 },
             steps: events.into_iter().map(|event| StoryStep { at_us: trace.record(event.id).at_us, event }).collect(),
             problems,
             key: self.story_key(),
@@ -92,9 +92,9 @@ impl Session {
     fn first_record_after_user_action(&self, run: &Run) -> Option<RecordId> {
         let actions = &run.scenario().acts;
         let planned = actions.iter().zip(self.tree.user_added_flags(actions)).filter(|(_, is_added)| *is_added);
-        let is_told = self.steps_edited_for.as_ref() == Some(actions);
+        let has_own_steps = self.steps_edited_for.as_ref() == Some(actions);
         let first_us =
-            planned.filter_map(|(planned, _)| self.action_time_us(planned.when)).min().filter(|_| !is_told)?;
+            planned.filter_map(|(planned, _)| self.action_time_us(planned.when)).min().filter(|_| !has_own_steps)?;
         Some(run.trace().first_at(first_us))
     }
 

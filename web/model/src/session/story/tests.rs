@@ -93,9 +93,12 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     perform(&mut session, isolate);
     assert!(session.end_us() > end_us && session.is_at_end());
     let new_leader = leaders(&session).into_iter().find(|name| *name != old_leader).expect("a new leader");
-    let told = texts(&session);
-    assert!(told.contains(&format!("A partition separates {old_leader} from the others.").as_str()), "{told:?}");
-    let elected = told.iter().position(|text| *text == format!("{new_leader} becomes the leader in term 2."));
+    let sentences = texts(&session);
+    assert!(
+        sentences.contains(&format!("A partition separates {old_leader} from the others.").as_str()),
+        "{sentences:?}"
+    );
+    let elected = sentences.iter().position(|text| *text == format!("{new_leader} becomes the leader in term 2."));
     let reason = session.reason_for_step(session.steps()[elected.expect("a step for the election")].event.id);
     assert_eq!(reason, Some(format!("A majority has voted for {new_leader} in term 2.")));
 }

@@ -7,7 +7,7 @@ use lightcone_model::command::Command;
 use yew::prelude::*;
 
 /// More rows than these are set closer together, and closer still.
-const ROOMY_ROWS_MAX: usize = 4;
+const FULL_HEIGHT_ROWS_MAX: usize = 4;
 pub(super) const DENSE_ROWS_MAX: usize = 6;
 
 pub(super) fn render_chip_table(columns: &[String], rows: &[ChipRow], on_command: &Callback<Command>) -> Html {
@@ -35,7 +35,7 @@ pub(super) fn render_chip_table(columns: &[String], rows: &[ChipRow], on_command
     };
     html! {
         if !rows.is_empty() {
-            <table class={classes!("plain-table", (rows.len() > ROOMY_ROWS_MAX).then_some("dense"), (rows.len() > DENSE_ROWS_MAX).then_some("tight"))}>
+            <table class={classes!("plain-table", (rows.len() > FULL_HEIGHT_ROWS_MAX).then_some("dense"), (rows.len() > DENSE_ROWS_MAX).then_some("tight"))}>
                 <thead><tr>{ for columns.iter().map(heading) }</tr></thead>
                 <tbody>{ for rows.iter().map(row) }</tbody>
             </table>
