@@ -69,18 +69,18 @@ impl Session {
         let has_steps = !scenario.steps.is_empty() || !scenario.effective_steps().is_empty();
         let completed = (whole_run.is_none() && has_steps).then(|| self.completed_run());
         let (run, index) = whole_run.unwrap_or((&self.run, &self.index));
-        let (ResolvedSteps { mut events, problems }, untold_from) = match has_steps {
+        let (ResolvedSteps { mut events, problems }, automatic_from) = match has_steps {
             true => (ResolvedSteps::of(completed.as_ref().unwrap_or(run)), self.first_record_after_user_action(run)),
             false => self.steps_shared_with_original(run),
         };
-        let authored_count = events.len();
-        if let Some(from) = untold_from {
+        let kept_count = events.len();
+        if let Some(from) = automatic_from {
             let from = from.max(events.last().map_or(0, |last| last.id + 1));
             events.extend(automatic_steps(run, index, from..run.trace().len(), events.len()));
         }
         let trace = completed.as_ref().unwrap_or(run).trace();
         self.story = Story {
-            first_of_change: if authored_count < events.len() { authored_count } else { 0 },
+            first_of_change: if kept_count < events.len() { kept_count } else { 0 },
             steps: events.into_iter().map(|event| StoryStep { at_us: trace.record(event.id).at_us, event }).collect(),
             problems,
             key: self.story_key(),
