@@ -65,7 +65,8 @@ impl Tab {
     fn load(browser: Rc<Browser>) -> Tab {
         let mut tab = Tab { page: Page::open(browser.clone()), browser };
         tab.page.after_render();
-        while tab.page.is_laying_out() {
+        // The page measures itself in its first two frames.
+        for _ in 0..2 {
             tab.next_frame(0.0);
         }
         tab
