@@ -1,6 +1,14 @@
 //! Does what users do, on a page in a simulated browser. Start with [`tab::Tab`].
 
 mod browser;
+mod run_helpers;
 mod tab;
 
+mod diagram_actions;
+mod diagram_view;
+mod event_selection;
+mod network_faults;
+mod screen_layout;
 mod sharing;
+mod shortcuts;
+mod tables;
