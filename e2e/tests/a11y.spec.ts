@@ -5,8 +5,19 @@ import { expect, test } from '../fixtures.ts';
 import { PANIC_ERRORS, atEnd, place, provokePanic, records, start, toEnd } from '../helpers.ts';
 import { button, expandSection, openMenu, openTool, showView } from '../screen.ts';
 
-test('every panel passes axe', async ({ page }) => {
+test('the canvas has a description, nothing is animated, and every panel passes axe', { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
+  const label = page.locator('#diagram');
+  await expect(label).toHaveAttribute('aria-label', /3 processes, \d+ events so far, at 175 milliseconds/);
+  await expect(label).toHaveAttribute('role', 'img');
+  const moving = await page.evaluate(() =>
+    [...document.querySelectorAll('*')].filter((e) => {
+      const style = getComputedStyle(e);
+      return Number.parseFloat(style.transitionDuration) > 0 || Number.parseFloat(style.animationDuration) > 0;
+    }).length,
+  );
+  expect(moving, 'reduced motion turns off animations').toBe(0);
+
   await clean(page, 'the lab screen');
   for (const name of ['Relation', 'Clock table', 'Cluster']) {
     await showView(page, name);
@@ -18,23 +29,43 @@ test('every panel passes axe', async ({ page }) => {
   }
 });
 
-test('menus and dialogs pass axe', async ({ page }) => {
+test('menus and the help pass axe and manage the focus', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
   await openMenu(page, 'Menu');
   await clean(page, 'the main menu');
+  await button(await openMenu(page, 'Menu'), 'Help and shortcuts').focus();
+  await page.keyboard.press('Enter');
+  const dialog = page.getByRole('dialog', { name: 'Help and shortcuts' });
+  await expect(dialog).toBeVisible();
+  await expect(dialog.getByRole('listitem').last()).toContainText('click an arrow to delay or drop');
+  await clean(page, 'the help', '[role="dialog"]');
+  const inside = () => page.evaluate(() => !!document.activeElement?.closest('[role="dialog"]'));
+  await expect.poll(inside).toBe(true);
+  for (let i = 0; i < 4; i++) {
+    await page.keyboard.press('Tab');
+    expect(await inside()).toBe(true);
+  }
   await page.keyboard.press('Escape');
-  await page.keyboard.press('?');
-  await expect(page.getByRole('dialog')).toBeVisible();
-  await clean(page, 'the help');
-  await page.keyboard.press('Escape');
+  await expect(dialog).toHaveCount(0);
+  await expect(button(page, 'Menu')).toBeFocused();
+
   const { x, y } = await place(page, (await records(page, 'boot'))[1]!.id);
   await page.mouse.click(x + 60, y, { button: 'right' });
   await expect(page.locator('.context')).toBeVisible();
   await clean(page, 'the menu of a lane');
-  await page.keyboard.press('Escape');
+  const items = page.locator('.context [role="menuitem"]:not(:disabled)');
+  await expect(items.first()).toBeFocused();
+  const pause = items.filter({ hasText: /^Pause$/ });
+  const steps = (await items.allTextContents()).indexOf('Pause');
+  expect(steps).toBeGreaterThan(0);
+  for (let i = 0; i < steps; i++) await page.keyboard.press('ArrowDown');
+  await expect(pause).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(page.locator('.context')).toHaveCount(0);
+  await expect.poll(async () => (await records(page, 'pause')).length).toBe(1);
 });
 
-test('crashes, selections, violations and errors pass axe', async ({ page }) => {
+test('crashes, selections, violations and errors pass axe', { tag: '@full-phone' }, async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=broken-no-merge');
   await toEnd(page);
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
@@ -55,7 +86,7 @@ test('crashes, selections, violations and errors pass axe', async ({ page }) => 
 test.describe('the failure panel', () => {
   test.use({ expectedErrors: PANIC_ERRORS });
 
-  test('passes axe', async ({ page }) => {
+  test('passes axe', { tag: '@full' }, async ({ page }) => {
     await start(page);
     await provokePanic(page);
     await expect(page.getByRole('alertdialog')).toBeVisible();
@@ -95,62 +126,18 @@ async function tabThrough(page: Page): Promise<void> {
   expect(unseen, 'no ring around the focus').toEqual([]);
 }
 
-test('Tab reaches every control and shows a focus ring', async ({ page }) => {
+test('Tab reaches every control and shows a focus ring', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
+  await page.evaluate(() => (document.activeElement as HTMLElement | null)?.blur());
+  await page.keyboard.press('Tab');
+  const skip = page.getByRole('button', { name: 'Skip to the diagram' });
+  await expect(skip).toBeFocused();
+  await expect(skip).toBeInViewport();
+  await page.keyboard.press('Enter');
+  await expect(page.locator('#diagram')).toBeFocused();
+
   await tabThrough(page);
   await showView(page, 'Cluster');
   await expandSection(page, 'Delays and failures');
   await tabThrough(page);
-});
-
-test('the help dialog traps focus and restores it', async ({ page }) => {
-  await atEnd(page);
-  await button(await openMenu(page, 'Menu'), 'Help and shortcuts').focus();
-  await page.keyboard.press('Enter');
-  const dialog = page.getByRole('dialog', { name: 'Help and shortcuts' });
-  await expect(dialog).toBeVisible();
-  const inside = () => page.evaluate(() => !!document.activeElement?.closest('[role="dialog"]'));
-  await expect.poll(inside).toBe(true);
-  for (let i = 0; i < 4; i++) {
-    await page.keyboard.press('Tab');
-    expect(await inside()).toBe(true);
-  }
-  await page.keyboard.press('Escape');
-  await expect(dialog).toHaveCount(0);
-  await expect(button(page, 'Menu')).toBeFocused();
-});
-
-test('the menu of a lane can be opened and used by keyboard', async ({ page }) => {
-  await atEnd(page);
-  const { x, y } = await place(page, (await records(page, 'boot'))[1]!.id);
-  await page.mouse.click(x + 60, y, { button: 'right' });
-  const items = page.locator('.context [role="menuitem"]:not(:disabled)');
-  await expect(items.first()).toBeFocused();
-  const pause = items.filter({ hasText: /^Pause$/ });
-  const steps = (await items.allTextContents()).indexOf('Pause');
-  expect(steps).toBeGreaterThan(0);
-  for (let i = 0; i < steps; i++) await page.keyboard.press('ArrowDown');
-  await expect(pause).toBeFocused();
-  await page.keyboard.press('Enter');
-  await expect(page.locator('.context')).toHaveCount(0);
-  await expect.poll(async () => (await records(page, 'pause')).length).toBe(1);
-});
-
-test('the canvas has a text description', async ({ page }) => {
-  await atEnd(page);
-  const label = page.locator('#diagram');
-  await expect(label).toHaveAttribute('aria-label', /3 processes, \d+ events so far, at 175 milliseconds/);
-  await expect(label).toHaveAttribute('role', 'img');
-});
-
-test('reduced motion turns off transitions and animations', async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await start(page);
-  const moving = await page.evaluate(() =>
-    [...document.querySelectorAll('*')].filter((e) => {
-      const style = getComputedStyle(e);
-      return Number.parseFloat(style.transitionDuration) > 0 || Number.parseFloat(style.animationDuration) > 0;
-    }).length,
-  );
-  expect(moving).toBe(0);
 });

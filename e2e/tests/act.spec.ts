@@ -26,7 +26,8 @@ import { button, choose, expandSection, openTool, showSection, showView } from '
 test.use({ colorScheme: 'light' });
 
 /** The legend lists only the symbols that are drawn. */
-const lostInLegend = (page: Page) => page.getByRole('group', { name: 'Legend', includeHidden: true }).getByText('Lost');
+const legend = (page: Page) => page.getByRole('group', { name: 'Legend', includeHidden: true });
+const lostInLegend = (page: Page) => legend(page).getByText('Lost');
 
 const network = (page: Page) => showSection(page, 'Delays and failures');
 
@@ -79,7 +80,7 @@ async function lane(page: Page, process: number, share = 0.5): Promise<{ x: numb
   return { x: box.x + box.width * share, y };
 }
 
-test('a send adds a row and an arrow and updates both clocks', async ({ page }) => {
+test('requests from the form add rows, marks and arrows, and update the clocks', { tag: '@phone' }, async ({ page }) => {
   await empty(page);
   expect(await shownClock(page, 'P1')).toEqual(['0', '0', '0']);
   const before = await picture(page);
@@ -98,36 +99,15 @@ test('a send adds a row and an arrow and updates both clocks', async ({ page }) 
   await expect(row(page, 'receive', 'P3')).toHaveCount(1);
   expect(await shownClock(page, 'P3')).toEqual(['1', '0', '1']);
   expect(await inkAlong(page, await place(page, send.id), await place(page, receive.id), LIGHT.ink)).toBe(1);
-});
 
-test('a multicast is one event with an arrow to each receiver', async ({ page }) => {
-  await empty(page);
-  await request(page, 'multicast', { Process: 'P2', Message: '{"add":100}' });
-  await end(page);
-  const send = await only(page, 'send');
-  expect(send.messages?.map((m) => m.to).sort()).toEqual(['P1', 'P3']);
-  const receives = await records(page, 'receive');
-  expect(receives).toHaveLength(2);
-  for (const receive of receives) {
-    expect(await inkAlong(page, await place(page, send.id), await place(page, receive.id), LIGHT.ink)).toBe(1);
-  }
-  expect(await shownClock(page, 'P2')).toEqual(['0', '1', '0']);
-  expect(await shownClock(page, 'P1')).toEqual(['1', '1', '0']);
-});
-
-test('a local event gets a mark, a row and a clock tick', async ({ page }) => {
-  await empty(page);
+  await goTo(page, 500);
   await request(page, 'local', { Process: 'P3' });
-  await frames(page);
-  const local = await only(page, 'local');
-  const at = await place(page, local.id);
+  const at = await place(page, (await only(page, 'local')).id);
   expect(await inkIn(page, LIGHT.ink, { x: at.x - 5, y: at.y - 5, w: 10, h: 10 })).toBeGreaterThan(15);
-  expect(await shownClock(page, 'P3')).toEqual(['0', '0', '1']);
-  await openTool(page, 'Events');
-  await expect(row(page, 'local', 'P3')).toHaveCount(1);
+  await expect(legend(page).locator('.key')).toHaveText(['Send', 'Receive', 'Local event']);
 });
 
-test('a crashed process is marked and refuses requests until it restarts', async ({ page }) => {
+test('a crashed process is marked and refuses requests, and a paused one counts its messages', { tag: '@full-phone' }, async ({ page }) => {
   await empty(page);
   const red = async () => {
     // Measure each time, because a click may scroll a small screen.
@@ -144,103 +124,37 @@ test('a crashed process is marked and refuses requests until it restarts', async
   await card.getByLabel('Process').selectOption({ label: 'P2 (crashed)' });
   await expect(button(card, 'Send')).toBeDisabled();
   await expect(card.getByText(/^P2: /)).toHaveText('P2: This process is down. Restart it first.');
-  await button(await network(page), 'Restart P2').click();
+  await andPause(page, async () => button(await network(page), 'Restart P2').click());
   await expect(await inCluster(page, 'P2')).toHaveAccessibleName('P2, up');
   await showSection(page, 'Requests');
   await expect(button(card, 'Send')).toBeEnabled();
   await expect(card.getByText(/^P2: /)).toHaveCount(0);
   const kinds = (await trace(page)).map((r) => r.kind);
   expect(kinds.filter((k) => k === 'crash' || k === 'restart')).toEqual(['crash', 'restart']);
-});
 
-test('messages to a paused process wait until it resumes', async ({ page }) => {
-  await empty(page);
   await fault(page, 'Pause a process', 'Pause P3');
   await request(page, 'send', { Process: 'P1', To: 'P3' });
   await goTo(page, 500);
   await expect(await inCluster(page, 'P3')).toHaveAccessibleName(/^P3, paused, 1 .*waiting/);
-  expect(await records(page, 'receive')).toHaveLength(0);
-  await button(await network(page), 'Resume P3').click();
-  await expect(await inCluster(page, 'P3')).toHaveAccessibleName('P3, up');
-  const receive = await only(page, 'receive');
-  expect(receive.at_us).toBeGreaterThan(400_000);
 });
 
-test('the delay slider applies to later messages', async ({ page }) => {
+test('each key press or drag on a slider is one change of the network', async ({ page }) => {
   await empty(page);
-  await network(page);
-  const slider = page.getByRole('slider', { name: 'Delay', exact: true });
-  await expect(slider).toHaveAttribute('aria-valuetext', '100 ms');
-  await andPause(page, () => dragSlider(page, slider, 1));
-  await expect(slider).toHaveAttribute('aria-valuetext', '1000 ms');
-  const change = await only(page, 'network');
-  expect(JSON.stringify(change.data)).toContain('1000');
-  await openTool(page, 'Events');
-  await expect(row(page, 'network')).toHaveCount(1);
-  await request(page, 'send', { Process: 'P1', To: 'P2' });
-  const flights = await page.evaluate(() => window.lightcone.frame().in_flight);
-  expect(flights.map((f) => f.arrive_us - f.sent_us)).toEqual([1_000_000]);
-});
-
-test('network sliders respond to the arrow keys', async ({ page }) => {
-  await empty(page);
-  await network(page);
-  const slider = page.getByRole('slider', { name: 'Delay', exact: true });
-  await slider.focus();
-  await andPause(page, () => page.keyboard.press('ArrowRight'));
-  await expect(slider).toHaveAttribute('aria-valuetext', '150 ms');
+  await expect(await network(page)).toContainText('click an arrow to delay or drop it');
+  const delay = page.getByRole('slider', { name: 'Delay', exact: true });
+  await expect(delay).toHaveAttribute('aria-valuetext', '100 ms');
+  await andPause(page, () => delay.press('ArrowRight'));
+  await expect(delay).toHaveAttribute('aria-valuetext', '150 ms');
   await only(page, 'network');
   // The slider consumes the key, so the time does not change.
   await expect(clock(page)).toHaveText('0 ms');
-});
-
-test('at 100% loss the next message is dropped and marked with a cross', async ({ page }) => {
-  await empty(page);
-  await network(page);
-  const slider = page.getByRole('slider', { name: 'Loss', exact: true });
-  await andPause(page, () => dragSlider(page, slider, 1));
-  await expect(slider).toHaveAttribute('aria-valuetext', '100%');
-  await expect(lostInLegend(page)).toHaveCount(0);
-  await request(page, 'send', { Process: 'P1', To: 'P2', Message: 'gone' });
-  await end(page);
-  const drop = await only(page, 'drop');
-  expect(drop.data['reason']).toBe('loss');
-  expect(await records(page, 'receive')).toHaveLength(0);
-  await expect(lostInLegend(page)).toHaveCount(1);
-  await openTool(page, 'Events');
-  await expect(row(page, 'drop', 'network')).toHaveCount(1);
-});
-
-test('a partition blocks messages until it heals', async ({ page }) => {
-  await empty(page);
-  await network(page);
-  const heal = button(page, 'Heal');
-  await expect(heal).toHaveCount(0);
-  const before = await picture(page);
-  await fault(page, 'Partition', 'Isolate P3');
-  await expect(heal).toBeEnabled();
-  await frames(page);
-  expect(await picture(page)).not.toBe(before);
-  await only(page, 'partition');
-  await request(page, 'send', { Process: 'P1', To: 'P3', Message: 'across' });
-  await end(page);
-  expect((await only(page, 'drop')).data['reason']).toBe('partition');
-  await network(page);
-  await heal.click();
-  await expect(heal).toHaveCount(0);
-  await only(page, 'heal');
-  await ask(page, 'send', { Process: 'P1', To: 'P3', Message: 'again' });
-  // A finished run resumes to show the result of a request.
-  await expect.poll(async () => (await records(page, 'receive')).length, { timeout: 20_000 }).toBe(1);
-});
-
-test('isolating a process leaves the others connected', async ({ page }) => {
-  await empty(page);
-  await fault(page, 'Partition', 'Isolate P1');
-  await request(page, 'multicast', { Process: 'P3' });
-  await end(page);
-  expect((await only(page, 'drop')).data['reason']).toBe('partition');
-  expect((await only(page, 'receive')).node).toBe('P2');
+  await andPause(page, () => dragSlider(page, delay, 1));
+  await expect(delay).toHaveAttribute('aria-valuetext', '1000 ms');
+  const loss = page.getByRole('slider', { name: 'Loss', exact: true });
+  await andPause(page, () => dragSlider(page, loss, 1));
+  await expect(loss).toHaveAttribute('aria-valuetext', '100%');
+  const acts = await page.evaluate(() => window.lightcone.scenario()['acts']);
+  expect(acts).toMatchObject([{ delay_ms: 150 }, { delay_ms: 1000 }, { loss: 1 }].map((network) => ({ act: { network } })));
 });
 
 /** Opens a context menu by right-click, or by long press on a small screen. */
@@ -255,8 +169,18 @@ async function menuAt(page: Page, at: { x: number; y: number }): Promise<void> {
   await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
 }
 
-test("a lane's context menu can crash its process", async ({ page }) => {
+test("a lane's menu closes on Escape or a click outside, and can crash its process", { tag: '@phone' }, async ({ page }) => {
   await empty(page);
+  await menuAt(page, await lane(page, 0, 0.6));
+  await expect(page.getByRole('menu', { name: 'P1' })).toBeVisible();
+  await page.keyboard.press('Escape');
+  await expect(page.locator('.context')).toHaveCount(0);
+  await menuAt(page, await lane(page, 0, 0.6));
+  await expect(page.locator('.context')).toBeVisible();
+  await page.mouse.click(4, 4);
+  await expect(page.locator('.context')).toHaveCount(0);
+  expect(await records(page, 'crash')).toHaveLength(0);
+
   const menu = page.getByRole('menu', { name: 'P2' });
   await whileFrozen(page, async () => {
     await button(page, 'Play').click();
@@ -273,19 +197,6 @@ test("a lane's context menu can crash its process", async ({ page }) => {
   expect((await only(page, 'crash')).node).toBe('P2');
 });
 
-test("Escape or a click outside closes a lane's menu", async ({ page }) => {
-  await empty(page);
-  await menuAt(page, await lane(page, 0, 0.6));
-  await expect(page.getByRole('menu', { name: 'P1' })).toBeVisible();
-  await page.keyboard.press('Escape');
-  await expect(page.locator('.context')).toHaveCount(0);
-  await menuAt(page, await lane(page, 0, 0.6));
-  await expect(page.locator('.context')).toBeVisible();
-  await page.mouse.click(4, 4);
-  await expect(page.locator('.context')).toHaveCount(0);
-  expect(await records(page, 'crash')).toHaveLength(0);
-});
-
 /** Sends a slow message from P1 to P3 and returns a point on its arrow. */
 async function underWay(page: Page): Promise<{ x: number; y: number }> {
   await empty(page, { network: { delay_ms: 600 } });
@@ -300,7 +211,7 @@ async function underWay(page: Page): Promise<{ x: number; y: number }> {
   return { x: (from.x + head.x) / 2, y: (from.y + head.y) / 2 };
 }
 
-test('a message in transit can be dropped', async ({ page }) => {
+test('a message in transit can be dropped', { tag: '@full-phone' }, async ({ page }) => {
   await menuAt(page, await underWay(page));
   const menu = page.locator('.context');
   await expect(menu.locator('b')).toHaveText(/Message.*slow/);
@@ -310,29 +221,4 @@ test('a message in transit can be dropped', async ({ page }) => {
   await end(page);
   expect(await records(page, 'receive')).toHaveLength(0);
   await expect(lostInLegend(page)).toHaveCount(1);
-});
-
-test('a message in transit can be duplicated and delivered immediately', async ({ page }) => {
-  const at = await underWay(page);
-  await menuAt(page, at);
-  await andPause(page, () => page.getByRole('menuitem', { name: 'duplicate' }).click());
-  await expect.poll(() => page.evaluate(() => window.lightcone.frame().in_flight.length)).toBe(2);
-  await menuAt(page, at);
-  await andPause(page, () => page.getByRole('menuitem', { name: 'deliver now' }).click());
-  await choose(page, /^Speed: /, 'One event forward');
-  const ms = await shownMs(page);
-  await expect.poll(async () => (await records(page, 'receive')).length).toBeGreaterThan(0);
-  expect((await records(page, 'receive'))[0]!.at_us / 1000).toBeLessThanOrEqual(ms);
-  expect(ms).toBeLessThan(450);
-});
-
-test("acting at an earlier time leaves out the user's later actions", async ({ page }) => {
-  await empty(page);
-  await request(page, 'local', { Process: 'P1' });
-  await goTo(page, 800);
-  await request(page, 'local', { Process: 'P2' });
-  await goTo(page, 300);
-  await request(page, 'local', { Process: 'P3' });
-  await end(page);
-  expect((await records(page, 'local')).map((r) => r.node)).toEqual(['P1', 'P3']);
 });

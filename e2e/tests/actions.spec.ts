@@ -8,7 +8,7 @@ import {
   link, menuEntry, moving, nameAt, named, onLane, onToken, press, scenarioTitle, shownTime, sight, slider, stage, tap, textOf, then,
   tokens, viewTitle, walk,
 } from '../gestures.ts';
-import { consoleLine, dragSlider, frames, isSmall, picture, start, undoButton } from '../helpers.ts';
+import { consoleLine, dragSlider, frames, picture, start, undoButton } from '../helpers.ts';
 import { VIEW_MENU, button, expandSection, region, showPanes, showView } from '../screen.ts';
 
 test.use({ colorScheme: 'light' });
@@ -282,7 +282,11 @@ const ACTIONS: Action[] = [
   },
   {
     name: 'undo and redo', changes: 'the process status',
-    from: then(atEnd, (page) => page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }))), seen: faults,
+    from: then(atEnd, async (page) => {
+      await page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }));
+      await expect.poll(() => faults(page)).toBe('up | crashed | up');
+    }),
+    seen: faults,
     steps: [
       { mouse: click(undoButton), keys: key('Control+z'), then: 'up | up | up' },
       { mouse: inMenu('Menu', 'Redo').mouse, keys: key('Control+Shift+z'), then: 'up | crashed | up' },
@@ -397,23 +401,27 @@ const ACTIONS: Action[] = [
   },
 ];
 
-test('the table has forty actions, at least fifteen of them with touch gestures', () => {
-  expect(ACTIONS).toHaveLength(40);
-  expect(new Set(ACTIONS.map((a) => a.name)).size).toBe(40);
-  expect(ACTIONS.filter((a) => a.steps.every((s) => s.touch)).length).toBeGreaterThanOrEqual(15);
-});
-
 const half = ACTIONS.length / 2;
 for (const [part, list] of [ACTIONS.slice(0, half), ACTIONS.slice(half)].entries()) {
-  for (const way of ['mouse', 'keys'] as const) {
-    test(`by ${way}, part ${part + 1}`, async ({ page }) => {
-      test.skip(isSmall(page), 'desktop only');
-      await walk(page, way, list);
-    });
-  }
+  test(`by mouse, part ${part + 1}`, async ({ page }) => {
+    await walk(page, 'mouse', list);
+  });
+
+  test(`by keys, part ${part + 1}`, { tag: '@full' }, async ({ page }) => {
+    await walk(page, 'keys', list);
+  });
 }
 
-test('by touch', async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
-  await walk(page, 'touch', ACTIONS.filter((a) => a.steps.every((s) => s.touch)));
+// The model's tests cover the page's shortcuts.
+test('by the keys that components handle', async ({ page }) => {
+  const names = ['seek', 'pan and return to the current time', 'compare two events', 'run a console command', 'undo and redo', 'open a file'];
+  const list = ACTIONS.filter((a) => names.includes(a.name));
+  expect(list).toHaveLength(names.length);
+  await walk(page, 'keys', list);
+});
+
+test('by touch', { tag: '@only-phone' }, async ({ page }) => {
+  const list = ACTIONS.filter((a) => a.steps.every((s) => s.touch));
+  expect(list.length).toBeGreaterThanOrEqual(15);
+  await walk(page, 'touch', list);
 });

@@ -87,7 +87,9 @@ async function acts(page: Page): Promise<unknown[]> {
 }
 
 for (const way of WAYS) {
-  test(`crash, restart, pause, resume from a process's menu: ${way}`, async ({ page }) => {
+  const tag = way === 'pointer' ? '@full-phone' : '@full';
+
+  test(`crash, restart, pause, resume from a process's menu: ${way}`, { tag: way === 'pointer' ? '@phone' : tag }, async ({ page }) => {
     await empty(page);
     const p2 = node(page, 'P2');
     const steps = [
@@ -112,7 +114,7 @@ for (const way of WAYS) {
     }
   });
 
-  test(`a timer is fired from a process's menu: ${way}`, async ({ page }) => {
+  test(`a timer is fired from a process's menu: ${way}`, { tag }, async ({ page }) => {
     await start(page);
     await load(page, { format: 'lightcone/1', lab: 'causal-kv', until_ms: 2000 });
     await openMenu(page, node(page, 'node2'), way);
@@ -135,7 +137,7 @@ for (const way of WAYS) {
     await expect(none).toHaveText(/No timer is running/);
   });
 
-  test(`a message is delayed, duplicated, delivered now and dropped from its menu: ${way}`, async ({ page }) => {
+  test(`a message is delayed, duplicated, delivered now and dropped from its menu: ${way}`, { tag }, async ({ page }) => {
     await underWay(page);
     await openMenu(page, token(page), way);
     await expect(menu(page)).toHaveAccessibleName(/Message.*slow/);
@@ -162,7 +164,7 @@ for (const way of WAYS) {
     await expect(token(page)).toHaveCount(0);
   });
 
-  test(`the network panel partitions and heals the network: ${way}`, async ({ page }) => {
+  test(`the network panel partitions and heals the network: ${way}`, { tag }, async ({ page }) => {
     await empty(page, { setup: { processes: 5 } });
     const card = await showSection(page, 'Delays and failures');
     const press = async (name: string, parent: Page | Locator = card) => {
@@ -213,7 +215,7 @@ for (const way of WAYS) {
     expect(await Promise.all(kinds)).toEqual([4, 2]);
   });
 
-  test(`a link's settings can be changed and reset: ${way}`, async ({ page }) => {
+  test(`a link's settings can be changed and reset: ${way}`, { tag }, async ({ page }) => {
     await empty(page);
     await openMenu(page, node(page, 'P1'), way);
     await menu(page).getByRole('menuitem', { name: /^Link settings/ }).click();
@@ -221,10 +223,10 @@ for (const way of WAYS) {
     await form.getByLabel('To', { exact: true }).selectOption('P3');
     await form.getByLabel('Delay model').selectOption('Constant');
     await form.getByLabel('Delay', { exact: true }).fill('80');
+    await faultless(page, 'the settings of a link', '.veil');
     await form.getByLabel('Loss').fill('x');
     const apply = form.getByRole('button', { name: 'Apply' });
-    if (way === 'keyboard') await form.getByLabel('Loss').press('Enter');
-    else await apply.click();
+    await form.getByLabel('Loss').press('Enter');
     // Invalid input shows an error and leaves the form open.
     await expect(page.getByRole('alert')).toHaveText(/loss/);
     await form.getByLabel('Loss').fill('12.5');
@@ -286,7 +288,7 @@ test('each drawn line partitions the cluster further, until it is healed', async
   expect(await records(page, 'partition')).toHaveLength(2);
 });
 
-test('a process can be moved by dragging or arrow keys, and Tidy up resets it', async ({ page }) => {
+test('a process can be moved by dragging or arrow keys, and Tidy up resets it', { tag: '@phone' }, async ({ page }) => {
   await empty(page);
   await showView(page, 'Cluster');
   const p1 = node(page, 'P1');
@@ -311,7 +313,7 @@ test('a process can be moved by dragging or arrow keys, and Tidy up resets it', 
   await expect.poll(() => middle(p1.locator('.disc'))).toEqual(home);
 });
 
-test('dragging an arrowhead changes the arrival time', async ({ page }) => {
+test('dragging an arrowhead changes the arrival time', { tag: '@phone' }, async ({ page }) => {
   await underWay(page);
   await page.locator('#diagram').scrollIntoViewIfNeeded();
   const box = (await page.locator('#diagram').boundingBox())!;
@@ -333,7 +335,7 @@ test('dragging an arrowhead changes the arrival time', async ({ page }) => {
   await expect.poll(async () => (await records(page, 'receive')).map((r) => r.at_us)).toEqual([Math.round(arriveMs * 1000)]);
 });
 
-test('the menu of a lane or a message in the diagram opens by keyboard', async ({ page }) => {
+test('menus in the diagram and the cluster open by keyboard, pause playback and restore the focus', async ({ page }) => {
   await underWay(page);
   await page.locator('#diagram').focus();
   await page.keyboard.press('ArrowDown');
@@ -346,22 +348,21 @@ test('the menu of a lane or a message in the diagram opens by keyboard', async (
   await page.keyboard.press('ArrowUp');
   await page.keyboard.press('Enter');
   await expect(menu(page)).toBeVisible();
-  await choose(page, 'Drop', 'keyboard');
-  expect((await records(page, 'drop')).map((r) => r.data['reason'])).toEqual(['act']);
-});
+  await expect(menu(page)).toHaveAccessibleName(/Message.*slow/);
+  await page.keyboard.press('Escape');
 
-test('a cluster menu pauses playback and restores focus', async ({ page }) => {
-  await underWay(page);
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await openMenu(page, node(page, 'P3'), 'keyboard');
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');
   await expect(menu(page)).toHaveCount(0);
   await expect(node(page, 'P3')).toBeFocused();
+  await backTo(page, 240);
   // The dropped message is gone, so the cluster gets the focus.
   await openMenu(page, token(page), 'keyboard');
   await choose(page, 'Drop', 'keyboard');
   await expect(page.locator('#cluster')).toBeFocused();
+  expect((await records(page, 'drop')).map((r) => r.data['reason'])).toEqual(['act']);
 });
 
 test('messages move from frame to frame', async ({ page }) => {
@@ -390,8 +391,17 @@ test('messages move from frame to frame', async ({ page }) => {
   expect(places.seen).toBeGreaterThan(places.drawn + 3);
 });
 
-test('each kind of message has its own shape, and hidden kinds are not drawn', async ({ page }) => {
+test('a tooltip counts held-back messages, each kind of message has its own shape, and hidden kinds are not drawn', async ({ page }) => {
   await start(page, '#lab=total-order&scenario=overtaking');
+  await toEnd(page);
+  await page.keyboard.press('0');
+  await frames(page);
+  // This message is held back on receipt.
+  const holds = (await records(page, 'receive')).find((e) => e.label.startsWith('ack') === false)!;
+  const { x, y } = await place(page, holds.id);
+  await page.mouse.move(x, y);
+  await expect(page.locator('.tip .band')).toHaveText(/^holds \d+$/);
+
   await page.evaluate(() => window.lightcone.run(60));
   await showView(page, 'Cluster');
   await button(page, 'View in this pane: Cluster').click();
@@ -414,7 +424,7 @@ test('each kind of message has its own shape, and hidden kinds are not drawn', a
   await expect(acks).toHaveCount(0);
 });
 
-test('the cluster, its menus and the link settings pass axe', async ({ page }) => {
+test('the cluster, its menus and the link settings pass axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   const clean = async (where: string) =>
     faultless(page, where, (await page.locator('.veil').count()) > 0 ? '.veil' : '.cluster');
   await underWay(page);

@@ -2,24 +2,7 @@
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import {
-  atEnd,
-  clock,
-  drag,
-  frames,
-  halt,
-  inkIn,
-  isSmall,
-  load,
-  picture,
-  place,
-  records,
-  start,
-  still,
-  trace,
-  type TraceRecord,
-  toEnd,
-} from '../helpers.ts';
+import { atEnd, drag, frames, inkIn, place, records, still, trace, type TraceRecord } from '../helpers.ts';
 import { button, choose, openMenu, VIEW_MENU } from '../screen.ts';
 
 const FUTURE = '#b36b00';
@@ -49,28 +32,15 @@ async function places(page: Page): Promise<(TraceRecord & { x: number; y: number
   return found;
 }
 
-test('when time runs downwards, lanes are columns', async ({ page }) => {
+test('when time runs downwards, clicks and drags follow it', async ({ page }) => {
   await atEnd(page);
-  // Overlapping marks are offset across their lane, so compare ranges.
-  const apart = (list: { node: string | null; x: number; y: number }[], axis: 'x' | 'y') => {
-    const nodes = [...new Set(list.map((e) => e.node))];
-    const spans = nodes.map((node) => list.filter((e) => e.node === node).map((e) => e[axis]));
-    const ordered = spans.map((places) => [Math.min(...places), Math.max(...places)] as const).sort((a, b) => a[0] - b[0]);
-    return ordered.every(([from], i) => i === 0 || from > ordered[i - 1]![1]) && ordered.length === 3;
-  };
-  const right = await places(page);
-  expect(apart(right, 'y')).toBe(true);
   await turnDown(page);
   const down = await places(page);
-  expect(down.map((e) => e.id)).toEqual(right.map((e) => e.id));
-  expect(apart(down, 'x'), 'each lane is a column').toBe(true);
-  for (let i = 1; i < down.length; i++) expect(down[i]!.y).toBeGreaterThanOrEqual(down[i - 1]!.y);
   // Hit testing follows the orientation.
   const middle = down[Math.floor(down.length / 2)]!;
   await page.mouse.click(middle.x, middle.y);
   await expect.poll(() => inkIn(page, '#2353d9', { x: middle.x - 14, y: middle.y - 14, w: 28, h: 28 })).toBeGreaterThan(10);
   // So does panning.
-  if (isSmall(page)) return;
   await page.keyboard.press('+');
   await page.keyboard.press('+');
   await expect(button(page, 'Fit')).toBeVisible();
@@ -83,21 +53,7 @@ test('when time runs downwards, lanes are columns', async ({ page }) => {
   await expect.poll(async () => (await place(page, middle.id)).y).toBeLessThan(from - 20);
 });
 
-test('keys zoom the diagram without changing the time', async ({ page }) => {
-  await atEnd(page);
-  const shown = await clock(page).textContent();
-  const [a, b] = (await records(page, 'receive')).slice(-2);
-  const apart = async () => (await place(page, b!.id)).x - (await place(page, a!.id)).x;
-  const whole = await apart();
-  for (let i = 0; i < 4; i++) await page.keyboard.press('+');
-  await expect.poll(apart).toBeGreaterThan(2 * whole);
-  const zoomed = await apart();
-  await page.keyboard.press('-');
-  await expect.poll(apart).toBeLessThan(zoomed);
-  expect(await clock(page).textContent()).toBe(shown);
-});
-
-test('a search counts, highlights and steps through its matches', async ({ page }) => {
+test('a search counts, highlights and steps through its matches', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
   const receives = await records(page, 'receive');
   await page.keyboard.press('/');
@@ -112,6 +68,7 @@ test('a search counts, highlights and steps through its matches', async ({ page 
   };
   expect(await around(receives[0]!.id)).toBeGreaterThan(20);
   expect(await around((await records(page, 'send'))[0]!.id)).toBeLessThan(20);
+  await clean(page, 'the search', '.search');
   // The search wraps around at the end of the run.
   await page.keyboard.press('Enter');
   await expect(count).toHaveText(`1 of ${receives.length}`);
@@ -126,6 +83,10 @@ test('a search counts, highlights and steps through its matches', async ({ page 
   await page.getByLabel('Search events').fill('node:P2 m1');
   const m1 = (await trace(page)).filter((r) => r.node === 'P2' && r.label.includes('m1'));
   await expect(count).toHaveText(m1.length === 1 ? '1 match' : `${m1.length} matches`);
+  // The address brings the field back.
+  await expect(page).toHaveURL(/&q=node/);
+  await page.reload();
+  await expect(page.getByLabel('Search events')).toHaveValue('node:P2 m1');
   await page.getByLabel('Search events').fill('node:P9');
   await expect(page.locator('.trouble')).toHaveText('node: “P9” is not one of P1, P2, P3.');
   await page.getByLabel('Search events').focus();
@@ -136,26 +97,6 @@ test('a search counts, highlights and steps through its matches', async ({ page 
   await expect(page.getByLabel('Search events')).toHaveValue('');
 });
 
-test('a long run is searched to its end', async ({ page }) => {
-  await start(page);
-  await load(page, {
-    format: 'lightcone/1',
-    lab: 'vector-clocks',
-    network: { delay_ms: 3 },
-    acts: [{ at_ms: 0, act: { workload: { op: 'send', nodes: ['P1', 'P2'], count: 1500, every_ms: 1 } } }],
-    until_ms: 1600,
-  });
-  await page.evaluate(() => window.lightcone.run());
-  const sends = await records(page, 'send');
-  const wanted = sends.filter((r) => r.label.includes(sends.at(-1)!.label)).length;
-  await choose(page, VIEW_MENU, 'Search…');
-  await page.getByLabel('Search events').fill(`kind:send "${sends.at(-1)!.label}"`);
-  await expect(page.locator('.search .hits')).toHaveText(wanted === 1 ? '1 match' : `${wanted} matches`);
-  await page.getByLabel('Search events').fill('kind:send node:P1');
-  await expect(page.locator('.search .hits')).toHaveText(`${sends.filter((r) => r.node === 'P1').length} matches`);
-  await expect(page.getByRole('button', { name: 'stop' })).toHaveCount(0);
-});
-
 /** The first message's send and receive events and their positions. */
 async function firstMessage(page: Page) {
   const send = (await records(page, 'send'))[0]!;
@@ -164,7 +105,6 @@ async function firstMessage(page: Page) {
 }
 
 test('a cut dragged by mouse reports whether it is consistent', async ({ page }) => {
-  test.skip(isSmall(page), 'touch has its own test');
   await atEnd(page);
   const { s, r } = await firstMessage(page);
   const between = (s.x + r.x) / 2;
@@ -183,6 +123,7 @@ test('a cut dragged by mouse reports whether it is consistent', async ({ page })
   await expect(bar).toContainText('Nothing in transit');
   await drag(page, { x: between, y: now.r.y }, { x: now.r.x + 14, y: now.r.y });
   await expect(bar).toContainText('Not consistent: m1 (P1 → P2) is received inside the cut but sent outside it.');
+  await clean(page, 'the cut', '.cut-bar');
   // The offending arrow is highlighted.
   const along = { x: (now.s.x + now.r.x) / 2 - 3, y: (now.s.y + now.r.y) / 2 - 3, w: 6, h: 6 };
   expect(await inkIn(page, BAD, along)).toBeGreaterThan(5);
@@ -218,8 +159,7 @@ test('the arrow keys move a cut one event at a time', async ({ page }) => {
   await expect(bar).toHaveCount(0);
 });
 
-test('a cut can be dragged by touch', async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
+test('a cut can be dragged by touch', { tag: '@only-phone' }, async ({ page }) => {
   await atEnd(page);
   await choose(page, 'Tools', 'Draw a cut');
   const bar = page.locator('.cut-bar');
@@ -234,41 +174,7 @@ test('a cut can be dragged by touch', async ({ page }) => {
   await expect(bar).toContainText('Not consistent: m1 (P1 → P2)');
 });
 
-test('a lane collapses from its menu and expands from the view menu', async ({ page }) => {
-  await atEnd(page);
-  const { s, receive } = await firstMessage(page);
-  const whole = await picture(page);
-  const box = (await page.locator('#diagram').boundingBox())!;
-  await page.mouse.click(box.x + 14, s.y, { button: 'right' });
-  await page.getByRole('menuitem', { name: /^Collapse/ }).click();
-  const { send } = { send: (await records(page, 'send'))[0]! };
-  await expect.poll(() => page.evaluate((id) => window.lightcone.locate(id), send.id)).toBeNull();
-  expect(await page.evaluate((id) => window.lightcone.locate(id), receive.id)).not.toBeNull();
-  const menu = await viewMenu(page);
-  await expect(menu.getByLabel('P1', { exact: true })).not.toBeChecked();
-  await expect(button(page, 'View (1 hidden)')).toBeVisible();
-  await menu.getByLabel('P1', { exact: true }).focus();
-  await page.keyboard.press('Space');
-  await expect(menu.getByLabel('P1', { exact: true })).toBeChecked();
-  await page.keyboard.press('Escape');
-  await page.mouse.move(2, 2);
-  await expect.poll(() => picture(page)).toBe(whole);
-});
-
-test("a lane's band shows how many messages are held back", async ({ page }) => {
-  await start(page, '#lab=total-order&scenario=overtaking');
-  await halt(page);
-  await toEnd(page);
-  await page.keyboard.press('0');
-  await frames(page);
-  // This message is held back on receipt.
-  const holds = (await records(page, 'receive')).find((e) => e.label.startsWith('ack') === false)!;
-  const { x, y } = await place(page, holds.id);
-  await page.mouse.move(x, y);
-  await expect(page.locator('.tip .band')).toHaveText(/^holds \d+$/);
-});
-
-test('the diagram tools pass axe', async ({ page }) => {
+test('the diagram tools pass axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await atEnd(page);
   await choose(page, VIEW_MENU, 'Search…');
   await page.getByLabel('Search events').fill('kind:receive');

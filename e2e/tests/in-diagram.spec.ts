@@ -5,7 +5,7 @@ import {
   type Do, type Action, all, at, atEnd, both, branchName, checkbox, click, drag, eventAt, eventCount, faults, inFold, inView, key, keyOn,
   nameAt, named, onLane, pickItem, press, reach, shownTime, stage, tap, textOf, then, walk, walkTo,
 } from '../gestures.ts';
-import { consoleLine, frames, isSmall, picture, ring, start, toEnd } from '../helpers.ts';
+import { consoleLine, frames, picture, ring, start, toEnd } from '../helpers.ts';
 import { expandSection, showPanes } from '../screen.ts';
 
 test.use({ colorScheme: 'light' });
@@ -133,13 +133,11 @@ const ACTIONS: Action[] = [
 ];
 
 for (const way of ['mouse', 'keys'] as const) {
-  test(`by ${way}`, async ({ page }) => {
-    test.skip(isSmall(page), 'desktop only');
+  test(`by ${way}`, { tag: way === 'keys' ? '@full' : [] }, async ({ page }) => {
     await walk(page, way, ACTIONS);
   });
 }
 
-test('by touch', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
+test('by touch', { tag: '@only-phone' }, async ({ page }) => {
   await walk(page, 'touch', ACTIONS.filter((a) => a.steps.every((s) => s.touch)));
 });

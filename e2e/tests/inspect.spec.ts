@@ -1,18 +1,6 @@
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import {
-  type TraceRecord,
-  atEnd,
-  frames,
-  halt,
-  inkIn,
-  LIGHT,
-  picture,
-  place,
-  start,
-  trace,
-  toEnd,
-} from '../helpers.ts';
+import { type TraceRecord, atEnd, frames, halt, inkIn, LIGHT, place, start, trace } from '../helpers.ts';
 import { button, expandSection, openMenu, openTool } from '../screen.ts';
 
 test.use({ colorScheme: 'light' });
@@ -51,7 +39,7 @@ const hint = (page: Page) => page.locator('.inspector .hint');
 const NONE_SELECTED = 'Click any event to have it explained.';
 const ONE_SELECTED = /another event to compare\.$/;
 
-test('hovering over an event shows its clock before and after', { tag: '@phone' }, async ({ page }) => {
+test('the inspector shows the clocks of a hovered or selected event, and links a receive to its send', async ({ page }) => {
   await atEnd(page);
   await expandSection(page, 'Why?');
   await expect(hint(page)).toHaveText(NONE_SELECTED);
@@ -76,9 +64,31 @@ test('hovering over an event shows its clock before and after', { tag: '@phone' 
   ]);
   await lookAway(page);
   await expect(page.locator('.inspector .facts')).toHaveText(resting!);
+
+  await choose(page, receive.id);
+  // A second click keeps it selected.
+  await choose(page, receive.id);
+  await lookAway(page);
+  await expect(hint(page)).toHaveText(ONE_SELECTED);
+  await page.locator('.inspector').getByRole('button', { name: `event ${receive.cause}` }).click();
+  await expect(page.locator('.inspector .facts')).toContainText(`event ${receive.cause} · send`);
+
+  const rows = page.locator('.inspector tbody tr');
+  await expect(rows.first()).toBeVisible();
+  const count = await rows.count();
+  const clocks = async (name: string) => button(await openMenu(page, 'Clocks'), name).click();
+  await clocks('Lamport');
+  await expect(rows).toHaveCount(1);
+  await clocks('None');
+  await expect(rows.first()).toBeHidden();
+  await page.locator('.inspector summary', { hasText: 'clocks' }).click();
+  await expect(rows).toHaveCount(count);
+  await expect(rows.first()).toBeVisible();
+  await page.keyboard.press('Escape');
+  await expect(hint(page)).toHaveText(NONE_SELECTED);
 });
 
-test("bands show an event's future, and leave out what is concurrent", async ({ page }) => {
+test("bands show an event's future, and the inspector relates two events", async ({ page }) => {
   await atEnd(page, 'concurrent');
   const all = await events(page);
   const [a, outside] = [all.find((r) => r.node === 'P1')!, all.find((r) => r.node === 'P3')!];
@@ -98,39 +108,12 @@ test("bands show an event's future, and leave out what is concurrent", async ({ 
   expect(await inkIn(page, LIGHT.accent, { x: x - 12, y: y - 12, w: 24, h: 24 })).toBeGreaterThan(20);
   await lookAway(page);
   await expect.poll(() => future(later)).toBe(0);
-});
 
-test('a click selects an event, and Escape deselects it', { tag: '@phone' }, async ({ page }) => {
-  await atEnd(page);
-  await lookAway(page);
-  const nothing = await picture(page);
-  const first = (await events(page))[0]!;
-  await choose(page, first.id);
-  await lookAway(page);
-  await expect(hint(page)).toHaveText(ONE_SELECTED);
-  expect(await picture(page)).not.toBe(nothing);
   await expandSection(page, 'Why?');
-  await expect(page.locator('.inspector .facts')).toContainText(`event ${first.id} ·`);
-  await page.keyboard.press('Escape');
-  await expect(hint(page)).toHaveText(NONE_SELECTED);
-  await toEnd(page);
-  await expect.poll(() => picture(page)).toBe(nothing);
-  // A second click keeps it selected.
-  await choose(page, first.id);
-  await lookAway(page);
-  await expect(hint(page)).toHaveText(ONE_SELECTED);
-  await choose(page, first.id);
-  await lookAway(page);
-  await expect(hint(page)).toHaveText(ONE_SELECTED);
-  await expect(page.locator('.inspector .facts')).toContainText(`event ${first.id} ·`);
-});
-
-for (const wanted of ['a → b', 'b → a', 'a ∥ b']) {
-  test(`two events: ${wanted}`, async ({ page }) => {
-    await atEnd(page, 'concurrent');
-    await expandSection(page, 'Why?');
-    const all = await events(page);
-    const pairs = all.flatMap((a) => all.map((b) => [a, b] as const));
+  const spoken = page.locator('p.sr[role="status"]').first();
+  await expect(spoken).toHaveText(/, at \d+(\.\d+)? ms$/);
+  const pairs = all.flatMap((a) => all.map((b) => [a, b] as const));
+  for (const [wanted, words] of [['a → b', 'happened before'], ['b → a', 'happened after'], ['a ∥ b', 'is concurrent with']] as const) {
     const [a, b] = pairs.find(([p, q]) => p.node !== q.node && relation(p, q) === wanted)!;
     await choose(page, a.id);
     await page.keyboard.down('Shift');
@@ -138,6 +121,7 @@ for (const wanted of ['a → b', 'b → a', 'a ∥ b']) {
     await page.keyboard.up('Shift');
     await lookAway(page);
     await expect(page.locator('.inspector .relation > span')).toHaveText(wanted);
+    await expect(spoken).toContainText(words);
     const rows = page.locator('.inspector .clocks tbody tr');
     for (const [i, name] of ['P1', 'P2', 'P3'].entries()) {
       const [va, vb] = [a.vector?.[name] ?? 0, b.vector?.[name] ?? 0];
@@ -147,83 +131,16 @@ for (const wanted of ['a → b', 'b → a', 'a ∥ b']) {
     const steps = page.locator('.inspector .path li');
     if (wanted === 'a ∥ b') {
       await expect(steps).toHaveCount(0);
-      return;
+      continue;
     }
     const [first, last] = wanted === 'a → b' ? [a, b] : [b, a];
     await expect(steps.first()).toContainText(first.node!);
     await expect(steps.last()).toContainText(last.node!);
     expect(await steps.count()).toBeGreaterThan(1);
-  });
-}
-
-test('the relation shown for each pair of events matches their timestamps', async ({ page }) => {
-  await atEnd(page);
-  await openTool(page, 'Events');
-  const all = await events(page);
-  // Use the table: it is faster than the diagram, and its rows never overlap.
-  const shown = await page.evaluate(async (ids) => {
-    const frame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 0)));
-    const relation = () => document.querySelector('.inspector .relation');
-    // A busy machine may need more than one frame until the panel is drawn.
-    const click = async (id: number, compares: boolean) => {
-      document.querySelector<HTMLElement>(`[aria-label="Select event ${id}"]`)!.dispatchEvent(new MouseEvent('click', { bubbles: true, shiftKey: compares }));
-      await frame();
-      for (let i = 0; i < 200 && (relation() !== null) !== compares; i++) await frame();
-    };
-    const out: string[] = [];
-    for (const a of ids) {
-      for (const b of ids) {
-        if (a === b) continue;
-        await click(a, false);
-        await click(b, true);
-        out.push(`${a} ${b} ${relation()?.firstElementChild?.textContent}`);
-      }
-    }
-    return out;
-  }, all.slice(0, 10).map((r) => r.id));
-  const ten = all.slice(0, 10);
-  const expected = ten.flatMap((a) => ten.filter((b) => b !== a).map((b) => `${a.id} ${b.id} ${relation(a, b)}`));
-  expect(shown).toEqual(expected);
+  }
 });
 
-test('n and p go from event to event', async ({ page }) => {
-  await atEnd(page);
-  await expandSection(page, 'Why?');
-  const all = await events(page);
-  await choose(page, all[2]!.id);
-  await lookAway(page);
-  const facts = page.locator('.inspector .facts');
-  await page.keyboard.press('n');
-  await expect(facts).toContainText(`event ${all[3]!.id} ·`);
-  await page.keyboard.press('n');
-  await expect(facts).toContainText(`event ${all[4]!.id} ·`);
-  await page.keyboard.press('p');
-  await expect(facts).toContainText(`event ${all[3]!.id} ·`);
-});
-
-test('a table row selects its event', { tag: '@phone' }, async ({ page }) => {
-  await atEnd(page);
-  const event = (await events(page))[1]!;
-  await openTool(page, 'Events');
-  await page.getByRole('button', { name: `Select event ${event.id}`, exact: true }).click();
-  await expect(page.locator('.events tr.chosen')).toHaveCount(1);
-  await expect(page.locator('.events tr.chosen')).toContainText('"m1" to P2');
-  await expandSection(page, 'Why?');
-  await expect(hint(page)).toHaveText(ONE_SELECTED);
-  await expect(page.locator('.inspector .facts')).toContainText(`event ${event.id} ·`);
-});
-
-test('a receive links to its send', async ({ page }) => {
-  await atEnd(page);
-  await expandSection(page, 'Why?');
-  const receive = (await events(page)).find((r) => r.kind === 'receive')!;
-  await choose(page, receive.id);
-  await lookAway(page);
-  await page.locator('.inspector').getByRole('button', { name: `event ${receive.cause}` }).click();
-  await expect(page.locator('.inspector .facts')).toContainText(`event ${receive.cause} · send`);
-});
-
-test('a refused vote is explained at both the send and the receive', { tag: '@phone' }, async ({ page }) => {
+test('a refused vote is explained at both the send and the receive', { tag: '@full-phone' }, async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=who-may-win');
   await halt(page);
   await page.keyboard.press('End');
@@ -243,26 +160,7 @@ test('a refused vote is explained at both the send and the receive', { tag: '@ph
   }
 });
 
-test('the inspector follows the clock label setting', async ({ page }) => {
-  await atEnd(page);
-  const event = (await events(page))[3]!;
-  await choose(page, event.id);
-  await lookAway(page);
-  await expandSection(page, 'Why?');
-  const rows = page.locator('.inspector tbody tr');
-  await expect(rows.first()).toBeVisible();
-  const all = await rows.count();
-  const clocks = async (name: string) => button(await openMenu(page, 'Clocks'), name).click();
-  await clocks('Lamport');
-  await expect(rows).toHaveCount(1);
-  await clocks('None');
-  await expect(rows.first()).toBeHidden();
-  await page.locator('.inspector summary', { hasText: 'clocks' }).click();
-  await expect(rows).toHaveCount(all);
-  await expect(rows.first()).toBeVisible();
-});
-
-test('the event table matches the trace', async ({ page }) => {
+test('the event table matches the trace, and a row selects its event', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
   await openTool(page, 'Events');
   const all = await trace(page);
@@ -279,16 +177,12 @@ test('the event table matches the trace', async ({ page }) => {
     expect(cells.slice(0, 5).map((cell) => cell.replace(/["“”]/g, ''))).toEqual([String(r.id), String(r.at_us / 1000), r.node ?? 'network', r.kind, what.replace(/["“”]/g, '')]);
     if (stamped) expect(cells[5]).toBe(String(r.lamport));
   });
-});
 
-test('selecting a pair by keyboard announces its relation to screen readers', async ({ page }) => {
-  await atEnd(page);
-  const spoken = page.locator('p.sr[role="status"]').first();
-  await expect(spoken).toHaveText(/, at \d+(\.\d+)? ms$/);
-  await page.keyboard.press('Home');
-  await page.keyboard.press('n');
-  await page.keyboard.press('n');
-  await page.keyboard.press('Shift+N');
-  await expect(page.locator('.inspector .relation')).toBeVisible();
-  await expect(spoken).toHaveText(/ (happened before|happened after|is concurrent with) /);
+  const event = (await events(page))[1]!;
+  await page.getByRole('button', { name: `Select event ${event.id}`, exact: true }).click();
+  await expect(page.locator('.events tr.chosen')).toHaveCount(1);
+  await expect(page.locator('.events tr.chosen')).toContainText('"m1" to P2');
+  await expandSection(page, 'Why?');
+  await expect(hint(page)).toHaveText(ONE_SELECTED);
+  await expect(page.locator('.inspector .facts')).toContainText(`event ${event.id} ·`);
 });

@@ -1,6 +1,7 @@
-// The lab screen: few controls, faults within reach, steady panes, menus, and what older versions have stored.
+// The lab screen: few controls, faults within reach, steady panes and menus.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
 import { atEnd, frames, isSmall, openFile, ready, start, toEnd } from '../helpers.ts';
 import { LAPTOP } from '../on-screen.ts';
@@ -34,7 +35,7 @@ function faultControls(page: Page): Locator[] {
 }
 
 for (const lab of [...LABS, 'program']) {
-  test(`${lab} shows few controls, and those for faults need no scrolling on a laptop`, async ({ page }) => {
+  test(`${lab} shows few controls, with faults and basic scenarios within reach on a laptop`, { tag: lab === 'raft-lock' ? [] : '@full' }, async ({ page }) => {
     await openIntroduction(page, lab);
     // The numbers on the time slider repeat the list of steps, and are not matched.
     const controls = await page
@@ -47,12 +48,17 @@ for (const lab of [...LABS, 'program']) {
     expect.soft(controls.length, controls.join(' | ')).toBeLessThanOrEqual(CONTROLS_MAX);
     await page.setViewportSize(LAPTOP);
     for (const control of faultControls(page)) await expect(control).toBeInViewport({ ratio: 1 });
+
+    if (lab === 'program') return;
+    const picker = await openMenu(page, /^Scenario: /);
+    await expect(picker.getByRole('button').first()).toHaveAccessibleName('Reset');
+    await expect(picker.getByRole('group').first()).toHaveAccessibleName('Basics');
+    await expect(picker.getByRole('button').nth(1)).toHaveAttribute('aria-current', 'true');
   });
 }
 
-test('on a phone, the controls for faults are one tap away', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
-  for (const lab of ['vector-clocks', 'raft-lock', 'zk-lock']) {
+test('on a phone, the controls for faults are one tap away', { tag: '@only-phone' }, async ({ page }) => {
+  for (const lab of IS_FULL ? ['vector-clocks', 'raft-lock', 'zk-lock'] : ['raft-lock']) {
     await page.goto('about:blank');
     await openIntroduction(page, lab);
     const opener = button(page.getByRole('navigation', { name: 'Sections' }), 'Delays and failures');
@@ -67,8 +73,8 @@ test('on a phone, the controls for faults are one tap away', { tag: '@phone' }, 
   }
 });
 
-test("a pane's height does not depend on its view", { tag: '@phone' }, async ({ page }) => {
-  for (const lab of ['raft-lock', 'mesi']) {
+test("every view fits into a pane of the same height", { tag: '@full-phone' }, async ({ page }) => {
+  for (const lab of IS_FULL ? ['raft-lock', 'mesi'] : ['raft-lock']) {
     await openIntroduction(page, lab);
     const name = await button(page, /^View in this pane: /).last().getAttribute('aria-label');
     const titles = await (await openMenu(page, name ?? '')).locator('> button').allTextContents();
@@ -79,35 +85,12 @@ test("a pane's height does not depend on its view", { tag: '@phone' }, async ({ 
       const pane = await box(await showView(page, title));
       const diagram = await box(region(page, 'Space-time diagram'));
       heights.add(`${String(pane.height)} below ${String(diagram.height)}`);
+      if (isSmall(page)) continue;
+      expect(await page.evaluate(() => document.documentElement.scrollHeight - innerHeight), title).toBe(0);
+      const overflows = await page.locator('.pane .scroll:has(table)').evaluateAll((all) => all.map((e) => e.scrollWidth - e.clientWidth));
+      expect(Math.max(0, ...overflows), title).toBeLessThanOrEqual(1);
     }
     expect([...heights], lab).toHaveLength(1);
-  }
-});
-
-test('a layout that an older version has stored opens without an error', async ({ page }) => {
-  await atEnd(page);
-  await page.addInitScript(() => {
-    localStorage.setItem('lightcone.layout.vector-clocks', '- 400 260 faults,setup,inspect diagram');
-    sessionStorage.setItem('lightcone.panels', 'network metrics lab');
-  });
-  await page.reload();
-  await ready(page);
-  await expect(region(page, 'Space-time diagram')).toBeVisible();
-  await expect(region(page, 'Metrics')).toBeVisible();
-  await expect(page.getByRole('separator', { name: 'Width of the right column' })).toHaveAttribute('aria-valuenow', '400');
-  await expect(region(page, 'Why?')).toBeHidden();
-  for (const control of faultControls(page)) await expect(control).toBeVisible();
-  await expect(page.getByRole('alert')).toHaveCount(0);
-});
-
-test('the scenario picker starts with Reset, followed by the basics', async ({ page }) => {
-  for (const lab of LABS) {
-    await start(page, `#lab=${lab}&scenario=intro`);
-    const picker = await openMenu(page, /^Scenario: /);
-    await expect(picker.getByRole('button').first(), lab).toHaveAccessibleName('Reset');
-    await expect(picker.getByRole('group').first(), lab).toHaveAccessibleName('Basics');
-    await expect(picker.getByRole('button').nth(1), lab).toHaveAttribute('aria-current', 'true');
-    await page.keyboard.press('Escape');
   }
 });
 
@@ -128,7 +111,7 @@ test('a notice covers neither the diagram nor the column', { tag: '@phone' }, as
   }
 });
 
-test('the start screen has cards for your own protocol and the gallery', { tag: '@phone' }, async ({ page }) => {
+test('the start screen has cards for your own protocol and the gallery', { tag: '@full-phone' }, async ({ page }) => {
   await page.goto('./');
   await ready(page);
   const cards = page.getByRole('list', { name: 'Labs' }).getByRole('listitem');
@@ -175,7 +158,7 @@ test('menus work by keyboard', async ({ page }) => {
   await expect(menu).toBeHidden();
 });
 
-test('every menu passes axe', { tag: '@phone' }, async ({ page }) => {
+test('every menu passes axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await atEnd(page, 'intro');
   const checked = new Set<string>();
   const checkMenus = async () => {
@@ -197,7 +180,7 @@ test('every menu passes axe', { tag: '@phone' }, async ({ page }) => {
   expect([...checked]).toEqual(expect.arrayContaining(['Menu', 'View', 'Tools', 'Crash', 'Partition', 'Pause a process', 'Speed: 1×']));
 });
 
-test('every expanded section passes axe', { tag: '@phone' }, async ({ page }) => {
+test('every expanded section passes axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await openIntroduction(page, 'raft-lock');
   for (const name of ['What happens', 'Delays and failures', 'Requests', 'Why?', 'Rules', 'Settings'] as const) {
     await expandSection(page, name);

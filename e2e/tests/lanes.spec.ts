@@ -1,8 +1,7 @@
-// Reordering lanes, and view settings in links.
+// Reordering and collapsing lanes.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { type Point, atEnd, drag, frames, isSmall, place, ready, records, start, trace } from '../helpers.ts';
-import { button, choose, openMenu, VIEW_MENU } from '../screen.ts';
+import { type Point, atEnd, drag, frames, isSmall, place, records, trace } from '../helpers.ts';
 
 test.use({ colorScheme: 'light' });
 
@@ -27,7 +26,7 @@ async function nameOf(page: Page, node: string): Promise<{ x: number; y: number 
   return { x: box.x + 26, y: (await place(page, event.id)).y };
 }
 
-test("dragging a lane's name reorders the lanes, and a reload keeps the order", async ({ page }) => {
+test("dragging a lane's name reorders the lanes", { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
   await expect(grip(page)).toHaveCount(1);
   const [first, third] = [await nameOf(page, 'P1'), await nameOf(page, 'P3')];
@@ -40,18 +39,11 @@ test("dragging a lane's name reorders the lanes, and a reload keeps the order", 
   const at = await place(page, send.id);
   await page.mouse.move(at.x, at.y);
   if (!isSmall(page)) await expect(page.locator('.tip')).toContainText('P1 sends');
-  await expect.poll(() => page.evaluate(() => location.hash)).toContain('&o=2%2C3%2C1');
-  await page.reload();
-  await ready(page);
-  await frames(page);
-  await expect.poll(() => lanes(page)).toEqual(['P2', 'P3', 'P1']);
-  // The default order is omitted from the URL.
   await move(page, await nameOf(page, 'P1'), { x: first.x, y: (await nameOf(page, 'P2')).y - 14 });
   await expect.poll(() => lanes(page)).toEqual(['P1', 'P2', 'P3']);
-  await expect.poll(() => page.evaluate(() => location.hash)).not.toContain('&o=');
 });
 
-test('a lane is moved by its menu and by keys', async ({ page }) => {
+test('a lane is moved by its menu and by keys, and a click expands it after it was collapsed', async ({ page }) => {
   await atEnd(page);
   await page.locator('#diagram').focus();
   await page.keyboard.press('ArrowDown');
@@ -73,42 +65,13 @@ test('a lane is moved by its menu and by keys', async ({ page }) => {
   await page.keyboard.press('Alt+ArrowUp');
   await page.keyboard.press('Alt+ArrowUp');
   await expect.poll(() => lanes(page)).toEqual(['P1', 'P2', 'P3']);
-});
 
-test('a link restores the direction, collapsed lanes and search', async ({ page, browser, site }) => {
-  await atEnd(page);
-  const menu = await openMenu(page, VIEW_MENU);
-  await button(menu, 'Down').click();
-  await menu.getByText('Lanes', { exact: true }).click();
-  await menu.getByLabel('P2', { exact: true }).focus();
-  await page.keyboard.press('Space');
-  await page.keyboard.press('Escape');
-  await choose(page, VIEW_MENU, 'Search…');
-  await page.getByLabel('Search events').fill('kind:send "m1"');
-  const said = () => page.evaluate(() => decodeURIComponent(location.hash));
-  await expect.poll(said).toContain('&d=down&c=2&q=kind:send "m1"');
-  // The URL updates after rendering, so the match count is ready.
-  const hits = await page.locator('.search .hits').textContent();
-  const other = await browser.newContext({ viewport: page.viewportSize(), colorScheme: 'light' });
-  const fresh = await other.newPage();
-  await fresh.goto(`${site.url}${await page.evaluate(() => location.hash)}`);
-  await ready(fresh);
-  await expect(fresh.getByLabel('Search events')).toHaveValue('kind:send "m1"');
-  await expect(fresh.locator('.search .hits')).toHaveText(hits!);
-  await expect(fresh.locator('#diagram')).toHaveClass(/down/);
-  await expect(button(page, 'View (1 hidden)')).toBeVisible();
-  await expect(button(fresh, 'View (1 hidden)')).toBeVisible();
-  await other.close();
-});
-
-test('invalid parts of a link are reported and ignored', async ({ page }) => {
-  await atEnd(page);
-  await expect.poll(() => page.evaluate(() => location.hash)).toContain('&h=');
-  const link = await page.evaluate(() => location.hash.replace('&a=story', '&a=sideways').replace(/&k=.*/, ''));
-  await start(page, `${link}&o=3,9&c=x&d=down`);
-  await expect(page.getByRole('alert').locator('span')).toHaveText(
-    'The link is damaged. It is incomplete: the end is missing. Part of the link is invalid and was ignored: “a=sideways”, “o=3,9”, “c=x”.',
-  );
-  await expect(page.locator('#diagram')).toHaveClass(/down/);
-  await expect.poll(() => page.evaluate(() => decodeURIComponent(location.hash))).toContain('&o=3,1,2');
+  const { x, y } = await nameOf(page, 'P2');
+  await page.mouse.click(x, y);
+  await page.getByRole('menuitem', { name: 'collapse this lane' }).click();
+  const checkbox = page.locator('.view-menu').getByLabel('P2', { exact: true });
+  await expect(checkbox).not.toBeChecked();
+  await frames(page);
+  await page.mouse.click(x, y);
+  await expect(checkbox).toBeChecked();
 });

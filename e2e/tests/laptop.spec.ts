@@ -1,8 +1,9 @@
 // On a small laptop, whatever a scenario mentions is on the screen.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, frames, start } from '../helpers.ts';
+import { frames, start } from '../helpers.ts';
 import { ACTION_BUTTON, CONTENT, SIZES, ZOOMED, offScreen } from '../on-screen.ts';
 
 const GUIDES = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
@@ -10,7 +11,7 @@ const GUIDES = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
   .map((name) => name.slice(0, -3));
 
 test("each lab opens with its description, its view and its actions on the screen", async ({ page }) => {
-  for (const lab of GUIDES.filter((name) => name !== 'tour')) {
+  for (const lab of IS_FULL ? GUIDES.filter((name) => name !== 'tour') : ['raft-lock']) {
     await start(page, `#lab=${lab}`);
     await expect.poll(() => page.evaluate(() => window.lightcone.scenario()['lab'])).toBe(lab);
     await page.keyboard.press('End');
@@ -20,9 +21,4 @@ test("each lab opens with its description, its view and its actions on the scree
       expect.soft(await offScreen(page, ['#diagram', '.description', ACTION_BUTTON, CONTENT]), `${lab} at ${size.width}`).toEqual([]);
     }
   }
-});
-
-test('the legend has only the visible marks', async ({ page }) => {
-  await atEnd(page);
-  await expect(page.getByRole('group', { name: 'Legend' }).locator('.key')).toHaveText(['Send', 'Receive', 'Local event']);
 });

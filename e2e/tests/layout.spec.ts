@@ -1,8 +1,8 @@
 // Layout: no clipping or overlap, and resizable panels.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { ask, atEnd, empty, frames, inkIn, isSmall, load, picture, start, toEnd } from '../helpers.ts';
-import { VIEW_MENU, button, choose, expandSection, openMenu, openTool, region, showView } from '../screen.ts';
+import { ask, atEnd, empty, frames, inkIn, isSmall, picture, start, toEnd } from '../helpers.ts';
+import { VIEW_MENU, button, expandSection, openMenu, openTool, showView } from '../screen.ts';
 
 const SECTIONS = ['What happens', 'Requests', 'Delays and failures', 'Rules', 'Settings', 'Why?'] as const;
 
@@ -50,20 +50,33 @@ async function outside(page: Page): Promise<string[]> {
   );
 }
 
-test('nothing is cut off in any panel', async ({ page }) => {
-  await atEnd(page);
-  await inEveryPanel(page, async (name) => {
-    await frames(page);
-    await noSideways(page, name);
-    expect.soft(await clipped(page), name).toEqual([]);
-    expect.soft(await outside(page), name).toEqual([]);
+/** Pairs of cards that overlap. */
+async function overlapping(page: Page): Promise<string[]> {
+  return page.evaluate(() => {
+    const cards = [...document.querySelectorAll('.card, .title-bar, #diagram, .current-step, .pane, .section')].filter((e) => e.checkVisibility());
+    const found: string[] = [];
+    for (const a of cards) {
+      for (const b of cards) {
+        if (a === b || a.contains(b) || b.contains(a)) continue;
+        // Ignore parts that are scrolled out of their column.
+        const cut = (e: Element) => {
+          const box = e.getBoundingClientRect();
+          const port = e.closest('.right')?.getBoundingClientRect();
+          const clip = port && port.height > 0 ? port : undefined;
+          return { l: box.left, r: box.right, t: Math.max(box.top, clip?.top ?? -1e9), b: Math.min(box.bottom, clip?.bottom ?? 1e9) };
+        };
+        const [p, q] = [cut(a), cut(b)];
+        if (p.l < q.r - 1 && q.l < p.r - 1 && p.t < q.b - 1 && q.t < p.b - 1) found.push(`${a.className} ${b.className}`);
+      }
+    }
+    return found;
   });
-});
+}
 
-test('controls are large enough for touch and mouse', async ({ page }) => {
+test('controls are large enough, and nothing is cut off or covered in any panel', { tag: '@phone' }, async ({ page }) => {
+  await atEnd(page);
   // WCAG 2.2 requires 24 pixels.
   const [high, wide] = isSmall(page) ? [36, 32] : [24, 24];
-  await atEnd(page);
   const small = await page
     .locator('.transport button, .phone-bar button, .request-picker button, .actions button, .lab-menu button, .title-bar .menu button')
     .evaluateAll((list, [h, w]) =>
@@ -75,10 +88,15 @@ test('controls are large enough for touch and mouse', async ({ page }) => {
       [high, wide],
     );
   expect(small).toEqual([]);
-});
 
-test('the playback bar stays visible when the page scrolls', async ({ page }) => {
-  await atEnd(page);
+  await inEveryPanel(page, async (name) => {
+    await frames(page);
+    await noSideways(page, name);
+    expect.soft(await clipped(page), name).toEqual([]);
+    expect.soft(await outside(page), name).toEqual([]);
+    expect.soft(await overlapping(page), name).toEqual([]);
+  });
+
   await expandSection(page, 'Settings');
   await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
   await frames(page);
@@ -94,32 +112,6 @@ test('the playback bar stays visible when the page scrolls', async ({ page }) =>
   expect(last).toBeLessThanOrEqual(bar! + 1);
 });
 
-test('cards do not overlap', async ({ page }) => {
-  await atEnd(page);
-  await inEveryPanel(page, async (name) => {
-    const over = await page.evaluate(() => {
-      const cards = [...document.querySelectorAll('.card, .title-bar, #diagram, .current-step, .pane, .section')].filter((e) => e.checkVisibility());
-      const found: string[] = [];
-      for (const a of cards) {
-        for (const b of cards) {
-          if (a === b || a.contains(b) || b.contains(a)) continue;
-          // Ignore parts that are scrolled out of their column.
-          const cut = (e: Element) => {
-            const box = e.getBoundingClientRect();
-            const port = e.closest('.right')?.getBoundingClientRect();
-            const clip = port && port.height > 0 ? port : undefined;
-            return { l: box.left, r: box.right, t: Math.max(box.top, clip?.top ?? -1e9), b: Math.min(box.bottom, clip?.bottom ?? 1e9) };
-          };
-          const [p, q] = [cut(a), cut(b)];
-          if (p.l < q.r - 1 && q.l < p.r - 1 && p.t < q.b - 1 && q.t < p.b - 1) found.push(`${a.className} ${b.className}`);
-        }
-      }
-      return found;
-    });
-    expect.soft(over, name).toEqual([]);
-  });
-});
-
 const LONG: [string, string][] = [
   ['ten thousand bytes', 'x'.repeat(10_000)],
   ['many words', 'lorem ipsum '.repeat(800)],
@@ -128,9 +120,12 @@ const LONG: [string, string][] = [
   ['emoji', '👩‍👩‍👧‍👦🏳️‍🌈'.repeat(60)],
 ];
 
-for (const [name, message] of LONG) {
-  test(`an awkward payload (${name}) is kept intact and does not break the layout`, async ({ page }) => {
-    await empty(page);
+// The markup comes first, because long labels are shortened.
+const MIXED = `<script></script>${LONG.map(([, message]) => [...message].slice(0, 300).join('')).join('')}`;
+
+for (const [name, message] of [['mixed', MIXED] as const, ...LONG]) {
+  test(`an awkward payload (${name}) is kept intact and does not break the layout`, { tag: message === MIXED ? '@full-phone' : '@full' }, async ({ page }) => {
+    await empty(page, { title: 'A very long title '.repeat(50) });
     await ask(page, 'send', { Message: message });
     await toEnd(page);
     const sends = await page.evaluate(() => window.lightcone.trace().filter((r) => r.kind === 'send').length);
@@ -150,14 +145,7 @@ for (const [name, message] of LONG) {
   });
 }
 
-test('a long title does not overflow', async ({ page }) => {
-  await start(page);
-  await load(page, { format: 'lightcone/1', lab: 'vector-clocks', title: 'A very long title '.repeat(50) });
-  await noSideways(page, 'title');
-  expect(await outside(page)).toEqual([]);
-});
-
-test('twenty-six processes have a lane each', async ({ page }) => {
+test('twenty-six processes have a lane each', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await atEnd(page, 'alphabet&l=none');
   await page.keyboard.press('0');
   await frames(page);
@@ -173,8 +161,23 @@ test('twenty-six processes have a lane each', async ({ page }) => {
   await inEveryPanel(page, (name) => noSideways(page, name));
 });
 
-test('the canvas resizes with the window', async ({ page }) => {
+test('the canvas follows the clock labels, the axis and the size of the window', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
+  const seen = new Set<string>();
+  for (const name of ['None', 'Lamport', 'Vector', 'Both', 'Order', 'To scale']) {
+    const isAxis = ['Order', 'To scale'].includes(name);
+    // On small screens the clock buttons are in the View menu too.
+    const menu = await openMenu(page, isAxis || isSmall(page) ? VIEW_MENU : 'Clocks');
+    if (isAxis) await expect(button(menu, name)).toHaveAttribute('aria-pressed', 'false');
+    await button(menu, name).click();
+    const choice = page.locator('.menus').getByRole('button', { name, exact: true, includeHidden: true });
+    await expect(choice).toHaveAttribute(isAxis ? 'aria-pressed' : 'aria-current', 'true');
+    await frames(page);
+    seen.add(await picture(page));
+  }
+  expect(seen.size).toBeGreaterThanOrEqual(5);
+
+  await page.keyboard.press('Escape');
   const before = await picture(page);
   const size = page.viewportSize()!;
   await page.setViewportSize({ width: size.width - 60, height: size.height - 100 });
@@ -188,65 +191,11 @@ test('the canvas resizes with the window', async ({ page }) => {
   await expect.poll(off).toBe(0);
 });
 
-test('zoom, pan and fit by wheel, keys and buttons', async ({ page }) => {
-  await atEnd(page);
-  const all = await picture(page);
-  const box = (await page.locator('#diagram').boundingBox())!;
-  await page.mouse.move(box.x + box.width / 2, box.y + box.height - 4);
-  await page.mouse.wheel(0, -400);
-  await expect.poll(() => picture(page)).not.toBe(all);
-  const zoomed = await picture(page);
-  await expect(button(page, 'Fit')).toBeVisible();
-  await page.mouse.down();
-  await page.mouse.move(box.x + box.width / 2 + 120, box.y + box.height - 4, { steps: 4 });
-  await page.mouse.up();
-  await expect.poll(() => picture(page)).not.toBe(zoomed);
-  await page.keyboard.press('0');
-  await expect(button(page, 'Fit')).toHaveCount(0);
-  await choose(page, VIEW_MENU, 'Zoom in');
-  await expect(button(page, 'Fit')).toBeVisible();
-  await page.keyboard.press('f');
-  await expect(button(page, 'Fit')).toHaveCount(0);
-});
-
-test('toolbar buttons select the clock labels and the axis', async ({ page }) => {
-  await atEnd(page);
-  const seen = new Set<string>();
-  for (const name of ['None', 'Lamport', 'Vector', 'Both', 'Order', 'To scale']) {
-    const isAxis = ['Order', 'To scale'].includes(name);
-    // On small screens the clock buttons are in the View menu too.
-    const menu = await openMenu(page, isAxis || isSmall(page) ? VIEW_MENU : 'Clocks');
-    await button(menu, name).click();
-    const choice = page.locator('.menus').getByRole('button', { name, exact: true, includeHidden: true });
-    await expect(choice).toHaveAttribute(isAxis ? 'aria-pressed' : 'aria-current', 'true');
-    await frames(page);
-    seen.add(await picture(page));
-  }
-  expect(seen.size).toBeGreaterThanOrEqual(5);
-});
-
 test.describe('panel layout', () => {
-  test.beforeEach(({ page }) => {
-    test.skip(isSmall(page), 'a small screen shows one panel at a time');
-  });
-
   const width = (page: Page, selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().width);
   const height = (page: Page, selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().height);
 
-  test('a dragged splitter keeps its position after a reload', async ({ page }) => {
-    await atEnd(page);
-    const before = await width(page, '.right');
-    const line = (await page.locator('.right-edge').boundingBox())!;
-    await page.mouse.move(line.x, line.y + 200);
-    await page.mouse.down();
-    await page.mouse.move(line.x - 60, line.y + 200, { steps: 4 });
-    await page.mouse.up();
-    expect(await width(page, '.right')).toBe(before + 60);
-    await page.reload();
-    await expect.poll(() => width(page, '.right')).toBe(before + 60);
-  });
-
-  test('keys move a splitter within its limits, and a double click resets it', async ({ page }) => {
+  test('keys and drags move a splitter, a double click resets it, and a reload keeps it', async ({ page }) => {
     await atEnd(page);
     const [diagram, right] = [await height(page, '.card.diagram'), await width(page, '.right')];
     await page.getByRole('separator', { name: 'Height of the panes' }).focus();
@@ -260,9 +209,18 @@ test.describe('panel layout', () => {
     await expect(edge).toHaveAttribute('aria-valuenow', '220');
     await edge.dblclick();
     await expect.poll(() => width(page, '.right')).toBe(right);
+
+    const line = (await page.locator('.right-edge').boundingBox())!;
+    await page.mouse.move(line.x, line.y + 200);
+    await page.mouse.down();
+    await page.mouse.move(line.x - 60, line.y + 200, { steps: 4 });
+    await page.mouse.up();
+    expect(await width(page, '.right')).toBe(right + 60);
+    await page.reload();
+    await expect.poll(() => width(page, '.right')).toBe(right + 60);
   });
 
-  test('closed panels stay closed and give their space to their neighbours', async ({ page }) => {
+  test('closed panels give their space to their neighbours, and the panes can be maximised', async ({ page }) => {
     await atEnd(page);
     const before = await width(page, '.views');
     const openPanelList = async () => (await openMenu(page, VIEW_MENU)).getByText('Panels', { exact: true }).click();
@@ -270,10 +228,6 @@ test.describe('panel layout', () => {
     await openPanelList();
     await entry('Why?').uncheck();
     await expect(page.locator('.inspector')).toBeHidden();
-    await page.reload();
-    await expect(region(page, 'Requests')).toBeVisible();
-    await expect(page.locator('.inspector')).toBeHidden();
-    await openPanelList();
     await entry('Why?').check();
     await expect(page.locator('.inspector')).toBeVisible();
     for (const name of ['Why?', 'Rules', 'Requests', 'Delays and failures', 'What happens']) await entry(name).uncheck();
@@ -285,11 +239,17 @@ test.describe('panel layout', () => {
     await page.getByRole('button', { name: 'Reset layout' }).click();
     await expect(page.locator('.views')).toBeVisible();
     await expect.poll(() => width(page, '.views')).toBe(before);
+
+    await page.keyboard.press('Escape');
+    await page.keyboard.press('w');
+    await expect(page.locator('#diagram')).toBeHidden();
+    await expect.poll(() => height(page, '.views')).toBeGreaterThan(680);
+    await button(await openTool(page, 'Events'), 'Maximise').click();
+    await expect(page.locator('#diagram')).toBeVisible();
   });
 });
 
-test('on a wide screen, selecting a view does not scroll the page', async ({ page }) => {
-  test.skip(isSmall(page), 'a phone scrolls the page');
+test('on a wide screen, selecting a view does not scroll the page', { tag: '@full' }, async ({ page }) => {
   for (const lab of ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'zk-lock', 'raft-lock', 'mesi']) {
     await start(page, `#lab=${lab}`);
     // The lab's own views come before the page's three.

@@ -1,10 +1,11 @@
 // Use of screen space: a large diagram, controls within reach, and no clipped text.
 import type { Locator, Page } from '@playwright/test';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { frames, isSmall, start, toEnd } from '../helpers.ts';
-import { button, chooseLab, openTool } from '../screen.ts';
+import { frames, start, toEnd } from '../helpers.ts';
+import { button } from '../screen.ts';
 
-const LABS = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'];
+const LABS = IS_FULL ? ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'] : ['raft-lock'];
 const WIDE = [
   { width: 1440, height: 900 },
   { width: 1920, height: 1080 },
@@ -25,8 +26,6 @@ const gaps = (page: Page) =>
   });
 
 test.describe('on a wide screen', () => {
-  test.beforeEach(({ page }) => test.skip(isSmall(page), 'the sizes are set here'));
-
   test("the diagram has a third of the window's height, and its lanes are apart", async ({ page }) => {
     for (const lab of LABS) {
       await start(page, `#lab=${lab}`);
@@ -45,34 +44,9 @@ test.describe('on a wide screen', () => {
       }
     }
   });
-
-  test('panels can be swapped or maximised, and each lab remembers its layout', async ({ page }) => {
-    const high = (selector: string) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().height);
-    await start(page, '#lab=vector-clocks');
-    const below = await high('.views');
-    await page.keyboard.press('v');
-    await expect.poll(() => high('.views')).toBeGreaterThan(below + 100);
-    await expect(page.locator('#diagram')).toBeVisible();
-    await page.keyboard.press('v');
-    await expect.poll(() => high('.views')).toBeCloseTo(below, 0);
-    await chooseLab(page, 'MESI caches');
-    await expect(page).toHaveURL(/lab=mesi/);
-    await page.keyboard.press('w');
-    await expect(page.locator('#diagram')).toBeHidden();
-    await expect.poll(() => high('.views')).toBeGreaterThan(680);
-    await page.reload();
-    await expect.poll(() => high('.views')).toBeGreaterThan(680);
-    await chooseLab(page, 'Vector clocks');
-    await expect(page.locator('#diagram')).toBeVisible();
-    await chooseLab(page, 'MESI caches');
-    await expect(page.locator('#diagram')).toBeHidden();
-    await button(await openTool(page, 'Events'), 'Maximise').click();
-    await expect(page.locator('#diagram')).toBeVisible();
-  });
 });
 
-test('a phone shows roomy lanes, a one-line header and the bar of sections', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
+test('a phone shows roomy lanes, a one-line header and the bar of sections', { tag: '@only-phone' }, async ({ page }) => {
   for (const lab of LABS) {
     await start(page, `#lab=${lab}`);
     await frames(page);
@@ -165,12 +139,10 @@ const SIZES = [
   { width: 300, height: 650 },
 ];
 // Core sweeps the diagram of every scenario in label_overlap.rs. The HTML around it is swept only in the full suite.
-const IS_FULL = Number(process.env.LIGHTCONE_CASES) >= 100;
-const TESTED_SIZES = IS_FULL ? SIZES : SIZES.filter((size) => [1440, 1024, 300].includes(size.width));
+const TESTED_SIZES = IS_FULL ? SIZES : SIZES.filter((size) => [1024, 300].includes(size.width));
 
 for (const lab of LABS) {
   test(`nothing is cut off in the scenarios of ${lab}`, async ({ page }) => {
-    test.skip(isSmall(page), 'the sizes are set here');
     await start(page, `#lab=${lab}`);
     // Synthetic clicks are enough; other tests check that menus and buttons are clickable.
     const scenarios = page.locator('.picker .topics button');

@@ -51,38 +51,15 @@ async function compare(page: Page, event: TraceRecord, relation: string): Promis
   await expect(heading).toBeVisible();
 }
 
-test('selecting the arrival of a write shows it held back in the buffer', { tag: '@phone' }, async ({ page }) => {
-  await openAtEnd(page, 'causal-kv');
-  const row = region(page, 'Buffers').getByRole('row', { name: /^node3/ });
-  await showView(page, 'Buffers');
-  await expect(row).toContainText('Empty');
-  const arrival = (await trace(page)).find((r) => r.kind === 'receive' && r.node === 'node3' && r.peer === 'node2');
-  if (!arrival) throw new Error('node3 receives nothing from node2');
-  await select(page, arrival);
-  await expect(region(page, 'Why?')).toContainText('node3 holds back');
-  await showView(page, 'Buffers');
-  await expect(row.getByRole('cell')).toHaveText([/y = /, '(1,0,0)', '(0,0,0)']);
-  await expect(region(page, 'Buffers').getByText("node3 is missing node1's write 1")).toBeVisible();
-});
-
-test('selecting moves time backwards and forwards, and pauses playback', { tag: '@phone' }, async ({ page }) => {
-  await openAtEnd(page, 'vector-clocks');
-  await select(page, await named(page, 'b1'));
-  await select(page, await named(page, 'c2'));
-  await page.getByRole('button', { name: 'Play', exact: true }).click();
-  await select(page, await named(page, 'a3'));
-  await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
-});
-
 const PAIRS = [
   { first: 'a2', second: 'c2', relation: 'a → b', verdict: 'a2 happened before c2.', signs: ['=', '<', '<'] },
   { first: 'c2', second: 'b1', relation: 'b → a', verdict: 'b1 happened before c2.', signs: ['=', '>', '>'] },
   { first: 'a3', second: 'c2', relation: 'a ∥ b', verdict: 'a3 and c2 are concurrent.', signs: ['>', '<', '<'] },
 ];
 
-for (const { first, second, relation, verdict, signs } of PAIRS) {
-  test(`a second event is compared without moving time: ${verdict}`, { tag: '@phone' }, async ({ page }) => {
-    await openAtEnd(page, 'vector-clocks');
+test('selecting an event moves time, and comparing a second one does not', { tag: '@phone' }, async ({ page }) => {
+  await openAtEnd(page, 'vector-clocks');
+  for (const { first, second, relation, verdict, signs } of PAIRS) {
     const [a, b] = [await named(page, first), await named(page, second)];
     await select(page, a);
     await compare(page, b, relation);
@@ -94,5 +71,5 @@ for (const { first, second, relation, verdict, signs } of PAIRS) {
       const entries = [a.vector?.[name] ?? 0, signs[i], b.vector?.[name] ?? 0].map(String);
       await expect(pane.getByRole('row', { name: `${name} entry` }).getByRole('cell')).toHaveText(entries);
     }
-  });
-}
+  }
+});

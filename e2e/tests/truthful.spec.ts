@@ -1,20 +1,9 @@
 // What the page says and shows matches what happens.
 import { expect, test } from '../fixtures.ts';
-import { drag, empty, frames, load, place, records, ring, start, trace } from '../helpers.ts';
-import { VIEW_MENU, button, expandSection, openMenu, region, showView } from '../screen.ts';
+import { frames, place, start, trace } from '../helpers.ts';
+import { expandSection, showView } from '../screen.ts';
 
-test('the choice "To scale" is there on every axis and in both directions', { tag: '@phone' }, async ({ page }) => {
-  for (const view of ['a=story', 'a=order&d=down']) {
-    await start(page, `#lab=vector-clocks&${view}`);
-    const toScale = button(await openMenu(page, VIEW_MENU), 'To scale');
-    await expect(toScale).toHaveAttribute('aria-pressed', 'false');
-    await toScale.click();
-    await expect(toScale).toHaveAttribute('aria-pressed', 'true');
-    await page.keyboard.press('Escape');
-  }
-});
-
-test('an explanation never mixes two sentences, however slow the machine', async ({ page }) => {
+test('an explanation never mixes two sentences, however slow the machine', { tag: '@full' }, async ({ page }) => {
   await start(page, '#lab=raft-lock&moment=1');
   await expandSection(page, 'Why?');
   await expect(page.locator('.inspector').getByRole('term').first()).toBeVisible();
@@ -39,7 +28,7 @@ test('an explanation never mixes two sentences, however slow the machine', async
   expect(mixed).toEqual([]);
 });
 
-test('a guide responds to a selected pair without the mouse moving on', async ({ page }) => {
+test('a guide responds to a selected pair without the mouse moving on', { tag: '@full' }, async ({ page }) => {
   await start(page, '#guide=vector-clocks.6');
   const task = page.locator('.task');
   await expect(task).toBeVisible();
@@ -64,47 +53,6 @@ test('a guide responds to a selected pair without the mouse moving on', async ({
   await expect(task).toHaveClass(/done/);
 });
 
-test('help and hints say what a click on an arrow does', async ({ page }) => {
-  await start(page);
-  await expect(region(page, 'Delays and failures')).toContainText('click an arrow to delay or drop it');
-  await page.keyboard.press('?');
-  await expect(page.getByRole('dialog').getByRole('listitem').last()).toContainText('click an arrow to delay or drop');
-});
-
-for (const [name, back] of [['the cursor', 0], ['the past', 30]] as const) {
-  test(`a slanted message drawn from ${name} arrives where it was drawn`, { tag: '@phone' }, async ({ page }) => {
-    await empty(page, { until_ms: 200 });
-    await page.evaluate(() => window.lightcone.run(50));
-    await frames(page);
-    const [from, to] = [await ring(page, 0), await ring(page, 1)];
-    const x = to.x + page.viewportSize()!.width * 0.4;
-    await drag(page, { x: from.x - back, y: from.y }, { x, y: to.y });
-    await expect.poll(() => records(page, 'send')).toHaveLength(1);
-    await page.evaluate(() => window.lightcone.run(200));
-    const [receive] = await records(page, 'receive');
-    expect(receive!.node).toBe('P2');
-    expect(Math.abs((await place(page, receive!.id)).x - x)).toBeLessThan(3);
-  });
-}
-
-test('a cache lane shows the key accessed last', async ({ page }) => {
-  await start(page, '#lab=mesi');
-  const processes = await page.evaluate(() => {
-    window.lightcone.run();
-    window.lightcone.act({ request: { node: 'C1', op: 'read', args: { key: 'other' } } });
-    window.lightcone.run(5000);
-    return window.lightcone.frame().processes;
-  });
-  expect(processes[0]).toMatchObject({ band: { word: 'E', about: 'other' } });
-});
-
-test('a scenario saved with a fixed key is still the built-in one', async ({ page }) => {
-  await start(page, '#lab=mesi&scenario=all-states');
-  const saved = await page.evaluate(() => window.lightcone.scenario());
-  await load(page, { ...saved, setup: { show: 'user_1', ...(saved['setup'] as object) } });
-  await expect(button(await openMenu(page, /^Scenario: /), 'A walk through all states')).toHaveAttribute('aria-current', 'true');
-});
-
 test('a rejected access is visible without scrolling', async ({ page }) => {
   for (const [width, height] of [[1440, 900], [1280, 720]] as const) {
     await page.setViewportSize({ width, height });
@@ -116,7 +64,7 @@ test('a rejected access is visible without scrolling', async ({ page }) => {
 });
 
 for (const lab of ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'zk-lock&scenario=sleeper', 'raft-lock', 'queue', 'mesi']) {
-  test(`no table of ${lab} is cut off at 1440 px`, async ({ page }) => {
+  test(`no table of ${lab} is cut off at 1440 px`, { tag: '@full' }, async ({ page }) => {
     await start(page, `#lab=${lab}`);
     await page.evaluate(() => window.lightcone.run());
     await frames(page);

@@ -22,7 +22,7 @@ test('a held-back message says why, and links to the messages behind it', async 
   await expect(inspector.getByRole('heading', { name: /^P2 receives/ })).toBeVisible();
 });
 
-test('a failing run has three clickable steps and opens beside the correct run', { tag: '@phone' }, async ({ page }) => {
+test('a failing run has three clickable steps and opens beside the correct run', { tag: '@full-phone' }, async ({ page }) => {
   await start(page, '#lab=total-order&scenario=broken-no-acks');
   await halt(page);
   await openTool(page, 'Explore');

@@ -4,7 +4,7 @@ import { expect, test } from '../fixtures.ts';
 import { halt, isSmall, start } from '../helpers.ts';
 import { expandSection } from '../screen.ts';
 
-test("hover, focus and tap explain a term, and the help lists the lab's glossary", async ({ page }) => {
+test("hover, focus and tap explain a term, and the help lists the lab's glossary", { tag: '@phone' }, async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=leader-crash');
   // The first step happens on a server.
   await halt(page);
