@@ -18,6 +18,7 @@ mod programming_task;
 mod programs;
 mod programs_data;
 mod released;
+mod released_files;
 mod render;
 mod run;
 mod terminal;

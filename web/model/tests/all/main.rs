@@ -8,6 +8,7 @@ mod diagram_actions;
 mod diagram_view;
 mod event_selection;
 mod network_faults;
+mod released;
 mod screen_layout;
 mod sharing;
 mod shortcuts;

@@ -1,0 +1,365 @@
+//! Opens the links, files and stored work that users have from release 0a3abb14. See the fixtures' README.
+
+use crate::browser::Browser;
+use crate::tab::Tab;
+use lightcone_core::consistency::{Consistency, Verdict};
+use lightcone_core::diagram::theme::Theme;
+use lightcone_model::branches::CompareTarget;
+use lightcone_model::command::Command;
+use lightcone_model::controllers::program::current_rejected_edit;
+use lightcone_model::documents;
+use lightcone_model::guide::{GuidePlayer, StepOutcome};
+use lightcone_model::page::{PageMode, last_run_hash_and_title};
+use lightcone_model::panel_layout::{MainArea, PanelSlot, SplitterEdge};
+use lightcone_model::program::ProgramCommand;
+use lightcone_model::screen::{Section, Tool};
+use lightcone_model::storage::{Storage, StorageArea};
+use serde_json::{Value, json};
+use std::cell::Ref;
+use std::collections::BTreeMap;
+
+const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/0a3abb14");
+
+fn fixture(name: &str) -> String {
+    std::fs::read_to_string(format!("{FIXTURES}/{name}")).unwrap_or_else(|error| panic!("{name}: {error}"))
+}
+
+fn parse(json: &str) -> Value {
+    serde_json::from_str(json).expect("the text is JSON")
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().expect("the value is a string")
+}
+
+/// What the released page showed for a fixture.
+fn expected(name: &str) -> Value {
+    parse(&fixture("expected.json"))[name].take()
+}
+
+fn fill_storage(browser: &Browser, area: StorageArea, stored: &Value) {
+    let area_name = if area == StorageArea::Local { "local" } else { "session" };
+    for group in ["both", area_name] {
+        for (key, value) in stored[group].as_object().expect("a group is an object") {
+            assert!(browser.write(area, key, text(value)));
+        }
+    }
+}
+
+/// A browser that has been restarted, and so has only its local storage.
+fn restarted_browser(name: &str) -> Browser {
+    let browser = Browser::default();
+    fill_storage(&browser, StorageArea::Local, &parse(&fixture(name)));
+    browser
+}
+
+/// Opens a fixture as its owner would.
+fn open(name: &str) -> Tab {
+    let contents = fixture(name);
+    let mut tab = match name.split_once('.').expect("the name has an extension").1 {
+        "link" => Tab::open(contents.trim()),
+        "embed.html" => {
+            let source = contents.split('"').nth(1).expect("the first attribute is src");
+            Tab::open(&source.replace("&amp;", "&"))
+        }
+        "storage.json" => {
+            let stored = parse(&contents);
+            let browser = restarted_browser(name);
+            fill_storage(&browser, StorageArea::Session, &stored);
+            // Opened files are restored only by a reload.
+            browser.unload();
+            Tab::open_in(browser, text(&stored["address"]))
+        }
+        _ => {
+            let mut tab = Tab::open("");
+            tab.open_file(name, contents);
+            tab
+        }
+    };
+    finish_loading(&mut tab);
+    assert!(!tab.page.notices.is_error(), "{name}: {}", tab.notice());
+    tab
+}
+
+fn finish_loading(tab: &mut Tab) {
+    tab.next_frame(0.0);
+    tab.wait_until(|tab| !tab.page.guide.is_loading && tab.page.progress().is_none());
+}
+
+fn hash_at_end(tab: &mut Tab) -> String {
+    tab.go_to_end();
+    format!("{:016x}", tab.hash())
+}
+
+/// Compares the cursor and the view with the release, and then the whole run of every branch.
+fn assert_same_run(tab: &mut Tab, name: &str) {
+    let expected = expected(name);
+    if let Some(position) = expected.get("position") {
+        assert_eq!(tab.session().run().position(), *position, "{name}");
+    }
+    if let Some(builtin) = expected.get("builtin") {
+        assert_eq!(tab.session().builtin_id(), builtin.as_str(), "{name}");
+    }
+    let view = BTreeMap::from_iter(tab.session().view_settings());
+    for (key, value) in expected["view"].as_object().into_iter().flatten() {
+        assert_eq!(view.get(key).map(String::as_str), value.as_str(), "{name}: view setting {key}");
+    }
+    assert_eq!(hash_at_end(tab), expected["hash"], "{name}");
+    assert_eq!(tab.session().step_problems(), [""; 0], "{name}");
+    let violations = tab.trace().into_iter().filter(|record| record["kind"] == "violation");
+    let rules: Value = violations.map(|record| record["data"]["rule"].clone()).collect();
+    assert_eq!(rules, expected["violations"], "{name}");
+    if let Some(branches) = expected.get("branches") {
+        assert_eq!(visit_branches(tab), *branches, "{name}");
+    }
+}
+
+fn visit_branches(tab: &mut Tab) -> Value {
+    let branches = tab.session().tree().branches().to_vec();
+    let visits = branches.iter().map(|branch| {
+        tab.page.store.change(|session| session.enter_branch(branch.id));
+        let hash = hash_at_end(tab);
+        json!({"name": branch.name, "parent": branch.parent, "forked_at_us": branch.forked_at_us, "hash": hash})
+    });
+    visits.collect()
+}
+
+fn open_same_run(name: &str) -> Tab {
+    let mut tab = open(name);
+    assert_same_run(&mut tab, name);
+    tab
+}
+
+fn player(tab: &Tab) -> Ref<'_, GuidePlayer> {
+    tab.page.guide.player.as_ref().expect("a guide is open").0.borrow()
+}
+
+fn assert_has_edited_step(tab: &Tab) {
+    let step = tab.session().steps()[0].event.step.clone();
+    assert_eq!([step.says, step.notes], ["It begins.", "Ask Zoë."]);
+}
+
+/// The fifth task is a program, which is kept apart from the runs. The sixth was not solved.
+fn assert_has_answer(tab: &Tab) {
+    let results = &player(tab).results;
+    let submission = results.submission.as_ref().expect("the guide is an assignment");
+    assert_eq!(submission.name, "Zoë King");
+    let has_run: Vec<bool> = submission.solutions.iter().map(Option::is_some).collect();
+    assert_eq!(has_run, [true, true, true, true, false, false]);
+    let program = "class Process:\n    def write(self):\n        deliver(\"letter\")\n";
+    assert_eq!(results.programs[4].source.as_deref(), Some(program));
+}
+
+#[test]
+fn an_own_run_keeps_its_actions_steps_and_view() {
+    for name in ["own-run.link", "own-run.lightcone.json"] {
+        let tab = open_same_run(name);
+        let session = tab.session();
+        assert_eq!(session.title(), "Zoë’s lecture & lab");
+        let steps = session.steps().iter().map(|step| &step.event.step);
+        let steps: Vec<_> = steps.map(|step| (step.says.as_str(), step.notes.as_str(), step.figure)).collect();
+        assert_eq!(
+            steps,
+            [("S1 wins.", "Count the votes.", true), ("S1 fails.", "", false), ("S2 is alone.", "", true)]
+        );
+    }
+}
+
+#[test]
+fn a_link_to_a_branch_keeps_its_name_and_edited_step() {
+    let tab = open_same_run("branch.link");
+    assert_eq!(tab.session().tree().current().name, "P2 returns");
+    assert_has_edited_step(&tab);
+}
+
+#[test]
+fn links_to_built_in_scenarios_and_gallery_programs_open_the_same_runs() {
+    for name in ["built-in.link", "gallery.link", "gallery-by-name.link"] {
+        assert_same_run(&mut open(name), name);
+    }
+}
+
+#[test]
+fn feedback_links_replay_their_failures() {
+    for name in ["feedback.link", "gallery-feedback.link"] {
+        assert_same_run(&mut open(name), name);
+    }
+}
+
+#[test]
+fn exported_figures_open_their_runs() {
+    for name in ["built-in-cli.svg", "gallery-page.svg"] {
+        assert_same_run(&mut open(name), name);
+    }
+}
+
+#[test]
+fn embeds_show_the_same_parts_and_moment() {
+    for name in ["own-run.embed.html", "built-in.embed.html", "gallery.embed.html"] {
+        assert_eq!(open_same_run(name).page.mode, PageMode::Embed(vec!["transport"]), "{name}");
+    }
+}
+
+#[test]
+fn exercise_links_have_the_same_answers() {
+    for name in ["exercise.link", "first-edition-exercise.link", "gallery-exercise.link"] {
+        let tab = open(name);
+        let id = tab.page.documents.exercise_id.expect("the exercise is open");
+        let exercise = documents::build(id, &tab.session()).expect("the exercise can be generated");
+        let answers: Value = exercise.questions.iter().map(|question| question.accept[0].as_str()).collect();
+        assert_eq!(answers, expected(name)["answers"], "{name}");
+    }
+}
+
+#[test]
+fn a_guide_resumes_at_its_step() {
+    for (name, step) in [("guide.link", 3), ("guide.storage.json", 3), ("long-guide.storage.json", 1)] {
+        let mut tab = open(name);
+        assert_eq!(player(&tab).current_step, step, "{name}");
+        assert!(!player(&tab).has_deviated(&tab.session()), "{name}");
+        assert_same_run(&mut tab, name);
+    }
+}
+
+#[test]
+fn a_guide_keeps_its_results() {
+    use StepOutcome::{Missed, Read, Right, Unseen};
+    let mut tab = Tab::open_in(restarted_browser("guide.storage.json"), "#guide=vector-clocks");
+    finish_loading(&mut tab);
+    assert_eq!(player(&tab).results.outcomes[..5], [Read, Read, Right, Missed, Unseen]);
+}
+
+#[test]
+fn an_assignment_keeps_its_tasks_and_an_answer_its_solutions() {
+    let tab = open_same_run("assignment.link");
+    let points: Vec<_> = player(&tab).guide.tasks().map(|task| task.check.points).collect();
+    assert_eq!(points, [1, 2, 4, 8, 16, 32]);
+    for name in ["answer.json", "answer.link"] {
+        assert_has_answer(&open_same_run(name));
+    }
+}
+
+#[test]
+fn an_assignment_keeps_its_solutions_passed_tests_and_attempts() {
+    let tab = open_same_run("assignment.storage.json");
+    assert_has_answer(&tab);
+    let player = player(&tab);
+    let (program, task) = player.task_program(4).expect("the fifth task is a program");
+    assert!(program.has_passed(task));
+    let attempt = player.results.attempts[5].as_ref().expect("the last task was attempted");
+    assert_eq!(parse(&attempt.scenario.to_json())["acts"][0]["act"], json!({"crash": {"node": "P2"}}));
+
+    // A corrected text finds the solutions by its title.
+    let answer = parse(&fixture("answer.json"));
+    let mut tab = Tab::open_in(restarted_browser("assignment.storage.json"), "");
+    tab.open_file("corrected.md", text(&answer["assignment"]).replace("Crash P3.", "Make P3 crash."));
+    assert_has_answer(&tab);
+}
+
+#[test]
+fn a_reload_keeps_branches_steps_and_the_comparison() {
+    let mut tab = open("branches.storage.json");
+    assert_eq!(tab.session().compared_names().expect("two branches are compared"), ["P2 returns", "original"]);
+    assert_has_edited_step(&tab);
+    assert_same_run(&mut tab, "branches.storage.json");
+}
+
+#[test]
+fn a_later_visit_continues_with_all_branches() {
+    for name in ["branches.storage.json", "gallery.storage.json"] {
+        let browser = restarted_browser(name);
+        let (fragment, _) = last_run_hash_and_title(&browser).expect("the start screen offers the last run");
+        assert_same_run(&mut Tab::open_in(browser, &format!("#{fragment}")), name);
+    }
+}
+
+#[test]
+fn the_layout_theme_tool_and_console_history_are_kept() {
+    let page = open("branches.storage.json").page;
+    assert_eq!([SplitterEdge::Right, SplitterEdge::Below].map(|edge| page.layout.size_px(edge)), [356, 307]);
+    assert!(!page.layout.is_open(PanelSlot::Section(Section::Rules)));
+    assert_eq!(page.layout.main_area, MainArea::Views);
+    assert_eq!(page.theme, Theme::Dark);
+    assert_eq!(page.screen.tool, Some(Tool::Branches));
+    assert_eq!(page.console.log.0.borrow().history, ["pause P3", "resume P3"]);
+}
+
+#[test]
+fn a_solved_challenge_and_the_previous_run_are_kept() {
+    let mut tab = open_same_run("challenge.storage.json");
+    assert!(tab.page.challenge.model().get().is_solved("vector-clocks", "no-tick-on-receive"));
+
+    let stored = parse(&fixture("challenge.storage.json"));
+    let previous_run = parse(text(&stored["session"]["lightcone.left"]));
+    tab.follow_link(&format!("#{}", text(&previous_run["hash"])));
+    let variant = tab.session().comparison().expect("two runs are compared").variant.clone();
+    assert_eq!(variant, Some(CompareTarget::CorrectProtocol));
+}
+
+#[test]
+fn program_drafts_are_kept_even_if_they_do_not_load() {
+    let mut tab = open_same_run("drafts.storage.json");
+    let edit = current_rejected_edit(&tab.page).expect("the editor has a text that does not load").clone();
+    assert_eq!(edit.text, "class Unfinished");
+    tab.run(Command::Program(ProgramCommand::Gallery { open: true }));
+    let drafts = tab.page.program.gallery.as_deref().expect("the gallery is open");
+    assert_eq!(*drafts, ["class Unfinished", edit.running_source]);
+}
+
+#[test]
+fn an_opened_history_gets_the_same_verdict() {
+    let tab = open("history-and-trace.storage.json");
+    assert_eq!(tab.page.screen.tool, Some(Tool::History));
+    let model = tab.page.history_check.model();
+    let state = model.get();
+    assert_eq!(state.file_name.as_deref(), Some("mine.txt"));
+    let result = state.worst_result().expect("the history was checked");
+    assert_eq!((result.consistency, result.verdict), (Consistency::Linearizable, Verdict::No));
+    assert_eq!(result.operations.len(), 2);
+}
+
+#[test]
+fn an_opened_memory_trace_gets_the_same_counters() {
+    let name = "history-and-trace.storage.json";
+    let mut tab = open_same_run(name);
+    let model = tab.page.memory_trace.model();
+    tab.wait_until(|_| !model.get().is_busy());
+    assert_eq!(model.get().name, "mine.trace");
+    let caches = parse(&model.get().counters_json());
+    for (cache, counters) in expected(name)["counters"].as_array().expect("a list of caches").iter().enumerate() {
+        for (counter, value) in counters.as_object().expect("a cache has named counters") {
+            assert_eq!(caches[cache][counter], *value, "{counter} of cache {cache}");
+        }
+    }
+}
+
+#[test]
+fn an_opened_log_keeps_all_its_files() {
+    let tab = open("log.storage.json");
+    assert!(tab.page.log_viewer.is_open());
+    let model = tab.page.log_viewer.model();
+    let state = model.get();
+    assert_eq!(state.files.iter().map(|(name, _)| name).collect::<Vec<_>>(), ["anna.log", "ben.log"]);
+    let execution = state.execution().expect("the log was parsed");
+    assert_eq!(execution.hosts, ["anna", "ben"]);
+    assert_eq!(execution.events.len(), 4);
+}
+
+#[test]
+fn a_log_without_clocks_keeps_the_chosen_processes_and_bands() {
+    let model = open("log-without-clocks.storage.json").page.log_viewer.model();
+    let state = model.get();
+    let execution = state.execution().expect("the log was parsed");
+    assert_eq!(execution.hosts, ["shard 7", "shard 8"]);
+    assert_eq!(execution.band_word, "term");
+    assert_eq!(execution.events.len(), 4);
+}
+
+/// Only a browser can open the draft, which is too slow with Python for every run of the tests.
+#[test]
+fn a_gallery_scenario_keeps_the_title_under_which_its_report_is_stored() {
+    let tab = Tab::open_in(restarted_browser("documents.storage.json"), "#lab=program/first");
+    let key = format!("lightcone.report.program.{}", tab.session().title());
+    let draft = tab.browser.read(StorageArea::Local, &key).expect("the release stored a draft under this key");
+    assert_eq!(parse(&draft)["title"], "Lab 2");
+}
