@@ -1,0 +1,97 @@
+//! Undo and redo, and the view state that must stay valid when they replace the run.
+
+use crate::shorthand::{action_count, branch_names, branched, choose_scenario, current_branch, textbook};
+use crate::tab::Tab;
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::view_state::ViewCommand;
+
+fn search_hits(tab: &Tab) -> usize {
+    tab.session().view_state().search_state.as_ref().expect("a search is open").search.hits().len()
+}
+
+#[test]
+fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_scenarios() {
+    let mut tab = textbook();
+    tab.press("Home");
+    let spec = tab.session().lab().spec();
+    let state = |tab: &Tab| (tab.scenario(), branch_names(tab), current_branch(tab));
+    let mut states = vec![state(&tab)];
+    for command in [
+        Command::ActionJson(r#"{"crash": {"node": "P2"}}"#.into()),
+        Command::Branch(BranchCommand::MoveAction(2, "31".into())),
+        Command::ToggleSwitch(spec.switches[0].name),
+        Command::SetSetupField("processes", "4".into()),
+        Command::Branch(BranchCommand::SetSeed("8".into())),
+        Command::Branch(BranchCommand::ForkAtCursor),
+        Command::Branch(BranchCommand::Rename(2, "mine".into())),
+        Command::Branch(BranchCommand::Delete(0)),
+        Command::OpenBuiltin(spec, "partition"),
+    ] {
+        tab.run(command.clone());
+        assert_ne!(states.last(), Some(&state(&tab)), "{command:?}");
+        states.push(state(&tab));
+    }
+    for expected in states.iter().rev().skip(1) {
+        tab.press("Control+z");
+        assert_eq!(&state(&tab), expected);
+    }
+    let redo_keys = ["Control+Shift+Z", "Control+y"].into_iter().cycle();
+    for (expected, keys) in states[1..].iter().zip(redo_keys) {
+        tab.press(keys);
+        assert_eq!(&state(&tab), expected);
+    }
+    assert_eq!(tab.session().undo_history().redo_label(), None);
+}
+
+#[test]
+fn the_undo_button_of_a_notice_disappears_after_the_next_action() {
+    for action in [Command::Session(SessionCommand::Settle), Command::ConsoleLine("crash P1".into())] {
+        let mut tab = textbook();
+        tab.run(Command::SetSetupField("processes", "4".into()));
+        assert_eq!(tab.page.notices.button(), Some(("Undo", Command::Branch(BranchCommand::Undo))));
+        tab.run(action);
+        assert_eq!(tab.page.notices.button(), None);
+    }
+}
+
+#[test]
+fn reset_removes_the_users_actions_and_plays() {
+    let mut tab = branched();
+    tab.run(Command::Reset);
+    assert_eq!(action_count(&tab), 9);
+    assert!(tab.session().is_playing());
+}
+
+#[test]
+fn a_cut_is_removed_with_its_run() {
+    let mut tab = textbook();
+    choose_scenario(&mut tab, "raft-lock", "intro");
+    tab.press("c");
+    assert!(tab.session().view_state().cut.is_some());
+    tab.press("Control+z");
+    assert_eq!(tab.scenario()["lab"], "vector-clocks");
+    assert!(tab.session().view_state().cut.is_none());
+}
+
+#[test]
+fn undo_restores_the_search_results() {
+    let mut tab = textbook();
+    tab.press("/");
+    assert!(tab.page.screen.is_search_open);
+    tab.run(Command::View(ViewCommand::Search("kind:send".into())));
+    assert_eq!(search_hits(&tab), 4);
+    choose_scenario(&mut tab, "total-order", "intro");
+    tab.press("Control+z");
+    assert_eq!(search_hits(&tab), 4);
+}
+
+#[test]
+fn search_results_follow_the_current_branch() {
+    let mut tab = branched();
+    tab.go_to_end();
+    tab.run(Command::View(ViewCommand::Search("kind:crash".into())));
+    assert_eq!(search_hits(&tab), 1);
+    tab.press("[");
+    assert_eq!(search_hits(&tab), 0);
+}
