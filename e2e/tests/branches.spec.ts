@@ -1,10 +1,10 @@
-// Branches, the action list, undo and redo, and restoring them from a reload or link.
+// The controls for branches, comparisons, the action list and undo.
 import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { andPause } from '../gestures.ts';
-import { atEnd, clock, drag, frames, hash, isSmall, picture, place, ready, shownMs, start, still, text, toEnd, trace, undoButton } from '../helpers.ts';
-import { VIEW_MENU, button, choose, chooseScenario, expandSection, headerCommand, openMenu, openTool, showSection } from '../screen.ts';
+import { atEnd, clock, drag, frames, hash, isSmall, picture, place, still, toEnd, trace, undoButton } from '../helpers.ts';
+import { VIEW_MENU, button, choose, headerCommand, openMenu, openTool, showSection } from '../screen.ts';
 
 test.use({ colorScheme: 'light' });
 
@@ -35,10 +35,9 @@ async function shown(page: Page): Promise<string | undefined> {
   );
 }
 
-/** Creates a second branch by crashing P2 at 60 ms. Returns the length of the original trace. */
-async function branched(page: Page): Promise<number> {
+/** Creates a second branch by crashing P2 at 60 ms. */
+async function branched(page: Page): Promise<void> {
   await atEnd(page);
-  const known = (await trace(page)).length;
   await page.evaluate(() => window.lightcone.run(60));
   const section = await showSection(page, 'Delays and failures');
   await andPause(page, async () => {
@@ -48,7 +47,6 @@ async function branched(page: Page): Promise<number> {
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
   await page.evaluate(() => window.lightcone.run(104));
   await expect(clock(page)).toHaveText('104 ms');
-  return known;
 }
 
 /** Counts the dark pixels of a canvas. */
@@ -62,39 +60,16 @@ async function ink(page: Page, id: string): Promise<number> {
   }, id);
 }
 
-test('acting at an earlier time creates a branch and keeps the original run', async ({ page }) => {
-  const known = await branched(page);
-  const now = (await clock(page).textContent())!;
-  const here = await trace(page);
-  expect(here.filter((r) => r.kind === 'crash')).toHaveLength(1);
-  expect(here.length).toBeLessThan(known);
+test('branches can be switched, renamed, deleted and created', async ({ page }) => {
+  await branched(page);
   expect(await names(page)).toEqual(['main', 'crash P2 at 60 ms']);
   await expect(page.locator('.tree .since').nth(1)).toHaveText(/branched at 60 ms from “main”/);
-  await page.getByRole('button', { name: 'Open main' }).click();
-  await expect.poll(() => shown(page)).toBe('main');
-  // Switching keeps the time, and the original trace is still complete.
-  await expect(clock(page)).toHaveText(now);
-  expect(await trace(page)).toHaveLength(known);
-  expect((await trace(page)).filter((r) => r.kind === 'crash')).toHaveLength(0);
-});
-
-test('acting at the latest time extends the branch and keeps scheduled actions', async ({ page }) => {
-  await still(page);
-  await page.evaluate(() => window.lightcone.run(60));
-  await choose(page, 'Crash', 'Crash P3');
-  expect(await names(page)).toEqual(['main']);
-  expect(await page.evaluate(() => window.lightcone.scenario()['acts'])).toHaveLength(10);
-});
-
-test('branches can be switched, renamed and deleted', async ({ page }) => {
-  await branched(page);
   await branchMenu(page).click();
+  await clean(page, 'the tree and the menu of branches');
   await page.locator('.branch-menu .drop button', { hasText: 'main' }).first().click();
   await expect.poll(() => shown(page)).toBe('main');
   await expect(page.locator('.branch-menu .drop')).toBeHidden();
-  await page.keyboard.press(']');
-  await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
-  await page.keyboard.press(']');
+  await button(page, 'Open crash P2 at 60 ms').click();
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
   await page.keyboard.press('[');
   await expect.poll(() => shown(page)).toBe('main');
@@ -113,19 +88,18 @@ test('branches can be switched, renamed and deleted', async ({ page }) => {
   const last = page.getByRole('button', { name: 'Delete no [P2]' });
   await expect(last).toBeDisabled();
   await expect(last).toHaveAttribute('title', 'The only branch cannot be deleted.');
+  await page.getByRole('button', { name: 'branch here' }).click();
+  expect(await names(page)).toEqual(['no [P2]', 'branch 3']);
+  await page.getByRole('button', { name: 'Compare no [P2]' }).click();
+  await expect(page.locator('.compare p')).toHaveText('“branch 3” and “no [P2]” are identical up to 175 ms.');
+  await expect(page.getByRole('button', { name: 'Go to first difference' })).toBeDisabled();
 });
 
-test('a comparison draws both branches and finds the first difference', { tag: '@phone' }, async ({ page }) => {
+test('a comparison draws both branches and finds the first difference', { tag: '@full-phone' }, async ({ page }) => {
   await branched(page);
-  await toEnd(page);
-  const crashed = await trace(page);
   await page.keyboard.press('[');
   await expect.poll(() => shown(page)).toBe('main');
   await toEnd(page);
-  const main = await trace(page);
-  const key = (r: { kind: string; node: string | null; label: string; at_us: number }) => `${r.kind} ${r.node} ${r.label} ${r.at_us}`;
-  const first = main.findIndex((r, i) => crashed[i] === undefined || key(r) !== key(crashed[i]!));
-  expect(first).toBeGreaterThan(5);
   await openTool(page, 'Branches');
   await page.getByRole('button', { name: 'Compare crash P2 at 60 ms' }).click();
   const said = page.locator('.compare p');
@@ -147,6 +121,12 @@ test('a comparison draws both branches and finds the first difference', { tag: '
   else expect(boxes[1]!.left).toBeGreaterThanOrEqual(boxes[0]!.left + boxes[0]!.width);
   expect(Math.abs(boxes[1]!.width - boxes[0]!.width)).toBeLessThan(3);
   expect(boxes.every((b) => b.fits), 'neither picture is stretched').toBe(true);
+  // Each run has its name above it.
+  const top = async (selector: string) => (await page.locator(selector).boundingBox())!.y;
+  expect(await top('.shown-name')).toBeLessThan(boxes[0]!.top);
+  expect(await top('.other-name')).toBeLessThan(boxes[1]!.top + 1);
+  if (isSmall(page)) expect(await top('.other-name')).toBeGreaterThan(boxes[0]!.bottom - 1);
+  await clean(page, 'the comparison');
   // Moving the cursor repaints the other diagram too.
   const before = await ink(page, '#other');
   await page.keyboard.press('Home');
@@ -172,14 +152,6 @@ test('a comparison draws both branches and finds the first difference', { tag: '
   await expect(below).toHaveText('100 ms');
   await own.click();
   await expect(below).toHaveCount(0);
-  await page.getByRole('button', { name: 'Go to first difference' }).click();
-  await expect(clock(page)).toHaveText('60 ms');
-  // Escape first clears the selection, then closes the comparison.
-  await page.keyboard.press('Escape');
-  await page.keyboard.press('Escape');
-  await expect(page.locator('#other')).toHaveCount(0);
-  await page.getByRole('button', { name: 'Compare crash P2 at 60 ms' }).click();
-  await expect(page.locator('#other')).toBeVisible();
   await page.getByRole('button', { name: 'Swap sides' }).click();
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
   await expect(page.locator('.other-name b')).toHaveText('main');
@@ -188,7 +160,6 @@ test('a comparison draws both branches and finds the first difference', { tag: '
 });
 
 test('hovering over the second diagram shows a light cone and tooltip only there', async ({ page }) => {
-  test.skip(isSmall(page), 'desktop only');
   await branched(page);
   await openTool(page, 'Branches');
   await page.locator('.tree li').filter({ hasNot: page.locator('.current') }).getByRole('button', { name: /^compare/i }).first().click();
@@ -237,8 +208,7 @@ test('hovering over the second diagram shows a light cone and tooltip only there
   await expect(clock(page)).toHaveText(`${first.at_us / 1000} ms`);
 });
 
-test('the second diagram pans and zooms vertically when time runs downwards', async ({ page }) => {
-  test.skip(isSmall(page), 'desktop only');
+test('the second diagram pans and zooms vertically when time runs downwards', { tag: '@full' }, async ({ page }) => {
   await branched(page);
   await choose(page, VIEW_MENU, 'Down');
   await page.keyboard.press('Escape');
@@ -260,18 +230,6 @@ test('the second diagram pans and zooms vertically when time runs downwards', as
   const second = await at(1);
   await drag(page, middle, { x: middle.x + 60, y: middle.y - 40 });
   await expect.poll(async () => Math.abs((await at(1)) - second + 40)).toBeLessThan(3);
-});
-
-test('a new branch is identical to its parent until an action is added', async ({ page }) => {
-  await atEnd(page);
-  await openTool(page, 'Branches');
-  await page.getByRole('button', { name: 'branch here' }).click();
-  expect(await names(page)).toEqual(['main', 'branch 2']);
-  await page.getByRole('button', { name: 'Compare main' }).click();
-  await expect(page.locator('.compare p')).toHaveText('“branch 2” and “main” are identical up to 175 ms.');
-  await expect(page.getByRole('button', { name: 'Go to first difference' })).toBeDisabled();
-  await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
-  await expect(page.locator('.compare p')).toContainText('in “branch 2”: P1 crashes');
 });
 
 test('actions can be added, moved, edited, duplicated and deleted without moving the cursor', async ({ page }) => {
@@ -312,7 +270,7 @@ test('actions can be added, moved, edited, duplicated and deleted without moving
   expect(await names(page)).toEqual(['main']);
 });
 
-test('an invalid action shows an error and changes nothing', async ({ page }) => {
+test('the action list rejects invalid input, and moves an anchored action to a fixed time', { tag: '@full-phone' }, async ({ page }) => {
   await atEnd(page);
   const before = await acts(page);
   const told = await hash(page);
@@ -334,15 +292,14 @@ test('an invalid action shows an error and changes nothing', async ({ page }) =>
   await page.getByLabel('Time of P3: local').fill('later');
   await page.keyboard.press('Enter');
   await expect(page.locator('.list-of-acts').getByRole('alert')).toHaveText(/^time: /);
+  await button(page, 'Edit P3: local').click();
+  await clean(page, 'the list with a mistake');
   await page.getByLabel('Time of P3: local').fill('30');
   await page.keyboard.press('Enter');
   await expect(page.locator('.list-of-acts').getByRole('alert')).toHaveCount(0);
   expect(await acts(page)).toEqual(before);
   expect(await hash(page)).toBe(told);
-});
 
-test('an action anchored to an event can be moved to a fixed time', async ({ page }) => {
-  await atEnd(page);
   const send = (await trace(page)).find((r) => r.kind === 'send' && r.at_us > 20_000)!;
   await page.evaluate((id) => {
     const scenario = window.lightcone.scenario() as { acts: unknown[] };
@@ -355,79 +312,7 @@ test('an action anchored to an event can be moved to a fixed time', async ({ pag
   await expect.poll(() => acts(page)).toContain(`${send.at_us / 1000} pause P1 yours`);
 });
 
-test('undo and redo cover actions, edits, switches, settings, seeds, scenarios and branches', { tag: '@phone' }, async ({ page }) => {
-  const expectNothingToRedo = async () => {
-    await expect(button(await openMenu(page, 'Menu'), 'Redo')).toBeDisabled();
-    await page.keyboard.press('Escape');
-  };
-  await atEnd(page);
-  await page.keyboard.press('Home');
-  await openTool(page, 'Branches');
-  const opened = (await page.evaluate(() => window.lightcone.scenario())) as Record<string, unknown>;
-  await expectNothingToRedo();
-  const scenario = () => page.evaluate(() => JSON.stringify(window.lightcone.scenario()));
-  const states: string[] = [];
-  const state = async () => `${await scenario()} ${(await names(page)).join('|')} ${await shown(page)}`;
-  const wishes: (() => Promise<void>)[] = [
-    async () => page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } })),
-    async () => {
-      await openTool(page, 'Action list');
-      await page.getByLabel('Time of P3: local').fill('31');
-      await page.keyboard.press('Enter');
-    },
-    async () => {
-      await expandSection(page, 'Rules');
-      await page.locator('.breaks .switch').first().click();
-    },
-    async () => {
-      await showSection(page, 'Settings');
-      await page.locator('.setup').getByRole('spinbutton', { name: 'processes' }).fill('4');
-      await page.keyboard.press('Enter');
-    },
-    async () => {
-      await showSection(page, 'Settings');
-      await page.getByRole('button', { name: 'new seed' }).click();
-    },
-    async () => {
-      await openTool(page, 'Branches');
-      await page.getByRole('button', { name: 'branch here' }).click();
-    },
-    async () => {
-      await openTool(page, 'Branches');
-      await page.getByLabel('Name of branch 3').fill('mine');
-      await page.keyboard.press('Enter');
-    },
-    async () => {
-      await openTool(page, 'Branches');
-      await page.getByRole('button', { name: 'Delete main' }).click();
-    },
-    async () => {
-      await chooseScenario(page, 'Two sides of a partition');
-    },
-  ];
-  states.push(await state());
-  for (const wish of wishes) {
-    await wish();
-    await button(page, 'Pause').evaluateAll((all: HTMLElement[]) => all.forEach((pause) => pause.textContent === 'Pause' && pause.click()));
-    await expect.poll(state).not.toBe(states.at(-1));
-    states.push(await state());
-  }
-  await openTool(page, 'Branches');
-  for (let i = states.length - 2; i >= 0; i--) {
-    if (i % 2 === 0) await headerCommand(page, 'Undo');
-    else await page.keyboard.press('Control+z');
-    await expect.poll(state, `back at ${i}`).toBe(states[i]);
-  }
-  expect(await page.evaluate(() => window.lightcone.scenario())).toEqual(opened);
-  for (let i = 1; i < states.length; i++) {
-    if (i % 3 === 0) await headerCommand(page, 'Redo');
-    else await page.keyboard.press(i % 3 === 1 ? 'Control+Shift+Z' : 'Control+y');
-    await expect.poll(state, `again at ${i}`).toBe(states[i]);
-  }
-  await expectNothingToRedo();
-});
-
-test('the seed field accepts 64-bit numbers and rejects text', async ({ page }) => {
+test('the settings reject invalid values, and the menu undoes and redoes them', async ({ page }) => {
   await still(page);
   await showSection(page, 'Settings');
   const field = page.getByLabel('Seed', { exact: true });
@@ -440,115 +325,29 @@ test('the seed field accepts 64-bit numbers and rejects text', async ({ page }) 
   await page.keyboard.press('Enter');
   await expect(page.getByRole('alert').locator('span')).toHaveText('seed: expected a whole number from 0 to 18446744073709551615');
   await expect(field).toHaveValue('18446744073709551615');
+      await page.getByRole('button', { name: 'new seed' }).click();
+  await expect(field).not.toHaveValue('18446744073709551615');
+
+  const processes = page.getByLabel('Processes', { exact: true });
+  const count = () => page.evaluate(() => window.lightcone.frame().processes.length);
+  await processes.fill('5');
+  await processes.press('Enter');
+  await expect.poll(count).toBe(5);
+  await headerCommand(page, 'Undo');
+  await expect.poll(count).toBe(3);
+  await page.keyboard.press('Control+Shift+Z');
+  await expect.poll(count).toBe(5);
+  await page.keyboard.press('Control+z');
+  await expect.poll(count).toBe(3);
+  await headerCommand(page, 'Redo');
+  await expect.poll(count).toBe(5);
+  await processes.fill('99');
+  await processes.press('Enter');
+  await expect(page.getByRole('alert')).toContainText(/^Processes: .*26/);
+  await expect(button(await openMenu(page, 'Menu'), 'Redo')).toBeDisabled();
 });
 
-/** Waits until the URL contains the current time and `parts`, and has been saved to session storage. */
-async function settled(page: Page, ...parts: string[]): Promise<void> {
-  const wanted = [`t=${Math.round((await shownMs(page)) * 1000)}`, ...parts];
-  const missing = () =>
-    page.evaluate((all) => {
-      const hash = location.hash.slice(1);
-      const said = decodeURIComponent(hash).split('&');
-      const kept = sessionStorage.getItem('lightcone.run') ?? '';
-      return [...all.filter((part) => !said.includes(part)), ...(kept.includes(JSON.stringify(hash)) ? [] : ['kept'])];
-    }, wanted);
-  await expect.poll(missing).toEqual([]);
-}
-
-test('a reload restores all branches, the cursor and the view', async ({ page }) => {
-  const known = await branched(page);
-  await choose(page, 'Clocks', 'Lamport');
-  await page.evaluate(() => window.lightcone.run(90));
-  await settled(page, 'l=lamport', 'n=crash P2 at 60 ms');
-  const here = await hash(page);
-  const before = await names(page);
-  await page.reload();
-  await ready(page);
-  await expect(clock(page)).toHaveText('90 ms');
-  expect(await shown(page)).toBe('crash P2 at 60 ms');
-  expect(await hash(page)).toBe(here);
-  expect(await names(page)).toEqual(before);
-  await expect(button(await openMenu(page, 'Clocks'), 'Lamport')).toHaveAttribute('aria-current', 'true');
-  await page.keyboard.press('[');
-  await expect.poll(() => shown(page)).toBe('main');
-  expect(await trace(page)).toHaveLength(known);
-  expect((await acts(page)).every((a) => a.endsWith('scenario'))).toBe(true);
-});
-
-test('a link restores the branch, time and view in another browser', async ({ page, browser, site }) => {
-  await branched(page);
-  await choose(page, 'Clocks', 'Both');
-  await choose(page, VIEW_MENU, 'Order');
-  await page.keyboard.press('Escape');
-  await page.evaluate(() => window.lightcone.run(90));
-  await choose(page, VIEW_MENU, 'Zoom in');
-  await settled(page, 'l=both', 'a=order', 'f=0');
-  const link = `${site.url}${await page.evaluate(() => location.hash)}`;
-  const other = await browser.newContext({ viewport: page.viewportSize(), colorScheme: 'light' });
-  const fresh = await other.newPage();
-  await fresh.goto(link);
-  await ready(fresh);
-  await expect(clock(fresh)).toHaveText('90 ms');
-  expect(await names(fresh)).toEqual(['crash P2 at 60 ms']);
-  await expect(button(await openMenu(fresh, 'Clocks'), 'Both')).toHaveAttribute('aria-current', 'true');
-  await expect(button(await openMenu(fresh, VIEW_MENU), 'Order')).toHaveAttribute('aria-pressed', 'true');
-  // After manual zooming, the view no longer follows the current time.
-  await expect(fresh.getByRole('button', { name: 'Follow the current time' })).toBeVisible();
-  expect(await fresh.evaluate(() => window.lightcone.frame())).toEqual(await page.evaluate(() => window.lightcone.frame()));
-  expect((await acts(fresh)).filter((a) => a.endsWith('yours'))).toEqual(['60 crash P2 yours']);
-  await other.close();
-});
-
-test('a run too long for a link is offered as a file', async ({ page }) => {
-  await start(page);
-  await page.evaluate(() => {
-    // Random times compress badly.
-    let at = 1;
-    const times = Array.from({ length: 3000 }, () => (at = (at * 48_271) % 2_147_483_647) % 900_000);
-    times.sort((a, b) => a - b);
-    const list = times.map((us) => ({ at_ms: us / 1000, act: { request: { node: `P${1 + (us % 3)}`, op: 'local', args: {} } } }));
-    window.lightcone.load({ format: 'lightcone/1', lab: 'vector-clocks', title: 'Long', acts: list, until_ms: 1000 });
-  });
-  await headerCommand(page, 'Copy link');
-  await expect(page.locator('.notice span')).toContainText('too long for a link');
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save file' }).click()]);
-  expect((JSON.parse(await text(download)) as { acts: unknown[] }).acts).toHaveLength(3000);
-});
-
-test('truncated storage is ignored', async ({ page }) => {
-  await branched(page);
-  await settled(page, 'n=crash P2 at 60 ms');
-  await page.evaluate(() => {
-    for (const storage of [sessionStorage, localStorage]) {
-      const kept = storage.getItem('lightcone.run')!;
-      storage.setItem('lightcone.run', kept.slice(0, kept.length / 2));
-    }
-  });
-  await page.reload();
-  await ready(page);
-  // The URL contains only the current branch.
-  expect(await names(page)).toEqual(['crash P2 at 60 ms']);
-});
-
-test('the branch tree, action list and comparison pass axe', { tag: '@phone' }, async ({ page }) => {
-  await branched(page);
-  await openTool(page, 'Branches');
-  await clean(page, 'the tree');
-  await page.getByRole('button', { name: 'Compare main' }).click();
-  await clean(page, 'the comparison');
-  await openTool(page, 'Action list');
-  await page.getByRole('button', { name: 'Edit crash P2' }).click();
-  await page.getByLabel('Command for crash P2').fill('{');
-  await page.keyboard.press('Enter');
-  await clean(page, 'the list with a mistake');
-  // A phone has no such menu.
-  if (isSmall(page)) return;
-  await branchMenu(page).click();
-  await clean(page, 'the menu of branches');
-});
-
-test('branches and the action list work by touch', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
+test('branches and the action list work by touch', { tag: '@only-phone' }, async ({ page }) => {
   await branched(page);
   await button(page, 'Tools').tap();
   await button(page, 'Branches').tap();

@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { andPause } from '../gestures.ts';
-import { empty, isSmall, ready, records, start } from '../helpers.ts';
+import { empty, isSmall, records, start } from '../helpers.ts';
 import { choose } from '../screen.ts';
 
 const line = (page: Page) => page.getByRole('combobox', { name: 'Command line' });
@@ -20,7 +20,7 @@ async function open(page: Page): Promise<void> {
   await expect(line(page)).toBeFocused();
 }
 
-test('a command can be completed and run by keyboard', async ({ page }) => {
+test('completions work by keyboard and pointer, and Escape closes them before the console', { tag: '@full-phone' }, async ({ page }) => {
   await empty(page);
   await open(page);
   await expect(line(page)).toHaveAttribute('aria-expanded', 'false');
@@ -40,11 +40,15 @@ test('a command can be completed and run by keyboard', async ({ page }) => {
   await expect(line(page)).toHaveValue('');
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes[1]!.status)).toBe('crashed');
   await expect(lines(page)).toHaveText([/crash P2.*P2 crashes/]);
-});
 
-test('Escape closes the completions, then the console; Tab moves on if there are none', async ({ page }) => {
-  await empty(page);
-  await open(page);
+  await page.keyboard.type('pau');
+  await options(page).filter({ hasText: 'pause' }).click();
+  await expect(line(page)).toHaveValue('pause ');
+  await expect(line(page)).toBeFocused();
+  await options(page).filter({ hasText: 'P3' }).click();
+  await page.keyboard.press('Enter');
+  await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes[2]!.status)).toBe('paused');
+
   await page.keyboard.press('ArrowDown');
   await expect(options(page).first()).toBeVisible();
   await page.keyboard.press('Escape');
@@ -64,7 +68,7 @@ test('Escape closes the completions, then the console; Tab moves on if there are
   await expect(line(page)).toHaveValue('t ?');
 });
 
-test('errors give a column, and refusals give a reason', async ({ page }) => {
+test('errors give a column, refusals give a reason, and the arrow keys recall commands', { tag: '@full-phone' }, async ({ page }) => {
   await empty(page);
   await open(page);
   for (const text of ['crash P9', 'P1 send P2 "hi"', 'crash P1', 'P1 local']) {
@@ -80,12 +84,42 @@ test('errors give a column, and refusals give a reason', async ({ page }) => {
   expect((await records(page, 'send')).length).toBe(1);
   await expect(lines(page).nth(3)).toContainText('refused: ');
   expect((await records(page, 'refused')).length).toBe(1);
+
+  await page.keyboard.type('half');
+  await page.keyboard.press('ArrowUp');
+  await expect(line(page)).toHaveValue('P1 local');
+  await page.keyboard.press('ArrowUp');
+  await expect(line(page)).toHaveValue('crash P1');
+  await page.keyboard.press('ArrowDown');
+  await expect(line(page)).toHaveValue('P1 local');
+  await page.keyboard.press('ArrowDown');
+  await expect(line(page)).toHaveValue('half');
+
+  await line(page).fill('help');
+  await page.keyboard.press('Enter');
+  await page.keyboard.type('P2 send ');
+  await page.keyboard.press('ArrowDown');
+  await clean(page, 'the console');
 });
 
-test('an HTTP request is completed, sent and shown with its reply', async ({ page }) => {
-  await start(page);
-  await page.evaluate(() => window.lightcone.load({ format: 'lightcone/1', lab: 'causal-kv', network: { delay_ms: 10 }, until_ms: 500 }));
+test('an HTTP request is listed by help, completed, sent and shown with its reply', async ({ page }) => {
+  await start(page, '#lab=causal-kv&scenario=session');
   await open(page);
+  await page.keyboard.type('hel');
+  await expect(options(page).first()).toBeVisible();
+  await page.keyboard.press('Tab');
+  await expect(line(page)).toHaveValue(/^help/);
+  await page.keyboard.press('Enter');
+  const list = lines(page).first();
+  for (const text of ['client1 put node key value', 'POST node1 /put', 'GET node1 /get?key=…', 'partition P1 P2 | P3', 'crash P1']) {
+    await expect(list).toContainText(text);
+  }
+  await line(page).fill('clear');
+  await page.keyboard.press('Enter');
+  await expect(lines(page)).toHaveCount(0);
+
+  await page.evaluate(() => window.lightcone.load({ format: 'lightcone/1', lab: 'causal-kv', network: { delay_ms: 10 }, until_ms: 500 }));
+  await line(page).focus();
   await page.keyboard.type('PO');
   await expect(options(page).first()).toBeVisible();
   await page.keyboard.press('Tab');
@@ -109,66 +143,4 @@ test('an HTTP request is completed, sent and shown with its reply', async ({ pag
   await page.evaluate(() => window.lightcone.run(400));
   await expect(lines(page).nth(1)).toContainText('x = 1');
   expect((await records(page, 'reply')).length).toBe(2);
-});
-
-test('the arrow keys recall commands, even after a reload', async ({ page }) => {
-  await empty(page);
-  await open(page);
-  for (const text of ['P1 local', 'heal', 'P1 local']) {
-    await line(page).fill(text);
-    await page.keyboard.press('Enter');
-  }
-  await page.reload();
-  await ready(page);
-  await open(page);
-  await page.keyboard.type('half');
-  await page.keyboard.press('ArrowUp');
-  await expect(line(page)).toHaveValue('P1 local');
-  await page.keyboard.press('ArrowUp');
-  await expect(line(page)).toHaveValue('heal');
-  await page.keyboard.press('ArrowDown');
-  await expect(line(page)).toHaveValue('P1 local');
-  await page.keyboard.press('ArrowDown');
-  await expect(line(page)).toHaveValue('half');
-});
-
-test('help lists the commands, and clear empties the console', async ({ page }) => {
-  await start(page, '#lab=causal-kv&scenario=session');
-  await open(page);
-  await page.keyboard.type('hel');
-  await expect(options(page).first()).toBeVisible();
-  await page.keyboard.press('Tab');
-  await expect(line(page)).toHaveValue(/^help/);
-  await page.keyboard.press('Enter');
-  const list = lines(page).first();
-  for (const text of ['client1 put node key value', 'POST node1 /put', 'GET node1 /get?key=…', 'partition P1 P2 | P3', 'crash P1']) {
-    await expect(list).toContainText(text);
-  }
-  await line(page).fill('clear');
-  await page.keyboard.press('Enter');
-  await expect(lines(page)).toHaveCount(0);
-});
-
-test('a completion can be clicked', { tag: '@phone' }, async ({ page }) => {
-  await empty(page);
-  await open(page);
-  await page.keyboard.type('pau');
-  await options(page).filter({ hasText: 'pause' }).click();
-  await expect(line(page)).toHaveValue('pause ');
-  await expect(line(page)).toBeFocused();
-  await options(page).filter({ hasText: 'P3' }).click();
-  await page.keyboard.press('Enter');
-  await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes[2]!.status)).toBe('paused');
-});
-
-test('the console passes axe', { tag: '@phone' }, async ({ page }) => {
-  await empty(page);
-  await open(page);
-  for (const text of ['crash P9', 'crash P1', 'P1 local', 'help']) {
-    await line(page).fill(text);
-    await page.keyboard.press('Enter');
-  }
-  await page.keyboard.type('P2 send ');
-  await page.keyboard.press('ArrowDown');
-  await clean(page, 'the console');
 });

@@ -3,12 +3,12 @@ import { pathToFileURL } from 'node:url';
 import { join } from 'node:path';
 import { SITE_FOLDER, expect, test } from '../fixtures.ts';
 import { PANIC_ERRORS, provokePanic, ready, start, text } from '../helpers.ts';
-import { button, showSection } from '../screen.ts';
+import { button } from '../screen.ts';
 
 test.describe('a panic', () => {
   test.use({ expectedErrors: PANIC_ERRORS });
 
-  test('shows a dialog that can save the scenario or start again', async ({ page }) => {
+  test('shows a dialog that can save the scenario, reopen it or start again', async ({ page }) => {
     await start(page, '#lab=vector-clocks&scenario=crash');
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'P3' } }));
     await button(page, 'Menu').focus();
@@ -19,6 +19,7 @@ test.describe('a panic', () => {
     const kept = await page.getByLabel('Recovered JSON', { exact: true }).inputValue();
     expect((JSON.parse(kept) as { lab: string }).lab).toBe('vector-clocks');
     expect(kept).toContain('A crash and a restart');
+    expect(kept).toContain('"crash":{"node":"P3"}');
     await page.getByText('Error details').click();
     await expect(page.locator('#failed-what')).toContainText('asked for a failure');
     const [download] = await Promise.all([
@@ -27,6 +28,11 @@ test.describe('a panic', () => {
     ]);
     expect(download.suggestedFilename()).toBe('rescued.lightcone.json');
     expect(await text(download)).toBe(kept);
+    await panel.getByRole('button', { name: 'Reopen scenario' }).click();
+    await page.waitForFunction(() => document.querySelector<HTMLElement>('#failed')?.hidden === true);
+    await ready(page);
+    expect(await page.evaluate(() => window.lightcone.scenario())).toEqual(JSON.parse(kept));
+    await provokePanic(page);
     await panel.getByRole('button', { name: 'Start again' }).click();
     await page.waitForURL((url) => url.hash === '');
     await ready(page);
@@ -35,20 +41,12 @@ test.describe('a panic', () => {
     await expect(button(page, 'Scenario: Who knows what')).toBeVisible();
     await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   });
-
-  test('keeps the most recent action', async ({ page }) => {
-    await start(page, '#lab=vector-clocks&scenario=textbook');
-    await button(await showSection(page, 'Requests'), 'Send').click();
-    await provokePanic(page);
-    const kept = JSON.parse(await page.getByLabel('Recovered JSON', { exact: true }).inputValue()) as { acts: unknown[] };
-    expect(kept.acts).toHaveLength(10);
-  });
 });
 
-test.describe('an incomplete site', () => {
+test.describe('a page that cannot load', () => {
   test.use({ expectedErrors: [/.*/] });
 
-  test('reports missing wasm', async ({ page }) => {
+  test('reports missing wasm, a missing script, a file: URL or disabled JavaScript', async ({ page, browser, site }) => {
     await page.route(/\.wasm$/, (route) => route.fulfill({ status: 404, body: 'not found' }));
     await page.goto('./');
     await expect(page.locator('#cannot')).toBeVisible();
@@ -57,21 +55,14 @@ test.describe('an incomplete site', () => {
     const told = await page.evaluate(() => window.lightcone.ready.then(() => 'ready', (e: Error) => e.message));
     expect(told).toContain('could not be loaded');
     expect(await page.evaluate(() => { try { return window.lightcone.hash(); } catch (e) { return (e as Error).message; } })).toBe(told);
-  });
 
-  test('reports a missing script', async ({ page }) => {
+    await page.unrouteAll();
     await page.route(/lightcone-web.*\.js$/, (route) => route.fulfill({ status: 404, body: 'not found' }));
     await page.goto('./');
     await expect(page.locator('#cannot')).toBeVisible();
     await expect(page.locator('#cannot')).toContainText('could not be loaded');
-  });
-});
 
-test.describe('opened as a local file', () => {
-  // Browsers block modules and wasm on file: URLs and log errors.
-  test.use({ expectedErrors: [/.*/] });
-
-  test('the page explains how to serve it', async ({ page }) => {
+    await page.unrouteAll();
     await page.goto(pathToFileURL(join(SITE_FOLDER, 'index.html')).href);
     const words = page.locator('#cannot');
     await expect(words).toBeVisible();
@@ -79,16 +70,12 @@ test.describe('opened as a local file', () => {
     await expect(words).toContainText('cargo xtask serve');
     await expect(words).toContainText('python3 -m http.server');
     await expect(page.locator('#loading')).toBeHidden();
-  });
-});
 
-test.describe('without JavaScript', () => {
-  test.use({ javaScriptEnabled: false });
-
-  test('the page says what it needs', async ({ page }) => {
-    await page.goto('./');
+    const scriptless = await browser.newPage({ javaScriptEnabled: false });
+    await scriptless.goto(site.url);
     // Playwright finds no text inside noscript.
-    await expect(page.locator('noscript p')).toBeVisible();
-    await expect(page.locator('noscript p')).toContainText('needs JavaScript and WebAssembly');
+    await expect(scriptless.locator('noscript p')).toBeVisible();
+    await expect(scriptless.locator('noscript p')).toContainText('needs JavaScript and WebAssembly');
+    await scriptless.close();
   });
 });

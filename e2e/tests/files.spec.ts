@@ -8,7 +8,6 @@ import { openMenu } from '../screen.ts';
 const LOG = 'Dec 24 03:44:11 pc app[12]: \x1b[32mA\x1b[0m [1,0] grüßt\nDec 24 03:44:12 pc app[12]: B [1,1] answers\n';
 
 async function open(page: Page, name: string, buffer: Buffer): Promise<void> {
-  await start(page);
   await openMenu(page, 'Menu');
   await page.locator('.top .drop input[type="file"]').setInputFiles({ name, mimeType: 'application/octet-stream', buffer });
 }
@@ -16,46 +15,28 @@ async function open(page: Page, name: string, buffer: Buffer): Promise<void> {
 /** Operations of one client in the format of Jepsen's history.txt. */
 const history = (...operations: string[]) => Buffer.from(operations.map((o) => `0\t:invoke\t${o}\n0\t:ok\t${o}\n`).join(''));
 
-test('a compressed UTF-16 log is read, and the page says what it skipped', async ({ page }) => {
-  await open(page, 'syslog.gz', gzipSync(Buffer.from(`\ufeff${LOG}`, 'utf16le')));
-  await expect(page.getByText('2 events on 2 hosts')).toBeAttached();
-  await expect(page.locator('.log-remarks')).toContainText('“Dec 24 03:44:11 pc app[12]:” on 2 lines. Skipped terminal colour codes.');
-});
-
-test('Windows-1252 is read with a warning', async ({ page }) => {
-  await open(page, 'old.log', Buffer.from(LOG, 'latin1'));
-  await expect(page.getByText('2 events on 2 hosts')).toBeAttached();
-  await expect(page.locator('.notice')).toContainText('old.log: this file is not UTF-8 and was read as Windows-1252');
-});
-
-test('an archive is refused by name', async ({ page }) => {
-  await open(page, 'logs.zip', Buffer.from('PK\x03\x04'));
-  await expect(page.getByRole('alert')).toContainText('logs.zip: this is a zip archive');
-});
-
-test('a compressed lackey trace opens as a memory trace', async ({ page }) => {
-  await open(page, 'lackey.gz', gzipSync('==1== Lackey\n L 1000,8\n M 2000,8\n'));
-  await expect(page.getByText('3 accesses').first()).toBeVisible();
-});
-
-test('the history panel says where it differs from Knossos', async ({ page }) => {
-  await open(page, 'history.txt', history(':write\t1', ':read\tnil'));
-  await expect(page.locator('.verdicts')).toContainText('linearizable no');
-  await expect(page.locator('.history')).toContainText('while Knossos accepts it in any state');
-});
-
-test('a reordering queue is a total queue but not a FIFO queue', async ({ page }) => {
-  await open(page, 'history.txt', history(':enqueue\t1', ':enqueue\t2', ':dequeue\t2', ':dequeue\t1'));
-  await expect(page.locator('.verdicts')).toContainText('linearizable no');
-  await page.getByRole('combobox', { name: 'Check as' }).selectOption('total-queue');
-  await expect(page.locator('.verdicts')).toHaveText('valid yes');
-});
-
-test('a scenario pasted with a fence and curly quotes is opened', async ({ page }) => {
+test('pasted text, histories and a compressed UTF-16 log open, each with its remarks', async ({ page }) => {
   await start(page);
   await page.evaluate((text) => {
     // Firefox ignores clipboardData in the constructor of a ClipboardEvent.
     document.body.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }), { clipboardData: { getData: () => text } }));
   }, '```json\n{ “format”: “lightcone/1”, “lab”: “mesi” }\n```');
   await expect(page.locator('.notice')).toContainText('despite a Markdown fence (line 1), curly quotes (line 2)');
+
+  await open(page, 'history.txt', history(':write\t1', ':read\tnil'));
+  await expect(page.locator('.verdicts')).toContainText('linearizable no');
+  await expect(page.locator('.history')).toContainText('while Knossos accepts it in any state');
+
+  await open(page, 'history.txt', history(':enqueue\t1', ':enqueue\t2', ':dequeue\t2', ':dequeue\t1'));
+  await expect(page.locator('.history')).not.toContainText('while Knossos accepts it in any state');
+  await expect(page.locator('.verdicts')).toContainText('linearizable no');
+  await page.getByRole('combobox', { name: 'Check as' }).selectOption('total-queue');
+  await expect(page.locator('.verdicts')).toHaveText('valid yes');
+
+  await open(page, 'logs.zip', Buffer.from('PK\x03\x04'));
+  await expect(page.getByRole('alert')).toContainText('logs.zip: this is a zip archive');
+
+  await open(page, 'syslog.gz', gzipSync(Buffer.from(`\ufeff${LOG}`, 'utf16le')));
+  await expect(page.getByText('2 events on 2 hosts')).toBeAttached();
+  await expect(page.locator('.log-remarks')).toContainText('“Dec 24 03:44:11 pc app[12]:” on 2 lines. Skipped terminal colour codes.');
 });

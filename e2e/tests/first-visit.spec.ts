@@ -1,10 +1,11 @@
 // The first visit: downloads, responsiveness and layout shifts.
 
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, ready, start } from '../helpers.ts';
+import { clock, ready } from '../helpers.ts';
 import { VIEW_MENU, button, chooseLab, openMenu, showSection } from '../screen.ts';
 
-test('a first visit starts playing, and its controls work', { tag: '@phone' }, async ({ page }) => {
+test('a first visit starts playing, and its controls work', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await page.goto('./');
   await ready(page);
   await page.getByRole('heading', { name: 'Vector clocks' }).click();
@@ -36,26 +37,6 @@ test('a first visit starts playing, and its controls work', { tag: '@phone' }, a
   expect(await page.evaluate(() => window.lightcone.scenario().lab)).toBe('causal-kv');
 });
 
-test('the app has one wasm file', async ({ page }) => {
-  const urls = new Set<string>();
-  page.on('response', (response) => urls.add(response.url()));
-  await page.goto('./');
-  await page.waitForFunction(() => window.lightcone?.version !== undefined);
-  expect([...urls].filter((url) => url.endsWith('.wasm'))).toHaveLength(1);
-});
-
-test('a link to another lab opens it', async ({ page }) => {
-  await start(page, '#lab=causal-multicast');
-  expect(await page.evaluate(() => window.lightcone.scenario().lab)).toBe('causal-multicast');
-});
-
-test("the start screen's placeholder is hidden while a link loads", async ({ page }) => {
-  await page.route('**/*.wasm', () => new Promise<void>(() => {}));
-  await page.goto('./#lab=raft-lock');
-  await expect(page.getByRole('status')).toBeVisible();
-  await expect(page.locator('#loading .hero')).toBeHidden();
-});
-
 /** A layout-shift performance entry. */
 interface Shift {
   startTime: number;
@@ -71,7 +52,7 @@ const SIZES = [
   { width: 390, height: 844 },
 ];
 
-test('the placeholder matches the first frame, with no layout shift', async ({ page }) => {
+test('the placeholder matches the first frame, with no layout shift, and is hidden while a link loads', async ({ page }) => {
   test.slow();
   await page.addInitScript(() => {
     const seen = { shifts: [] as string[], at: -1 };
@@ -90,7 +71,7 @@ test('the placeholder matches the first frame, with no layout shift', async ({ p
     };
     look();
   });
-  for (const size of SIZES) {
+  for (const size of IS_FULL ? SIZES : SIZES.slice(0, 1)) {
     const name = `${size.width} × ${size.height}`;
     await page.setViewportSize(size);
     await page.route('**/*.wasm', () => new Promise<void>(() => {}));
@@ -108,4 +89,9 @@ test('the placeholder matches the first frame, with no layout shift', async ({ p
       expect.soft(Math.abs(box[side] - placeholder[side]), `${name}: ${side} of the headline`).toBeLessThanOrEqual(1);
     }
   }
+  await page.goto('about:blank');
+  await page.route('**/*.wasm', () => new Promise<void>(() => {}));
+  await page.goto('./#lab=raft-lock');
+  await expect(page.getByRole('status')).toBeVisible();
+  await expect(page.locator('#loading .hero')).toBeHidden();
 });

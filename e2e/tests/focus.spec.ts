@@ -1,10 +1,8 @@
 // Closing something by keyboard must not lose the focus.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, clock, isSmall } from '../helpers.ts';
+import { atEnd, clock } from '../helpers.ts';
 import { openTool } from '../screen.ts';
-
-test.beforeEach(({ page }) => test.skip(isSmall(page), 'desktop only'));
 
 const focused = (page: Page) => page.evaluate(() => document.activeElement?.tagName ?? 'BODY');
 
@@ -16,16 +14,12 @@ async function closes(page: Page, button: Locator, key: 'Enter' | 'Space') {
   await expect.poll(() => focused(page)).not.toBe('BODY');
 }
 
-test('closing a guide moves the focus to another control', async ({ page }) => {
+test('focus survives closing a guide, a comparison or the console, and deleting a branch', async ({ page }) => {
   await atEnd(page);
   for (const key of ['Enter', 'Space'] as const) {
     await page.getByRole('button', { name: 'Guide', exact: true }).click();
     await closes(page, page.getByRole('button', { name: 'Close the guide' }), key);
   }
-});
-
-test('focus survives closing a comparison, deleting a branch and closing the console', async ({ page }) => {
-  await atEnd(page);
   await openTool(page, 'Branches');
   await page.getByRole('button', { name: 'Branch here' }).click();
   await page.getByRole('button', { name: 'Compare main' }).click();

@@ -1,4 +1,4 @@
-// Robustness: long sessions, unavailable storage, several tabs and panics.
+// Robustness: long sessions, unavailable storage and panics.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { PANIC_ERRORS, breakRendering, halt, hash, ready, shownMs, start, toEnd } from '../helpers.ts';
@@ -27,8 +27,9 @@ const STORAGES: Record<string, () => void> = {
 };
 
 for (const [name, take] of Object.entries(STORAGES)) {
-  test(`when storage ${name}, the URL keeps short runs and long ones are offered as a file`, async ({ page, context }) => {
-    await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+  const tag = name === 'is full' ? [] : '@full';
+  test(`when storage ${name} and there is no clipboard, the URL keeps short runs and long ones are offered as a file`, { tag }, async ({ page }) => {
+    await page.addInitScript(() => Object.defineProperty(Navigator.prototype, 'clipboard', { get: () => undefined }));
     await page.addInitScript(take);
     await start(page, '#lab=vector-clocks&scenario=crash');
     await halt(page);
@@ -36,7 +37,7 @@ for (const [name, take] of Object.entries(STORAGES)) {
     const before = await page.evaluate(() => window.lightcone.scenario());
     // Share updates the URL without the usual delay.
     await headerCommand(page, 'Copy link');
-    await expect(page.locator('.notice')).toContainText('Copied the link');
+    await expect(page.locator('.notice')).toContainText('Copy the link from the address bar.');
     await page.reload();
     await ready(page);
     expect(await page.evaluate(() => window.lightcone.scenario())).toEqual(before);
@@ -46,37 +47,6 @@ for (const [name, take] of Object.entries(STORAGES)) {
     expect(file.suggestedFilename()).toMatch(/\.json$/);
   });
 }
-
-test('two tabs of one browser each keep their own run', async ({ page, context, site }) => {
-  await start(page);
-  const other = await context.newPage();
-  await other.goto(site.url);
-  await ready(other);
-  const runs: [Page, string][] = [];
-  for (const [tab, salt] of [[page, 7], [other, 11]] as const) {
-    await long(tab, salt);
-    await expect.poll(() => tab.evaluate(() => location.hash)).toBe('#s=stored');
-    runs.push([tab, await hash(tab)]);
-  }
-  for (const [tab, run] of runs) {
-    await tab.reload();
-    await ready(tab);
-    await tab.keyboard.press('End');
-    await expect.poll(() => hash(tab)).toBe(run);
-  }
-});
-
-test('playback resumes where it was after an hour of sleep', async ({ page }) => {
-  await page.clock.install();
-  await start(page, '#lab=raft-lock&scenario=first-election');
-  await expect.poll(() => shownMs(page)).toBeGreaterThan(0);
-  const before = await shownMs(page);
-  await page.clock.fastForward('01:00:00');
-  await expect.poll(() => shownMs(page)).toBeGreaterThan(before);
-  // An hour of playback would be past the end.
-  expect(await shownMs(page)).toBeLessThan(before + 400);
-  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
-});
 
 /** Exposes the wasm memory as `window.simulator`. */
 const holdMemory = (page: Page) =>
@@ -93,7 +63,7 @@ const holdMemory = (page: Page) =>
 const megabytes = (page: Page) =>
   page.evaluate(() => (window as unknown as { simulator: WebAssembly.Memory }).simulator.buffer.byteLength / 2 ** 20);
 
-test('two hundred branches use little memory and leave the first unchanged', async ({ page }) => {
+test('two hundred branches use little memory and leave the first unchanged', { tag: '@full' }, async ({ page }) => {
   test.slow();
   await holdMemory(page);
   await start(page, '#lab=causal-multicast');
@@ -114,7 +84,7 @@ test('two hundred branches use little memory and leave the first unchanged', asy
   await expect.poll(() => hash(page)).toBe(first);
 });
 
-test('a run stops at a million records and is offered as a file', async ({ page }) => {
+test('a run stops at a million records and is offered as a file', { tag: '@full' }, async ({ page }) => {
   test.slow();
   await holdMemory(page);
   await start(page);
@@ -136,7 +106,7 @@ test('a run stops at a million records and is offered as a file', async ({ page 
 test.describe('a panic during rendering', () => {
   test.use({ expectedErrors: PANIC_ERRORS });
 
-  test('is recoverable at twenty different points', async ({ page }) => {
+  test('is recoverable at twenty different points', { tag: '@full' }, async ({ page }) => {
     test.slow();
     await start(page);
     await halt(page);

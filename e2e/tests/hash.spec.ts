@@ -1,7 +1,9 @@
 // The optimised page and the debug command line must produce identical traces.
+import type { Page } from '@playwright/test';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { allLabs, protocolLabs, run } from '../cli.ts';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, start } from '../helpers.ts';
 import { button, chooseLab } from '../screen.ts';
@@ -19,28 +21,32 @@ interface Titled {
 }
 
 // Tests are declared before the scenarios are known, so use a fixed number of shards.
-const SHARDS = 4;
+const SHARDS = IS_FULL ? 4 : 1;
 
-test.describe('every built-in scenario', () => {
+test.describe(IS_FULL ? 'every built-in scenario' : "each lab's introduction", () => {
   for (let shard = 0; shard < SHARDS; shard++) {
-    test(`has the same trace in the page and the command line (${shard + 1} of ${SHARDS})`, async ({ page, cli }, info) => {
+    test(`is listed, and has the same trace in the page and the command line (${shard + 1} of ${SHARDS})`, async ({ page, cli }, info) => {
       test.setTimeout(300_000);
-      const all = (protocolLabs(cli) as Titled[]).flatMap((lab) =>
-        lab.scenarios.map((s) => ({ lab: lab.id, labTitle: lab.title, id: s.id, title: s.scenario.title })),
+      const labs = protocolLabs(cli) as Titled[];
+      const all = labs.flatMap((lab) =>
+        lab.scenarios.filter((s) => IS_FULL || s.id === 'intro').map((s) => ({ lab, id: s.id, title: s.scenario.title })),
       );
       const each = Math.ceil(all.length / SHARDS);
       const mine = all.slice(shard * each, (shard + 1) * each);
       expect(mine.length).toBeGreaterThan(0);
       await start(page);
-      const labShown = page.locator('.lab-menu > button');
-      for (const { lab, labTitle, id, title } of mine) {
-        await test.step(`${lab}/${id}`, async () => {
-          if ((await labShown.textContent()) !== labTitle) await chooseLab(page, labTitle);
+      const listed = await page.locator('.lab-menu .drop > button').allTextContents();
+      expect(listed.slice(0, allLabs(cli).length)).toEqual([...labs.map((lab) => lab.title), 'Your own protocol']);
+      let labShown: Titled | undefined;
+      for (const { lab, id, title } of mine) {
+        await test.step(`${lab.id}/${id}`, async () => {
+          if (labShown !== lab) await openLab(page, lab);
+          labShown = lab;
           // Opening the menu for each scenario would take longer than the rest.
           await page.locator('.picker .topics').getByText(title, { exact: true }).dispatchEvent('click');
           await page.keyboard.press('End');
           const file = info.outputPath(`${id}.jsonl`);
-          const native = JSON.parse(run(cli, ['run', `${lab}/${id}`, '--trace', file])) as Summary;
+          const native = JSON.parse(run(cli, ['run', `${lab.id}/${id}`, '--trace', file])) as Summary;
           expect(native.trace_hash).toMatch(/^[0-9a-f]{16}$/);
           await expect.poll(() => hash(page)).toBe(native.trace_hash);
           // Compare digests, because transferring the records from the page is slow.
@@ -58,29 +64,15 @@ test.describe('every built-in scenario', () => {
       }
     });
   }
-
-  test('is listed by both the page and the command line, with the introduction first in the page', async ({ page, cli }) => {
-    await start(page);
-    const labs = protocolLabs(cli) as Titled[];
-    const listed = await page.locator('.lab-menu .drop > button').allTextContents();
-    expect(listed.slice(0, allLabs(cli).length)).toEqual([...labs.map((lab) => lab.title), 'Your own protocol']);
-    for (const lab of labs) {
-      await chooseLab(page, lab.title);
-      const intro = lab.scenarios.find((s) => s.id === 'intro')!.scenario.title;
-      await expect(button(page, `Scenario: ${intro}`)).toBeVisible();
-      // The page groups them by topic.
-      const titles = await page.locator('.picker .topics button').allTextContents();
-      expect(titles[0]).toBe(intro);
-      expect(titles.sort()).toEqual(lab.scenarios.map((s) => s.scenario.title).sort());
-    }
-  });
-
-  test('has a hash that depends on the seed', async ({ page, cli }) => {
-    // Otherwise a constant hash would pass the tests above.
-    await start(page);
-    const scenario = await page.evaluate(() => window.lightcone.scenario());
-    const of = (seed: number) =>
-      (JSON.parse(run(cli, ['run', '-'], JSON.stringify({ ...scenario, seed }))) as Summary).trace_hash;
-    expect(of(1)).not.toBe(of(2));
-  });
 });
+
+/** Opens a lab, and expects the command line's scenarios in its menu, with the introduction first. */
+async function openLab(page: Page, lab: Titled): Promise<void> {
+  await chooseLab(page, lab.title);
+  const intro = lab.scenarios.find((s) => s.id === 'intro')!.scenario.title;
+  await expect(button(page, `Scenario: ${intro}`)).toBeVisible();
+  // The page groups them by topic.
+  const titles = await page.locator('.picker .topics button').allTextContents();
+  expect(titles[0]).toBe(intro);
+  expect(titles.sort()).toEqual(lab.scenarios.map((s) => s.scenario.title).sort());
+}

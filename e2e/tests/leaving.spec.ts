@@ -40,8 +40,17 @@ function sizeOf(png: Buffer): [number, number] {
   return [png.readUInt32BE(16), png.readUInt32BE(20)];
 }
 
-test('a PDF has the selected width and real text', async ({ page }, info) => {
+test('a PNG has the selected resolution, and a PDF has the selected width and real text', async ({ page }, info) => {
   await atEnd(page);
+  const sizes: [number, number][] = [];
+  for (const scale of ['1×', '4×']) {
+    const download = await saved(page, 'PNG', 'Page, 170 mm', scale);
+    sizes.push(sizeOf(await readFile(await download.path())));
+  }
+  const [one, four] = sizes as [[number, number], [number, number]];
+  expect(one[0]).toBeGreaterThan(300);
+  for (const i of [0, 1] as const) expect(Math.abs(four[i] - 4 * one[i])).toBeLessThanOrEqual(2);
+
   const download = await saved(page, 'PDF', 'Page, 170 mm');
   expect(download.suggestedFilename()).toBe('textbook-page.pdf');
   const bytes = await readFile(await download.path());
@@ -61,33 +70,7 @@ test('a PDF has the selected width and real text', async ({ page }, info) => {
   for (const word of ['P1', 'P2', 'P3', 'm1']) expect(words).toContain(word);
 });
 
-test('an animated SVG plays without scripts or external files', async ({ page }) => {
-  await atEnd(page);
-  await open(page);
-  await pick(page, 'SVG');
-  await dialog(page).getByRole('checkbox', { name: 'Animated' }).check();
-  const [download] = await Promise.all([
-    page.waitForEvent('download'),
-    dialog(page).getByRole('button', { name: 'Save file' }).click(),
-  ]);
-  const moved = await page.evaluate(async (source) => {
-    const frame = document.body.appendChild(document.createElement('div'));
-    frame.innerHTML = source;
-    const svg = frame.querySelector('svg')!;
-    const at = (seconds: number) => {
-      svg.setCurrentTime(seconds);
-      return [...svg.querySelectorAll('*')].map((e) => `${getComputedStyle(e).opacity} ${e.getBoundingClientRect().x}`).join();
-    };
-    svg.pauseAnimations();
-    const seen = new Set([0.1, 1, 2, 3].map(at));
-    const asks = svg.querySelectorAll('script, [href^="http"]').length;
-    frame.remove();
-    return [seen.size, asks];
-  }, await text(download));
-  expect(moved).toEqual([4, 0]);
-});
-
-test('an image has the selected size, colours and caption', async ({ page }) => {
+test('an SVG has the selected size, colours and caption, and plays without scripts if it is animated', async ({ page }) => {
   await atEnd(page);
   await open(page);
   await pick(page, 'SVG', 'Column, 85 mm', 'Dark');
@@ -110,36 +93,29 @@ test('an image has the selected size, colours and caption', async ({ page }) => 
   expect(seen).toMatchObject({ error: null, width: '85mm', paper: '#14171d' });
   expect(seen.text).toContain('Vector clocks.');
   expect(seen.text.replaceAll(' ', '')).toContain('#lab=vector-clocks&scenario=textbook');
-});
 
-test('a PNG scales with the selected resolution', async ({ page }) => {
-  await atEnd(page);
-  const sizes: [number, number][] = [];
-  for (const scale of ['1×', '4×']) {
-    const download = await saved(page, 'PNG', 'Page, 170 mm', scale);
-    sizes.push(sizeOf(await readFile(await download.path())));
-  }
-  const [one, four] = sizes as [[number, number], [number, number]];
-  expect(one[0]).toBeGreaterThan(300);
-  for (const i of [0, 1] as const) expect(Math.abs(four[i] - 4 * one[i])).toBeLessThanOrEqual(2);
-});
-
-test('each text format has the right file name and syntax', async ({ page }) => {
-  await atEnd(page);
-  const forms: [string, string, RegExp][] = [
-    ['LaTeX (TikZ)', 'textbook-page.tex', /\\begin\{tikzpicture\}/],
-    ['Typst', 'textbook-page.typ', /#set page\(/],
-    ['Mermaid', 'textbook.mmd', /^sequenceDiagram$/m],
-    ['PlantUML', 'textbook.puml', /^@startuml[^]*@enduml\s*$/m],
-    ['ShiViz log', 'textbook.shiviz', /\{"P1": ?1/],
-    ['CSV', 'textbook.csv', /^\ufeff?id,/],
-    ['JSON lines', 'textbook.jsonl', /^\{"id":/],
-  ];
-  for (const [name, file, content] of forms) {
-    const download = await saved(page, name);
-    expect(download.suggestedFilename()).toBe(file);
-    expect(await text(download), name).toMatch(content);
-  }
+  await open(page);
+  await pick(page, 'Page, 170 mm');
+  await dialog(page).getByRole('checkbox', { name: 'Animated' }).check();
+  const [animated] = await Promise.all([
+    page.waitForEvent('download'),
+    dialog(page).getByRole('button', { name: 'Save file' }).click(),
+  ]);
+  const moved = await page.evaluate(async (source) => {
+    const frame = document.body.appendChild(document.createElement('div'));
+    frame.innerHTML = source;
+    const svg = frame.querySelector('svg')!;
+    const at = (seconds: number) => {
+      svg.setCurrentTime(seconds);
+      return [...svg.querySelectorAll('*')].map((e) => `${getComputedStyle(e).opacity} ${e.getBoundingClientRect().x}`).join();
+    };
+    svg.pauseAnimations();
+    const seen = new Set([0.1, 1, 2, 3].map(at));
+    const asks = svg.querySelectorAll('script, [href^="http"]').length;
+    frame.remove();
+    return [seen.size, asks];
+  }, await text(animated));
+  expect(moved).toEqual([4, 0]);
 });
 
 test("an export can be limited to a time range or an event's causes", async ({ page }) => {
@@ -171,28 +147,8 @@ test("an export can be limited to a time range or an event's causes", async ({ p
   expect(past.length).toBeLessThan(all.length);
 });
 
-test('images and text can be copied to the clipboard', async ({ page, context }) => {
+test('the dialog traps focus, shows a preview and copies images and text', { tag: '@phone' }, async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
-  await atEnd(page);
-  await open(page);
-  await pick(page, 'Mermaid');
-  await dialog(page).getByRole('button', { name: 'Copy as text' }).click();
-  await expect(page.locator('.notice')).toContainText('Copied the text to the clipboard.');
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toMatch(/^%% Lightcone/);
-  await open(page);
-  await pick(page, 'PDF');
-  await expect(dialog(page).getByRole('button', { name: 'Copy as text' })).toHaveCount(0);
-  await dialog(page).getByRole('button', { name: 'Copy as image' }).click();
-  await expect(page.locator('.notice')).toContainText('Copied the image to the clipboard.');
-  const size = await page.evaluate(async () => {
-    const [item] = await navigator.clipboard.read();
-    const image = await createImageBitmap(await item!.getType('image/png'));
-    return [image.width, image.height];
-  });
-  expect(Math.min(...size)).toBeGreaterThan(200);
-});
-
-test('the dialog traps focus, shows a preview and keeps the selection when closed', { tag: '@phone' }, async ({ page }) => {
   await atEnd(page);
   await page.keyboard.press('p');
   await open(page);
@@ -211,12 +167,28 @@ test('the dialog traps focus, shows a preview and keeps the selection when close
   expect(box.x + box.width).toBeLessThanOrEqual(page.viewportSize()!.width);
   for (let i = 0; i < (isSmall(page) ? 5 : 30); i++) await page.keyboard.press('Tab');
   expect(await page.evaluate(() => document.activeElement === document.body || !!document.activeElement?.closest('dialog'))).toBe(true);
-  await pick(page, 'ShiViz log');
+  await pick(page, 'LaTeX (TikZ)', 'Typst', 'PlantUML', 'CSV', 'ShiViz log');
   await expect(dialog(page).locator('pre')).toContainText('{"P');
   await page.keyboard.press('Escape');
   await expect(dialog(page)).toHaveCount(0);
   await open(page);
   await expect(dialog(page).getByRole('button', { name: 'Causes of the selected event' })).toBeVisible();
+
+  await pick(page, 'Mermaid');
+  await dialog(page).getByRole('button', { name: 'Copy as text' }).click();
+  await expect(page.locator('.notice')).toContainText('Copied the text to the clipboard.');
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toMatch(/^%% Lightcone/);
+  await open(page);
+  await pick(page, 'PDF');
+  await expect(dialog(page).getByRole('button', { name: 'Copy as text' })).toHaveCount(0);
+  await dialog(page).getByRole('button', { name: 'Copy as image' }).click();
+  await expect(page.locator('.notice')).toContainText('Copied the image to the clipboard.');
+  const size = await page.evaluate(async () => {
+    const [item] = await navigator.clipboard.read();
+    const image = await createImageBitmap(await item!.getType('image/png'));
+    return [image.width, image.height];
+  });
+  expect(Math.min(...size)).toBeGreaterThan(200);
 });
 
 test('d shows only the diagram, and d or Escape restores the panels', async ({ page }) => {
@@ -226,21 +198,17 @@ test('d shows only the diagram, and d or Escape restores the panels', async ({ p
   const before = await canvas.boundingBox();
   const hand = page.locator('.hand').first();
   const ring = await hand.boundingBox();
-  for (const back of ['d', 'Escape']) {
-    await page.keyboard.press('d');
-    await expect(others).toHaveCount(0);
-    // The note on what is hidden stays.
-    const [width, height] = [page.viewportSize()!.width, page.viewportSize()!.height - (await page.locator('.diagram-legend').boundingBox())!.height];
-    await expect.poll(() => canvas.boundingBox()).toEqual({ x: 0, y: 0, width, height });
-    // The toast disappears by itself.
-    await expect(page.locator('.notice')).toHaveCount(0);
-    // The canvas is repainted at its new size.
-    await expect.poll(() => canvas.evaluate((c: HTMLCanvasElement) => c.height / devicePixelRatio)).toBe(height);
-    await page.keyboard.press(back);
-    await expect(others).not.toHaveCount(0);
-    await expect.poll(() => canvas.boundingBox()).toEqual(before);
-    await expect.poll(() => hand.boundingBox()).toEqual(ring);
-  }
+  await page.keyboard.press('d');
+  await expect(others).toHaveCount(0);
+  // The note on what is hidden stays.
+  const [width, height] = [page.viewportSize()!.width, page.viewportSize()!.height - (await page.locator('.diagram-legend').boundingBox())!.height];
+  await expect.poll(() => canvas.boundingBox()).toEqual({ x: 0, y: 0, width, height });
+  // The canvas is repainted at its new size.
+  await expect.poll(() => canvas.evaluate((c: HTMLCanvasElement) => c.height / devicePixelRatio)).toBe(height);
+  await page.keyboard.press('Escape');
+  await expect(others).not.toHaveCount(0);
+  await expect.poll(() => canvas.boundingBox()).toEqual(before);
+  await expect.poll(() => hand.boundingBox()).toEqual(ring);
   await page.keyboard.press('?');
   await expect(page.getByRole('dialog')).toContainText('show only the diagram');
 });

@@ -1,6 +1,6 @@
-// The licence texts: linked from the help, and downloaded only on request.
+// The licence texts are linked from the help. offline.spec.ts checks that they are downloaded only on request.
 import { expect, test } from '../fixtures.ts';
-import { atEnd, ready } from '../helpers.ts';
+import { atEnd } from '../helpers.ts';
 
 test('the help links to the licences, also for the keyboard', async ({ page }) => {
   await atEnd(page);
@@ -15,18 +15,4 @@ test('the help links to the licences, also for the keyboard', async ({ page }) =
   for (const part of ['rustpython-vm', '@codemirror/view', 'GNU LESSER GENERAL', 'GNU GENERAL PUBLIC']) {
     expect(text.includes(part), part).toBe(true);
   }
-});
-
-test.describe('with the service worker', () => {
-  test.use({ serviceWorkers: 'allow' });
-
-  test('a first visit does not download the licences', async ({ page }) => {
-    await page.goto('./');
-    await ready(page);
-    const cached = await page.evaluate(async () => {
-      await navigator.serviceWorker.ready;
-      return Promise.all(['./index.html', './licences.txt'].map(async (file) => !!(await caches.match(file))));
-    });
-    expect(cached).toEqual([true, false]);
-  });
 });

@@ -1,9 +1,10 @@
 // Load tests, argument suggestions, cache line selection and the menu of views.
 import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { clock, frames, halt, load, records, start, trace } from '../helpers.ts';
-import { button, expandSection, openMenu, region, showSection, showView } from '../screen.ts';
+import { clock, frames, halt, isSmall, load, records, start } from '../helpers.ts';
+import { button, expandSection, openMenu, region, showView } from '../screen.ts';
 
 /** Loads an empty MESI scenario, paused. */
 async function caches(page: Page, setup: Record<string, unknown> = {}): Promise<void> {
@@ -28,34 +29,50 @@ const number = async (page: Page, name: string): Promise<number> => {
   return Number.parseFloat(value!.replaceAll(',', ''));
 };
 
-test('a load runs to its last reply, and its metrics match the trace', { tag: '@phone' }, async ({ page }) => {
+test('a load runs to its last reply, and its metrics match the trace', { tag: '@full-phone' }, async ({ page }) => {
   await caches(page);
   const many = await form(page);
-  await many.getByLabel('Count', { exact: true }).fill('300');
+  await many.getByLabel('Count', { exact: true }).fill('60');
   await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
-  await expect(card(page)).toContainText('300 of 300 answered');
+  await expect(card(page)).toContainText('60 of 60 answered');
   await expect(card(page).getByRole('status')).toHaveText('All requests were answered.');
   const bar = card(page).getByRole('progressbar');
-  expect(await bar.evaluate((e: HTMLProgressElement) => [e.value, e.max])).toEqual([300, 300]);
-  expect(await records(page, 'reply')).toHaveLength(300);
+  expect(await bar.evaluate((e: HTMLProgressElement) => [e.value, e.max])).toEqual([60, 60]);
+  expect(await records(page, 'reply')).toHaveLength(60);
   const state = (await records(page, 'state')).filter((r) => r.node === 'bus' && r.data.bus !== undefined);
   expect(await number(page, 'bus transactions')).toBe(state.length);
   const hits = (await number(page, 'read hits')) + (await number(page, 'write hits'));
   const misses = (await number(page, 'read misses')) + (await number(page, 'write misses'));
-  expect(hits + misses).toBe(300);
-  expect(await number(page, 'hit percent')).toBe(Math.floor((100 * hits) / 300));
+  expect(hits + misses).toBe(60);
+  expect(await number(page, 'hit percent')).toBe(Math.floor((100 * hits) / 60));
   await expect(card(page).getByRole('columnheader')).toHaveText(['C1', 'C2', 'C3']);
-  // The scenario records the load and lasts until the final reply.
-  const scenario = (await page.evaluate(() => window.lightcone.scenario())) as any;
-  expect(scenario.acts.map((a: any) => a.act.workload.count)).toEqual([300]);
-  const last = (await records(page, 'reply')).at(-1)!.at_us / 1000;
-  expect(scenario.until_ms).toBeGreaterThanOrEqual(last);
+  await clean(page, 'the form and the card');
+  const wide = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
+  expect(wide[0]).toBeLessThanOrEqual(wide[1]!);
   // One undo removes the whole load.
   await page.keyboard.press('Control+z');
   await expect(card(page)).toBeHidden();
-  expect(await records(page, 'request')).toHaveLength(0);
-  expect(((await page.evaluate(() => window.lightcone.scenario())) as any).acts ?? []).toHaveLength(0);
+
+  // A crashed cache refuses its share.
+  await page.evaluate(() => window.lightcone.act({ crash: { node: 'C2' } }));
+  await many.getByLabel('Count', { exact: true }).fill('50');
+  await many.getByRole('button', { name: 'Run to the end' }).click();
+  await over(page);
+  const [refused, answered] = [await records(page, 'refused'), await records(page, 'reply')];
+  expect(refused.length).toBeGreaterThan(5);
+  expect(refused.length + answered.length).toBe(50);
+  await expect(card(page)).toContainText(`${answered.length} of 50 answered, ${refused.length} refused`);
+
+  // Some requests have no replies.
+  await load(page, { format: 'lightcone/1', lab: 'vector-clocks', until_ms: 100 });
+  await form(page);
+  await many.getByLabel('Count', { exact: true }).fill('25');
+  await many.getByRole('button', { name: 'Run to the end' }).click();
+  await over(page);
+  await expect(card(page)).toContainText('25 of 25 sent');
+  await card(page).getByRole('button', { name: 'Close the load test' }).click();
+  await expect(card(page)).toBeHidden();
 });
 
 test('a load of 10,000 accesses shows progress and can be stopped and continued', async ({ page }) => {
@@ -87,14 +104,21 @@ test('a load of 10,000 accesses shows progress and can be stopped and continued'
   await frames(page);
   expect([await far(), await page.evaluate(() => window.lightcone.frame().position)]).toEqual([stopped, position]);
   await card(page).getByRole('button', { name: 'Continue' }).click();
+  await expect.poll(far).not.toBe(stopped);
+  if (!IS_FULL) return;
   await over(page, 120_000);
   await expect(card(page)).toContainText('10,000 of 10,000 answered');
   const bars = await page.evaluate(() => new Set((window as any).bars as number[]).size);
   expect(bars).toBeGreaterThan(3);
 });
 
-test('a load can have several groups', async ({ page }) => {
+test("a load can have several groups and apply the settings it needs, and an argument's default follows those", async ({ page }) => {
   await caches(page);
+  const requests = await expandSection(page, 'Requests');
+  const key = requests.getByLabel('Key', { exact: true }).first();
+  await expect(key).toHaveValue('k1');
+  const offers = (await key.getAttribute('list'))!;
+  expect(await page.locator(`#${offers} option`).evaluateAll((all: HTMLOptionElement[]) => all.map((o) => o.value))).toContain('k2');
   const many = await form(page);
   await named(page, 'one writer').click();
   const group = (n: number) => many.getByRole('group', { name: `group ${n}` });
@@ -124,36 +148,7 @@ test('a load can have several groups', async ({ page }) => {
   await group(1).getByLabel('Count', { exact: true }).fill('0');
   await many.getByRole('button', { name: 'Run to the end' }).click();
   await expect(page.getByRole('alert')).toContainText('count');
-});
 
-test('a load finishes even if a crashed cache refuses requests', async ({ page }) => {
-  await caches(page);
-  await page.evaluate(() => window.lightcone.act({ crash: { node: 'C2' } }));
-  const many = await form(page);
-  await many.getByLabel('Count', { exact: true }).fill('200');
-  await many.getByRole('button', { name: 'Run to the end' }).click();
-  await over(page);
-  const [refused, answered] = [await records(page, 'refused'), await records(page, 'reply')];
-  expect(refused.length).toBeGreaterThan(20);
-  expect(refused.length + answered.length).toBe(200);
-  await expect(card(page)).toContainText(`${answered.length} of 200 answered, ${refused.length} refused`);
-});
-
-test('a load finishes even if its requests have no replies', async ({ page }) => {
-  await start(page, '#lab=vector-clocks');
-  await load(page, { format: 'lightcone/1', lab: 'vector-clocks', until_ms: 100 });
-  const many = await form(page);
-  await many.getByLabel('Count', { exact: true }).fill('25');
-  await many.getByRole('button', { name: 'Run to the end' }).click();
-  await over(page);
-  await expect(card(page)).toContainText('25 of 25 sent');
-  await card(page).getByRole('button', { name: 'Close the load test' }).click();
-  await expect(card(page)).toBeHidden();
-});
-
-test('a load offers to apply the settings it needs', async ({ page }) => {
-  await caches(page);
-  const many = await form(page);
   await named(page, 'false sharing').click();
   await many.getByRole('button', { name: 'Apply and restart' }).click();
   await expect(many.getByRole('button', { name: 'Apply and restart' })).toBeHidden();
@@ -161,55 +156,10 @@ test('a load offers to apply the settings it needs', async ({ page }) => {
   await many.getByRole('button', { name: 'Run to the end' }).click();
   await over(page);
   expect(await number(page, 'invalidations')).toBeGreaterThan(60);
-});
-
-test("an argument's default follows the settings", async ({ page }) => {
-  await caches(page);
-  const requests = await expandSection(page, 'Requests');
-  const key = requests.getByLabel('Key', { exact: true });
-  await expect(key).toHaveValue('k1');
-  const offers = (await key.getAttribute('list'))!;
-  expect(await page.locator(`#${offers} option`).evaluateAll((all: HTMLOptionElement[]) => all.map((o) => o.value))).toContain('k2');
-  await button(requests, 'Send').click();
-  await expect.poll(async () => (await records(page, 'request')).at(-1)?.data.args).toEqual({ key: 'k1' });
-  await (await showSection(page, 'Settings')).getByLabel('Cache size', { exact: true }).fill('1024');
-  await page.keyboard.press('Tab');
   await expect(key).toHaveValue('0x1000');
 });
 
-test('clicking a cache line shows it on the lanes without changing the run', async ({ page }) => {
-  await start(page, '#lab=mesi&scenario=what-e-saves');
-  await halt(page);
-  await page.evaluate(() => window.lightcone.run(180));
-  await page.evaluate(() => window.lightcone.run(130));
-  await expect(clock(page)).toHaveText('130 ms');
-  await showView(page, 'Caches');
-  const state = () =>
-    page.evaluate(() => [window.lightcone.frame().position, window.lightcone.trace().length, window.lightcone.hash()] as const);
-  const bands = () => page.evaluate(() => window.lightcone.frame().processes.slice(0, 3).map((p) => p.band?.word ?? null));
-  const before = await state();
-  const things = (name: string) => page.getByRole('button', { name, exact: true });
-  await things('b').first().click();
-  await expect(things('b').first()).toHaveAttribute('aria-pressed', 'true');
-  // The line is selected in every table.
-  for (const one of await things('b').all()) await expect(one).toHaveAttribute('aria-pressed', 'true');
-  await showView(page, 'States');
-  await expect(button(region(page, 'States'), 'b')).toHaveAttribute('aria-pressed', 'true');
-  expect(await state()).toEqual(before);
-  expect(await bands()).toEqual(['I', 'M', 'I']);
-  await expect(clock(page)).toHaveText('130 ms');
-  await expect(button(await openMenu(page, 'Menu'), 'Undo')).toBeDisabled();
-  await things('c').first().focus();
-  await page.keyboard.press('Enter');
-  await expect(things('c').first()).toHaveAttribute('aria-pressed', 'true');
-  expect(await bands()).toEqual(['I', 'I', 'M']);
-  await things('c').first().click();
-  await expect(things('c').first()).toHaveAttribute('aria-pressed', 'false');
-  expect(await bands()).toEqual(['M', 'M', 'M']);
-  expect(await state()).toEqual(before);
-});
-
-test('a focused cache line is highlighted in every table', async ({ page }) => {
+test('a cache line is highlighted by focus, and shown on the lanes by a click', async ({ page }) => {
   await start(page, '#lab=mesi&scenario=all-states');
   await halt(page);
   await page.evaluate(() => window.lightcone.run(70));
@@ -220,10 +170,34 @@ test('a focused cache line is highlighted in every table', async ({ page }) => {
   await expect(page.locator('tr.lit')).toHaveCount(3);
   await page.locator('#diagram').focus();
   await expect(page.locator('tr.lit')).toHaveCount(0);
+  await expect(button(await openMenu(page, 'Menu'), 'Undo')).toBeDisabled();
+  await page.keyboard.press('Escape');
+
+  await start(page, '#lab=mesi&scenario=what-e-saves');
+  await halt(page);
+  await page.evaluate(() => window.lightcone.run(130));
+  await expect(clock(page)).toHaveText('130 ms');
+  await showView(page, 'Caches');
+  const bands = () => page.evaluate(() => window.lightcone.frame().processes.slice(0, 3).map((p) => p.band?.word ?? null));
+  const things = (name: string) => page.getByRole('button', { name, exact: true });
+  await things('b').first().click();
+  await expect(things('b').first()).toHaveAttribute('aria-pressed', 'true');
+  // The line is selected in every table.
+  for (const one of await things('b').all()) await expect(one).toHaveAttribute('aria-pressed', 'true');
+  await showView(page, 'States');
+  await expect(button(region(page, 'States'), 'b')).toHaveAttribute('aria-pressed', 'true');
+  expect(await bands()).toEqual(['I', 'M', 'I']);
+  await things('c').first().focus();
+  await page.keyboard.press('Enter');
+  await expect(things('c').first()).toHaveAttribute('aria-pressed', 'true');
+  expect(await bands()).toEqual(['I', 'I', 'M']);
+  await things('c').first().click();
+  await expect(things('c').first()).toHaveAttribute('aria-pressed', 'false');
+  expect(await bands()).toEqual(['M', 'M', 'M']);
 });
 
-for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
-  test(`a pane's menu leads to each view: ${lab}`, { tag: '@phone' }, async ({ page }) => {
+test("a pane's menu leads to each view, and every cache is wired to the bus", { tag: '@full-phone' }, async ({ page }) => {
+  for (const lab of IS_FULL ? ['mesi', 'raft-lock', 'causal-kv'] : ['mesi']) {
     await start(page, `#lab=${lab}`);
     await halt(page);
     const picker = button(page, /^View in this pane: /).first();
@@ -236,11 +210,9 @@ for (const lab of ['mesi', 'raft-lock', 'causal-kv']) {
       await expect(region(page, title)).toBeInViewport();
       await expect(region(page, title).locator('.pane-menu [aria-current="true"]')).toHaveText([title]);
     }
-  });
-}
-
-test('every cache is wired to the bus, for any number of caches', async ({ page }) => {
-  for (const count of [2, 3, 4, 5, 8]) {
+  }
+  if (isSmall(page)) return;
+  for (const count of IS_FULL ? [2, 3, 4, 5, 8] : [5]) {
     await caches(page, { caches: count });
     await showView(page, 'Caches');
     // Each wire must be visible and reach the bus without crossing another cache.
@@ -260,17 +232,4 @@ test('every cache is wired to the bus, for any number of caches', async ({ page 
     const wide = await page.locator('.machine').evaluate((e) => [e.scrollWidth, e.clientWidth]);
     expect(wide[0], `${count} caches`).toBeLessThanOrEqual(wide[1]! + 1);
   }
-});
-
-test('the load form and card pass axe', async ({ page }) => {
-  await caches(page);
-  const many = await form(page);
-  await named(page, 'one writer').click();
-  for (const n of [1, 2]) await many.getByRole('group', { name: `group ${n}` }).getByLabel('Count', { exact: true }).fill('60');
-  await many.getByRole('button', { name: 'Run to the end' }).click();
-  await over(page);
-  await clean(page, 'the form and the card');
-  const wide = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
-  expect(wide[0]).toBeLessThanOrEqual(wide[1]!);
-  expect((await trace(page)).length).toBeGreaterThan(100);
 });

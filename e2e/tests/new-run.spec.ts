@@ -52,19 +52,7 @@ test('a textbook figure is drawn, renamed, moved and trimmed', { tag: '@phone' }
   await expect.poll(() => arrows(page)).toHaveLength(2);
 });
 
-test('a comparison shows how Raft ends with and without PreVote', async ({ page }) => {
-  await start(page, '#lab=raft-lock&scenario=disruptive');
-  await choose(page, 'Tools', 'Compare runs');
-  await page.getByRole('dialog').getByRole('combobox', { name: 'what differs' }).selectOption('PreVote');
-  await page.getByRole('button', { name: 'Compare', exact: true }).click();
-  await page.getByRole('button', { name: 'Show outcome' }).click();
-  await choose(page, /^View in this pane: /, 'Logs (differs)');
-  const leader = (setting: string) => page.getByRole('region', { name: `Logs, prevote: ${setting}` }).getByRole('row', { name: /leader/ });
-  await expect(leader('off')).toContainText('S5leader (term 5)');
-  await expect(leader('on')).toContainText('S1leader (term 1)');
-});
-
-test('a typed sequence is compared under MESI and MOESI', { tag: '@phone' }, async ({ page }) => {
+test('a typed sequence is compared under MESI and MOESI, and Raft with and without PreVote', { tag: '@full-phone' }, async ({ page }) => {
   await start(page, '#lab=mesi');
   await choose(page, 'Tools', 'Compare runs');
   const dialog = page.getByRole('dialog');
@@ -80,14 +68,13 @@ test('a typed sequence is compared under MESI and MOESI', { tag: '@phone' }, asy
   await expect(marked('moesi')).toHaveText('O · 1');
   await expect(page).toHaveURL(/&a=time/);
 
-  // The start screen leads back to both runs, and an action still applies to both.
-  await page.getByRole('button', { name: 'Lightcone' }).click();
-  await page.getByRole('link', { name: /^Continue:/ }).click();
-  await choose(page, /^View in this pane: /, 'Caches (differs)');
-  await expect(marked('moesi')).toHaveText('O · 1');
-  await page.evaluate(() => {
-    window.lightcone.act({ request: { node: 'C3', op: 'read', args: { key: 'A' } } });
-    window.lightcone.run(200);
-  });
-  await expect(page.getByRole('region', { name: 'Caches, protocol: moesi' }).getByRole('row', { name: /^C3/ })).toContainText('S · 1');
+  await start(page, '#lab=raft-lock&scenario=disruptive');
+  await choose(page, 'Tools', 'Compare runs');
+  await page.getByRole('dialog').getByRole('combobox', { name: 'what differs' }).selectOption('PreVote');
+  await page.getByRole('button', { name: 'Compare', exact: true }).click();
+  await page.getByRole('button', { name: 'Show outcome' }).click();
+  await choose(page, /^View in this pane: /, 'Logs (differs)');
+  const leader = (setting: string) => page.getByRole('region', { name: `Logs, prevote: ${setting}` }).getByRole('row', { name: /leader/ });
+  await expect(leader('off')).toContainText('S5leader (term 5)');
+  await expect(leader('on')).toContainText('S1leader (term 1)');
 });

@@ -1,4 +1,4 @@
-// Offline use, updates and the content security policy.
+// Offline use and updates.
 import type { Page } from '@playwright/test';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,10 +15,12 @@ async function kept(page: Page): Promise<void> {
   });
 }
 
-test('the page works offline after one visit', async ({ page, context }) => {
+test('the page works offline after one visit, which does not download the licences', async ({ page, context }) => {
   await atEnd(page);
   const before = await hash(page);
   await kept(page);
+  const cached = await page.evaluate(() => Promise.all(['./index.html', './licences.txt'].map(async (file) => !!(await caches.match(file)))));
+  expect(cached).toEqual([true, false]);
   await context.setOffline(true);
   await page.reload();
   await ready(page);
@@ -29,7 +31,7 @@ test('the page works offline after one visit', async ({ page, context }) => {
   await expect(page.locator('section.guide')).toContainText('No leader yet');
 });
 
-test('a host that redirects index.html can be visited again', async ({ browser }) => {
+test('a host that redirects index.html can be visited again', { tag: '@full' }, async ({ browser }) => {
   const site = await serve(SITE_FOLDER, { redirectsIndex: true });
   const page = await browser.newPage({ serviceWorkers: 'allow' });
   await page.goto(site.url);
@@ -42,7 +44,7 @@ test('a host that redirects index.html can be visited again', async ({ browser }
   await site.close();
 });
 
-test('a newer version is offered, and other tabs keep their files until they load it', async ({ browser }, info) => {
+test('a newer version is offered, and other tabs keep their files until they load it', { tag: '@full' }, async ({ browser }, info) => {
   const folder = info.outputPath('site');
   cpSync(SITE_FOLDER, folder, { recursive: true });
   const site = await serve(folder, { cacheControl: 'max-age=86400' });
@@ -74,24 +76,4 @@ test('a newer version is offered, and other tabs keep their files until they loa
   await context.close();
   await site.close();
   rmSync(folder, { recursive: true });
-});
-
-test.describe('an injected script', () => {
-  test.use({ expectedErrors: [/Content Security Policy/] });
-
-  test('does not run in the page', async ({ page }) => {
-    await page.goto('./');
-    await ready(page);
-    const ran = await page.evaluate(() => {
-      const script = document.createElement('script');
-      script.textContent = 'window.foreign = true';
-      document.body.append(script);
-      const other = document.createElement('img');
-      other.setAttribute('onerror', 'window.foreign = true');
-      other.src = 'data:,';
-      document.body.append(other);
-      return new Promise((done) => setTimeout(() => done('foreign' in window), 0));
-    });
-    expect(ran).toBe(false);
-  });
 });

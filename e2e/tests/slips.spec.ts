@@ -1,10 +1,8 @@
 // Accidental, cancelled and impossible gestures must not change the run.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, drag, frames, isSmall, place, records, ring, shownMs, start, touch, trace } from '../helpers.ts';
-import { button, expandSection, openTool, showSection } from '../screen.ts';
-
-const notice = (page: Page) => page.locator('.notice');
+import { atEnd, drag, frames, place, records, ring, touch, trace } from '../helpers.ts';
+import { button, expandSection, showSection } from '../screen.ts';
 
 async function setFour(page: Page) {
   const processes = (await expandSection(page, 'Settings')).getByLabel('Processes', { exact: true });
@@ -12,30 +10,20 @@ async function setFour(page: Page) {
   await processes.press('Enter');
 }
 
-test('a double click opens a menu without selecting an item', async ({ page }) => {
-  if (!isSmall(page)) await page.setViewportSize({ width: 1280, height: 800 });
+test('a double click selects no menu item, and Escape or removing the process cancels a drag', async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 800 });
   await atEnd(page);
   const before = (await trace(page)).length;
   for (const lane of [0, 1, 2]) {
     const at = await ring(page, lane);
-    if (isSmall(page)) {
-      await page.touchscreen.tap(at.x, at.y);
-      await page.touchscreen.tap(at.x, at.y);
-    } else {
-      await page.mouse.dblclick(at.x, at.y);
-    }
+    await page.mouse.dblclick(at.x, at.y);
     await expect(page.getByRole('menu')).toContainText('now, at');
     await frames(page);
     expect((await trace(page)).length).toBe(before);
     await page.keyboard.press('Escape');
     await expect(page.getByRole('menu')).toHaveCount(0);
   }
-});
 
-test('Escape cancels a drag', async ({ page }) => {
-  test.skip(isSmall(page), 'desktop only');
-  await atEnd(page);
-  const before = (await trace(page)).length;
   const [from, to] = [await ring(page, 0), await ring(page, 2)];
   await drag(page, from, to, async () => {
     await expect(page.locator('.overlay text')).toContainText('P1 → P3: send');
@@ -45,11 +33,7 @@ test('Escape cancels a drag', async ({ page }) => {
   expect((await trace(page)).length).toBe(before);
   await drag(page, from, to, () => expect(page.locator('.overlay text')).toContainText('P1 → P3'));
   await expect.poll(async () => (await trace(page)).length).toBeGreaterThan(before);
-});
 
-test('removing a process cancels a drag from its lane', async ({ page }) => {
-  test.skip(isSmall(page), 'desktop only');
-  await atEnd(page);
   await setFour(page);
   await expect.poll(() => page.evaluate(() => window.lightcone.frame().processes.length)).toBe(4);
   await page.evaluate(() => window.lightcone.run(60));
@@ -62,19 +46,7 @@ test('removing a process cancels a drag from its lane', async ({ page }) => {
   expect(await page.evaluate(() => window.lightcone.frame().processes.length)).toBe(3);
 });
 
-test("a toast's Undo button disappears after the next action", async ({ page }) => {
-  test.skip(isSmall(page), 'desktop only');
-  await atEnd(page);
-  await setFour(page);
-  const back = notice(page).getByRole('button', { name: 'Undo' });
-  await expandSection(page, 'Delays and failures');
-  await expect(back).toBeVisible();
-  await page.getByRole('button', { name: 'Clear all faults and run until idle' }).click();
-  await expect(back).toHaveCount(0);
-});
-
-test('scrolling by touch changes no setting and sends nothing', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
+test('scrolling by touch changes no setting and sends nothing', { tag: '@only-phone' }, async ({ page }) => {
   await atEnd(page);
   const scenario = () => page.evaluate(() => JSON.stringify(window.lightcone.scenario()));
   const before = await scenario();
@@ -98,7 +70,6 @@ test('scrolling by touch changes no setting and sends nothing', { tag: '@phone' 
 });
 
 test('dragging from an earlier time works while the cursor is off screen', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger that moves across a lane scrolls the page');
   await atEnd(page);
   const lanes = [(await ring(page, 0)).y, (await ring(page, 1)).y];
   const first = await place(page, (await records(page, 'receive'))[0]!.id);
@@ -110,29 +81,4 @@ test('dragging from an earlier time works while the cursor is off screen', async
   await expect(page.locator('.hand')).toHaveCount(0);
   await drag(page, { x: first.x, y: lanes[0]! }, { x: first.x + 4, y: lanes[1]! }, () => expect(page.locator('.overlay text')).toContainText('sent at'));
   await expect(button(page, /^Branch: /)).toContainText('send');
-});
-
-test('dragging from a crashed process sends nothing and creates no branch', async ({ page }) => {
-  test.skip(isSmall(page), 'a finger that moves across a lane scrolls the page');
-  await atEnd(page, 'crash');
-  const crash = (await records(page, 'crash'))[0]!;
-  const name = crash.node!;
-  const lane = (await page.evaluate(() => window.lightcone.frame().processes.map((p) => p.name))).indexOf(name);
-  const from = await place(page, crash.id);
-  const [before, at] = [(await trace(page)).length, await shownMs(page)];
-  await drag(page, { x: from.x + 24, y: from.y }, { x: from.x + 26, y: (await ring(page, (lane + 1) % 3)).y });
-  await expect(notice(page)).toContainText(`${name} cannot take a request at that time. This process is down`);
-  expect((await trace(page)).length).toBe(before);
-  expect(await shownMs(page)).toBe(at);
-  await expect(button(page, /^Branch: /)).toHaveCount(0);
-});
-
-test('a condition typed during playback is used for the search', async ({ page }) => {
-  await start(page, '#lab=vector-clocks&scenario=textbook');
-  await openTool(page, 'Explore');
-  const field = page.getByLabel('or a condition');
-  await field.pressSequentially('2 down', { delay: 60 });
-  await expect(field).toHaveValue('2 down');
-  await page.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(notice(page)).toContainText('The search found a run. The condition “2 down” is met', { timeout: 60_000 });
 });

@@ -1,11 +1,11 @@
 // The start screen: labs, progress and the last run.
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { hash, ready, toEnd } from '../helpers.ts';
+import { hash, toEnd } from '../helpers.ts';
 import { button } from '../screen.ts';
 import { readGuide } from '../trace.ts';
 
-test('a lab opens from its card, and the last run is one click away', { tag: '@phone' }, async ({ page }) => {
+test('a lab opens from its card, and the last run and the last step of a guide are one click away', { tag: '@phone' }, async ({ page }) => {
   await page.goto('./');
   await expect(page.getByRole('list', { name: 'Labs' }).getByRole('link', { name: /^Guide to / })).toHaveCount(8);
   await expect(page.getByRole('link', { name: /^Continue/ })).toHaveCount(0);
@@ -22,21 +22,17 @@ test('a lab opens from its card, and the last run is one click away', { tag: '@p
   await expect.poll(() => hash(page)).toBe(before);
   await page.goBack();
   await expect(page.getByRole('list', { name: 'Labs' })).toBeVisible();
-});
 
-test('a guide continues where the user left it', async ({ page }) => {
   const { steps } = readGuide('vector-clocks');
-  await page.goto('./');
   await page.getByRole('link', { name: /^Guide to Vector clocks/ }).click();
   await page.getByRole('button', { name: 'Next', exact: true }).click();
   await page.getByRole('button', { name: 'Lightcone' }).click();
   await page.getByRole('link', { name: `Vector clocks: continue at step 2 of ${steps.length}` }).click();
   await expect(page.locator('.guide > .step')).toHaveText(steps[1]!.title);
-});
 
-test('a script that loads a scenario gets the workbench', async ({ page }) => {
-  await page.goto('./');
-  await ready(page);
+  // A script that loads a scenario leaves the start screen too.
+  await page.getByRole('button', { name: 'Lightcone' }).click();
+  await expect(page.getByRole('list', { name: 'Labs' })).toBeVisible();
   await page.evaluate(() => window.lightcone.load({ format: 'lightcone/1', lab: 'queue' }));
   await expect(button(page, 'Lab: Message queue on a ring')).toBeVisible();
 });

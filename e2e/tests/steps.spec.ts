@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { clock, halt, hash, place, ready, records, start, toEnd } from '../helpers.ts';
-import { button, choose, expandSection, headerCommand, region } from '../screen.ts';
+import { button, expandSection, headerCommand, region } from '../screen.ts';
 
 const LEADER_CRASH = '#lab=raft-lock&scenario=intro-crash';
 const steps = (page: Page): Locator => region(page, 'What happens').getByRole('listitem');
@@ -26,15 +26,16 @@ test('the buttons, the list and the numbers on the time slider go by step', asyn
   await expect(region(page, 'Votes and logs').getByRole('row', { name: /^S5/ })).toContainText('Candidate');
   await page.getByRole('contentinfo').getByText('4', { exact: true }).click();
   await expect(currentStep(page)).toContainText('S5 commits it');
-});
 
-test('what follows an action gets automatic steps', async ({ page }) => {
-  await start(page, '#lab=raft-lock&scenario=intro');
-  await toEnd(page);
-  const count = await steps(page).count();
-  await choose(page, 'Crash', /^Crash S1/);
-  await expect(steps(page).nth(count)).toHaveText(`${count + 1} S1 crashes.`);
-  await expect(steps(page).filter({ hasText: /S[2-5] becomes the leader in term 2\./ })).toHaveCount(1);
+  // Each number is where the slider's thumb is at that step.
+  const marks = page.locator('.scrubber .number');
+  await expect(marks).toHaveText(['1', '2', '3', '4']);
+  for (let i = 0; i < 4; i++) {
+    await marks.nth(i).click();
+    await expect(steps(page).nth(i).getByRole('button')).toHaveAttribute('aria-current', 'step');
+    const left = await marks.nth(i).evaluate((e) => parseFloat(e.style.left));
+    expect(Math.abs(Number(await page.locator('#scrubber').inputValue()) / 10 - left)).toBeLessThan(0.1);
+  }
 });
 
 test('a lecturer adds, words, reorders and deletes steps, and they are stored and presented', async ({ page }) => {
@@ -43,6 +44,11 @@ test('a lecturer adds, words, reorders and deletes steps, and they are stored an
   const original = await hash(page);
   const section = await expandSection(page, 'What happens');
   const text = (number: number) => section.getByRole('textbox', { name: `Text of step ${number}` });
+  await text(1).fill(' ');
+  await text(1).blur();
+  await expect(page.getByRole('alert')).toContainText('Step 1 needs a text.');
+  await expect(text(1)).toHaveValue('The leader, S1, crashes.');
+
   const [firstSend] = await records(page, 'send');
   if (!firstSend) throw new Error('the run has no send');
   const { x, y } = await place(page, firstSend.id);
@@ -67,14 +73,4 @@ test('a lecturer adds, words, reorders and deletes steps, and they are stored an
   await headerCommand(page, 'Present');
   await page.keyboard.press('ArrowRight');
   await expect(page.getByText('S1 asks for <b>votes</b>.').first()).toBeVisible();
-});
-
-test('an empty text is refused, and the step keeps its old one', async ({ page }) => {
-  await start(page, LEADER_CRASH);
-  await toEnd(page);
-  const text = (await expandSection(page, 'What happens')).getByRole('textbox', { name: 'Text of step 1' });
-  await text.fill(' ');
-  await text.blur();
-  await expect(page.getByRole('alert')).toContainText('Step 1 needs a text.');
-  await expect(text).toHaveValue('The leader, S1, crashes.');
 });

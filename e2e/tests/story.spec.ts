@@ -1,8 +1,9 @@
 // The story axis, comparisons and presentation font sizes.
 import type { Page } from '@playwright/test';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
 import { frames, halt, isSmall, picture, start, trace } from '../helpers.ts';
-import { choose, openMenu, openTool, VIEW_MENU } from '../screen.ts';
+import { choose, openMenu, VIEW_MENU } from '../screen.ts';
 
 const at = (page: Page, hash: string, ms: number) =>
   start(page, hash).then(async () => {
@@ -14,7 +15,7 @@ const at = (page: Page, hash: string, ms: number) =>
 const routine = (page: Page) => page.getByLabel('Every event', { exact: true });
 const located = (page: Page, id: number) => page.evaluate((event) => window.lightcone.locate(event), id);
 
-test('a key, a check box and the note switch between the summary and every event', { tag: '@phone' }, async ({ page }) => {
+test("a key, a check box and the note show every event, and a click on a group's name shows every lane", { tag: '@full-phone' }, async ({ page }) => {
   await at(page, '#lab=raft-lock&scenario=first-election', 900);
   await expect(routine(page)).not.toBeChecked();
   const folded = await picture(page);
@@ -28,9 +29,8 @@ test('a key, a check box and the note switch between the summary and every event
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: /^Hidden: .*heartbeats/ }).click();
   await expect(routine(page)).toBeChecked();
-});
+  if (isSmall(page)) return;
 
-test("a click on ZooKeeper's name gives each server a lane, and the link keeps that", async ({ page }) => {
   await start(page, '#lab=zk-lock&scenario=intro');
   await halt(page);
   const boots = (await trace(page)).filter((r) => r.kind === 'boot').slice(0, 3);
@@ -42,35 +42,7 @@ test("a click on ZooKeeper's name gives each server a lane, and the link keeps t
   await expect.poll(() => page.evaluate(() => location.hash)).toContain('&g=1');
 });
 
-test('a send that shares the mark of its receive can be located', async ({ page }) => {
-  await start(page, '#lab=raft-lock&scenario=intro');
-  await page.evaluate(() => window.lightcone.run());
-  const all = await trace(page);
-  const vote = all.find((r) => r.kind === 'send' && r.node === 'S3')!;
-  const request = all.find((r) => r.kind === 'receive' && r.node === 'S3')!;
-  await expect.poll(() => located(page, vote.id)).not.toBeNull();
-  expect(await located(page, vote.id)).toEqual(await located(page, request.id));
-});
-
-test('pressing o expands and collapses a gap in the time axis', async ({ page }) => {
-  await at(page, '#lab=raft-lock&scenario=first-election', 206);
-  await page.keyboard.press('0');
-  await frames(page);
-  const request = (await trace(page)).filter((r) => r.kind === 'send').at(-1)!;
-  const before = (await located(page, request.id))!.x;
-  await page.keyboard.press('o');
-  await frames(page);
-  await page.keyboard.press('0');
-  await frames(page);
-  const closed = await picture(page);
-  await page.keyboard.press('o');
-  await expect.poll(() => picture(page)).not.toBe(closed);
-  await page.keyboard.press('0');
-  await frames(page);
-  expect(Math.abs((await located(page, request.id))!.x - before)).toBeLessThan(1);
-});
-
-test('a broken run can be compared with the correct protocol or another scenario', { tag: '@phone' }, async ({ page }) => {
+test('a broken run can be compared with the correct protocol or another scenario', { tag: '@full-phone' }, async ({ page }) => {
   await at(page, '#lab=mesi&scenario=broken-no-invalidate', 150);
   await page.getByRole('button', { name: 'Compare with the correct run' }).click();
   await expect(page.locator('#other')).toBeVisible();
@@ -88,17 +60,13 @@ test('a broken run can be compared with the correct protocol or another scenario
   await dialog.getByRole('combobox', { name: 'What differs' }).selectOption('False sharing, fixed');
   await dialog.getByRole('button', { name: 'Compare' }).click();
   await expect(page.locator('.other-name')).toContainText('False sharing, fixed');
-  await openTool(page, 'Branches');
-  await expect(page.locator('.tree li')).toHaveCount(3);
-  await page.keyboard.press('Control+z');
-  await expect(page.locator('.tree li')).toHaveCount(2);
 });
 
 for (const [size, least] of [[{ width: 1024, height: 768 }, 18], [{ width: 1920, height: 1080 }, 24]] as const) {
-  test(`presentation text is at least ${least} px: ${size.width}×${size.height}`, async ({ page }) => {
-    test.skip(isSmall(page), 'the sizes are set here');
+  test(`presentation text is at least ${least} px: ${size.width}×${size.height}`, { tag: least === 18 ? [] : '@full' }, async ({ page }) => {
     await page.setViewportSize(size);
-    for (const scenario of ['mesi&scenario=false-sharing', 'raft-lock&scenario=first-election', 'zk-lock&scenario=sleeper', 'queue', 'vector-clocks', 'causal-kv']) {
+    const scenarios = ['mesi&scenario=false-sharing', 'raft-lock&scenario=first-election', 'zk-lock&scenario=sleeper', 'queue', 'vector-clocks', 'causal-kv'];
+    for (const scenario of IS_FULL ? scenarios : scenarios.slice(0, 1)) {
       await page.goto('about:blank');
       await start(page, `?present#lab=${scenario}`);
       await page.evaluate(() => window.lightcone.run());
