@@ -12,4 +12,17 @@ mod released;
 mod screen_layout;
 mod sharing;
 mod shortcuts;
+mod shorthand;
+mod tab;
 mod tables;
+
+mod branches;
+mod file_formats;
+mod load_tests;
+mod navigation;
+mod persistence;
+mod playback;
+mod sharing;
+mod situations;
+mod undo;
+mod visibility;
