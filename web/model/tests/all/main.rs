@@ -6,8 +6,17 @@ mod tab;
 
 mod diagram_actions;
 mod diagram_view;
+mod embedding;
 mod event_selection;
+mod exploring;
+mod exporting;
+mod guides;
+mod importing;
+mod lab_views;
 mod network_faults;
+mod ordering;
+mod presenting;
+mod programs;
 mod screen_layout;
 mod sharing;
 mod shortcuts;

@@ -1,0 +1,105 @@
+//! Exporting and reopening runs, and rejecting invalid files.
+
+use crate::tab::Tab;
+use lightcone_core::diagram::theme::Theme;
+use lightcone_core::export::ExportFormat;
+use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
+use serde_json::{Value, json};
+
+/// A run that differs from every built-in scenario.
+fn changed_run(action: &Value) -> Tab {
+    let mut tab = Tab::at_end("vector-clocks", "textbook");
+    tab.run(Command::Session(SessionCommand::SeekEvent(12)));
+    tab.act(action);
+    tab.go_to_end();
+    tab
+}
+
+fn export(tab: &mut Tab, options: ExportOptions) -> (String, String) {
+    tab.run(Command::ExportDialog(ExportCommand::Save(options)));
+    tab.take_download()
+}
+
+fn hash_of_file(name: &str, text: &str) -> u64 {
+    let mut tab = Tab::at_start("vector-clocks", "lost");
+    tab.open_file(name, text);
+    tab.go_to_end();
+    tab.hash()
+}
+
+#[test]
+fn the_scenario_file_opens_the_same_run() {
+    let mut tab = changed_run(&json!({"crash": {"node": "P2"}}));
+    tab.run(Command::QuickExport(QuickExport::Scenario));
+    let (name, text) = tab.take_download();
+    assert_eq!(name, "textbook.lightcone.json");
+    assert_eq!(hash_of_file(&name, &text), tab.hash());
+}
+
+#[test]
+fn labels_with_every_kind_of_character_survive_the_svg() {
+    let args = json!({"to": "P2", "message": "<b>&\"' שלום 😀 ]]>"});
+    let mut tab = changed_run(&json!({"request": {"node": "P1", "op": "send", "args": args}}));
+    let (name, svg) = export(&mut tab, ExportOptions { format: ExportFormat::Svg, ..ExportOptions::figure() });
+    assert!(svg.contains("&lt;b&gt;&amp;") && svg.contains("שלום 😀"));
+    assert!(!svg.contains("<b>") && !svg.contains("]]>"));
+    assert_eq!(hash_of_file(&name, &svg), tab.hash());
+}
+
+#[test]
+fn the_print_figure_has_no_colours() {
+    let options = ExportOptions { format: ExportFormat::Svg, theme: Theme::Print, ..ExportOptions::figure() };
+    let (_, svg) = export(&mut Tab::at_end("vector-clocks", "textbook"), options);
+    let colours: Vec<_> = svg.split('#').filter_map(|rest| u32::from_str_radix(rest.get(..6)?, 16).ok()).collect();
+    assert!(colours.len() > 2);
+    for [_, red, green, blue] in colours.into_iter().map(u32::to_be_bytes) {
+        assert_eq!([green, blue], [red, red]);
+    }
+}
+
+#[test]
+fn the_trace_file_has_the_records_of_the_page() {
+    let mut tab = Tab::at_end("vector-clocks", "lost");
+    let options =
+        ExportOptions { format: ExportFormat::JsonLines, range: ExportRange::WholeRun, ..ExportOptions::figure() };
+    let (name, text) = export(&mut tab, options);
+    assert_eq!(name, "lost.jsonl");
+    let records: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("a line is JSON")).collect();
+    assert_eq!(records, tab.trace());
+}
+
+#[test]
+fn invalid_files_show_a_short_error_and_leave_the_run_unchanged() {
+    let scenario_with = |key: &str, value: Value| {
+        let mut scenario = json!({"format": "lightcone/1", "lab": "vector-clocks"});
+        scenario[key] = value;
+        scenario.to_string()
+    };
+    let mut tab = changed_run(&json!({"crash": {"node": "P2"}}));
+    let hash = tab.hash();
+    for (text, subject, error) in [
+        (String::new(), "file", "This file is empty."),
+        (r#"<svg xmlns="http://www.w3.org/2000/svg"/>"#.into(), "file", "This SVG contains no scenario"),
+        ("Dear diary,".into(), "scenario", "$: "),
+        (r#"{"format":"lightcone/1","lab":"#.into(), "scenario", "$: "),
+        ("\u{1}😀\"{[".repeat(120_000), "scenario", "$: "),
+        ("[".repeat(200_000), "scenario", "$: "),
+        (scenario_with("lab", json!("alchemy")), "scenario", "$.lab: there is no such lab"),
+        (scenario_with("format", json!("lightcone/9")), "scenario", "$.format: "),
+        (scenario_with("colour", json!("red")), "scenario", "$.colour: "),
+        (scenario_with("setup", json!({"processes": 27})), "scenario", "$.setup.processes: "),
+        (
+            scenario_with("acts", json!([{"at_ms": 1, "act": {"crash": {"node": "P9"}}}])),
+            "scenario",
+            "$.acts[0].act.crash.node: ",
+        ),
+    ] {
+        tab.open_file("bad.json", text);
+        assert!(tab.notice().starts_with(&format!("The {subject} cannot be opened. {error}")), "{}", tab.notice());
+        assert!(tab.page.notices.is_error() && tab.notice().chars().count() < 300);
+        assert_eq!(tab.hash(), hash);
+        tab.run(Command::DismissNotice);
+        assert_eq!(tab.notice(), "");
+    }
+}
