@@ -1,4 +1,4 @@
-// Custom guides and assignments, using the examples in the manual.
+// An assignment, using the example in the manual.
 import type { Page } from '@playwright/test';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,8 +7,7 @@ import { run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { drag, frames, openFile, place, records, start } from '../helpers.ts';
 
-const example = (page: string) => readFileSync(join(import.meta.dirname, '..', '..', 'docs', page), 'utf8').split(/````.*\n/)[1]!;
-const [LESSON, HOMEWORK] = [example('guides.md'), example('assignments.md')];
+const HOMEWORK = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'assignments.md'), 'utf8').split(/````.*\n/)[1]!;
 const guide = (page: Page) => page.getByRole('region', { name: 'Guide', exact: true });
 const button = (page: Page, name: string) => guide(page).getByRole('button', { name, exact: true });
 
@@ -34,33 +33,15 @@ async function play(page: Page, acts: [number, unknown][], changes = {}): Promis
   }, { acts: acts.map(([at_ms, act]) => ({ at_ms, act })), ...changes });
 }
 
-test('a guide file opens, reports errors by line and travels in a link', async ({ page }) => {
-  await start(page);
-  await openFile(page, 'lesson.md', LESSON.replace('Receiving a message', '<b>One</b>').replaceAll('\n', '\r\n'));
-  await expect(guide(page).getByRole('heading')).toHaveText('<b>One</b>');
-  await openFile(page, 'faulty.md', LESSON.replace('before receive P2', 'before receive P7'));
-  await expect(page.getByRole('alert')).toContainText('Line 13: there is no event “receive P7”');
-  await visit(page, await copied(page, 'Copy link'));
-  await button(page, 'Next').click();
-  await expect(page).toHaveURL(/guide=z-.*\.2&/);
-  await page.reload();
-  await expect(guide(page).getByRole('heading')).toHaveText('Your turn');
-});
-
-test('a guide opens by its path, but not by a full address', async ({ page, baseURL }) => {
-  await page.route('**/lessons/one.md', (route) => route.fulfill({ body: LESSON }));
-  await start(page, `#guide=${baseURL}lessons/one.md`);
-  await expect(page.getByRole('alert')).toContainText('is not a path on this site');
-  await start(page, '#guide=../lessons/one.md.2');
-  await expect(guide(page).getByRole('heading')).toHaveText('Your turn');
-});
-
 test('an assignment is handed out, solved, handed in and graded', async ({ page, cli }, info) => {
   test.slow();
   const status = guide(page).getByRole('status');
   const request = (node: string, op: string, args: unknown) => ({ request: { node, op, args } });
   await start(page);
+  await openFile(page, 'markup.md', '---\ntitle: T\nlab: vector-clocks\n---\n## <b>One</b>\n```do\nload textbook\n```\n');
+  await expect(guide(page).getByRole('heading')).toHaveText('<b>One</b>');
   await openFile(page, 'homework.md', HOMEWORK);
+  await expect(status).toBeVisible();
   await visit(page, await copied(page, 'Copy link'));
   await expect(status).toContainText('Not solved yet');
   await expect(button(page, 'Show me')).toHaveCount(0);
@@ -113,29 +94,4 @@ test('an assignment is handed out, solved, handed in and graded', async ({ page,
   await expect(page.getByText('Not consistent:')).toBeVisible();
   await button(page, 'Discard solution').click();
   await expect(status).toContainText('Not solved yet');
-});
-
-test('actions count and are kept when the student moves on without playing', async ({ page }) => {
-  const task = (title: string, until: string) =>
-    `## ${title}\n\`\`\`scenario\n{"format": "lightcone/1", "lab": "vector-clocks"}\n\`\`\`\n\`\`\`check\nuntil: ${until}\nactions: 2\n\`\`\`\n`;
-  const status = guide(page).getByRole('status');
-  const crashLater = () =>
-    page.evaluate(() => {
-      window.lightcone.load({ ...window.lightcone.scenario(), acts: [{ at_ms: 900, act: { crash: { node: 'P1' } } }] });
-    });
-  await start(page);
-  await openFile(page, 'two.md', `---\ntitle: Two\nkind: assignment\n---\n${task('A', 'crash P1')}${task('B', 'crash P2')}`);
-  await expect(status).toContainText('Actions used: 0 of 2');
-  await crashLater();
-  await expect(status).toContainText('Actions used: 1 of 2');
-  await button(page, 'Next').click();
-  await expect(status).toContainText('Actions used: 0 of 2');
-  await crashLater();
-  await expect(status).toContainText('Actions used: 1 of 2');
-  await button(page, 'Back').click();
-  await expect(status).toContainText('Done');
-  await button(page, 'Next').click();
-  await expect(status).toContainText('Actions used: 1 of 2');
-  await button(page, 'Restart this step').click();
-  await expect(status).toContainText('Actions used: 0 of 2');
 });

@@ -52,7 +52,7 @@ async function selectFirstReceive(page: Page): Promise<void> {
   await expect(clock(page)).toHaveText('20 ms');
 }
 
-test('selecting an event shows its lines, conditions, changes and output', async ({ page }) => {
+test('the debugger shows the handler of an event or a line, the history of a variable and completions', async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, VOTERS);
   await expect(region(page, 'Output').getByRole('row')).toHaveText([/Printed/, /P2 votes for P1/, /P2 refuses P3/]);
@@ -65,22 +65,11 @@ test('selecting an event shows its lines, conditions, changes and output', async
   await expect(region(page, 'Why?')).toContainText('P2 runs on_request, where 2 > 1 is true; term 1 → 2');
   await expect(variables(page).getByRole('columnheader', { name: 'P5' })).toBeInViewport({ ratio: 1 });
   await clean(page, 'the debugger');
-});
 
-test('a line number goes to the next event that runs the line', async ({ page }) => {
-  await open(page, VOTERS);
-  const lineNumber = (line: number) => page.locator('.cm-lineNumbers').getByText(String(line), { exact: true });
-  await lineNumber(15).click();
+  await page.locator('.cm-lineNumbers').getByText('15', { exact: true }).click();
   await expect(clock(page)).toHaveText('50 ms');
   await expect(ranLines(page).last()).toContainText('refuses');
-  await lineNumber(11).click();
-  await expect(clock(page)).toHaveText('20 ms');
-  await lineNumber(1).click();
-  await expect(page.getByText('No handler runs line 1 in this run.')).toBeVisible();
-});
 
-test('a variable has a history, and can be drawn as the band', async ({ page }) => {
-  await open(page, VOTERS);
   const before = await hash(page);
   await variables(page).getByRole('row', { name: /^term/ }).getByRole('cell').nth(1).click();
   await expect(variables(page).getByRole('row')).toHaveText([/Value/, /^01P2 starts$/, /^202P2 receives request\(term=2\) from P1$/]);
@@ -94,6 +83,16 @@ test('a variable has a history, and can be drawn as the band', async ({ page }) 
   await expect(clock(page)).toHaveText('20 ms');
   await button(variables(page), 'Back').click();
   await expect(variables(page).getByRole('row', { name: /^term/ })).toContainText('1 → 2');
+
+  await code(page).press('ControlOrMeta+End');
+  for (const [typed, completed] of [['self.te', 'self.term'], ['\nevery', 'everybody']] as const) {
+    await page.keyboard.type(typed);
+    await page.getByRole('listbox', { name: 'Completions' }).getByRole('option').first().click();
+    await expect(page.locator('.cm-line').last()).toHaveText(completed);
+  }
+  const [download] = await Promise.all([page.waitForEvent('download'), choose(page, /^File: /, 'Download stub file')]);
+  expect(download.suggestedFilename()).toBe('lightcone.pyi');
+  expect(await text(download)).toContain('def send(');
 });
 
 test('a failed test opens its smallest run at the exception, and an edit makes the results out of date', async ({ page }) => {
@@ -108,38 +107,19 @@ test('a failed test opens its smallest run at the exception, and an edit makes t
   await expect(variables(page).getByRole('row', { name: /^term/ })).toContainText('1 → 9');
   await expect(tests.getByRole('list', { name: 'How it happens' })).toContainText('P2 receives request(term=9) from P1 (term 1 → 9');
   await clean(page, 'the results of tests');
-  await code(page).press('ControlOrMeta+a');
-  await page.keyboard.insertText(FAILING.replace('10 // (term - 9)', '1'));
-  await expect(tests).toContainText('Out of date');
-  await expect.poll(() => records(page, 'crash')).toEqual([]);
-});
-
-test('the list of tests is readable on every screen', { tag: '@phone' }, async ({ page }) => {
-  await open(page, FAILING);
-  await button(page, 'Test').click();
-  await expect(button(region(page, 'Tests'), 'Ninth term')).toBeInViewport({ ratio: 1, timeout: 150_000 });
-});
-
-test('the result of a search is out of date once the code changes', async ({ page }) => {
-  await open(page, FAILING);
   const explore = await openTool(page, 'Explore');
   await button(explore, 'Start').click();
   await expect(button(explore, 'Open the minimal example')).toBeVisible({ timeout: 150_000 });
   await expect(explore).not.toContainText('Out of date');
-  await code(page).press('ControlOrMeta+End');
-  await page.keyboard.insertText('# changed');
+  await code(page).press('ControlOrMeta+a');
+  await page.keyboard.insertText(FAILING.replace('10 // (term - 9)', '1'));
+  await expect(tests).toContainText('Out of date');
   await expect(explore).toContainText('Out of date');
+  await expect.poll(() => records(page, 'crash')).toEqual([]);
 });
 
-test('the editor completes names, and offers a stub file for other editors', async ({ page }) => {
-  await open(page, VOTERS);
-  await code(page).press('ControlOrMeta+End');
-  for (const [typed, completed] of [['self.te', 'self.term'], ['\nevery', 'everybody']] as const) {
-    await page.keyboard.type(typed);
-    await page.getByRole('listbox', { name: 'Completions' }).getByRole('option').first().click();
-    await expect(page.locator('.cm-line').last()).toHaveText(completed);
-  }
-  const [download] = await Promise.all([page.waitForEvent('download'), choose(page, /^File: /, 'Download stub file')]);
-  expect(download.suggestedFilename()).toBe('lightcone.pyi');
-  expect(await text(download)).toContain('def send(');
+test('the list of tests is readable on every screen', { tag: ['@full', '@phone'] }, async ({ page }) => {
+  await open(page, FAILING);
+  await button(page, 'Test').click();
+  await expect(button(region(page, 'Tests'), 'Ninth term')).toBeInViewport({ ratio: 1, timeout: 150_000 });
 });

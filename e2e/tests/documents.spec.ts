@@ -1,4 +1,4 @@
-// Reports, sheets for a class, and explanations in exercises.
+// Reports, and sheets for a class.
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
@@ -45,7 +45,7 @@ test('a report answers questions, survives a reload and is saved with its link',
   expect(await saved(page, 'Save Markdown')).toMatch(/^PK.*report\.md.*figure-1\.svg/s);
 });
 
-test('a class gets a sheet each and one key, and a wrong file loses nothing', async ({ page }) => {
+test('a class gets a sheet each and one key from typed names, CSV or a workbook, and a wrong file loses nothing', async ({ page }) => {
   await start(page, '#lab=vector-clocks');
   await headerCommand(page, 'Exercise…');
   await page.getByRole('button', { name: 'Make sheets for a class…' }).click();
@@ -70,13 +70,7 @@ test('a class gets a sheet each and one key, and a wrong file loses nothing', as
   expect(JSON.parse(await saved(page, 'Save sheet file')).seed, 'students cannot guess the seed').toBeGreaterThan(0);
   expect((await saved(page, 'Moodle XML')).match(/type="cloze"/g)).toHaveLength(4);
   expect(await saved(page, 'Save sheets (PDF)')).toMatch(/^%PDF/);
-});
 
-test('a workbook is a class list, and its columns can be chosen even after an error', async ({ page }) => {
-  await start(page, '#lab=vector-clocks');
-  await headerCommand(page, 'Exercise…');
-  await page.getByRole('button', { name: 'Make sheets for a class…' }).click();
-  const dialog = page.getByRole('dialog', { name: 'Sheets for a class' });
   const preview = dialog.getByRole('region', { name: 'Preview' });
   const load = (name: string, buffer: Buffer) => dialog.getByLabel('Load names…').setInputFiles({ name, mimeType: '', buffer });
   await dialog.getByLabel('Load names…').setInputFiles(join(import.meta.dirname, 'class.xlsx'));
@@ -96,16 +90,4 @@ test('a workbook is a class list, and its columns can be chosen even after an er
   await dialog.getByRole('combobox', { name: 'Seed column' }).selectOption('Column 3');
   await expect(dialog).not.toContainText('Only the worksheet');
   expect(await saved(page, 'Key (CSV)')).toMatch(/\nBo Li,501,.*\nCy Ng,502,/s);
-});
-
-test('typed arrows are accepted, and wrong answers are explained', async ({ page }) => {
-  await start(page, '#lab=vector-clocks&x=relation.2.7.e2');
-  const dialog = page.getByRole('dialog', { name: 'Exercise' });
-  await expect(dialog.getByRole('textbox')).toHaveCount(6);
-  for (const sign of ['->', '<-', '||']) {
-    for (const field of await dialog.getByRole('textbox').all()) await field.fill(sign);
-    await dialog.getByRole('button', { name: 'Check' }).click();
-    await expect(dialog.getByRole('status')).toHaveText('2 of 6 correct.');
-    await expect(dialog.getByText(/follow the path|No path along/)).toHaveCount(4);
-  }
 });

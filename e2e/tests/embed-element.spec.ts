@@ -1,7 +1,7 @@
 // The <lightcone-run> element, the example page and the embed codes.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, ready } from '../helpers.ts';
+import { atEnd } from '../helpers.ts';
 import { headerCommand } from '../screen.ts';
 
 async function copied(page: Page, entry: string): Promise<string> {
@@ -10,7 +10,7 @@ async function copied(page: Page, entry: string): Promise<string> {
   return page.evaluate(() => navigator.clipboard.readText());
 }
 
-test('the example page embeds three runs and receives events from two', async ({ page }) => {
+test('the example page embeds three runs, whose elements send events and follow their attributes', async ({ page }) => {
   test.slow();
   await page.goto('./embed.html');
   await expect(page.frameLocator('body > iframe').locator('#diagram')).toBeVisible();
@@ -27,11 +27,7 @@ test('the example page embeds three runs and receives events from two', async ({
   await expect(page.locator('#second-says')).toContainText('At 0 ms.');
   await second.getByRole('slider', { name: 'Time' }).press('End');
   await expect(page.locator('#second-says')).toContainText('Violated: causal-order.');
-});
 
-test('the element follows its attributes and can be removed', async ({ page }) => {
-  await page.goto('./embed.html');
-  await expect(page.locator('#first-says')).toContainText('At 40 ms.');
   const said = await page.evaluate(async () => {
     const run = document.querySelector('#first')!;
     const heard = (kind: string) =>
@@ -53,42 +49,6 @@ test('the element follows its attributes and can be removed', async ({ page }) =
   expect(src).toEqual([null, undefined]);
   await page.evaluate(() => document.querySelector('#first')!.remove());
   await expect(page.locator('#first')).toHaveCount(0);
-});
-
-test('an embedded page posts messages only when asked to', async ({ page, site }) => {
-  await page.goto('./embed.html');
-  const heard = (query: string) =>
-    page.evaluate(async (address) => {
-      const said: unknown[] = [];
-      const listen = (e: MessageEvent) => said.push((e.data as { lightcone?: string }).lightcone);
-      window.addEventListener('message', listen);
-      const frame = document.createElement('iframe');
-      frame.src = address;
-      document.body.append(frame);
-      type Inner = Window & { lightcone?: { ready: Promise<unknown>; run(ms: number): void; frame(): { at_us: number } } };
-      const inner = frame.contentWindow as Inner;
-      const soon = () => new Promise((done) => setTimeout(done, 30));
-      while (!(frame.contentWindow as Inner).lightcone) await soon();
-      await inner.lightcone!.ready;
-      inner.lightcone!.run(50);
-      while (inner.lightcone!.frame().at_us === 0) await soon();
-      // Messages are posted when a frame is painted.
-      await new Promise((done) => inner.requestAnimationFrame(() => inner.requestAnimationFrame(done)));
-      await soon();
-      window.removeEventListener('message', listen);
-      frame.remove();
-      return said;
-    }, `${site.url}${query}#lab=vector-clocks&scenario=crash`);
-  const origin = new URL(site.url).origin;
-  await page.evaluate(() => document.querySelectorAll('lightcone-run, body > iframe').forEach((e) => e.remove()));
-  expect(await heard('?embed')).toEqual([]);
-  expect(await heard(`?embed&tell=${encodeURIComponent(origin)}`)).toContain('time');
-});
-
-test('an invalid start time shows an error', async ({ page }) => {
-  await page.goto('./?embed&at-ms=noon#lab=vector-clocks&scenario=crash');
-  await ready(page);
-  await expect(page.getByRole('alert')).toContainText('start time is invalid');
 });
 
 test('the copied embed codes show the run in another page', async ({ page, context, site }) => {

@@ -7,7 +7,7 @@ const selector = (part: string) =>
   ({ diagram: '#diagram', lab: '.views', act: '.section.request', faults: '.section.network', setup: '.section.settings', inspect: '.section.inspector' })[part] ?? `.section.${part}`;
 
 for (const parts of ['lab', 'network', 'faults', 'setup', 'inspect', 'act,network,rules', 'lab,faults,inspect']) {
-  test(`embed=${parts}`, async ({ page }) => {
+  test(`embed=${parts}`, { tag: parts === 'lab,faults,inspect' ? [] : '@full' }, async ({ page }) => {
     await start(page, `?embed=diagram,transport,${parts}#lab=raft-lock&moment=leads`);
     if (parts.includes('act')) await expandSection(page, 'Requests');
     if (parts.includes('rules')) await page.getByText(/^Show \d+ rules/).click();

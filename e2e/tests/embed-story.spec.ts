@@ -24,7 +24,7 @@ async function openHostPage(page: Page): Promise<FrameLocator> {
   return embed;
 }
 
-test('an embed shows the title and the current step', { tag: '@phone' }, async ({ page }) => {
+test('an embed shows the title and the current step, and the wheel zooms it only with Ctrl', { tag: '@full-phone' }, async ({ page }) => {
   const embed = await openHostPage(page);
   const { description, scenario, steps } = JSON.parse(readFileSync(SCENARIO_FILE, 'utf8')) as ScenarioFile;
   expect(steps.length).toBeGreaterThan(2);
@@ -36,10 +36,7 @@ test('an embed shows the title and the current step', { tag: '@phone' }, async (
     await expect(current).toHaveText(`${String(index + 1)}${says}`);
   }
   await expect(current).toBeInViewport({ ratio: 1 });
-});
 
-test('the wheel scrolls the page, and zooms the diagram only with Ctrl', async ({ page }) => {
-  const embed = await openHostPage(page);
   const diagram = embed.getByRole('region', { name: 'Space-time diagram' });
   const fit = embed.getByRole('button', { name: 'Fit', exact: true });
   const scrolledPx = () => page.evaluate(() => scrollY);

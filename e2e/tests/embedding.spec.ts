@@ -68,9 +68,17 @@ test('the complete page loads a scenario, acts and reads the trace', async ({ pa
   await load!.click();
   await read!.click();
   await expect(said).toHaveText('received after 50 ms');
+
+  // The example that waits for a frame's simulator.
+  const code = only('js', 'Waiting until it is ready');
+  const version = await page.evaluate(
+    (text) => new Function(`${text}; return lightconeIn(document.querySelector('iframe')).then((l) => l.version);`)(),
+    code,
+  );
+  expect(version).toMatch(/^\d+\.\d+\.\d+$/);
 });
 
-test('the element example shows the current time', async ({ page, site }) => {
+test('the element example shows the current time', { tag: '@full' }, async ({ page, site }) => {
   const body = only('html', 'The custom element');
   await page.route('**/element.html', (route) => route.fulfill({ contentType: 'text/html', body }));
   await page.goto('./element.html');
@@ -80,23 +88,13 @@ test('the element example shows the current time', async ({ page, site }) => {
   expect(await page.locator('#run iframe').getAttribute('src')).toContain(`${site.url}lightcone/?embed=`);
 });
 
-test('the iframe example waits for the simulator', async ({ page }) => {
-  await page.goto('./');
-  const code = only('js', 'Waiting until it is ready');
-  const version = await page.evaluate(
-    (text) => new Function(`${text}; return lightconeIn(document.querySelector('iframe')).then((l) => l.version);`)(),
-    code,
-  );
-  expect(version).toMatch(/^\d+\.\d+\.\d+$/);
-});
-
 /** Opens Lightcone without a host page. */
 async function open(page: Page): Promise<void> {
   await page.goto('./lightcone/');
   await ready(page);
 }
 
-test('the API examples produce the documented output', async ({ page }) => {
+test('the API has the documented calls, output and errors', async ({ page }) => {
   await open(page);
   const examples = blocks('js', 'The calls');
   // Run them together, since later examples use earlier results.
@@ -113,20 +111,14 @@ test('the API examples produce the documented output', async ({ page }) => {
   expect(same).toBe(true);
   expect(place === null || typeof (place as { x: number }).x === 'number').toBe(true);
   expect((await trace(page)).filter((record) => record.kind === 'refused')).toHaveLength(1);
-});
 
-test('the documentation lists exactly the calls in the API', async ({ page }) => {
-  await open(page);
   const there = await page.evaluate(() => Object.keys(window.lightcone).sort());
   const typed = /interface Lightcone \{([^]*?)\n\}/.exec(DOCUMENT)![1]!;
   const named = [...typed.matchAll(/^ {2}(\w+)[(:]/gm)].map((match) => match[1]!);
   expect(named.sort()).toEqual(there);
   const headings = [...DOCUMENT.matchAll(/^### `(\w+)\(/gm)].map((match) => match[1]!);
   expect([...headings, 'ready', 'version'].sort()).toEqual(named.sort());
-});
 
-test('invalid calls throw the documented errors', async ({ page }) => {
-  await open(page);
   const message = (code: string) =>
     page.evaluate((text) => {
       try {
@@ -153,7 +145,7 @@ test('invalid calls throw the documented errors', async ({ page }) => {
   expect(await page.evaluate(() => window.lightcone.hash()), 'what was open stays open').toBe(before);
 });
 
-test('a grader reads the violations of an assignment', async ({ page }, info) => {
+test('a grader reads the violations of an assignment', { tag: '@full' }, async ({ page }, info) => {
   const file = info.outputPath('grade.mjs');
   writeFileSync(file, only('js', 'For graders'));
   const { grade } = (await import(pathToFileURL(file).href)) as {

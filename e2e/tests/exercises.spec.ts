@@ -1,9 +1,9 @@
-// Generated exercises, and features that textbook exercises need: initial clocks and messages to self.
+// Generated exercises, and the initial clocks that textbook exercises need.
 import { expect, test } from '../fixtures.ts';
-import { empty, load, start } from '../helpers.ts';
+import { empty, start } from '../helpers.ts';
 import { headerCommand, showSection } from '../screen.ts';
 
-test('an exercise opens from a link, checks answers and saves its sheet', async ({ page }) => {
+test('an exercise opens from a link, checks and explains answers, and saves its sheet', async ({ page }) => {
   await start(page, '#lab=causal-multicast&x=hold-back.2.7');
   const dialog = page.getByRole('dialog', { name: 'Exercise' });
   await expect(dialog.getByRole('heading', { name: 'The hold-back queue' })).toBeVisible();
@@ -39,6 +39,16 @@ test('an exercise opens from a link, checks answers and saves its sheet', async 
   await dialog.getByRole('button', { name: '∥' }).first().click();
   await dialog.getByRole('button', { name: 'Check' }).click();
   await expect(dialog.getByRole('status')).toContainText('of 6 correct.');
+
+  await page.goto('about:blank');
+  await start(page, '#lab=vector-clocks&x=relation.2.7.e2');
+  await expect(dialog.getByRole('textbox')).toHaveCount(6);
+  for (const sign of ['->', '<-', '||']) {
+    for (const field of await dialog.getByRole('textbox').all()) await field.fill(sign);
+    await dialog.getByRole('button', { name: 'Check' }).click();
+    await expect(dialog.getByRole('status')).toHaveText('2 of 6 correct.');
+    await expect(dialog.getByText(/follow the path|No path along/)).toHaveCount(4);
+  }
 });
 
 test('initial clocks can be set, and impossible ones are rejected', async ({ page }) => {
@@ -57,23 +67,4 @@ test('initial clocks can be set, and impossible ones are rejected', async ({ pag
   await clocks.press('Enter');
   await expect(page.getByText("P1's component for P2 is 1, but P2's own is only 0")).toBeVisible();
   expect(await shown()).toBe('(4,0,2)');
-});
-
-test('a message to self is sent and received on the same lane', async ({ page }) => {
-  await start(page);
-  await load(page, {
-    format: 'lightcone/1',
-    lab: 'vector-clocks',
-    network: { delay_ms: 20 },
-    acts: [{ at_ms: 10, act: { request: { node: 'P2', op: 'send', args: { to: 'P2', message: 'note' } } } }],
-    until_ms: 60,
-  });
-  const kinds = await page.evaluate(() => {
-    window.lightcone.run(60);
-    return window.lightcone
-      .trace()
-      .filter((r) => r['node'] === 'P2')
-      .map((r) => r['kind']);
-  });
-  expect(kinds).toEqual(['boot', 'request', 'send', 'receive']);
 });

@@ -17,11 +17,6 @@ async function broken(page: Page): Promise<{ rule: unknown; id: number; event: n
   return { rule: first.data['rule'], id: first.id, event: await page.evaluate(() => window.lightcone.frame().event) };
 }
 
-/** The compressed scenario in the URL. */
-function packed(page: Page): Promise<string> {
-  return page.evaluate(() => /&z=([^&]*)/.exec(location.hash)?.[1] ?? '');
-}
-
 test('a search finds a failing run, minimises it and opens it', async ({ page }) => {
   const fetched: string[] = [];
   page.on('request', (r) => fetched.push(r.url()));
@@ -36,8 +31,6 @@ test('a search finds a failing run, minimises it and opens it', async ({ page })
   const [before, after] = (await cells.allTextContents()).map((text) => text.replace(',', ''));
   expect(Number(after)).toBeLessThan(Number(before));
   const rule = /✕ The rule “(.+)” is violated/.exec((await result.locator('.broke b').textContent())!)![1];
-  await expect.poll(() => page.evaluate(() => location.hash)).toContain('&t=');
-  const open = await packed(page);
   await result.getByRole('button', { name: 'Open the minimal example' }).click();
   await expect(page.getByRole('alert')).toContainText(`“${rule}” is violated.`);
   const shown = await broken(page);
@@ -46,66 +39,6 @@ test('a search finds a failing run, minimises it and opens it', async ({ page })
   expect(shown.event).toBeGreaterThanOrEqual(shown.id);
   expect(shown.id + 1).toBe(Number(after));
   expect(await page.evaluate(() => window.lightcone.scenario()['setup'])).toMatchObject({ broken: ['no-acks'] });
-  // The URL contains the whole run, so a reload reproduces the violation.
-  await expect.poll(() => packed(page)).not.toBe(open);
-  await page.reload();
-  await page.waitForFunction(() => window.lightcone && document.querySelector('.page'));
-  await page.evaluate(() => window.lightcone.run());
-  const again = await broken(page);
-  expect([again.rule, again.id]).toEqual([shown.rule, shown.id]);
-});
-
-test('a search needs a rule and finds nothing in a correct protocol', async ({ page }) => {
-  const explore = await panel(page, '#lab=vector-clocks&scenario=textbook');
-  const rule = explore.getByRole('checkbox', { name: 'clock matches causality' });
-  await rule.uncheck();
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(page.getByRole('alert')).toContainText('Select at least one rule');
-  await rule.check();
-  await explore.getByRole('combobox', { name: 'Maximum runs' }).selectOption('100');
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(explore.locator('.came')).toHaveText('No run violates a selected rule (100 tried).');
-});
-
-test('a search keeps the page responsive and can be paused and stopped', async ({ page }) => {
-  const explore = await panel(page, '#lab=zk-lock');
-  await explore.getByRole('combobox', { name: 'Maximum runs' }).selectOption('1000000');
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  const tried = explore.locator('.counts dd').first();
-  await expect(tried).toHaveText(/^[1-9]/);
-  await toEnd(page);
-  await halt(page);
-  await explore.getByRole('button', { name: 'Pause' }).click();
-  await expect(explore.locator('.far b')).toHaveText('Paused');
-  await explore.getByRole('button', { name: 'Resume' }).click();
-  const now = (await tried.textContent())!;
-  await expect(tried).not.toHaveText(now);
-  await explore.getByRole('button', { name: 'Stop' }).click();
-  await expect(explore.locator('.came')).toHaveText('Stopped before anything was found.');
-  await expect(explore.getByRole('button', { name: 'Start', exact: true })).toBeEnabled();
-});
-
-test('a search can try all message orders or look for a condition', async ({ page }) => {
-  const explore = await panel(page, '#lab=causal-multicast');
-  const result = explore.getByRole('region', { name: 'Search' });
-  await page.evaluate(() => {
-    window.lightcone.load({ format: 'lightcone/1', lab: 'causal-multicast', until_ms: 200 });
-    for (const node of ['P1', 'P2']) window.lightcone.act({ request: { node, op: 'multicast', args: { payload: 'hi' } } });
-  });
-  await explore.getByRole('combobox', { name: /^Try/ }).selectOption({ label: 'all message orders of the current run' });
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(result.locator('.came')).toHaveText('None of the selected rules is violated.');
-  await expect(result).toContainText(/All orders were explored: [\d,]+ states\./);
-  await explore.getByRole('checkbox', { name: 'no buffer' }).check();
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(result.locator('.broke b')).toHaveText('✕ The rule “causal order” is violated');
-  await explore.getByRole('combobox', { name: /^Try/ }).selectOption({ label: 'random requests and faults' });
-  await explore.getByLabel('Add a preset condition').selectOption('2 down');
-  await expect(explore.getByLabel('Or a condition')).toHaveValue('2 down');
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(result.locator('.came')).toHaveText(/Run [\d,]+ meets the condition\./);
-  await result.getByRole('button', { name: 'Open the minimal example' }).click();
-  await expect.poll(async () => (await records(page, 'crash')).length).toBe(2);
 });
 
 test('a challenge gives hints, can be solved and stays solved', async ({ page }) => {
@@ -140,4 +73,52 @@ test('a challenge gives hints, can be solved and stays solved', async ({ page })
   await without.click();
   await expect(card.locator('.done')).toContainText('so the rule is needed');
   await expect(page.getByRole('alert')).toContainText('“clock matches causality” is violated.');
+});
+
+test('the form sets the rules, length and mode of a search, which can be paused and stopped', async ({ page }) => {
+  const explore = await panel(page, '#lab=vector-clocks&scenario=textbook');
+  const rule = explore.getByRole('checkbox', { name: 'clock matches causality' });
+  await rule.uncheck();
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
+  await expect(page.getByRole('alert')).toContainText('Select at least one rule');
+  await rule.check();
+  await explore.getByRole('combobox', { name: 'Maximum runs' }).selectOption('100');
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
+  await expect(explore.locator('.came')).toHaveText('No run violates a selected rule (100 tried).');
+
+  await explore.getByRole('combobox', { name: 'Maximum runs' }).selectOption('1000000');
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
+  const tried = explore.locator('.counts dd').first();
+  await expect(tried).toHaveText(/^[1-9]/);
+  await toEnd(page);
+  await halt(page);
+  await explore.getByRole('button', { name: 'Pause' }).click();
+  await expect(explore.locator('.far b')).toHaveText('Paused');
+  await explore.getByRole('button', { name: 'Resume' }).click();
+  const now = (await tried.textContent())!;
+  await expect(tried).not.toHaveText(now);
+  await explore.getByRole('button', { name: 'Stop' }).click();
+  await expect(explore.locator('.came')).toHaveText('Stopped before anything was found.');
+  await expect(explore.getByRole('button', { name: 'Start', exact: true })).toBeEnabled();
+
+  const result = explore.getByRole('region', { name: 'Search' });
+  await page.evaluate(() => {
+    window.lightcone.load({ format: 'lightcone/1', lab: 'causal-multicast', until_ms: 200 });
+    for (const node of ['P1', 'P2']) window.lightcone.act({ request: { node, op: 'multicast', args: { payload: 'hi' } } });
+  });
+  await openTool(page, 'Explore');
+  await explore.getByRole('combobox', { name: /^Try/ }).selectOption({ label: 'all message orders of the current run' });
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
+  await expect(result.locator('.came')).toHaveText('None of the selected rules is violated.');
+  await expect(result).toContainText(/All orders were explored: [\d,]+ states\./);
+  await explore.getByRole('checkbox', { name: 'no buffer' }).check();
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
+  await expect(result.locator('.broke b')).toHaveText('✕ The rule “causal order” is violated');
+  await explore.getByRole('combobox', { name: /^Try/ }).selectOption({ label: 'random requests and faults' });
+  await explore.getByLabel('Add a preset condition').selectOption('2 down');
+  await expect(explore.getByLabel('Or a condition')).toHaveValue('2 down');
+  await explore.getByRole('button', { name: 'Start', exact: true }).click();
+  await expect(result.locator('.came')).toHaveText(/Run [\d,]+ meets the condition\./);
+  await result.getByRole('button', { name: 'Open the minimal example' }).click();
+  await expect.poll(async () => (await records(page, 'crash')).length).toBe(2);
 });

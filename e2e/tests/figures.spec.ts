@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '../fixtures.ts';
 import { start } from '../helpers.ts';
 
-test('highlights reach beyond the cursor, and their edges can be moved', async ({ page }) => {
+test('a figure of the steps has movable edges, fills a slide and prints on one page', async ({ page }) => {
   await start(page, '#lab=raft-lock&scenario=leader-crash&t=0');
   const dialog = page.getByRole('dialog', { name: 'Export' });
   const open = async () => {
@@ -26,22 +26,17 @@ test('highlights reach beyond the cursor, and their edges can be moved', async (
   const after = await save();
   expect(after).toContain('S1 crashes');
   expect(after).toContain('client_A sends');
-});
 
-test('a run with many lanes prints on one page', async ({ page }) => {
-  await start(page, '#lab=zk-lock&scenario=herd&t=0');
-  for (const paper of [{ format: 'A4' }, { format: 'Letter', landscape: true }]) {
-    expect((await page.pdf(paper)).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1);
-  }
-});
-
-test('a slide has at least 1920×1080 pixels', async ({ page }) => {
-  await start(page, '#lab=raft-lock&scenario=intro&t=0');
-  await page.getByRole('button', { name: 'Export…' }).click();
-  const dialog = page.getByRole('dialog', { name: 'Export' });
+  await open();
   for (const name of [/^Steps/, /^Slide/, /^PNG/, /^1×/]) await dialog.getByRole('button', { name }).click();
   const [file] = await Promise.all([page.waitForEvent('download'), dialog.getByRole('button', { name: 'Save file' }).click()]);
   const png = readFileSync(await file.path());
   expect(png.readUInt32BE(16)).toBeGreaterThanOrEqual(1920);
   expect(png.readUInt32BE(20)).toBeGreaterThanOrEqual(1080);
+
+  await start(page, '#lab=zk-lock&scenario=herd&t=0');
+  await expect(page.getByRole('button', { name: /^Lab: ZooKeeper/ })).toBeVisible();
+  for (const paper of [{ format: 'A4' }, { format: 'Letter', landscape: true }]) {
+    expect((await page.pdf(paper)).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1);
+  }
 });

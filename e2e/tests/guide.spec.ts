@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { clean } from '../axe.ts';
 import { PROGRAM_LAB } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, clock, frames, inkIn, isSmall, place, ready, start } from '../helpers.ts';
+import { frames, isSmall, ready, start } from '../helpers.ts';
 import { LAPTOP, expectStepOnScreen } from '../on-screen.ts';
 import { choose, chooseLab } from '../screen.ts';
 import { answer, readGuide, wholeTrace, type Guide, type GuideStep } from '../trace.ts';
@@ -16,6 +16,9 @@ test.use({ contextOptions: { reducedMotion: 'no-preference' } });
 const LABS = readdirSync(join(import.meta.dirname, '..', '..', 'guides'))
   .filter((name) => name.endsWith('.md') && !['glossary.md', `${PROGRAM_LAB}.md`].includes(name))
   .map((name) => name.slice(0, -3));
+
+/** It has a task, and questions about a number, a choice and an order. */
+const REPRESENTATIVE_GUIDE = 'total-order';
 
 const guide = (page: Page) => page.locator('section.guide');
 const heading = (page: Page) => guide(page).locator('> .step');
@@ -66,7 +69,7 @@ async function give(page: Page, given: string[], isOrder: boolean): Promise<void
 }
 
 for (const lab of LABS) {
-  test(`the ${lab} guide can be completed, and every step shows what it mentions`, async ({ page }) => {
+  test(`the ${lab} guide can be completed, and every step shows what it mentions`, { tag: lab === REPRESENTATIVE_GUIDE ? [] : '@full' }, async ({ page }) => {
     test.slow();
     // Skip the animations.
     await page.emulateMedia({ reducedMotion: 'reduce' });
@@ -89,6 +92,7 @@ for (const lab of LABS) {
       }
       if (step.check) {
         await expect(guide(page).locator('.task.done')).toHaveCount(0);
+        await expect(guide(page).locator('.task')).toContainText('Your turn');
         await button(page, 'Show me').click();
         await expect(guide(page).locator('.task.done')).toBeVisible({ timeout: 30_000 });
       }
@@ -113,7 +117,7 @@ async function nothingCovered(page: Page) {
   for (const [i, part] of parts.slice(1).entries()) expect(part.top, `${part.name} lies over ${parts[i]!.name}`).toBeGreaterThanOrEqual(parts[i]!.bottom - 0.5);
 }
 
-test('the ending lists right answers and steps to read again, also after a reload', async ({ page }) => {
+test('the ending lists right answers and steps to read again', async ({ page }) => {
   await open(page, 'vector-clocks', 3);
   await give(page, ['2', '1', '0'], false);
   await button(page, 'Next').click();
@@ -121,7 +125,6 @@ test('the ending lists right answers and steps to read again, also after a reloa
   await give(page, ['4', '3', '3'], false);
   expect(await stepsDone(page)).toBe(2);
   await open(page, 'vector-clocks', 9);
-  await page.reload();
   await button(page, 'Finish').click();
   await expect(guide(page)).toContainText('You got 1 of 6 right.');
   await expect(page.getByRole('list', { name: 'What you got right' })).toHaveText('Counting events');
@@ -136,26 +139,9 @@ test('the ending lists right answers and steps to read again, also after a reloa
   await expect(heading(page)).toHaveText('Two updates, two results');
 });
 
-test('the header offers the guide, and a reload restores the step', async ({ page }) => {
-  await start(page);
-  await page.getByRole('button', { name: 'Guide', exact: true }).click();
-  await expect(guide(page)).toContainText('step 1 of');
-  await button(page, 'Next').click();
-  await expect(guide(page)).toContainText('step 2 of');
-  const second = await heading(page).textContent();
-  await expect.poll(() => page.evaluate(() => location.hash)).toContain('guide=vector-clocks.2');
-  await page.reload();
-  await ready(page);
-  await expect(heading(page)).toHaveText(second!);
-  await button(page, 'Close the guide').click();
-  await expect(guide(page)).toHaveCount(0);
-  await expect(page.getByRole('button', { name: 'Guide', exact: true })).toHaveAttribute('aria-pressed', 'false');
-});
-
 test('a clock is hidden until the question is answered, and wrong answers are explained', { tag: '@phone' }, async ({ page }) => {
-  const read = await open(page, 'vector-clocks', 3);
-  const step = read.steps[2]!;
-  const right = await rightAnswer(page, await helper(page), step);
+  await open(page, 'vector-clocks', 3);
+  const right = ['2', '1', '0'];
   await frames(page);
   // The event table must not reveal the answer.
   await choose(page, 'Tools', 'Events');
@@ -180,69 +166,8 @@ test('a clock is hidden until the question is answered, and wrong answers are ex
   await expect(page.locator('.events')).toContainText(text);
 });
 
-test('a guide circles events in the diagram', async ({ page }) => {
-  await open(page, 'vector-clocks', 3);
-  await frames(page);
-  const { x, y } = await place(page, 7);
-  const ink = () => inkIn(page, '#2353d9', { x: x - 16, y: y - 16, w: 32, h: 32 });
-  await expect.poll(ink).toBeGreaterThan(30);
-  await button(page, 'Close the guide').click();
-  await expect.poll(ink).toBe(0);
-});
-
-test('the user can return to the guide after exploring', async ({ page }) => {
-  await open(page, 'vector-clocks', 4);
-  const before = await clock(page).textContent();
-  await page.evaluate(() => window.lightcone.act({ crash: { node: 'P2' } }));
-  await expect(guide(page).getByText('You are exploring on your own.')).toBeVisible();
-  await button(page, 'Back to the guide').click();
-  await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
-  await expect(clock(page)).toHaveText(before!);
-  expect(await page.evaluate(() => window.lightcone.frame().processes.map((p) => p.status))).toEqual(['up', 'up', 'up']);
-  await chooseLab(page, 'Totally ordered multicast');
-  await expect(guide(page).getByText('You are exploring on your own.')).toBeVisible();
-  await button(page, 'Back to the guide').click();
-  await expect(clock(page)).toHaveText(before!);
-  await expect(page.getByRole('button', { name: 'Lab: Vector clocks' })).toBeVisible();
-  await button(page, 'Back').click();
-  await expect(guide(page)).toContainText('step 3 of');
-  await expect(guide(page).locator('.numbers input').first()).toBeEnabled();
-});
-
-test('a task can be completed with the normal controls', async ({ page }) => {
-  await open(page, 'vector-clocks', 8);
-  await expect(guide(page).locator('.task')).toContainText('Your turn');
-  await page.getByRole('button', { name: 'Play', exact: true }).click();
-  await expect(guide(page).locator('.task.done')).toBeVisible({ timeout: 30_000 });
-  await expect(guide(page).locator('.task.done')).toContainText('Done');
-  await expect(guide(page).getByText('You are exploring on your own.')).toHaveCount(0);
-});
-
-test('a step has the same state however it is reached', async ({ page }) => {
-  const state = () => page.evaluate(() => [window.lightcone.hash(), window.lightcone.frame().position, window.lightcone.trace().length]);
-  const read = await open(page, 'causal-multicast', 4);
-  const direct = await state();
-  await button(page, 'Next').click();
-  await expect(heading(page)).toHaveText(read.steps[4]!.title);
-  await button(page, 'Next').click();
-  await expect(heading(page)).toHaveText(read.steps[5]!.title);
-  await button(page, 'Back').click();
-  await expect(heading(page)).toHaveText(read.steps[4]!.title);
-  await button(page, 'Back').click();
-  await expect(heading(page)).toHaveText(read.steps[3]!.title);
-  expect(await state()).toEqual(direct);
-});
-
-test('links in a guide select events and point at panels', async ({ page }) => {
-  await open(page, 'vector-clocks', 2);
-  await button(page, 'P1\'s very first event').click();
-  await expect(page.locator('.inspector')).toContainText('P1: local event');
-  await button(page, 'Why? section').click();
-  await expect(page.locator('.page')).toHaveAttribute('data-point', 'inspect');
-});
-
-test('the diagram is redrawn whenever its size changes', { tag: '@phone' }, async ({ page }) => {
-  await start(page, '#lab=queue');
+test('a guide resizes the diagram, links to events and panels, and leads back after exploring', async ({ page }) => {
+  await start(page);
   const drawn = () =>
     page.locator('#diagram').evaluate((c) => {
       const canvas = c as HTMLCanvasElement;
@@ -255,18 +180,23 @@ test('the diagram is redrawn whenever its size changes', { tag: '@phone' }, asyn
   await expect.poll(drawn).toBeLessThan(2);
   await page.locator('.card.diagram').evaluate((card) => (card.style.paddingBottom = '80px'));
   await expect.poll(drawn).toBeLessThan(2);
-});
 
-test('the current event stays visible when the diagram narrows', async ({ page }) => {
-  await open(page, 'raft-lock', 2);
-  await button(page, 'Present').click();
-  await expect(page.locator('.page.present')).toBeVisible();
-  const seen = () =>
-    page.evaluate(() => {
-      const { event } = window.lightcone.frame();
-      return event !== null && window.lightcone.locate(event) !== null;
-    });
-  await expect.poll(seen).toBe(true);
+  await button(page, 'Next').click();
+  await button(page, "P1's very first event").click();
+  await expect(page.locator('.inspector')).toContainText('P1: local event');
+  await button(page, 'Why? section').click();
+  await expect(page.locator('.page')).toHaveAttribute('data-point', 'inspect');
+
+  const exploring = guide(page).getByText('You are exploring on your own.');
+  await chooseLab(page, 'Totally ordered multicast');
+  await expect(exploring).toBeVisible();
+  await button(page, 'Back to the guide').click();
+  await expect(exploring).toHaveCount(0);
+  await button(page, 'Back').click();
+  await expect(guide(page)).toContainText('step 1 of');
+  await button(page, 'Close the guide').click();
+  await expect(guide(page)).toHaveCount(0);
+  await expect(page.getByRole('button', { name: 'Guide', exact: true })).toHaveAttribute('aria-pressed', 'false');
 });
 
 test('a presentation advances with a single key', { tag: '@phone' }, async ({ page }) => {
@@ -288,33 +218,10 @@ test('a presentation advances with a single key', { tag: '@phone' }, async ({ pa
   await expect(heading(page)).toHaveText(read.steps[2]!.title);
   await page.locator('#diagram').locator('..').click({ position: { x: 140, y: 80 } });
   await expect(heading(page)).toHaveText(read.steps[3]!.title);
-  await page.keyboard.press('Escape');
+  await (isSmall(page) ? page.getByRole('button', { name: 'Exit presentation' }).tap() : page.keyboard.press('Escape'));
   await expect(page.locator('.page.present')).toHaveCount(0);
   await expect(page.locator('.lab-menu')).toBeVisible();
   await expect(heading(page)).toHaveText(read.steps[3]!.title);
-});
-
-test('a presentation without a guide steps through events', async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto('./?present#lab=total-order&scenario=concurrent');
-  await ready(page);
-  const at = () => page.evaluate(() => window.lightcone.frame().event ?? -1);
-  await page.keyboard.press('Space');
-  const first = await at();
-  await page.keyboard.press('Space');
-  await expect.poll(at).toBeGreaterThan(first);
-  await expect(guide(page).locator('h3')).not.toBeEmpty();
-  await page.keyboard.press('Escape');
-  await expect(page.locator('.lab-menu')).toBeVisible();
-  expect(new URL(page.url()).search).toBe('');
-});
-
-test('a presentation has an exit button on phones', { tag: '@phone' }, async ({ page }) => {
-  test.skip(!isSmall(page), 'phone only');
-  await page.goto('./?present#lab=vector-clocks&scenario=concurrent');
-  await ready(page);
-  await page.getByRole('button', { name: 'Exit presentation' }).tap();
-  await expect(page.locator('.lab-menu')).toBeVisible();
 });
 
 test('an embed shows the requested parts and links to the full page', async ({ page }) => {
@@ -336,16 +243,9 @@ test('an embed shows the requested parts and links to the full page', async ({ p
   await ready(whole);
   expect(new URL(whole.url()).search).toBe('');
   await expect(whole.getByRole('button', { name: 'Scenario: Concurrent events' })).toBeVisible();
-  await page.goto('./?embed');
-  await ready(page);
-  await expect(page.locator('.inspector')).toBeHidden();
-  await expect(page.locator('.transport')).toBeVisible();
-  await page.goto('./?embed=moon');
-  await ready(page);
-  await expect(page.getByRole('alert')).toContainText('Cannot embed “moon”');
 });
 
-test('guides, presentations and embeds pass axe', { tag: '@phone' }, async ({ page }) => {
+test('guides, presentations and embeds pass axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   test.slow();
   await open(page, 'vector-clocks', 3);
   await clean(page, 'a question');
@@ -364,14 +264,7 @@ test('guides, presentations and embeds pass axe', { tag: '@phone' }, async ({ pa
   await clean(page, 'embed');
 });
 
-test('an invalid guide file shows an error', async ({ page }) => {
-  await page.route('**/guides/*.txt', (route) => route.fulfill({ status: 200, body: 'nothing like a guide' }));
-  await atEnd(page);
-  await page.getByRole('button', { name: /guide/i }).click();
-  await expect(page.getByRole('alert')).toContainText('The guide cannot be opened');
-});
-
-test('a guide fits a narrow screen', { tag: '@phone' }, async ({ page }) => {
+test('a guide fits a narrow screen', { tag: ['@full', '@phone'] }, async ({ page }) => {
   for (const step of [1, 3, 5]) {
     await open(page, 'causal-kv', step);
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);

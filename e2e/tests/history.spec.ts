@@ -1,7 +1,8 @@
 // Consistency checks of a run's history and of imported histories.
+import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { openFile, start } from '../helpers.ts';
-import { openTool, region } from '../screen.ts';
+import { start } from '../helpers.ts';
+import { openTool } from '../screen.ts';
 
 /** Concurrent writes and a read of an unwritten value, which forces the checker to try every order. */
 function hard(writers: number): string {
@@ -14,7 +15,15 @@ function hard(writers: number): string {
 
 const file = (text: string, name: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
 
-test("a run's history shows verdicts and links operations to events", async ({ page }) => {
+async function expectRepaintAtWidth(page: Page, width: number): Promise<void> {
+  const canvas = page.locator('.history-chart canvas');
+  const stretch = () => canvas.evaluate((chart: HTMLCanvasElement) => (chart.clientWidth * devicePixelRatio) / chart.width);
+  await expect.poll(stretch).toBeCloseTo(1, 1);
+  await page.setViewportSize({ width, height: 720 });
+  await expect.poll(stretch).toBeCloseTo(1, 1);
+}
+
+test('the history of a run or a file has verdicts and a chart, and a slow check can be stopped', async ({ page }) => {
   await start(page, '#lab=causal-kv&scenario=concurrent');
   await openTool(page, 'History');
   const verdicts = page.getByRole('group', { name: 'Consistency models' });
@@ -30,45 +39,16 @@ test("a run's history shows verdicts and links operations to events", async ({ p
   await expect.poll(kind).toBe('reply');
   await verdicts.getByRole('button', { name: 'causally consistent' }).click();
   await expect(page.locator('.because')).toContainText('without its causes');
-});
+  await expectRepaintAtWidth(page, 1000);
 
-for (const source of ['run', 'file']) {
-  test(`the chart of a ${source} is painted again when the window changes its size`, async ({ page }) => {
-    await start(page, '#lab=causal-kv&scenario=concurrent');
-    // A file's chart replaces the diagram, whose frames would otherwise paint it.
-    await (source === 'run' ? openTool(page, 'History') : openFile(page, 'history.edn', hard(2)));
-    const canvas = page.locator('.history-chart canvas');
-    const stretch = () => canvas.evaluate((chart: HTMLCanvasElement) => (chart.clientWidth * devicePixelRatio) / chart.width);
-    await expect.poll(stretch).toBeCloseTo(1, 1);
-    await page.setViewportSize({ width: 1000, height: 720 });
-    await expect.poll(stretch).toBeCloseTo(1, 1);
-  });
-}
-
-test('switching to a lab without histories closes the History tool', async ({ page }) => {
-  await start(page, '#lab=causal-kv&scenario=concurrent');
-  await openTool(page, 'History');
-  await expect(page.locator('.because')).toBeVisible();
-  await page.evaluate(() => { location.hash = '#lab=vector-clocks'; });
-  await expect(region(page, 'Clock table')).toBeVisible();
-  await expect(page.locator('.because')).toHaveCount(0);
-});
-
-test('opening a history pauses the run behind it', async ({ page }) => {
-  await start(page, '#lab=raft-lock');
-  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
-  await page.locator('header .file input[type="file"]').setInputFiles(file(hard(3), 'small.edn'));
-  await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
-});
-
-test('an imported history is checked, and a slow check can be stopped', async ({ page }) => {
-  await start(page, '#lab=vector-clocks');
   const open = page.locator('header .file input[type="file"]');
   await open.setInputFiles(file(hard(3), 'small.edn'));
   const history = page.locator('.history');
   await expect(history.locator('.what')).toContainText('small.edn · 4 operations');
-  await expect(history.getByRole('button', { name: 'linearizable no' })).toBeVisible();
+  await history.getByRole('button', { name: 'linearizable no' }).click();
   await expect(history.locator('.because')).toContainText('“read → 777” by 99 cannot be placed in any order');
+  // A file's chart replaces the diagram, whose frames would otherwise paint it.
+  await expectRepaintAtWidth(page, 1440);
   await open.setInputFiles(file(hard(40), 'hard.edn'));
   await expect(history.getByRole('progressbar')).toBeVisible();
   await history.getByRole('button', { name: 'Stop' }).click();

@@ -54,36 +54,6 @@ test('two logs merge into one diagram that can be inspected, searched and saved'
   await page.waitForFunction(() => window.lightcone.locate(0) !== null);
 });
 
-test('a reload restores an open log but not a closed one', async ({ page }) => {
-  await start(page);
-  await open(page, ANNA, BEN);
-  await expect(page.getByText('6 events on 2 hosts')).toBeAttached();
-  for (let again = 0; again < 2; again += 1) {
-    await page.reload();
-    await expect(page.getByText('6 events on 2 hosts')).toBeAttached();
-  }
-  await expect(page.getByRole('complementary', { name: 'Selected event' })).toContainText('ben.log, line 5');
-  await page.getByRole('button', { name: '← Back to simulator' }).click();
-  await page.reload();
-  await expect(page.getByRole('region', { name: 'Space-time diagram' })).toBeVisible();
-
-  // A custom expression is restored too.
-  await open(page, file('own.log', '12:00 [a] <1> x\n12:01 [a] <2> y\n'));
-  await page.getByLabel('Expression').fill(String.raw`^\S+ \[(?<host>\w+)\] <(?<clock>\d+)> (?<event>.*)$`);
-  await page.getByRole('button', { name: 'Parse log' }).click();
-  await expect(page.getByText('2 events on 1 host')).toBeAttached();
-  await page.reload();
-  await expect(page.getByText('2 events on 1 host')).toBeAttached();
-
-  // A log too large for session storage is named in an error.
-  const long = Array.from({ length: 130_000 }, (_, i) => `anna {"anna":${i + 1}}\nthinks of it\n`).join('');
-  await page.getByRole('button', { name: '← Back to simulator' }).click();
-  await open(page, file('long.log', long));
-  await expect(page.getByText('130,000 events on 1 host')).toBeAttached();
-  await page.reload();
-  await expect(page.getByRole('alert')).toContainText('“long.log” was too large to keep');
-});
-
 test('a custom expression parses a log, and runaway matching is stopped', async ({ page }) => {
   await start(page);
   const lines = [1, 2, 3].map((n) => `12:00:0${n} [a] <${n}> ${'x'.repeat(40)}!`);
@@ -98,6 +68,8 @@ test('a custom expression parses a log, and runaway matching is stopped', async 
   await expect(page.getByRole('region', { name: 'Preview' })).toContainText('3 events');
   await page.getByRole('button', { name: 'Parse log' }).click();
   await expect(page.getByText('This log has only Lamport clocks')).toBeVisible();
+  await page.reload();
+  await expect(page.getByText('3 events on 1 host')).toBeAttached();
 });
 
 test('a log supports story mode and consistent cuts', async ({ page }) => {
@@ -157,4 +129,13 @@ test('a log without clocks is drawn, and its guesses can be corrected', async ({
   await page.reload();
   await expect(page.getByText('4 events on 2 hosts')).toBeAttached();
   await expect(side.getByLabel('Bands')).toHaveValue('term');
+});
+
+test('a log too large for session storage is named in an error after a reload', { tag: '@full' }, async ({ page }) => {
+  await start(page);
+  const long = Array.from({ length: 130_000 }, (_, i) => `anna {"anna":${i + 1}}\nthinks of it\n`).join('');
+  await open(page, file('long.log', long));
+  await expect(page.getByText('130,000 events on 1 host')).toBeAttached();
+  await page.reload();
+  await expect(page.getByRole('alert')).toContainText('“long.log” was too large to keep');
 });

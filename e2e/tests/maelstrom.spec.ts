@@ -35,8 +35,11 @@ async function pick(page: Page, files: Record<string, string>): Promise<void> {
   await input.setInputFiles(Object.entries(files).map(([name, text]) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) })));
 }
 
-test('a dropped store shows the diagram and the verdict of its latest test', async ({ page }, info) => {
+test('a dropped store or picked files show the diagram and the verdict of a test', async ({ page }, info) => {
   await start(page);
+  await dropFolder(page, info.outputPath('notes'), { 'todo.txt': 'nothing' });
+  await expect(page.getByText('This folder has no Maelstrom test').first()).toBeVisible();
+
   await dropFolder(page, info.outputPath('store'), {
     'echo/20250101T100000.000Z/history.txt': '0 :invoke :echo 1\n',
     'broadcast/20250102T100000.000Z/history.txt': LOST,
@@ -57,24 +60,15 @@ test('a dropped store shows the diagram and the verdict of its latest test', asy
   await page.reload();
   await expect(verdict).toContainText('not valid');
 
+  await pick(page, { 'n0.log': N0, 'history.txt': '0 :invoke :echo 1\n0 :ok :echo 1\n', 'test.jepsen': BINARY });
+  await expect(verdict).toContainText(/History: not checked .*echo workload/);
+  await expect(page.getByRole('button', { name: 'Show history' })).toHaveCount(0);
+
   await pick(page, { 'other.log': 'a {"a":1} starts\na {"a":2} stops\n' });
   await expect(page.getByText('2 events on 1 host')).toBeAttached();
   await expect(verdict).toHaveCount(0);
-});
-
-test('picked files are a test too, and only what was checked gets a verdict', async ({ page }) => {
-  await start(page);
-  await pick(page, { 'n0.log': N0, 'history.txt': '0 :invoke :echo 1\n0 :ok :echo 1\n', 'test.jepsen': BINARY });
-  await expect(page.locator('.test-verdict')).toContainText(/History: not checked .*echo workload/);
-  await expect(page.getByRole('button', { name: 'Show history' })).toHaveCount(0);
 
   await pick(page, { 'n0.log': 'starting\n', 'history.txt': LOST.replace('[]', '[4]') });
   await expect(page.locator('.verdicts button')).toHaveText('valid');
   await expect(page.getByText('There is no diagram').first()).toBeVisible();
-});
-
-test('a folder without a test is refused in one sentence', async ({ page }, info) => {
-  await start(page);
-  await dropFolder(page, info.outputPath('notes'), { 'todo.txt': 'nothing' });
-  await expect(page.getByText('This folder has no Maelstrom test').first()).toBeVisible();
 });

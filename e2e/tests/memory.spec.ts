@@ -3,8 +3,8 @@ import type { Page } from '@playwright/test';
 import { run } from '../cli.ts';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { isSmall, start } from '../helpers.ts';
-import { button, chooseLab, openMenu, openTool, region } from '../screen.ts';
+import { start } from '../helpers.ts';
+import { button, openMenu, openTool, region } from '../screen.ts';
 
 /** A deterministic pseudo-random trace. */
 function made(count: number, processors = 4): string {
@@ -56,13 +56,18 @@ function told(cli: string, text: string, ...args: string[]): Record<string, numb
 
 const USUAL = ['--cpus', '4', '--size', '8192', '--ways', '8', '--line', '64'];
 
-test('the counters match the command line for several cache configurations', async ({ page, cli }) => {
-  const text = made(30_000);
+test('a trace can be stopped, configured and simulated, and its counters match the command line', async ({ page, cli }) => {
   await desk(page);
+  await open(page, made(1_000).repeat(1_000));
+  await expect(page.getByRole('progressbar', { name: 'Progress', exact: true })).toBeVisible();
+  await page.getByRole('button', { name: 'Stop' }).click();
+  await expect(page.getByRole('alert')).toContainText('Stopped');
+
+  const text = made(3_000);
   await open(page, text);
   await ran(page);
-  await expect(page.locator('.memory-trace .what')).toHaveText('mine.trace: 30,000 accesses, 4 processors');
-  expect(await shown(page)).toEqual(told(cli, text, ...USUAL));
+  await expect(page.locator('.memory-trace .what')).toHaveText('mine.trace: 3,000 accesses, 4 processors');
+  await expect.poll(() => shown(page)).toEqual(told(cli, text, ...USUAL));
   await field(page, 'Cache').fill('1024');
   await field(page, 'Ways').fill('2');
   await field(page, 'Line').fill('32');
@@ -76,31 +81,34 @@ test('the counters match the command line for several cache configurations', asy
   await field(page, 'Line').press('Enter');
   await expect(page.getByRole('alert')).toContainText('a power of two, not 48');
   expect(await shown(page)).toEqual(msi);
+
+  await button(page, 'Simulate the start of the trace').click();
+  await expect(region(page, 'Accesses')).toBeVisible();
 });
 
-test('a reload restores the trace, cache settings, imported history and open tool', async ({ page }) => {
+test('false sharing is reported with its words, and the controls navigate between accesses', { tag: '@full-phone' }, async ({ page }) => {
   await desk(page);
-  await open(page, '0 w 0\n1 r 8\n');
+  await page.getByRole('button', { name: /^counters side by side/ }).click();
   await ran(page);
-  await field(page, 'Protocol').selectOption('MOESI');
-  const history = '{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n';
-  await page.locator('header .file input[type="file"]').setInputFiles(file(history, 'mine.edn'));
-  await expect(page.locator('.history .what')).toContainText('mine.edn · 1 operation');
-  await page.reload();
-  await expect(region(page, 'History')).toBeVisible();
-  await expect(page.locator('.history .what')).toContainText('mine.edn · 1 operation');
-  await expect(page.getByRole('button', { name: 'linearizable yes' })).toBeVisible();
-  await openTool(page, 'Memory trace');
-  await expect(page.locator('.memory-trace .what')).toHaveText('mine.trace: 2 accesses, 2 processors');
-  await expect(field(page, 'Protocol')).toHaveValue('MOESI');
-  // A new visit starts empty.
-  await page.goto('about:blank');
-  await desk(page);
-  await expect(page.locator('.memory-trace .what')).toHaveCount(0);
-});
+  await expect(page.locator('.causes')).toContainText('false sharing 4,996');
+  const line = page.getByRole('button', { name: '0x10000', exact: true });
+  await expect(page.locator('.costly tbody tr').first().locator('td.wrong')).toHaveText('4996');
+  await line.click();
+  const words = page.locator('.costly .words');
+  for (const [i, address] of ['0x10000', '0x10008', '0x10010', '0x10018'].entries()) {
+    await expect(words).toContainText(`${address}: C${i + 1} 1250 r 1250 w`);
+  }
+  await expect(words).toContainText('Place the words 64 bytes apart');
+  // Navigation is now limited to that line.
+  await page.getByRole('combobox', { name: 'Kind of access to find' }).selectOption('any access');
+  await expect(page.getByLabel('only line 0x10000')).toBeChecked();
+  await page.getByRole('button', { name: 'Next: any access' }).click();
+  await expect(page.locator('.access')).toContainText('2.C1 writes 0x10000');
+  await openMenu(page, 'Generate a trace');
+  await page.getByLabel('Pattern').selectOption('counters padded');
+  await page.getByRole('button', { name: 'Generate', exact: true }).click();
+  await expect(page.locator('.causes')).toContainText('false sharing 0');
 
-test('the slider, number field and buttons navigate between accesses', { tag: '@phone' }, async ({ page }) => {
-  await desk(page);
   await open(page, '0 w 0\n1 r 8\n0 w 0\n1 r 8\n0 r 0\n1 w 8\n0 r 8\n');
   await ran(page);
   const access = page.locator('.access');
@@ -128,59 +136,7 @@ test('the slider, number field and buttons navigate between accesses', { tag: '@
   await expect(page.getByText('Before the first access')).toBeVisible();
 });
 
-test('false sharing is reported with the words involved', async ({ page }) => {
-  await desk(page);
-  await page.getByRole('button', { name: /^counters side by side/ }).click();
-  await ran(page);
-  await expect(page.locator('.causes')).toContainText('false sharing 4,996');
-  const line = page.getByRole('button', { name: '0x10000', exact: true });
-  await expect(page.locator('.costly tbody tr').first().locator('td.wrong')).toHaveText('4996');
-  await line.click();
-  const words = page.locator('.costly .words');
-  for (const [i, address] of ['0x10000', '0x10008', '0x10010', '0x10018'].entries()) {
-    await expect(words).toContainText(`${address}: C${i + 1} 1250 r 1250 w`);
-  }
-  await expect(words).toContainText('Place the words 64 bytes apart');
-  // Navigation is now limited to that line.
-  await page.getByRole('combobox', { name: 'Kind of access to find' }).selectOption('any access');
-  await expect(page.getByLabel('only line 0x10000')).toBeChecked();
-  await page.getByRole('button', { name: 'Next: any access' }).click();
-  await expect(page.locator('.access')).toContainText('2.C1 writes 0x10000');
-  await openMenu(page, 'Generate a trace');
-  await page.getByLabel('Pattern').selectOption('counters padded');
-  await page.getByRole('button', { name: 'Generate', exact: true }).click();
-  await expect(page.locator('.causes')).toContainText('false sharing 0');
-});
-
-test('simulating the first accesses on the bus gives the same counters', async ({ page }) => {
-  const text = made(200, 3);
-  await desk(page);
-  await open(page, text);
-  await ran(page);
-  const counted = await shown(page);
-  await page.getByRole('button', { name: 'Simulate the start of the trace' }).click();
-  await expect(region(page, 'Accesses')).toBeVisible();
-  await page.evaluate(() => window.lightcone.run(11_000));
-  const panel = await page.evaluate(() => (window.lightcone.frame() as any).panels.find((p: any) => p.title === 'Counters'));
-  const rows = panel.rows.map(([, cells]: [string, { text: string }[]]) =>
-    Object.fromEntries(cells.map((c, i) => [panel.columns[i], Number(c.text)])),
-  );
-  expect(rows).toEqual(counted);
-});
-
-test('a parse error names its line and keeps the earlier accesses', async ({ page }) => {
-  await desk(page);
-  await open(page, '0 r 10\n1 w 20\n0 x 30\n1 r 40\n');
-  await expect(page.getByRole('alert')).toHaveText('mine.trace, line 3: expected r or w, found "x". The 2 accesses before that line were loaded.');
-  await ran(page);
-  await expect(page.locator('.walk')).toContainText('of 2');
-  await open(page, 'nothing of the sort');
-  await expect(page.getByRole('alert')).toContainText('mine.trace, line 1');
-  await open(page, '');
-  await expect(page.getByRole('alert')).toContainText('mine.trace is empty: it has no accesses.');
-});
-
-test('a million accesses show progress, can be stopped and keep the page responsive', async ({ page, cli }) => {
+test('a million accesses show progress, can be stopped and keep the page responsive', { tag: '@full' }, async ({ page, cli }) => {
   test.slow();
   const line = made(1_000);
   await desk(page);
@@ -210,32 +166,7 @@ test('a million accesses show progress, can be stopped and keep the page respons
   expect(await shown(page)).toEqual(all);
 });
 
-test('a trace file is recognised from another lab', async ({ page }) => {
-  await start(page, '#lab=causal-kv');
-  await expect(button(await openMenu(page, 'Tools'), 'Memory trace')).toHaveCount(0);
-  await page.keyboard.press('Escape');
-  if (!isSmall(page)) {
-    const data = await page.evaluateHandle((text) => {
-      const transfer = new DataTransfer();
-      transfer.items.add(new File([text], 'dropped.txt'));
-      return transfer;
-    }, '0 r 10\n1 w 10\n');
-    await page.dispatchEvent('.page', 'drop', { dataTransfer: data });
-  } else {
-    await openMenu(page, 'Menu');
-    await page.locator('header input[type="file"]').setInputFiles(file('0 r 10\n1 w 10\n', 'dropped.txt'));
-  }
-  await expect(page.locator('.memory-trace .what')).toHaveText('dropped.txt: 2 accesses, 2 processors');
-  // Several files form one trace, with one file per processor.
-  await page.locator('header input[type="file"]').setInputFiles([file('r 10\nr 20\n', 'first.txt'), file('w 10\n', 'second.txt')]);
-  await expect(page.locator('.memory-trace .what')).toHaveText('2 files, one per processor: 3 accesses, 2 processors');
-  await chooseLab(page, 'Causal key-value store');
-  await expect(button(await openMenu(page, 'Tools'), 'Memory trace')).toHaveCount(0);
-  await page.keyboard.press('Escape');
-  await expect(page.locator('#diagram')).toBeVisible();
-});
-
-test('the trace panel passes axe and fits the screen', { tag: '@phone' }, async ({ page }) => {
+test('the trace panel passes axe and fits the screen', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await desk(page);
   for (const full of [false, true]) {
     if (full) {

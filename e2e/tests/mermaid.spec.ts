@@ -22,7 +22,7 @@ async function withMermaid(page: Page): Promise<void> {
   await page.evaluate(() => mermaid.initialize({ startOnLoad: false, maxTextSize: 1e7 }));
 }
 
-test('Mermaid reads a run of every lab as a sequence diagram', async ({ page, cli }, info) => {
+test('Mermaid reads a run of every lab as a sequence diagram', { tag: '@full' }, async ({ page, cli }, info) => {
   await withMermaid(page);
   const labs = protocolLabs(cli);
   expect(labs.length).toBeGreaterThan(7);

@@ -27,15 +27,7 @@ const bus = (page: Page): Locator => page.getByRole('region', { name: 'Bus', exa
 const memory = (page: Page): Locator => page.getByRole('table', { name: 'Memory' });
 const transitions = (page: Page): Locator => page.getByRole('img', { name: 'Transitions' });
 
-const edges = (page: Page) =>
-  page.evaluate(() => {
-    const graph = (window.lightcone.frame() as any).panels.find((p: any) => p.panel === 'graph');
-    const name = (i: number) => graph.nodes[i].label[0] as string;
-    return graph.edges.map((e: any) => ({ way: name(e.from) + name(e.to), label: e.label, mark: e.mark })) as
-      { way: string; label: string; mark: string }[];
-  });
-
-test('a line shows its state by letter and shape, and memory marks stale values', async ({ page }) => {
+test('the caches show states by letter and shape, stale values, sets and crashes', async ({ page }) => {
   await at(page, 'all-states', 30);
   await expect(letter(page, 'C1', 'user_1')).toHaveText('E');
   await expect(memory(page)).not.toContainText('stale');
@@ -60,9 +52,24 @@ test('a line shows its state by letter and shape, and memory marks stale values'
     }, state);
   const shapes = await Promise.all(['M', 'E', 'S', 'I'].map(shape));
   expect(new Set(shapes).size).toBe(4);
+
+  await to(page, 93);
+  await expect(line(page, 'C2', 'user_1')).toContainText('S→M');
+  await expect(cache(page, 'C2')).toContainText('waiting for BusUpgr user_1');
+  await clean(page, 'the caches', '.views');
+
+  await at(page, 'false-sharing', 130);
+  await expect(cache(page, 'C1')).toContainText('set 0');
+  await expect(line(page, 'C2', '0x1000')).toContainText('0x1008');
+  await to(page, 85);
+  await expect(cache(page, 'C1')).toContainText('false sharing: C1 writes 0x1000, C2 wrote 0x1008');
+
+  await at(page, 'dirty-crash', 78);
+  await expect(cache(page, 'C1')).toContainText('down: its lines are lost');
+  await expect(cache(page, 'C1').getByRole('rowheader')).toHaveCount(0);
 });
 
-test('the bus shows its transaction, missing replies and queue', async ({ page }) => {
+test('the bus, its log and the state diagram follow the cursor', async ({ page }) => {
   await at(page, 'slow-bus', 150);
   const now = await page.evaluate(() => (window.lightcone.frame() as any).panels[0].bus);
   await expect(bus(page)).toContainText(`${now.now.what} ${now.now.line} by ${now.now.by}`);
@@ -72,9 +79,7 @@ test('the bus shows its transaction, missing replies and queue', async ({ page }
   await expect(bus(page).locator('ol')).toContainText(`${now.queue[0].what} ${now.queue[0].line} by ${now.queue[0].by}`);
   await to(page, 400);
   await expect(bus(page)).toContainText('idle');
-});
 
-test('the bus log lists the newest transaction first and follows the cursor', async ({ page }) => {
   const rows = page.getByRole('table', { name: 'Bus log' }).locator('tbody tr');
   const cells = () => rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
   await at(page, 'all-states', 70);
@@ -86,58 +91,24 @@ test('the bus log lists the newest transaction first and follows the cursor', as
   expect(await cells()).toEqual([['1', 'BusRd user_1', 'C1', 'from memory', '22 ms']]);
   await to(page, 5);
   await expect(rows).toHaveCount(0);
-});
 
-test('a line waiting for the bus shows its pending transition', async ({ page }) => {
-  await at(page, 'all-states', 93);
-  await expect(line(page, 'C2', 'user_1')).toContainText('S→M');
-  await expect(cache(page, 'C2')).toContainText('waiting for BusUpgr user_1');
-});
-
-test('the state diagram highlights the latest transition', async ({ page }) => {
-  await at(page, 'all-states', 45, 'Transitions');
-  const taken = async () => (await edges(page)).filter((e) => e.mark === 'own');
-  expect(await taken()).toEqual([{ way: 'EM', label: 'C1: PrWr', mark: 'own' }]);
+  await to(page, 45);
+  await showView(page, 'Transitions');
   await expect(transitions(page).locator('.edge.own path')).toHaveCount(1);
   await expect(transitions(page).locator('.vertex.own .name')).toHaveText('M');
   await expect(transitions(page).locator('.vertex.own .small')).toHaveText('C1');
   await to(page, 135);
-  expect(await taken()).toEqual([{ way: 'MI', label: 'C2: BusRdX / flush', mark: 'own' }]);
   await expect(transitions(page).locator('.edge.own text')).toHaveText('C2: BusRdX');
   await expect((await openMenu(page, 'View in this pane: Transitions')).locator('.says')).toHaveText(
     'Latest transitions of line user_1: C2 M → I on BusRdX, flush.',
   );
-  // Unused transitions are included too.
-  const ways = (await edges(page)).map((e) => e.way).sort();
-  expect(ways).toEqual(['EE', 'EI', 'EM', 'ES', 'IE', 'IM', 'IS', 'MI', 'MM', 'MS', 'SI', 'SM', 'SS']);
-});
+  await page.keyboard.press('Escape');
 
-test('the MSI state diagram has three states', async ({ page }) => {
-  await at(page, 'without-e', 30, 'Transitions');
-  await expect(transitions(page).locator('.vertex')).toHaveCount(3);
-  expect((await edges(page)).filter((e) => e.mark === 'own')).toEqual([{ way: 'IS', label: 'C1: PrRd / BusRd', mark: 'own' }]);
-});
-
-test('an illegal transition is marked', async ({ page }) => {
   await at(page, 'broken-no-invalidate', 75, 'Transitions');
-  const wrong = (await edges(page)).filter((e) => e.mark === 'bad');
-  expect(wrong.map((e) => e.way)).toEqual(['SS']);
   await expect(transitions(page).locator('.edge.wrong path')).toHaveCount(1);
 });
 
-test('caches in address mode show their sets', async ({ page }) => {
-  await at(page, 'false-sharing', 130);
-  await expect(cache(page, 'C1')).toContainText('set 0');
-  await expect(line(page, 'C2', '0x1000')).toContainText('0x1008');
-});
-
-test('a cache that is down has no lines', async ({ page }) => {
-  await at(page, 'dirty-crash', 78);
-  await expect(cache(page, 'C1')).toContainText('down: its lines are lost');
-  await expect(cache(page, 'C1').getByRole('rowheader')).toHaveCount(0);
-});
-
-test('the cache panels pass axe', { tag: '@phone' }, async ({ page }) => {
+test('the cache panels pass axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   for (const [scenario, ms] of [['all-states', 135], ['false-sharing', 130], ['dirty-crash', 78]] as const) {
     await at(page, scenario, ms);
     await clean(page, scenario);
@@ -148,7 +119,7 @@ test('the cache panels pass axe', { tag: '@phone' }, async ({ page }) => {
   }
 });
 
-test('the cache panels fit the screen', { tag: '@phone' }, async ({ page }) => {
+test('the cache panels fit the screen', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await at(page, 'all-states', 135);
   const wide = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
   expect(wide[0]).toBeLessThanOrEqual(wide[1]!);

@@ -1,36 +1,14 @@
 // A presentation moves only when the speaker says so, and every step can be undone.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { frames, start, trace } from '../helpers.ts';
+import { frames, start } from '../helpers.ts';
 import { VIEW_MENU, openMenu } from '../screen.ts';
 import { readGuide } from '../trace.ts';
 
-const position = (page: Page) => page.evaluate(() => window.lightcone.frame().event);
-
-for (const link of ['raft-lock&scenario=split-vote', 'zk-lock', 'mesi']) {
-  test(`${link} starts paused, and ← undoes one Space`, async ({ page }) => {
-    await start(page, `?present#lab=${link}`);
-    await expect(page).toHaveURL(/&t=0(&|$)/);
-    const [stops, known] = [[await position(page)], (await trace(page)).length];
-    for (let i = 0; i < 2; i++) {
-      await page.keyboard.press('Space');
-      await expect.poll(() => position(page)).not.toBe(stops.at(-1));
-      stops.push(await position(page));
-    }
-    for (const stop of stops.slice(0, -1).reverse()) {
-      await page.keyboard.press('ArrowLeft');
-      await expect.poll(() => position(page)).toBe(stop);
-    }
-    await page.keyboard.press('End');
-    await expect.poll(() => position(page)).toBeGreaterThan(stops.at(-1)!);
-    await page.keyboard.press('Home');
-    await expect.poll(() => position(page)).toBe(stops[0]);
-    expect(await trace(page), 'the rehearsal is forgotten, so the diagram gives nothing away').toHaveLength(known);
-  });
-}
-
 test('the speaker view shows notes, the next step and the time, and controls the presentation', async ({ page }) => {
-  await start(page, '?present');
+  await start(page, '?present#lab=total-order&scenario=concurrent');
+  await page.keyboard.press('Space');
+  await expect(page.locator('section.guide h3')).not.toBeEmpty();
   const acts = [{ at_ms: 5, act: { crash: { node: 'P1' } } }, { at_ms: 9, act: { restart: { node: 'P1' } } }];
   const steps = [{ event: 'crash', says: 'P1 is down.', notes: 'Ask <b>why</b>.' }, { event: 'restart', says: 'P1 is back.' }];
   await page.evaluate((text) => window.lightcone.load(text), JSON.stringify({ format: 'lightcone/1', lab: 'vector-clocks', acts, steps }));
@@ -51,19 +29,7 @@ test('the speaker view shows notes, the next step and the time, and controls the
 /** Pixels of text that are scrolled out of sight. */
 const overflow = (page: Page) => page.locator('.guide').evaluate((e) => e.scrollHeight - e.clientHeight);
 
-test('a question and its answer fit on every projector', async ({ page }) => {
-  await start(page, '?present#guide=raft-lock.2');
-  for (const state of ['.ask', '.ask.over']) {
-    await expect(page.locator(state)).toBeVisible();
-    for (const [width, height] of [[1920, 1080], [1280, 720], [1024, 768]] as const) {
-      await page.setViewportSize({ width, height });
-      await expect.poll(() => overflow(page)).toBe(0);
-    }
-    await page.keyboard.press('Space');
-  }
-});
-
-test('Space shows the rest of a long question before its answer', async ({ page }) => {
+test('Space shows the rest of a long question before its answer, and both fit on every projector', async ({ page }) => {
   await page.setViewportSize({ width: 640, height: 300 });
   await start(page, '?present#guide=raft-lock.2');
   const choice = page.getByRole('button', { name: 'S3', exact: true });
@@ -76,26 +42,21 @@ test('Space shows the rest of a long question before its answer', async ({ page 
   await expect(choice).toBeInViewport();
   await page.keyboard.press('Space');
   await expect(page.locator('.ask.over')).toContainText('The answer is S2');
-});
 
-test('in a guide, ← hides the answer again and Home goes to the first step', async ({ page }) => {
-  await start(page, '?present#guide=raft-lock.2');
-  const choices = page.getByRole('group', { name: 'Choices' }).getByRole('button');
-  await expect(choices).toHaveText(['S2', 'S3']);
-  const badges = await page.evaluate(() => JSON.stringify(window.lightcone.frame().processes));
-  expect(/half/.test(await page.locator('.guide').innerText()), 'the text explains only what is shown').toBe(badges.includes('"coming"'));
-  await page.keyboard.press('Space');
-  await expect(page.locator('.ask.over')).toContainText('The answer is S2');
   await page.keyboard.press('ArrowLeft');
-  await expect(choices.first()).toBeEnabled();
-  await page.keyboard.press('Home');
-  await expect(page.getByRole('progressbar')).toHaveAttribute('aria-valuenow', '1');
-});
+  await expect(choice).toBeEnabled();
+  await expect(page.getByRole('progressbar')).toHaveAttribute('aria-valuenow', '2');
+  for (const state of ['.ask', '.ask.over']) {
+    await expect(page.locator(state)).toBeVisible();
+    for (const [width, height] of [[1920, 1080], [1280, 720], [1024, 768]] as const) {
+      await page.setViewportSize({ width, height });
+      await expect.poll(() => overflow(page)).toBe(0);
+    }
+    await page.keyboard.press('Space');
+  }
 
-test('a task names only controls that a presentation has', async ({ page }) => {
-  const { steps } = readGuide('raft-lock');
-  const step = steps.findIndex((s) => s.check?.until === 'violated commit-current-term') + 1;
-  expect(step).toBeGreaterThan(0);
+  // A task names only controls that a presentation has.
+  const step = readGuide('raft-lock').steps.findIndex((s) => s.check?.until === 'violated commit-current-term') + 1;
   await start(page, `?present#guide=raft-lock.${step}`);
   const task = page.locator('.task');
   await task.getByRole('button', { name: await task.locator('strong').innerText() }).click();
@@ -103,7 +64,7 @@ test('a task names only controls that a presentation has', async ({ page }) => {
 });
 
 for (const keys of ['wd', 'vd', 'wdw', 'dw']) {
-  test(`after pressing ${keys}, a button leads back`, async ({ page }) => {
+  test(`after pressing ${keys}, a button leads back`, { tag: keys === 'wd' ? [] : '@full' }, async ({ page }) => {
     await start(page);
     for (const key of keys) await page.keyboard.press(key);
     await frames(page);

@@ -3,7 +3,6 @@ import type { Page } from '@playwright/test';
 import { buildCli, run } from '../cli.ts';
 import { expect, test } from '../fixtures.ts';
 import { hash, load, ready, records, start } from '../helpers.ts';
-import { expandSection } from '../screen.ts';
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Program', exact: true });
 const status = (page: Page) => panel(page).getByRole('status');
@@ -27,20 +26,11 @@ async function write(page: Page, program: string): Promise<void> {
   await page.keyboard.insertText(program);
 }
 
-test('typing at the end of a line with an error keeps its line break', async ({ page }) => {
-  await open(page);
-  await write(page, 'class Process:\n    def ping(self)\n        x = 1\n');
-  await panel(page).getByRole('button', { name: 'Error on line 2' }).click();
-  await page.keyboard.type(':');
-  await expect(page.getByRole('combobox', { name: 'Request' })).toContainText('P1: ping');
-  await expect(page.locator('.cm-line')).toHaveText(['class Process:', '    def ping(self):', '        x = 1', '']);
-});
-
 for (const [place, program, line] of [
   ['a handler', starting(ENDLESS), 4],
   ['the module', `import re\n${ENDLESS}\nprint(1)\n`, 2],
 ] as const) {
-  test(`a hang in ${place} is stopped in the background and not run on the next visit`, async ({ page }) => {
+  test(`a hang in ${place} is stopped in the background and not run on the next visit`, { tag: place === 'a handler' ? [] : '@full' }, async ({ page }) => {
     await open(page);
     await write(page, program);
     // A page that was frozen until the limit could not show this.
@@ -59,14 +49,14 @@ for (const [place, program, line] of [
     await expect.poll(() => prints(page), SLOW).toEqual(['fixed', 'fixed', 'fixed']);
   });
 
-  test(`a link with a hang in ${place} opens with its code`, async ({ page }) => {
+  test(`a link with a hang in ${place} opens with its code`, { tag: place === 'the module' ? [] : '@full' }, async ({ page }) => {
     await start(page, `#s=${encodeURIComponent(JSON.stringify(scenario(program)))}`);
     await expect(code(page)).toContainText(ENDLESS);
     await expect(status(page)).toHaveText(`Stopped: line ${line} ${STOPPED}.`, SLOW);
   });
 }
 
-test('a slow handler finishes in the background with the same hash as on the command line', async ({ page }) => {
+test('a slow handler finishes in the background, and a program that reaches a limit gets an error', async ({ page }) => {
   const program = `PROCESSES = 1\n${starting('seen = []\n        for i in range(5000): i in seen or seen.append(i)\n        print(len(seen))')}`;
   await open(page);
   await write(page, program);
@@ -76,27 +66,13 @@ test('a slow handler finishes in the background with the same hash as on the com
   await page.reload();
   await ready(page);
   await expect.poll(() => prints(page), SLOW).toEqual(['5000']);
-});
 
-test('a script that runs into a limit gets an error', async ({ page }) => {
-  await start(page);
   await load(page, scenario(`${starting('pass')}    def go(self): bytes(10**9)\n`));
   const act = () => { window.lightcone.act({ request: { node: 'P1', op: 'go' } }); };
   await expect(page.evaluate(act)).rejects.toThrow('Stopped: line 5 exceeded the limit of 256 MB');
-});
 
-test('HISTORY is a rule, which gets no tick before an operation has replied', async ({ page }) => {
-  await open(page);
-  await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(99)\n`);
-  await expect(status(page)).toContainText('“linearizable” is not checked');
-  await expandSection(page, 'Rules');
-  await expect(page.getByText('linearizable (not checked)')).toBeVisible();
-  await page.evaluate(() => { window.lightcone.act({ request: { node: 'P1', op: 'read' } }); });
-  await expect(status(page)).toHaveText('The rule “linearizable” is violated.');
-});
-
-test('the interpreter has a file name of its version', async ({ page }) => {
-  const download = page.waitForRequest(/\/python\/.*\.wasm$/);
-  await open(page);
-  expect((await download).url()).toMatch(/\/python-[0-9a-f]{16}\.wasm$/);
+  await write(page, starting(`x = ${'['.repeat(30_000)}${']'.repeat(30_000)}`));
+  await expect(status(page)).toContainText('nesting', SLOW);
+  await write(page, starting('raise ValueError("<b>bold</b>")'));
+  await expect(status(page)).toContainText('ValueError: <b>bold</b>', SLOW);
 });

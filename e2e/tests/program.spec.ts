@@ -3,9 +3,10 @@ import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildCli, run } from '../cli.ts';
+import { IS_FULL } from '../depth.ts';
 import { expect, test } from '../fixtures.ts';
-import { hash, load, openFile, picture, place, ready, records, start, text, toEnd } from '../helpers.ts';
-import { chooseLab, expandSection, openTool } from '../screen.ts';
+import { hash, load, openFile, picture, place, records, start, text, toEnd } from '../helpers.ts';
+import { chooseLab, expandSection } from '../screen.ts';
 
 const PROGRAMS = join(import.meta.dirname, '..', '..', 'programs');
 const FIRST = readFileSync(join(PROGRAMS, 'first.py'), 'utf8');
@@ -33,16 +34,6 @@ async function write(page: Page, program: string): Promise<void> {
   await page.keyboard.insertText(program);
 }
 
-test('the interpreter is only downloaded when the lab is opened', async ({ page }) => {
-  const files: string[] = [];
-  page.on('request', (request) => request.url().includes('/python/') && files.push(request.url()));
-  await start(page);
-  expect(files).toEqual([]);
-  await chooseLab(page, 'Your own protocol');
-  await expect.poll(() => labels(page, 'local'), { timeout: 60_000 }).toContain('thanks, P1');
-  expect(files.filter((file) => file.endsWith('.wasm'))).toHaveLength(1);
-});
-
 test('a link to a program downloads the interpreter together with the page, and shows progress', async ({ page }) => {
   const gate = async (files: string) => {
     let release = () => {};
@@ -52,7 +43,7 @@ test('a link to a program downloads the interpreter together with the page, and 
   };
   const [sendPage, sendInterpreter] = [await gate('**/*_bg.wasm'), await gate('**/python/*.wasm')];
   const requests: string[] = [];
-  page.on('request', (request) => /python-\w+\.wasm$/.test(request.url()) && requests.push(request.url()));
+  page.on('request', (request) => /python-[0-9a-f]{16}\.wasm$/.test(request.url()) && requests.push(request.url()));
   await page.goto('./#lab=program/paxos', { waitUntil: 'commit' });
   const progress = page.getByRole('progressbar', { name: 'Loading Python…' });
   await expect(progress).toBeVisible();
@@ -65,7 +56,7 @@ test('a link to a program downloads the interpreter together with the page, and 
   expect([await bar?.evaluate((element: HTMLProgressElement) => element.value), requests.length]).toEqual([1, 1]);
 });
 
-test('an edit reruns the same actions and keeps the old run', { tag: '@phone' }, async ({ page }) => {
+test('an edit reruns the same actions and keeps the old run', { tag: '@only-phone' }, async ({ page }) => {
   await open(page);
   await page.evaluate(() => {
     window.lightcone.run(110);
@@ -81,9 +72,25 @@ test('an edit reruns the same actions and keeps the old run', { tag: '@phone' },
   await expect(button(page, 'Change it')).toBeVisible();
 });
 
-test('typing indents, undoes and does not trigger shortcuts', async ({ page }) => {
+test('the editor indents, undoes, marks errors, inserts examples and saves the result', async ({ page }) => {
   await open(page);
+  // Typing at the end of a line with an error must keep its line break.
+  await write(page, 'class Process:\n    def ping(self)\n        x = 1\n');
+  await button(page, 'Error on line 2').click();
+  await expect(page.locator('.code-error')).toContainText('SyntaxError');
+  await expect(page.locator('.error-line')).toHaveText('def ping(self)');
+  await page.keyboard.type(':');
+  await expect(page.getByRole('combobox', { name: 'Request' })).toContainText('P1: ping');
+  await expect(page.locator('.cm-line')).toHaveText(['class Process:', '    def ping(self):', '        x = 1', '']);
+
+  await button(page, 'Help').click();
+  await panel(page).getByRole('button', { name: 'def greet(' }).click();
+  await expect(page.getByRole('combobox', { name: 'Request' })).toContainText('greet');
+  const [download] = await Promise.all([page.waitForEvent('download'), fileCommand(page, 'Save')]);
+  expect(await text(download)).toContain('\n    def greet(self');
+
   await fileCommand(page, 'New program');
+  await expect(code(page)).not.toContainText('greet');
   await code(page).press('ControlOrMeta+End');
   await page.keyboard.press('Tab');
   await page.keyboard.type('def twice(self):\nprint("two")');
@@ -97,19 +104,7 @@ test('typing indents, undoes and does not trigger shortcuts', async ({ page }) =
   await expect(code(page)).not.toBeFocused();
 });
 
-test('a syntax error is marked, keeps the run and survives a reload', async ({ page }) => {
-  await open(page);
-  await toEnd(page);
-  const before = await hash(page);
-  await write(page, FIRST.replace('def start(self):', 'def start(self)'));
-  await expect(page.locator('.code-error')).toContainText('SyntaxError');
-  expect(await hash(page)).toBe(before);
-  await page.reload();
-  await ready(page);
-  await expect(page.locator('.error-line')).toHaveText('def start(self)');
-});
-
-test('endless loops, deep recursion and huge values leave the page usable', async ({ page }) => {
+test('endless loops, deep recursion and huge values leave the page usable', { tag: '@full' }, async ({ page }) => {
   await open(page);
   const mistakes = [
     ['while True: pass', 'TimeoutError'],
@@ -124,31 +119,6 @@ test('endless loops, deep recursion and huge values leave the page usable', asyn
   }
   await write(page, starting('print("fine")'));
   await expect.poll(() => labels(page, 'local')).toEqual(['fine']);
-});
-
-test('events and lines highlight each other', async ({ page }) => {
-  await open(page);
-  await toEnd(page);
-  const before = await picture(page);
-  await page.locator('.cm-line', { hasText: 'def on_ball' }).click();
-  await expect.poll(() => picture(page)).not.toBe(before);
-  const at = await place(page, (await records(page, 'send'))[1]!.id);
-  await page.mouse.click(at.x, at.y);
-  await expect(page.locator('.ran-line').first()).toContainText('def throw');
-});
-
-test('the help inserts examples, and links and files contain the result', async ({ page, browser }) => {
-  await open(page);
-  await button(page, 'Help').click();
-  await panel(page).getByRole('button', { name: 'def greet(' }).click();
-  await expect(page).toHaveURL(/n=edit/);
-  const [download] = await Promise.all([page.waitForEvent('download'), fileCommand(page, 'Save')]);
-  expect(await text(download)).toContain('\n    def greet(self');
-  const other = await browser.newPage();
-  await other.goto(page.url());
-  await ready(other);
-  await expect(other.getByRole('combobox', { name: 'Request' })).toContainText('greet');
-  await other.close();
 });
 
 test('homework for anysystem opens from a file', async ({ page }) => {
@@ -167,65 +137,58 @@ class Echo(Process):
   await expect.poll(() => labels(page, 'reply')).toEqual(['ME(Ada)']);
 });
 
-test('the gallery opens algorithms and own programs', { tag: '@phone' }, async ({ page }) => {
+test('the gallery can be searched, and opens algorithms and own programs', { tag: '@full-phone' }, async ({ page }) => {
   await open(page);
   await write(page, `"""Mine: a test."""\n${starting('print("mine")')}`);
   await expect.poll(() => labels(page, 'local')).toEqual(['mine']);
   const gallery = page.getByRole('dialog', { name: 'Gallery' });
-  for (const name of ['Paxos', 'Mine']) {
-    await chooseLab(page, 'Gallery…');
-    await expect(gallery.locator('canvas[width]')).toHaveCount(40, { timeout: 60_000 });
-    await gallery.getByRole('button', { name: new RegExp(`^${name}`) }).click();
-    await expect(code(page)).toContainText(`${name}:`);
-  }
-});
-
-test('the gallery can be searched by name, topic and author', { tag: '@phone' }, async ({ page }) => {
-  await open(page);
   await chooseLab(page, 'Gallery…');
-  const gallery = page.getByRole('dialog', { name: 'Gallery' });
-  const [search, titles] = [gallery.getByRole('searchbox'), gallery.getByRole('listitem').locator('b')];
+  // Each thumbnail runs its program.
+  if (IS_FULL) await expect(gallery.locator('canvas[width]')).toHaveCount(40, { timeout: 60_000 });
+  await expect(gallery.locator('canvas[width]').first()).toBeVisible();
   for (const [query, found] of [['garcia molina', [/^Bully/]], ['elections ring', [/^Chang/]], ['zzz', []]] as const) {
-    await search.fill(query);
-    await expect(titles).toHaveText([...found]);
+    await gallery.getByRole('searchbox').fill(query);
+    await expect(gallery.getByRole('listitem').locator('b')).toHaveText([...found]);
   }
   await expect(gallery.getByRole('status')).toHaveText('Nothing matches “zzz”.');
+  await gallery.getByRole('searchbox').fill('paxos');
+  await gallery.getByRole('button', { name: /^Paxos/ }).click();
+  await expect(code(page)).toContainText('Paxos:');
+  await chooseLab(page, 'Gallery…');
+  await gallery.getByRole('button', { name: /^Mine/ }).click();
+  await expect(code(page)).toContainText('Mine:');
 });
 
-test('a broken assumption replaces the tick, and a missing process disables one scenario', async ({ page }) => {
+test('the status names a broken assumption, an unchecked rule and the result of a step of the guide', async ({ page }) => {
   await open(page);
   const rule = 'def always_true(processes):\n    return True\n';
   await write(page, `FAULTS = []\n${starting('print("up")')}${rule}def scenario_big():\n    crash(1, "P9")\n`);
   await expect(panel(page)).toContainText('The scenario big is disabled by line');
   await page.evaluate(() => window.lightcone.act({ crash: { node: 'P1' } }));
   await expect(panel(page).getByRole('status')).toHaveText('The assumption “No process crashes” is broken. P1 crashes.');
-});
 
-test('each step of the guide has to pass before the next', async ({ page }) => {
-  await open(page);
+  await fileCommand(page, 'New program');
+  await write(page, `HISTORY = 'register'\n${starting('pass')}    def read(self): reply(99)\n`);
+  await expect(panel(page).getByRole('status')).toContainText('“linearizable” is not checked');
+  await expandSection(page, 'Rules');
+  await expect(page.getByText('linearizable (not checked)')).toBeVisible();
+  await page.evaluate(() => window.lightcone.act({ request: { node: 'P1', op: 'read' } }));
+  await expect(panel(page).getByRole('status')).toHaveText('The rule “linearizable” is violated.');
+
   await fileCommand(page, 'Build it yourself');
-  const status = page.getByRole('region', { name: 'Build it yourself' }).getByRole('status');
-  for (let step = 1; step <= 8; step++) {
-    await expect(status).toContainText('Not yet');
-    await button(page, 'Show solution').click();
-    await expect(status).toContainText('All rules hold');
-    if (step < 8) await button(page, 'Next step').click();
-  }
-});
-
-test('the search finds a switch of a program', async ({ page }) => {
-  await start(page, '#lab=program/ricart-agrawala');
-  const explore = await openTool(page, 'Explore');
-  await explore.getByRole('checkbox', { name: 'no defer' }).check();
-  await explore.getByRole('button', { name: 'Start', exact: true }).click();
-  await explore.getByRole('button', { name: 'Open the minimal example' }).click({ timeout: 90_000 });
-  await expect(panel(page).getByRole('status')).toContainText('is violated');
+  const step = page.getByRole('region', { name: 'Build it yourself' });
+  await expect(step.getByRole('status')).toContainText('Not yet');
+  await expect(button(page, 'Next step')).toBeDisabled();
+  await button(page, 'Show solution').click();
+  await expect(step.getByRole('status')).toContainText('All rules hold');
+  await button(page, 'Next step').click();
+  await expect(step).toContainText(/^Step 2 of 8.*Not yet/s);
 });
 
 test('programs have the same hash as on the command line', async ({ page }) => {
   test.slow();
   const cli = buildCli();
-  const files = readdirSync(PROGRAMS).filter((name) => name.endsWith('.py'));
+  const files = IS_FULL ? readdirSync(PROGRAMS).filter((name) => name.endsWith('.py')) : ['first.py'];
   const scenarios: unknown[] = files.flatMap((name) =>
     JSON.parse(run(cli, ['labs', join(PROGRAMS, name), '--json']))[0].scenarios.map((s: { scenario: unknown }) => s.scenario).slice(-2));
   scenarios.push(...[
@@ -241,6 +204,24 @@ test('programs have the same hash as on the command line', async ({ page }) => {
     await page.evaluate(() => window.lightcone.run());
     expect(await hash(page)).toBe(JSON.parse(run(cli, ['run', '-'], JSON.stringify(one))).trace_hash);
   }
+});
+
+test('the interpreter is only downloaded when the lab is opened, where events and lines highlight each other', async ({ page }) => {
+  const files: string[] = [];
+  page.on('request', (request) => request.url().includes('/python/') && files.push(request.url()));
+  await start(page);
+  expect(files).toEqual([]);
+  await chooseLab(page, 'Your own protocol');
+  await expect.poll(() => labels(page, 'local'), { timeout: 60_000 }).toContain('thanks, P1');
+  expect(files.filter((file) => file.endsWith('.wasm'))).toHaveLength(1);
+
+  await toEnd(page);
+  const before = await picture(page);
+  await page.locator('.cm-line', { hasText: 'def on_ball' }).click();
+  await expect.poll(() => picture(page)).not.toBe(before);
+  const at = await place(page, (await records(page, 'send'))[1]!.id);
+  await page.mouse.click(at.x, at.y);
+  await expect(page.locator('.ran-line').first()).toContainText('def throw');
 });
 
 test.describe('offline', () => {

@@ -24,36 +24,7 @@ async function looks(page: Page, name: string): Promise<string[]> {
   return classes.map((c) => c.split(' ')[1]!);
 }
 
-test('a candidate shows votes received and in transit', { tag: '@phone' }, async ({ page }) => {
-  await at(page, 'first-election', 206, 'Cluster');
-  const badges = () => page.evaluate(() => (window.lightcone.frame() as any).processes[1].badges as { sign: string; says: string }[]);
-  // It has its own vote; the other four are in transit.
-  expect((await badges()).map((b) => b.sign)).toEqual(['coming', 'have', 'coming', 'coming', 'coming']);
-  const signs = node(page, 'S2').locator('.signs');
-  await expect(signs.locator('.coming')).toHaveCount(4);
-  await expect(signs.locator('.have')).toHaveCount(1);
-  await expect(node(page, 'S2')).toHaveAccessibleName(/candidate 1.*vote from S1: coming, vote from S2: has/);
-  await expect((await openMenu(page, 'View in this pane: Cluster')).locator('.legend')).toContainText('coming');
-  await page.keyboard.press('Escape');
-  await page.evaluate(() => window.lightcone.run(216));
-  await frames(page);
-  await expect(node(page, 'S2')).toHaveClass(/hue-green/);
-  await expect(signs.locator('.have')).toHaveCount((await badges()).filter((b) => b.sign === 'have').length);
-  // The votes disappear once the leader commits its first entry.
-  await page.evaluate(() => window.lightcone.run(240));
-  await frames(page);
-  await expect(signs).toHaveCount(0);
-});
-
-test('a refused vote is a cross', async ({ page }) => {
-  await at(page, 'figure-7', 60, 'Cluster');
-  // Seven servers and three clients need more space.
-  if (!isSmall(page)) await page.keyboard.press('w');
-  await expect(node(page, 'S1').locator('.signs .refused')).toHaveCount(2);
-  await expect(node(page, 'S1')).toHaveAccessibleName(/vote from S4: refused, vote from S5: refused/);
-});
-
-test("an election timer's ring shows the time left", async ({ page }) => {
+test('the cluster shows election timers and votes', { tag: '@full-phone' }, async ({ page }) => {
   await at(page, 'first-election', 50, 'Cluster');
   const left = () =>
     page.locator('#cluster .timers rect').evaluateAll((all) => all.map((e) => Number.parseFloat(e.getAttribute('stroke-dasharray')!)));
@@ -72,9 +43,36 @@ test("an election timer's ring shows the time left", async ({ page }) => {
   await frames(page);
   const late = await left();
   late.forEach((value, i) => expect(value).toBeLessThan(early[i]!));
+
+  await page.evaluate(() => window.lightcone.run(206));
+  const badges = () => page.evaluate(() => (window.lightcone.frame() as any).processes[1].badges as { sign: string; says: string }[]);
+  // It has its own vote; the other four are in transit.
+  expect((await badges()).map((b) => b.sign)).toEqual(['coming', 'have', 'coming', 'coming', 'coming']);
+  const signs = node(page, 'S2').locator('.signs');
+  await expect(signs.locator('.coming')).toHaveCount(4);
+  await expect(signs.locator('.have')).toHaveCount(1);
+  await expect(node(page, 'S2')).toHaveAccessibleName(/candidate 1.*vote from S1: coming, vote from S2: has/);
+  await expect((await openMenu(page, 'View in this pane: Cluster')).locator('.legend')).toContainText('coming');
+  await page.keyboard.press('Escape');
+  await page.evaluate(() => window.lightcone.run(216));
+  await frames(page);
+  await expect(node(page, 'S2')).toHaveClass(/hue-green/);
+  await expect(signs.locator('.have')).toHaveCount((await badges()).filter((b) => b.sign === 'have').length);
+  // The votes disappear once the leader commits its first entry.
+  await page.evaluate(() => window.lightcone.run(240));
+  await frames(page);
+  await expect(signs).toHaveCount(0);
+
+  await at(page, 'figure-7', 60, 'Cluster');
+  // Seven servers and three clients need more space for their votes than a phone has.
+  if (!isSmall(page)) {
+    await page.keyboard.press('w');
+    await expect(node(page, 'S1').locator('.signs .refused')).toHaveCount(2);
+  }
+  await expect(node(page, 'S1')).toHaveAccessibleName(/vote from S4: refused, vote from S5: refused/);
 });
 
-test('the logs distinguish committed, uncommitted and overwritten entries', async ({ page }) => {
+test('the logs distinguish committed, uncommitted, overwritten and compacted entries', async ({ page }) => {
   await at(page, 'minority-leader', 890);
   expect((await looks(page, 'S1')).slice(0, 6)).toEqual(['solid', 'solid', 'struck', 'open', 'open', 'none']);
   expect((await looks(page, 'S3')).slice(0, 4)).toEqual(['solid', 'solid', 'solid', 'none']);
@@ -82,6 +80,11 @@ test('the logs distinguish committed, uncommitted and overwritten entries', asyn
   await expect(row(page, 'S1').locator('th')).toContainText('commitIndex 2');
   await expect(row(page, 'S3').locator('th')).toContainText('matchIndex 3');
   await expect(row(page, 'S3').locator('th')).toContainText('nextIndex 4');
+  const line = (await row(page, 'S1').locator('.pin').boundingBox())!;
+  const cells = row(page, 'S1').locator('.entry');
+  const [before, after] = [(await cells.nth(1).boundingBox())!, (await cells.nth(2).boundingBox())!];
+  expect(line.x).toBeGreaterThanOrEqual(before.x + before.width - 2);
+  expect(line.x + line.width).toBeLessThanOrEqual(after.x + 2);
   // There are two leaders, in different terms.
   await showView(page, 'Cluster');
   await expect(page.locator('#cluster [data-node^="S"].hue-green')).toHaveCount(2);
@@ -91,25 +94,15 @@ test('the logs distinguish committed, uncommitted and overwritten entries', asyn
   expect((await looks(page, 'S1')).slice(0, 4)).toEqual(['solid', 'solid', 'solid', 'none']);
   const dropped = (await records(page, 'receive')).find((r) => r.node === 'S1' && (r.data['dropped'] as number) > 0)!;
   await expect(row(page, 'S1').locator('.was')).toHaveCount(dropped.data['dropped'] as number);
-});
+  await clean(page, 'logs', '.views');
 
-test('the commitIndex line is drawn between the right entries', async ({ page }) => {
-  await at(page, 'minority-leader', 890);
-  const line = (await row(page, 'S1').locator('.pin').boundingBox())!;
-  const cells = row(page, 'S1').locator('.entry');
-  const [before, after] = [(await cells.nth(1).boundingBox())!, (await cells.nth(2).boundingBox())!];
-  expect(line.x).toBeGreaterThanOrEqual(before.x + before.width - 2);
-  expect(line.x + line.width).toBeLessThanOrEqual(after.x + 2);
-});
-
-test('a snapshot is one hatched cell', async ({ page }) => {
   await at(page, 'snapshot', 1250);
   const cell = row(page, 'S3').locator('td').first();
   await expect(cell.locator('.hatched')).toHaveText(/^to \d+$/);
   expect(Number(await cell.getAttribute('colspan'))).toBeGreaterThan(3);
 });
 
-test('long logs show their newest entries, and the keyboard reaches the older ones', { tag: '@phone' }, async ({ page }) => {
+test('long logs show their newest entries, and the keyboard reaches the older ones', { tag: '@only-phone' }, async ({ page }) => {
   await at(page, 'load', 2500);
   const region = page.getByRole('region', { name: 'Logs' }).getByRole('group', { name: 'Entries' });
   const last = page.locator('.log thead th').last();
@@ -118,15 +111,14 @@ test('long logs show their newest entries, and the keyboard reaches the older on
     return a.x >= b.x - 1 && a.x + a.width <= b.x + b.width + 1;
   };
   expect(await seen(last)).toBe(true);
-  const overflows = await region.evaluate((e) => e.scrollWidth > e.clientWidth + 16);
-  if (isSmall(page)) expect(overflows).toBe(true);
-  if (!overflows) return;
+  expect(await region.evaluate((e) => e.scrollWidth - e.clientWidth)).toBeGreaterThan(16);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
   await region.focus();
   for (let i = 0; i < 12; i++) await page.keyboard.press('ArrowLeft');
   await expect.poll(() => seen(last)).toBe(false);
 });
 
-test('the wait-for graph highlights a cycle and its victim without overlaps', async ({ page }) => {
+test('the wait-for graph highlights only a cycle and its victim, without overlaps', async ({ page }) => {
   await at(page, 'deadlock-three', 515, 'Who waits for whom');
   const applied = (await records(page, 'deliver')).find((r) => Array.isArray(r.data['cycles']))!;
   const victim = (applied.data['cycles'] as string[][])[0]![0]!;
@@ -151,13 +143,16 @@ test('the wait-for graph highlights a cycle and its victim without overlaps', as
     }
     expect(l.x >= whole.x && l.x + l.width <= whole.x + whole.width && l.y >= whole.y && l.y + l.height <= whole.y + whole.height).toBe(true);
   }
-});
 
-test('waiting without a deadlock highlights no cycle', async ({ page }) => {
   await at(page, 'shared-behind-exclusive', 330, 'Who waits for whom');
-  const graph = page.getByRole('img', { name: 'Who waits for whom' });
   await expect(graph.locator('.edge')).not.toHaveCount(0);
   await expect(graph.locator('.edge.wrong')).toHaveCount(0);
+
+  await openTool(page, 'Metrics');
+  const titles = page.locator('.chart h3');
+  for (const title of ['Time without a leader', 'from append to commit', 'Time to acquire a lock', 'Deadlocks found', 'per command', 'majority following']) {
+    await expect(titles.filter({ hasText: title })).toHaveCount(1);
+  }
 });
 
 test('the time slider marks the faults and violations that have no step', async ({ page }) => {
@@ -172,18 +167,7 @@ test('the time slider marks the faults and violations that have no step', async 
   await expect(page.locator('.scrubber .marks .fault:not(.bad)')).toHaveCount(await count('restart', 'partition', 'heal', 'pause', 'resume'));
 });
 
-test('there are charts for elections, commits, locks and leadership', async ({ page }) => {
-  await at(page, 'load', 2500);
-  await openTool(page, 'Metrics');
-  const titles = page.locator('.chart h3');
-  for (const title of ['Time without a leader', 'from append to commit', 'Time to acquire a lock', 'Deadlocks found', 'per command', 'majority following']) {
-    await expect(titles.filter({ hasText: title })).toHaveCount(1);
-  }
-  const round = page.locator('.chart').filter({ hasText: 'from append to commit' });
-  await expect(round.locator('> svg path.first')).toHaveAttribute('d', /L/);
-});
-
-test('the Raft panels pass axe', { tag: '@phone' }, async ({ page }) => {
+test('the Raft panels pass axe', { tag: ['@full', '@phone'] }, async ({ page }) => {
   await at(page, 'figure-7', 60);
   await clean(page, 'logs');
   for (const title of ['Votes', 'Votes and logs', 'Cluster']) {
@@ -200,7 +184,7 @@ test('the Raft panels pass axe', { tag: '@phone' }, async ({ page }) => {
   await clean(page, 'charts');
 });
 
-test("the Raft panels fit a phone's screen", { tag: '@phone' }, async ({ page }) => {
+test("the Raft panels fit a phone's screen", { tag: ['@full', '@phone'] }, async ({ page }) => {
   await at(page, 'figure-7', 60);
   const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
   expect(wide).toBe(0);

@@ -32,7 +32,7 @@ for (const [lab, scenario, panel, words] of [
   ['vector-clocks', 'textbook', 'Cluster', ['P1', 'P2', 'P3']],
   ['queue', '', 'Ring', []],
 ] as [string, string, string, string[]][]) {
-  test(`the ${panel} panel of ${lab} can be saved as SVG and PNG`, async ({ page }) => {
+  test(`the ${panel} panel of ${lab} can be saved as SVG and PNG`, { tag: panel === 'Cluster' ? [] : '@full' }, async ({ page }) => {
     await start(page, `#lab=${lab}${scenario && `&scenario=${scenario}`}`);
     await toEnd(page);
     await showView(page, panel);
