@@ -1,6 +1,6 @@
 //! Creating, switching and comparing branches.
 
-use crate::shorthand::{
+use crate::helpers::{
     CRASH_BRANCH, action_count, assert_contains, branch_names, branched, crash, current_branch, pause_at_ms, record_id,
     records, shown_ms, textbook,
 };

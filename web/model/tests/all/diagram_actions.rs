@@ -1,6 +1,6 @@
 //! Requests and changes to messages, and how the diagram shows them.
 
-use crate::run_helpers::{empty_run, fields, locate, pause_at_ms, request, textbook};
+use crate::helpers::{empty_run, fields, locate, pause_at_ms, request, textbook};
 use crate::tab::Tab;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
 use lightcone_model::command::{Command, DrawnArrow, SessionCommand};

@@ -1,7 +1,7 @@
 //! The diagram's direction, axis, zoom, lanes and search, and how links keep them.
 
 use crate::browser::{Browser, Device};
-use crate::run_helpers::{events, fields, locate, pause_at_ms, textbook};
+use crate::helpers::{events, fields, locate, pause_at_ms, textbook};
 use crate::tab::Tab;
 use lightcone_core::diagram::Orientation;
 use lightcone_model::command::Command;

@@ -1,6 +1,6 @@
 //! A page that is embedded in another.
 
-use crate::run_helpers::pause_at_ms;
+use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_model::page::PageMode;
 use lightcone_model::screen::Section;

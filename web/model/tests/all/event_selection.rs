@@ -1,6 +1,6 @@
 //! Selecting an event moves time to it. A second event is compared with it.
 
-use crate::run_helpers::{event_named, events, textbook, vector_of, view_table};
+use crate::helpers::{event_named, events, textbook, vector_of, view_table};
 use crate::tab::Tab;
 use lightcone_core::base::clock::Relation;
 use lightcone_core::trace::RecordId;

@@ -1,6 +1,6 @@
 //! Files as other tools write them, and the text formats that the page saves.
 
-use crate::shorthand::{assert_contains, textbook};
+use crate::helpers::{assert_contains, textbook};
 use lightcone_core::export::ExportFormat;
 use lightcone_model::command::Command;
 use lightcone_model::export::{ExportCommand, ExportOptions};

@@ -1,6 +1,6 @@
 //! Memory traces, histories and logs from the user's files.
 
-use crate::run_helpers::pause_at_ms;
+use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_core::coherence::{CacheConfig, CoherenceProtocol};
 use lightcone_core::trace::frame::Panel;

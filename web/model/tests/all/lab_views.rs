@@ -1,6 +1,6 @@
 //! The views and charts of the Raft and MESI labs, and helpers that read any lab's.
 
-use crate::run_helpers::pause_at_ms;
+use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_core::diagram::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};

@@ -1,6 +1,6 @@
 //! Running and undoing a load test.
 
-use crate::shorthand::{action_count, record_ms, records};
+use crate::helpers::{action_count, record_ms, records};
 use crate::tab::Tab;
 use lightcone_model::command::Command;
 use lightcone_model::load_test::{LoadTestCommand, LoadTestStatus};

@@ -1,6 +1,6 @@
 //! Opening links, and the browser's Back and Forward buttons.
 
-use crate::shorthand::{
+use crate::helpers::{
     CRASH_BRANCH, assert_contains, branch_names, branched, choose_scenario, crash, current_branch, shown_ms, textbook,
     user_actions,
 };

@@ -1,6 +1,6 @@
 //! "Delays and failures": every action shows its consequences.
 
-use crate::run_helpers::{empty_run, fields, pause_at_ms, request, textbook};
+use crate::helpers::{empty_run, fields, pause_at_ms, request, textbook};
 use crate::tab::Tab;
 use lightcone_core::spec::{Delay, LinkChange};
 use lightcone_core::trace::RecordKind;

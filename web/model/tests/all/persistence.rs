@@ -1,7 +1,7 @@
 //! What survives a reload or travels in a link.
 
 use crate::browser::{Browser, Device, SITE};
-use crate::shorthand::{
+use crate::helpers::{
     CRASH_BRANCH, assert_contains, branch_names, branched, current_branch, pause_at_ms, shown_ms, textbook,
     user_actions,
 };

@@ -1,6 +1,6 @@
 //! The arrangement of the lab screen, and how it is stored.
 
-use crate::run_helpers::textbook;
+use crate::helpers::textbook;
 use crate::tab::Tab;
 use lightcone_core::labs;
 use lightcone_model::command::{Command, LayoutCommand};

@@ -1,6 +1,6 @@
 //! The page's keyboard shortcuts, and the keys that reverse them.
 
-use crate::run_helpers::{pause_at_ms, textbook};
+use crate::helpers::{pause_at_ms, textbook};
 use crate::tab::Tab;
 use lightcone_core::diagram::theme::Theme;
 use serde_json::json;

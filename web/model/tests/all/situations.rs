@@ -1,6 +1,6 @@
 //! Raft's one-click situations and console commands.
 
-use crate::shorthand::{action_count, pause_at_ms, record_ms, records, shown_ms, user_actions};
+use crate::helpers::{action_count, pause_at_ms, record_ms, records, shown_ms, user_actions};
 use crate::tab::Tab;
 use lightcone_model::command::Command;
 

@@ -1,6 +1,6 @@
 //! The tables that assignments ask for, and their copies.
 
-use crate::run_helpers::{events, pause_at_ms, vector_of, view_table};
+use crate::helpers::{events, pause_at_ms, vector_of, view_table};
 use crate::tab::Tab;
 use lightcone_core::export::table::TableFormat;
 use lightcone_model::clock_table::clock_table;

@@ -1,6 +1,6 @@
 //! What covers the diagram, and display choices that leave the run alone.
 
-use crate::shorthand::{pause_at_ms, record_id, record_ms, records, shown_ms, textbook};
+use crate::helpers::{pause_at_ms, record_id, record_ms, records, shown_ms, textbook};
 use crate::tab::Tab;
 use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::guide::GuideCommand;
