@@ -2,7 +2,7 @@
 
 use crate::helpers::{
     CRASH_BRANCH, action_count, assert_contains, branch_names, branched, crash, current_branch, pause_at_ms, record_id,
-    records, shown_ms, textbook,
+    records, shown_ms, textbook, user_actions,
 };
 use crate::tab::Tab;
 use lightcone_model::branches::compare_tables::TableComparison;
@@ -113,4 +113,12 @@ fn an_arrow_from_a_crashed_process_sends_nothing_and_creates_no_branch() {
     tab.run(Command::RequestFromArrow { arrow, at_us: Some(65_000.0), menu_position: (0, 0) });
     assert_eq!(tab.notice(), "P2 cannot take a request at that time. This process is down. Restart it first.");
     assert_eq!((tab.trace(), shown_ms(&tab), branch_names(&tab)), before);
+}
+
+#[test]
+fn a_duplicated_action_is_listed_twice() {
+    let mut tab = branched();
+    let index = tab.session().action_rows().iter().find(|row| row.is_user_added).expect("the user has acted").index;
+    tab.run(Command::Branch(BranchCommand::DuplicateAction(index)));
+    assert_eq!(user_actions(&tab), ["crash P2", "crash P2"]);
 }

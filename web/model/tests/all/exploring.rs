@@ -1,6 +1,6 @@
 //! Searches for failing runs.
 
-use crate::lab_views::records;
+use crate::helpers::records;
 use crate::tab::Tab;
 use lightcone_model::command::Command;
 use lightcone_model::explore::{ExploreCommand, RunVersion};

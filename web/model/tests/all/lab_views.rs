@@ -1,6 +1,6 @@
 //! The views and charts of the Raft and MESI labs, and helpers that read any lab's.
 
-use crate::helpers::pause_at_ms;
+use crate::helpers::{pause_at_ms, records};
 use crate::tab::Tab;
 use lightcone_core::diagram::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};
@@ -12,10 +12,6 @@ pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
     let mut tab = Tab::at_start(lab, scenario);
     pause_at_ms(&mut tab, ms);
     tab
-}
-
-pub(crate) fn records(tab: &Tab, kind: &str) -> Vec<Value> {
-    tab.trace().into_iter().filter(|record| record["kind"] == kind).collect()
 }
 
 pub(crate) fn view(tab: &Tab, title: &str) -> Panel {

@@ -5,6 +5,7 @@ mod helpers;
 mod tab;
 
 mod branches;
+mod devices;
 mod diagram_actions;
 mod diagram_view;
 mod embedding;

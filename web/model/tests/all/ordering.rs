@@ -1,7 +1,7 @@
 //! The labs about clocks and the order of messages.
 
-use crate::helpers::pause_at_ms;
-use crate::lab_views::{chart, open_at, records, view};
+use crate::helpers::{pause_at_ms, records};
+use crate::lab_views::{chart, open_at, view};
 use crate::tab::Tab;
 use lightcone_core::diagram::scene::{Point, Shape};
 use lightcone_core::diagram::theme::Theme;

@@ -1,7 +1,6 @@
 //! Editing and debugging a Python program.
 
-use crate::helpers::pause_at_ms;
-use crate::lab_views::records;
+use crate::helpers::{pause_at_ms, records};
 use crate::tab::Tab;
 use lightcone_core::labs::program::guide;
 use lightcone_model::command::Command;

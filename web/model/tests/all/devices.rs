@@ -1,0 +1,33 @@
+//! The page adapts to the user's preferences, and to what the browser allows.
+
+use crate::browser::{Browser, Device};
+use crate::helpers::shown_ms;
+use crate::tab::Tab;
+use lightcone_core::diagram::theme::Theme;
+use lightcone_model::command::Command;
+use lightcone_model::program::ProgramCommand;
+
+const TEXTBOOK: &str = "#lab=vector-clocks&scenario=textbook";
+
+#[test]
+fn the_theme_follows_the_system_until_the_user_chooses_one() {
+    let mut tab = Tab::open_in(Browser::on(Device { prefers_dark_theme: true, ..Device::DESKTOP }), TEXTBOOK);
+    assert_eq!(tab.page.theme, Theme::Dark);
+    tab.press("t");
+    assert_eq!(tab.new_tab(TEXTBOOK).page.theme, Theme::Light);
+}
+
+#[test]
+fn a_hidden_tab_plays_to_the_end() {
+    let mut tab = Tab::open_in(Browser::on(Device { is_tab_hidden: true, ..Device::DESKTOP }), TEXTBOOK);
+    tab.wait_until_paused();
+    assert_eq!(shown_ms(&tab), 175.0);
+}
+
+#[test]
+fn without_workers_the_tests_of_a_program_say_why_they_cannot_run() {
+    let mut tab = Tab::open_in(Browser::on(Device { has_workers: false, ..Device::DESKTOP }), "#lab=program/first");
+    tab.run(Command::Program(ProgramCommand::Test));
+    let summary = tab.page.program.tests.as_ref().expect("the results are shown").summary();
+    assert_eq!(summary, "The tests did not finish. This task needs web workers, which this browser lacks.");
+}
