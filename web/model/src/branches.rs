@@ -145,7 +145,7 @@ impl BranchTree {
     }
 
     /// Updates the current branch. An unchanged scenario stays shared.
-    pub fn update_current(&mut self, scenario: &Scenario, simulated_records: u32) {
+    pub(crate) fn update_current(&mut self, scenario: &Scenario, simulated_records: u32) {
         let current = self.current;
         if let Some(branch) = self.branches.iter_mut().find(|b| b.id == current) {
             branch.simulated_records = simulated_records;
@@ -156,14 +156,14 @@ impl BranchTree {
     }
 
     /// Gives a branch other than the current one a new scenario.
-    pub fn replace_scenario(&mut self, id: BranchId, scenario: Scenario) {
+    pub(crate) fn replace_scenario(&mut self, id: BranchId, scenario: Scenario) {
         if let Some(branch) = self.branches.iter_mut().find(|b| b.id == id && id != self.current) {
             (branch.scenario, branch.simulated_records) = (Rc::new(scenario), 0);
         }
     }
 
     /// Sets a display-only setup field in all branches.
-    pub fn set_display_setting(&mut self, field: &'static str, value: &Value) {
+    pub(crate) fn set_display_setting(&mut self, field: &'static str, value: &Value) {
         for branch in &mut self.branches {
             let mut next = (*branch.scenario).clone();
             next.setup.fields.set_unless_default(next.lab.spec().setup, field, value.clone());
@@ -191,7 +191,7 @@ impl BranchTree {
     }
 
     /// Adds a branch with its own scenario, or finds an identical one. Does not enter it.
-    pub fn find_or_add_root(&mut self, name: &str, scenario: Scenario) -> BranchId {
+    pub(crate) fn find_or_add_root(&mut self, name: &str, scenario: Scenario) -> BranchId {
         if let Some(same) = self.branches.iter().find(|b| b.id != self.current && *b.scenario == scenario) {
             return same.id;
         }
@@ -212,7 +212,7 @@ impl BranchTree {
     }
 
     /// The default name of a new branch.
-    pub fn default_name(&self) -> String {
+    pub(crate) fn default_name(&self) -> String {
         format!("branch {}", self.next_id + 1)
     }
 
@@ -242,7 +242,7 @@ impl BranchTree {
         }
     }
 
-    pub fn enter(&mut self, id: BranchId) {
+    pub(crate) fn enter(&mut self, id: BranchId) {
         if self.find(id).is_some() {
             self.current = id;
         }
@@ -261,7 +261,7 @@ impl BranchTree {
     }
 
     /// The branch to show when `id` is deleted.
-    pub fn fallback_after_delete(&self, id: BranchId) -> Option<BranchId> {
+    pub(crate) fn fallback_after_delete(&self, id: BranchId) -> Option<BranchId> {
         let parent = self.find(id).and_then(|b| b.parent);
         parent.or_else(|| self.branches.iter().map(|b| b.id).find(|&b| b != id))
     }
@@ -274,7 +274,7 @@ impl BranchTree {
     }
 
     /// For each action, whether the user added it.
-    pub fn user_added_flags(&self, actions: &[PlannedAction]) -> Vec<bool> {
+    pub(crate) fn user_added_flags(&self, actions: &[PlannedAction]) -> Vec<bool> {
         let mut unmatched: Vec<&PlannedAction> = self.original_scenario.acts.iter().collect();
         let is_user_added = |action: &PlannedAction| match unmatched.iter().position(|a| *a == action) {
             Some(i) => {

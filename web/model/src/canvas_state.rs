@@ -1,7 +1,6 @@
 //! The last painted scene and the pointer's state, shared by the canvas and its neighbours.
 
-use crate::command::Command;
-use crate::command::SessionCommand;
+use crate::command::{Command, SessionCommand};
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::trace::RecordId;
 use std::cell::{Cell, RefCell};
@@ -55,7 +54,7 @@ impl SceneRef {
     }
 
     /// Cancels the drag. Returns whether there was one.
-    pub fn cancel_drag(&self) -> bool {
+    pub(crate) fn cancel_drag(&self) -> bool {
         let callback = self.pointer.on_drag_cancel.take();
         callback.map(|on_cancel| on_cancel()).is_some()
     }

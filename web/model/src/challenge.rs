@@ -150,7 +150,7 @@ impl ActiveChallenge {
 }
 
 impl ChallengeState {
-    pub fn from_text(text: &str) -> ChallengeState {
+    pub(crate) fn from_text(text: &str) -> ChallengeState {
         let (active, solved): (Vec<&str>, Vec<&str>) =
             text.split_whitespace().take(SOLVED_MAX).partition(|entry| entry.starts_with(ACTIVE_PREFIX));
         let active = active.first().and_then(|entry| ActiveChallenge::from_storage_key(&entry[ACTIVE_PREFIX.len()..]));
@@ -158,7 +158,7 @@ impl ChallengeState {
     }
 
     /// The stored form.
-    pub fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         let unsolved = self.active.as_ref().filter(|active| active.violation.is_none());
         let active = unsolved
             .map(|active| format!("{ACTIVE_PREFIX}{}", storage_key(active.lab, active.switch.name, active.is_reverse)));
@@ -253,7 +253,7 @@ impl ChallengeState {
     }
 
     /// Handles a message from the worker.
-    pub fn handle_worker_message(&mut self, message: WorkerMessage) {
+    pub(crate) fn handle_worker_message(&mut self, message: WorkerMessage) {
         let Some(active) = self.active.as_mut().filter(|t| t.reference_solution == ReferenceSolution::Shrinking) else {
             return;
         };
@@ -270,7 +270,7 @@ impl ChallengeState {
     }
 
     /// Whether the open run has just solved the active challenge.
-    pub fn is_solved_by_run(&self, session: &Session) -> bool {
+    pub(crate) fn is_solved_by_run(&self, session: &Session) -> bool {
         let Some(active) = &self.active else { return false };
         active.violation.is_none()
             && !active.is_reverse
@@ -282,7 +282,7 @@ impl ChallengeState {
     }
 
     /// Records a solution, if there is one, and returns the notice to show.
-    pub fn record_solution(&mut self, session: &Session) -> Option<String> {
+    pub(crate) fn record_solution(&mut self, session: &Session) -> Option<String> {
         if !self.is_solved_by_run(session) {
             return None;
         }

@@ -106,7 +106,7 @@ pub enum Command {
 
 impl Command {
     /// Whether it only changes the view and may arrive many times per second.
-    pub fn is_frequent_view_change(&self) -> bool {
+    pub(crate) fn is_frequent_view_change(&self) -> bool {
         use SessionCommand::{Hover, Pan, Seek, Zoom, ZoomAtCursor};
         matches!(self, Command::Log(command) if command.is_frequent_view_change())
             || matches!(self, Command::Session(Hover(_) | Zoom { .. } | ZoomAtCursor(_) | Pan(_) | Seek(_)))

@@ -53,14 +53,14 @@ impl PartialEq for SharedConsoleLog {
 
 impl ConsoleLog {
     /// Restores the input history.
-    pub fn from_history_text(text: &str) -> ConsoleLog {
+    pub(crate) fn from_history_text(text: &str) -> ConsoleLog {
         let mut log = ConsoleLog::default();
         text.lines().for_each(|line| log.add_to_history(line));
         log
     }
 
     /// The input history, for storage.
-    pub fn history_text(&self) -> String {
+    pub(crate) fn history_text(&self) -> String {
         self.history.join("\n")
     }
 

@@ -10,7 +10,7 @@ use lightcone_core::trace::{NodeId, RecordId};
 const LANE_HIT_DISTANCE_PX: f32 = 8.0;
 
 /// Toggles the cut. A new one goes to the pointer, else the visible cursor, else the middle.
-pub fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
+pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
     if s.view_state().cut.is_some() {
         return ViewCommand::RemoveCut;
     }

@@ -68,7 +68,7 @@ pub fn event_table(s: &Session) -> TextTable {
 }
 
 /// The view that a text names first.
-pub fn mentioned_panel<'a>(text: &str, panels: &'a [Panel]) -> Option<&'a str> {
+pub(crate) fn mentioned_panel<'a>(text: &str, panels: &'a [Panel]) -> Option<&'a str> {
     let lower = text.to_ascii_lowercase();
     let locate = |title: &'a str| {
         let is_whole_word = |at: &usize| {

@@ -58,7 +58,7 @@ pub enum ExerciseCommand {
 }
 
 /// The default exercise.
-pub fn default_id(s: &Session) -> ExerciseId {
+pub(crate) fn default_id(s: &Session) -> ExerciseId {
     let kind = s.lab().spec().exercises.offered().next().unwrap_or(ExerciseKind::Clocks);
     ExerciseId { kind, level: Level::One, seed: 1, edition: Edition::Second, uses_open_run: false }
 }

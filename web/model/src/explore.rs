@@ -378,7 +378,7 @@ impl Explorer {
     }
 
     /// Handles a message from the worker. Returns the notice to show, if any.
-    pub fn handle_worker_message(&mut self, message: WorkerMessage, now_ms: f64) -> Option<String> {
+    pub(crate) fn handle_worker_message(&mut self, message: WorkerMessage, now_ms: f64) -> Option<String> {
         let SearchStatus::Running(running) = &mut self.status else { return None };
         match message {
             WorkerMessage::SearchProgress(tried, coverage) => running.record_progress(tried, coverage, now_ms),

@@ -229,7 +229,7 @@ pub fn lay_out_picture(
 
 impl ExportPicture {
     /// `None` for binary formats.
-    pub fn to_text(&self, s: &Session, options: &ExportOptions) -> Option<String> {
+    pub(crate) fn to_text(&self, s: &Session, options: &ExportOptions) -> Option<String> {
         let (scene, theme, title) = (&self.scene, options.theme, s.title());
         match options.format {
             ExportFormat::Svg => {
@@ -292,7 +292,7 @@ fn fitted_view(
 }
 
 /// The view on screen without the cursor, cropped at the cursor if nothing later is known.
-pub fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramView {
+pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramView {
     let mut view = s.diagram_view(width, height);
     (view.now_us, view.footer) = (None, true);
     view.focus = s.selected()[0].filter(|_| s.selected()[1].is_none());

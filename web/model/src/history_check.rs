@@ -114,7 +114,7 @@ impl Default for HistoryCheckState {
 }
 
 impl HistoryCheckState {
-    pub fn load_run_operations(&mut self, operations: ClientHistory) {
+    pub(crate) fn load_run_operations(&mut self, operations: ClientHistory) {
         let is_unchanged = self.file_name.is_none() && self.text == operations.text && self.error.is_none();
         if is_unchanged && !self.results.is_empty() {
             return;
@@ -148,7 +148,7 @@ impl HistoryCheckState {
     }
 
     /// The opened file and its model, to store for a reload.
-    pub fn to_saved_file(&self) -> Option<SavedFile> {
+    pub(crate) fn to_saved_file(&self) -> Option<SavedFile> {
         let name = self.file_name.clone()?;
         let settings = if self.has_diagram { TEST_SETTINGS } else { self.model.name() };
         Some(SavedFile { name, settings: settings.into(), text: Some(self.text.clone()) })
@@ -185,7 +185,7 @@ impl HistoryCheckState {
         }
     }
 
-    pub fn set_model(&mut self, model: Model) {
+    pub(crate) fn set_model(&mut self, model: Model) {
         match parse_history(&self.text, model) {
             Ok(mut history) => {
                 history.faults.append(&mut Rc::make_mut(&mut self.history).faults);
@@ -208,7 +208,7 @@ impl HistoryCheckState {
     }
 
     /// Checks until `should_yield` returns true. Returns a job for a worker if it has not finished.
-    pub fn check_or_delegate(&mut self, mut should_yield: impl FnMut() -> bool) -> Option<Job> {
+    pub(crate) fn check_or_delegate(&mut self, mut should_yield: impl FnMut() -> bool) -> Option<Job> {
         let check = self.pending_check.as_mut()?;
         while check.step() {
             if should_yield() {
@@ -223,7 +223,7 @@ impl HistoryCheckState {
     }
 
     /// Takes the worker's result.
-    pub fn handle_worker_result(&mut self, text: &str) {
+    pub(crate) fn handle_worker_result(&mut self, text: &str) {
         match serde_json::from_str(text) {
             Ok(results) => self.set_results(results),
             Err(e) => self.fail(e.to_string()),
@@ -236,7 +236,7 @@ impl HistoryCheckState {
         self.update_geometry();
     }
 
-    pub fn fail(&mut self, message: String) {
+    pub(crate) fn fail(&mut self, message: String) {
         (self.worker_progress, self.error) = (None, Some(message));
     }
 
@@ -280,13 +280,13 @@ impl HistoryCheckState {
         self.judgements().first()?.breaks.first().copied()
     }
 
-    pub fn show_consistency(&mut self, consistency: Consistency) {
+    pub(crate) fn show_consistency(&mut self, consistency: Consistency) {
         (self.shown_consistency, self.shown_part) = (consistency, None);
         self.scroll_generation += 1;
         self.update_geometry();
     }
 
-    pub fn show_part(&mut self, part: usize) {
+    pub(crate) fn show_part(&mut self, part: usize) {
         self.shown_part = Some(part);
         self.scroll_generation += 1;
         self.update_geometry();
@@ -301,7 +301,7 @@ impl HistoryCheckState {
     }
 
     /// The operation after or before the selected one.
-    pub fn adjacent_operation(&self, forward: bool) -> Option<usize> {
+    pub(crate) fn adjacent_operation(&self, forward: bool) -> Option<usize> {
         let mut shown: Vec<usize> =
             self.judgements().iter().flat_map(|judgement| judgement.operations.clone()).collect();
         shown.sort_unstable();

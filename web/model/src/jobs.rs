@@ -22,7 +22,7 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::explanation::Explanation;
 use serde::{Deserialize, Serialize};
 
-pub const RUNS_MAX: u64 = 10_000_000;
+pub(crate) const RUNS_MAX: u64 = 10_000_000;
 pub const FAULTS_MAX: u32 = 24;
 
 /// Work for a worker.
@@ -110,7 +110,7 @@ impl FailingRunSummary {
     }
 
     /// Runs a scenario to its end; `None` if no rule breaks.
-    pub fn from_scenario(scenario: Scenario) -> Option<FailingRunSummary> {
+    pub(crate) fn from_scenario(scenario: Scenario) -> Option<FailingRunSummary> {
         let run = lightcone_core::engine::run(scenario);
         let violation = run.violations().into_iter().next()?;
         let at_us = run.trace().record(violation.id).at_us;

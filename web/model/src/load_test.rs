@@ -80,7 +80,7 @@ impl LoadTest {
     }
 
     /// Time of the last request.
-    pub fn planned_end_us(&self) -> u64 {
+    pub(crate) fn planned_end_us(&self) -> u64 {
         let spans = self.workloads.iter().map(|w| w.count * w.every_us);
         self.started_at_us + spans.max().unwrap_or(0)
     }
@@ -92,7 +92,7 @@ impl LoadTest {
     }
 
     /// Updates the counts up to the cursor.
-    pub fn update_counts(&mut self, run: &Run) {
+    pub(crate) fn update_counts(&mut self, run: &Run) {
         let until = run.position();
         if until < self.counts.counted_until {
             self.reset_counts();
@@ -104,7 +104,7 @@ impl LoadTest {
     }
 
     /// Resets the counts after the run was replaced.
-    pub fn reset_counts(&mut self) {
+    pub(crate) fn reset_counts(&mut self) {
         self.counts = RequestCounts::new(self.first_record, self.started_at_us);
     }
 
@@ -150,7 +150,7 @@ impl LoadTest {
         self.total_requests().saturating_sub(c.answered + c.refused + c.lost)
     }
 
-    pub fn is_stuck(&self, now_us: u64) -> bool {
+    pub(crate) fn is_stuck(&self, now_us: u64) -> bool {
         let longest_interval_us = self.workloads.iter().map(|w| w.every_us).max().unwrap_or(0);
         now_us > self.counts.last_progress_us.max(self.started_at_us) + STALL_TIMEOUT_US.max(2 * longest_interval_us)
     }

@@ -103,7 +103,7 @@ pub enum LogCommand {
 
 impl LogCommand {
     /// Whether it only changes the view and may arrive many times per second.
-    pub fn is_frequent_view_change(&self) -> bool {
+    pub(crate) fn is_frequent_view_change(&self) -> bool {
         match self {
             LogCommand::OnCompared(command) => command.is_frequent_view_change(),
             command => matches!(
@@ -118,7 +118,7 @@ impl LogCommand {
     }
 
     /// Whether it changes what is stored for a reload.
-    pub fn changes_saved_state(&self) -> bool {
+    pub(crate) fn changes_saved_state(&self) -> bool {
         match self {
             LogCommand::MatchResult(job, _) => job.is_whole_log,
             LogCommand::Open(_)
@@ -176,7 +176,7 @@ const SNIFF_BYTES: usize = 4_000;
 const SHOWN_LINE_BYTES: usize = 2_000;
 
 /// Whether a text is a log in a known form, or starts with its expression.
-pub fn is_log(text: &str) -> bool {
+pub(crate) fn is_log(text: &str) -> bool {
     // Coordinates in a figure and ranges in a scenario can look like clocks.
     if is_scenario(text) || truncate_to_bytes(text, SNIFF_BYTES).contains("<svg") {
         return false;
@@ -193,7 +193,7 @@ pub fn is_log(text: &str) -> bool {
 }
 
 /// Whether a text could be a log in a custom format: several lines of plain text.
-pub fn may_be_log(text: &str) -> bool {
+pub(crate) fn may_be_log(text: &str) -> bool {
     let is_plain = |c: char| !c.is_control() || c.is_whitespace() || c == '\x1b';
     let lines = text.lines().filter(|line| !line.trim().is_empty()).take(2).count();
     lines == 2
@@ -533,7 +533,7 @@ pub fn describe_cut(execution: &Execution, report: &LogCutReport) -> (bool, Stri
 }
 
 /// A message with a capital letter and a full stop.
-pub fn to_sentence(message: &str) -> String {
+pub(crate) fn to_sentence(message: &str) -> String {
     let mut chars = message.chars();
     let first = chars.next().map(|c| c.to_uppercase().to_string()).unwrap_or_default();
     first + chars.as_str().trim_end_matches('.') + "."

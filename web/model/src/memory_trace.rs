@@ -22,7 +22,7 @@ use std::rc::Rc;
 pub struct FileId(pub u32);
 
 /// One chunk takes a few milliseconds to parse.
-pub const CHUNK_BYTES: f64 = 262_144.0;
+pub(crate) const CHUNK_BYTES: f64 = 262_144.0;
 /// Accesses between deadline checks.
 const ACCESSES_PER_DEADLINE_CHECK: usize = 4_096;
 /// Number of buckets in the overview.
@@ -32,7 +32,7 @@ const COSTLIEST_LINES_MAX: usize = 12;
 /// Length of the shortest valid trace line.
 const LINE_BYTES_MIN: usize = 6;
 /// Bytes read to detect a file's kind.
-pub const SNIFF_BYTES: f64 = 2_048.0;
+pub(crate) const SNIFF_BYTES: f64 = 2_048.0;
 
 /// The default: a small L1 cache, as documented for `memory-trace`.
 const DEFAULT_CACHE_CONFIG: CacheConfig =
@@ -187,7 +187,7 @@ impl Default for MemoryTraceState {
 }
 
 /// Whether a file begins as a memory trace does.
-pub fn looks_like_trace(head: &[u8]) -> bool {
+pub(crate) fn looks_like_trace(head: &[u8]) -> bool {
     let mut text = String::new();
     let decoded = Decoder::default().push(head, head.len() < SNIFF_BYTES as usize, &mut text);
     decoded.is_ok() && TraceReader::new(PROCESSORS_MAX).recognises(&text.replace('\r', "\n"))
@@ -252,7 +252,7 @@ impl MemoryTraceState {
     }
 
     /// The trace and cache shape to store for a reload; `None` if unchanged.
-    pub fn take_unsaved(&self) -> Option<SavedFile> {
+    pub(crate) fn take_unsaved(&self) -> Option<SavedFile> {
         let is_unchanged = self.saved_config.get() == Some(self.cache_config);
         if is_unchanged || self.accesses.is_empty() || matches!(self.status, TraceStatus::Reading { .. }) {
             return None;
@@ -271,7 +271,7 @@ impl MemoryTraceState {
     }
 
     /// Starts reading one file per processor, given with name and size. Returns the ticket.
-    pub fn open_per_processor(&mut self, files: Vec<(FileId, String, f64)>) -> u32 {
+    pub(crate) fn open_per_processor(&mut self, files: Vec<(FileId, String, f64)>) -> u32 {
         let count = files.len().min(PROCESSORS_MAX);
         let skipped_count = files.len() - count;
         let total = files.iter().take(count).map(|(.., bytes)| bytes).sum();
@@ -296,7 +296,7 @@ impl MemoryTraceState {
     }
 
     /// Consumes a chunk and returns what to read next.
-    pub fn consume_chunk(&mut self, read_id: u32, chunk: Option<&[u8]>) -> NextRead {
+    pub(crate) fn consume_chunk(&mut self, read_id: u32, chunk: Option<&[u8]>) -> NextRead {
         let TraceStatus::Reading { done, total } = self.status else { return NextRead::Done };
         if read_id != self.read_id {
             return NextRead::Done;
@@ -429,7 +429,7 @@ impl MemoryTraceState {
     }
 
     /// Works at least one batch, until `should_yield` returns true. Returns whether work remains.
-    pub fn simulate_slice(&mut self, should_yield: impl Fn() -> bool) -> bool {
+    pub(crate) fn simulate_slice(&mut self, should_yield: impl Fn() -> bool) -> bool {
         let (TraceStatus::Simulating, Some(analysis)) = (&self.status, &mut self.analysis) else { return false };
         loop {
             if analysis.run(&self.accesses, ACCESSES_PER_DEADLINE_CHECK) {
@@ -487,7 +487,7 @@ impl MemoryTraceState {
     }
 
     /// The cache line that the search is restricted to.
-    pub fn line_filter(&self) -> Option<u64> {
+    pub(crate) fn line_filter(&self) -> Option<u64> {
         self.selected_line.as_ref().filter(|_| self.searches_selected_line).map(|(line, _)| *line)
     }
 
@@ -503,7 +503,7 @@ impl MemoryTraceState {
     }
 
     /// The table of all accesses as the command line writes it, as CSV.
-    pub fn table_csv(&self) -> String {
+    pub(crate) fn table_csv(&self) -> String {
         let Ok(geometry) = self.cache_config.geometry() else { return String::new() };
         let mut system = SnoopingBus::new(self.accesses.processors(), geometry, self.cache_config.rules());
         let names: Vec<String> = (0..system.processors()).map(|p| format!("P{p}")).collect();

@@ -81,7 +81,7 @@ pub struct Dialogs {
 
 impl Dialogs {
     /// The command that closes the help or the context menu, if one is open.
-    pub fn close_popup_command(&self) -> Option<Command> {
+    pub(crate) fn close_popup_command(&self) -> Option<Command> {
         if self.help_open {
             Some(Command::Help { open: false })
         } else {
@@ -139,11 +139,11 @@ impl Page {
     }
 
     /// The diagram's size along the time axis in pixels, before presentation zoom.
-    pub fn diagram_length(&self) -> f64 {
+    pub(crate) fn diagram_length(&self) -> f64 {
         self.canvases.diagram_length(self.store.read().view_state().orientation) / self.zoom()
     }
 
-    pub fn toggle_theme(&mut self) {
+    pub(crate) fn toggle_theme(&mut self) {
         self.theme = if self.theme == Theme::Dark { Theme::Light } else { Theme::Dark };
         self.platform.storage().write(
             StorageArea::Local,
@@ -154,7 +154,7 @@ impl Page {
     }
 
     /// Toggles showing only the diagram.
-    pub fn toggle_diagram_only(&mut self) {
+    pub(crate) fn toggle_diagram_only(&mut self) {
         self.diagram_only = !self.diagram_only;
         self.notices.dismiss();
         if self.diagram_only {

@@ -94,7 +94,7 @@ impl PanelLayout {
     }
 
     /// Moves a splitter, clamped to its range.
-    pub fn set_size(&mut self, edge: SplitterEdge, size: f64) {
+    pub(crate) fn set_size(&mut self, edge: SplitterEdge, size: f64) {
         let SizeLimits { min, max, .. } = edge.size_limits();
         let size = (size.max(0.0) as u32).clamp(min, max);
         match edge {
@@ -103,7 +103,7 @@ impl PanelLayout {
         }
     }
 
-    pub fn reset_size(&mut self, edge: SplitterEdge) {
+    pub(crate) fn reset_size(&mut self, edge: SplitterEdge) {
         self.set_size(edge, f64::from(edge.size_limits().default));
         if edge == SplitterEdge::Below {
             self.below_px = None;
@@ -122,14 +122,14 @@ impl PanelLayout {
     }
 
     /// The stored form. Older versions have the width of a left column in the first place.
-    pub fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         let closed: Vec<&str> = self.closed.iter().map(|slot| slot.id()).collect();
         let below = self.below_px.map_or("-".into(), |px| px.to_string());
         format!("- {} {below} {} {}", self.right_px, closed.join(","), self.main_area)
     }
 
     /// Invalid parts keep their defaults.
-    pub fn from_text(text: &str) -> PanelLayout {
+    pub(crate) fn from_text(text: &str) -> PanelLayout {
         let mut layout = PanelLayout::default();
         let mut words = text.split(' ').skip(1);
         for edge in [SplitterEdge::Right, SplitterEdge::Below] {

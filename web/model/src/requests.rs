@@ -205,7 +205,7 @@ pub fn options_reaching(s: &Session, from: NodeId, to: NodeId) -> Vec<RequestOpt
 }
 
 /// The first process that a request is sent to. If the request must wait, the last one that `from` sent to, if any.
-pub fn first_recipient(s: &Session, from: NodeId, action: &Action) -> Option<NodeId> {
+pub(crate) fn first_recipient(s: &Session, from: NodeId, action: &Action) -> Option<NodeId> {
     let (position, simulated) = (s.run().position(), dry_run(s, action));
     let trace = simulated.trace();
     let mut recipient = None;
@@ -227,7 +227,7 @@ fn dry_run(s: &Session, action: &Action) -> Run {
 }
 
 /// Makes a request. If it sends a message along the arrow at once, that message arrives where the arrow ends.
-pub fn send_along_arrow(s: &mut Session, request: Action, arrow: DrawnArrow) {
+pub(crate) fn send_along_arrow(s: &mut Session, request: Action, arrow: DrawnArrow) {
     let retime = arrow.arrives_us.and_then(|arrives_us| {
         let mut flights = dry_run(s, &request).frame().in_flight.into_iter();
         let flight =

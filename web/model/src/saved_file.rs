@@ -5,7 +5,7 @@ use lightcone_core::base::json::{InputError, JsonObject};
 
 const FORMAT: &str = "lightcone-opened/1";
 /// Longest text stored, in bytes. Session storage holds about five million characters, shared with the run.
-pub const SAVED_TEXT_BYTES_MAX: usize = 3_000_000;
+pub(crate) const SAVED_TEXT_BYTES_MAX: usize = 3_000_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct SavedFile {

@@ -127,7 +127,7 @@ fn preferred_pane(s: &Session, title: &str) -> usize {
 
 impl ScreenState {
     /// The screen at the start of a guide's step.
-    pub fn for_guide(guide_views: Vec<String>) -> ScreenState {
+    pub(crate) fn for_guide(guide_views: Vec<String>) -> ScreenState {
         ScreenState { guide_views, ..ScreenState::default() }
     }
 
@@ -135,20 +135,20 @@ impl ScreenState {
         self.expanded.contains(&section)
     }
 
-    pub fn has_expanded_section(&self) -> bool {
+    pub(crate) fn has_expanded_section(&self) -> bool {
         !self.expanded.is_empty()
     }
 
-    pub fn set_expanded(&mut self, section: Section, is_expanded: bool) {
+    pub(crate) fn set_expanded(&mut self, section: Section, is_expanded: bool) {
         self.expanded.retain(|other| *other != section);
         self.expanded.extend(is_expanded.then_some(section));
     }
 
-    pub fn collapse_sections(&mut self) {
+    pub(crate) fn collapse_sections(&mut self) {
         self.expanded.clear();
     }
 
-    pub fn set_pane(&mut self, s: &Session, pane: usize, title: String) {
+    pub(crate) fn set_pane(&mut self, s: &Session, pane: usize, title: String) {
         let shown = self.panes(s);
         self.chosen_views = shown.clone().map(Some);
         if shown[1 - pane] == title {
@@ -157,7 +157,7 @@ impl ScreenState {
         (self.chosen_views[pane], self.last_pane, self.tool) = (Some(title), Some(pane), None);
     }
 
-    pub fn forget_views(&mut self) {
+    pub(crate) fn forget_views(&mut self) {
         (self.chosen_views, self.last_pane) = Default::default();
         self.guide_views.clear();
     }
@@ -196,7 +196,7 @@ impl ScreenState {
     }
 
     /// The pane to show where only one fits. A comparison needs a table.
-    pub fn single_pane(&self, s: &Session) -> usize {
+    pub(crate) fn single_pane(&self, s: &Session) -> usize {
         let of_lesson = || self.panes(s).iter().position(|title| self.lesson_views(s).first() == Some(&title.as_str()));
         let of_lab = || self.panes(s).iter().rposition(|title| s.panels().iter().any(|panel| panel.title() == title));
         self.last_pane.or_else(of_lesson).or_else(|| s.comparison().and_then(|_| of_lab())).unwrap_or(0)

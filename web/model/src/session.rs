@@ -55,7 +55,7 @@ const RECORDS_PER_FRAME: u32 = 6_000;
 /// How far playback continues past the end while messages are in flight, as a fraction of the window.
 const OVERRUN_FRACTION: f64 = 1.0;
 /// Smallest window, in microseconds (or thousandths of a step).
-pub const WINDOW_SPAN_MIN: f64 = 50.0;
+pub(crate) const WINDOW_SPAN_MIN: f64 = 50.0;
 
 /// A run and its view.
 pub struct Session {
@@ -179,7 +179,7 @@ impl Session {
     }
 
     /// Goes to the first violation. With `settle`, includes those that appear only after settling.
-    pub fn go_to_violation(&mut self, settle: bool) {
+    pub(crate) fn go_to_violation(&mut self, settle: bool) {
         self.run.seek_time(self.run.scenario().until_us, u32::MAX);
         if settle {
             self.run.settle();
@@ -264,13 +264,13 @@ impl Session {
     }
 
     /// Acts at the cursor. A finished run resumes to show the effect.
-    pub fn apply_action(&mut self, action: Action) {
+    pub(crate) fn apply_action(&mut self, action: Action) {
         let label = self.action_label(&action);
         self.apply_actions(vec![action], &label);
     }
 
     /// Performs several actions at the same instant, as one undo step.
-    pub fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
+    pub(crate) fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
         self.cancel_long_seek();
         let finished = self.is_at_end();
         let (should_compare, first) = (self.is_in_the_past() && !self.is_guide_acting, self.run.position());
@@ -305,7 +305,7 @@ impl Session {
     }
 
     /// Goes back to a message's send event and changes its delivery.
-    pub fn change_sent_message(&mut self, message: MessageId, change: MessageChange) {
+    pub(crate) fn change_sent_message(&mut self, message: MessageId, change: MessageChange) {
         self.seek_event(self.run.trace().message(message).send);
         self.apply_action(Action::Message { which: MessageSelector::Id(message), surgery: change });
     }
@@ -326,14 +326,14 @@ impl Session {
     }
 
     /// A restarted session with a switch of `setup.broken` toggled.
-    pub fn with_switch_toggled(&self, name: &'static str) -> Session {
+    pub(crate) fn with_switch_toggled(&self, name: &'static str) -> Session {
         let mut scenario = self.run.scenario().clone();
         scenario.setup.toggle_switch(name);
         self.restarted_with(scenario)
     }
 
     /// A restarted session with a setup field changed. Drops actions that are no longer valid.
-    pub fn with_setup(&self, field: &str, json: &str) -> Result<Session, InputError> {
+    pub(crate) fn with_setup(&self, field: &str, json: &str) -> Result<Session, InputError> {
         let scenario = self.run.scenario();
         let next = scenario.with_setup_field(field, json);
         // The displayed item may not exist under the new setup.
@@ -344,7 +344,7 @@ impl Session {
     }
 
     /// The same run at the same time, with other values in some setup fields.
-    pub fn replayed_with_settings(&self, settings: &[(&str, String)]) -> Result<Session, InputError> {
+    pub(crate) fn replayed_with_settings(&self, settings: &[(&str, String)]) -> Result<Session, InputError> {
         let scenario = Scenario { acts: self.with_stable_references(0), ..self.scenario() };
         let scenario = settings.iter().try_fold(scenario, |next, (field, json)| next.with_setup_field(field, json))?;
         let mut next = self.restarted_with(scenario);
@@ -405,7 +405,7 @@ impl Session {
     }
 
     /// The user's own settings and selection, without what is derived from the whole run.
-    pub fn unframed_view(&self, width: f32, height: f32) -> DiagramView {
+    pub(crate) fn unframed_view(&self, width: f32, height: f32) -> DiagramView {
         let violating_events = self.run.cited_records();
         // The light cone of one violating event would fade the event that it contradicts.
         let focus = self.selection.focus().filter(|id| self.hover().is_some() || !violating_events.contains(id));
@@ -450,7 +450,7 @@ pub fn default_scenario() -> Scenario {
 }
 
 /// The session of a page whose address names no run.
-pub fn landing_session() -> Session {
+pub(crate) fn landing_session() -> Session {
     let scenario = default_scenario();
     let at_us = diagram::landing_time_us(&scenario);
     let mut session = Session::new(scenario);
@@ -517,7 +517,7 @@ impl Session {
         self.selection.selected
     }
 
-    pub fn highlighted_events(&self) -> &[RecordId] {
+    pub(crate) fn highlighted_events(&self) -> &[RecordId] {
         &self.selection.highlighted
     }
 

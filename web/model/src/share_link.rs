@@ -17,7 +17,7 @@ fn percent_decode(text: &str) -> Option<String> {
 }
 
 /// Whether a text is a link that holds a run.
-pub fn holds_run(text: &str) -> bool {
+pub(crate) fn holds_run(text: &str) -> bool {
     text.starts_with("v=") || text.starts_with("s=")
 }
 
@@ -106,13 +106,13 @@ impl Link {
 }
 
 /// Joins the sentences that are present.
-pub fn join_sentences(parts: [Option<String>; 2]) -> Option<String> {
+pub(crate) fn join_sentences(parts: [Option<String>; 2]) -> Option<String> {
     let all: Vec<String> = parts.into_iter().flatten().collect();
     (!all.is_empty()).then(|| all.join(" "))
 }
 
 /// Truncates text for an error message.
-pub fn truncate_for_error(text: &str) -> String {
+pub(crate) fn truncate_for_error(text: &str) -> String {
     let short: String = text.chars().take(QUOTED_CHARS).collect();
     if short.len() < text.len() { short + "…" } else { short }
 }

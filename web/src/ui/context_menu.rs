@@ -8,8 +8,9 @@ use lightcone_core::diagram::Orientation;
 use lightcone_core::spec::DELAY_US_MIN;
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
-use lightcone_model::command::SessionCommand;
-use lightcone_model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, disabled_reason, move_lane_command};
+use lightcone_model::command::{
+    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, disabled_reason, move_lane_command,
+};
 use lightcone_model::session::Session;
 use lightcone_model::{Model, requests, view_state};
 use yew::prelude::*;

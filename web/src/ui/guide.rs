@@ -12,8 +12,7 @@ use crate::ui::presentation::PresentationPanel;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::controllers::presentation;
-use lightcone_model::page::Page;
-use lightcone_model::page::PageMode;
+use lightcone_model::page::{Page, PageMode};
 use yew::prelude::*;
 
 /// A paragraph of HTML from the guide's parser, which escapes all text.

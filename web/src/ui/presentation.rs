@@ -10,8 +10,7 @@ pub(crate) use text_fit::{TextFit, scroll_to_first_page, scroll_to_next_page};
 
 use lightcone_model::command::Command;
 use lightcone_model::guide::{GuideCommand, SlideTarget};
-use lightcone_model::page::Page;
-use lightcone_model::page::PageMode;
+use lightcone_model::page::{Page, PageMode};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

@@ -4,8 +4,7 @@ mod thumbnail;
 
 pub(crate) use thumbnail::Thumbnail;
 
-use crate::platform;
-use crate::platform::WebStorage;
+use crate::platform::{self, WebStorage};
 use crate::ui::controls::Dropdown;
 use crate::ui::screen::{OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items};
 use lightcone_core::diagram::theme::Theme;

@@ -106,7 +106,7 @@ impl Comparison {
         self.unlinked_time_us.map_or(current_us, |us| us as f64)
     }
 
-    pub fn set_clock(&mut self, clock: ComparedClockCommand, current_us: u64) {
+    pub(crate) fn set_clock(&mut self, clock: ComparedClockCommand, current_us: u64) {
         let now_us = self.unlinked_time_us.unwrap_or(current_us);
         let trace = self.run.trace();
         self.unlinked_time_us = match clock {

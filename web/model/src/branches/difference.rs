@@ -14,7 +14,7 @@ const TINT_OPACITY: f32 = 0.08;
 const BOX_HALF_SIDE_PX: f32 = 8.5;
 
 /// Tints the background from the first difference on, and boxes the events that only this branch has.
-pub fn mark_difference(
+pub(crate) fn mark_difference(
     scene: &mut Scene,
     run: &Run,
     index: &DiagramIndex,

@@ -65,14 +65,14 @@ impl SavedSession {
     }
 
     /// Whether a stored text belongs to a URL. Unlike parsing it, this never loads a program.
-    pub fn belongs_to_hash(text: &str, hash: &str) -> bool {
+    pub(crate) fn belongs_to_hash(text: &str, hash: &str) -> bool {
         parse_saved_object(text, FORMAT)
             .and_then(|mut o| o.need("hash")?.string())
             .is_ok_and(|saved_hash| saved_hash == hash)
     }
 
     /// The URL fragment and the title of a stored text, also without loading a program.
-    pub fn hash_and_title(text: &str) -> Result<(String, Option<String>), InputError> {
+    pub(crate) fn hash_and_title(text: &str) -> Result<(String, Option<String>), InputError> {
         let mut o = parse_saved_object(text, FORMAT)?;
         let origin = o.need("origin")?.string()?;
         let title = JsonValue::parse(&origin)?.object()?.take("title").map(|title| title.string()).transpose()?;

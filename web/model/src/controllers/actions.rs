@@ -25,7 +25,7 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     }
 }
 
-pub fn perform_json(page: &mut Page, json: &str) {
+pub(crate) fn perform_json(page: &mut Page, json: &str) {
     let parsed = page.store.read().run().scenario().read_action(json);
     match parsed {
         Ok(action) => perform(page, |s| s.apply_action(action)),
@@ -35,7 +35,7 @@ pub fn perform_json(page: &mut Page, json: &str) {
 }
 
 /// Changes all links from now on. If that would affect no message, replays the run with the change instead.
-pub fn set_network(page: &mut Page, change: LinkChange, name: &str) {
+pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
     let previous_branch = page.store.read().tree().current().id;
     let replays = page.store.read().has_nothing_left_to_send() && page.store.read().run().trace().message_count() > 0;
     if !replays {
@@ -48,7 +48,7 @@ pub fn set_network(page: &mut Page, change: LinkChange, name: &str) {
 }
 
 /// Makes the request for a drawn arrow, or returns the menu to open if several fit.
-pub fn request_from_arrow(
+pub(crate) fn request_from_arrow(
     page: &mut Page,
     arrow: DrawnArrow,
     at_us: Option<f64>,
@@ -98,7 +98,7 @@ pub fn request_from_arrow(
 }
 
 /// Triggers the lab's situation with index `index`.
-pub fn trigger_situation(page: &mut Page, index: usize) {
+pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
     let situations = page.store.read().run().situations();
     let Some(situation) = situations.into_iter().nth(index) else { return };
     match situation.how {
@@ -128,7 +128,7 @@ pub fn trigger_situation(page: &mut Page, index: usize) {
     }
 }
 
-pub fn handle_draw_command(page: &mut Page, command: DrawCommand) {
+pub(crate) fn handle_draw_command(page: &mut Page, command: DrawCommand) {
     if let Err(error) = page.store.change(|s| s.handle_draw_command(command)) {
         page.notices.error(error.what);
     }

@@ -10,7 +10,7 @@ use lightcone_core::base::json::InputError;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::{Axis, DiagramView, lay_out};
 
-pub fn handle(page: &mut Page, command: BranchCommand) {
+pub(crate) fn handle(page: &mut Page, command: BranchCommand) {
     // The notice refers to the previous branch.
     page.notices.dismiss();
     if let Err(error) = apply(page, command) {
@@ -75,7 +75,7 @@ fn toggle_comparison_with_original(page: &mut Page) {
 }
 
 /// Tells the user if an action has created a branch. `effect` says how that differs.
-pub fn announce_new_branch(page: &mut Page, previous_branch: u32, effect: Option<String>) {
+pub(crate) fn announce_new_branch(page: &mut Page, previous_branch: u32, effect: Option<String>) {
     let text = {
         let s = page.store.read();
         let branch = s.tree().current();
@@ -93,7 +93,7 @@ pub fn announce_new_branch(page: &mut Page, previous_branch: u32, effect: Option
 }
 
 /// Adds a button to the notice that compares with the original run.
-pub fn offer_comparison_with_original(page: &mut Page) {
+pub(crate) fn offer_comparison_with_original(page: &mut Page) {
     if page.store.read().parent_or_newest_child().is_some() {
         page.notices.add_button(("Show both", Command::Branch(BranchCommand::ToggleCompareWithOriginal)));
     }
@@ -115,7 +115,7 @@ pub fn command_for_key(page: &Page, press: &KeyPress) -> Option<BranchCommand> {
 }
 
 /// Marks the differences in the upper diagram and paints the lower one.
-pub fn paint_compared_run(page: &Page, session: &Session, scene: &mut Scene, view: &DiagramView) {
+pub(crate) fn paint_compared_run(page: &Page, session: &Session, scene: &mut Scene, view: &DiagramView) {
     let Some(compare) = session.comparison() else { return };
     mark_comparison(compare, 0, session.run(), session.index(), scene, view);
     let Some((w, h)) = page.canvases.visible_size(CanvasId::Compared) else { return };

@@ -7,8 +7,7 @@ use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
 use crate::platform::Worker;
 use crate::screen::Tool;
 use crate::session::Session;
-use crate::storage::Storage;
-use crate::storage::StorageArea;
+use crate::storage::{Storage, StorageArea};
 use crate::{Model, Store};
 
 const SOLVED_STORAGE_KEY: &str = "lightcone.solved";
@@ -22,7 +21,7 @@ pub struct Challenges {
 
 impl Challenges {
     /// Loads the progress of earlier visits.
-    pub fn new(storage: &dyn Storage) -> Challenges {
+    pub(crate) fn new(storage: &dyn Storage) -> Challenges {
         let saved = storage.read(StorageArea::Local, SOLVED_STORAGE_KEY).map(|text| ChallengeState::from_text(&text));
         Challenges { state: Store::new(saved.unwrap_or_default(), |_| {}), shrinker: None }
     }
@@ -32,7 +31,7 @@ impl Challenges {
     }
 }
 
-pub fn handle(page: &mut Page, command: ChallengeCommand) {
+pub(crate) fn handle(page: &mut Page, command: ChallengeCommand) {
     let effect = {
         let session = page.store.read();
         page.challenge.state.change(|c| c.handle(command, &session))
@@ -67,7 +66,7 @@ fn start_shrinker(page: &mut Page, job: &Job) {
     }
 }
 
-pub fn on_worker_message(page: &mut Page, report: WorkerMessage) {
+pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.challenge.shrinker = None;
     }
@@ -75,7 +74,7 @@ pub fn on_worker_message(page: &mut Page, report: WorkerMessage) {
 }
 
 /// Pauses and tells the user if the challenge was just solved. Returns whether it was.
-pub fn check_solved(page: &mut Page) -> bool {
+pub(crate) fn check_solved(page: &mut Page) -> bool {
     if !page.challenge.state.read().is_solved_by_run(&page.store.read()) {
         return false;
     }

@@ -2,8 +2,7 @@
 
 use crate::console::{ConsoleLog, SharedConsoleLog};
 use crate::page::Page;
-use crate::storage::Storage;
-use crate::storage::StorageArea;
+use crate::storage::{Storage, StorageArea};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -17,14 +16,14 @@ pub struct ConsoleState {
 
 impl ConsoleState {
     /// Loads the history of earlier visits.
-    pub fn new(storage: &dyn Storage) -> ConsoleState {
+    pub(crate) fn new(storage: &dyn Storage) -> ConsoleState {
         let saved =
             storage.read(StorageArea::Local, CONSOLE_STORAGE_KEY).map(|text| ConsoleLog::from_history_text(&text));
         ConsoleState { log: SharedConsoleLog(Rc::new(RefCell::new(saved.unwrap_or_default()))), is_open: false }
     }
 }
 
-pub fn run_line(page: &mut Page, line: &str) {
+pub(crate) fn run_line(page: &mut Page, line: &str) {
     // The notice's undo button would now undo the wrong step.
     page.notices.dismiss();
     let mut log = page.console.log.0.borrow_mut();

@@ -25,14 +25,14 @@ pub struct DocumentDialogs {
 
 impl DocumentDialogs {
     /// The command that closes the open dialog.
-    pub fn close_command(&self) -> Option<Command> {
+    pub(crate) fn close_command(&self) -> Option<Command> {
         let sheets = self.sheets_open.then_some(ExerciseCommand::ClassSheets { open: false });
         let exercise = sheets.or(self.exercise_id.map(|_| ExerciseCommand::Close)).map(Command::Exercise);
         exercise.or(self.report_open.then_some(Command::Report { open: false }))
     }
 }
 
-pub fn handle(page: &mut Page, command: ExerciseCommand) {
+pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
     match command {
         ExerciseCommand::Open => {
             page.documents.exercise_id = Some(default_id(&page.store.read()));
@@ -65,13 +65,13 @@ pub fn handle(page: &mut Page, command: ExerciseCommand) {
     }
 }
 
-pub fn show_report_dialog(page: &mut Page, open: bool) {
+pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
     page.store.change(Session::pause);
     page.export.dialog_options = None;
     page.documents.report_open = open;
 }
 
-pub fn open_linked_exercise(page: &mut Page) {
+pub(crate) fn open_linked_exercise(page: &mut Page) {
     page.documents.exercise_id =
         Link::parse(&page.platform.url_fragment()).value("x").and_then(|text| ExerciseId::parse(&text));
     page.documents.opened_from_link = page.documents.exercise_id.is_some();

@@ -19,7 +19,7 @@ pub struct ParentPage {
 }
 
 impl ParentPage {
-    pub fn notify(&self, platform: &dyn Platform, session: &Session) {
+    pub(crate) fn notify(&self, platform: &dyn Platform, session: &Session) {
         self.last_sent
             .borrow_mut()
             .take_messages(session)
@@ -37,7 +37,7 @@ fn parse_embed_parts(list: &str) -> Result<Vec<&'static str>, String> {
 }
 
 /// Reduces the page to the parts that the query string lists, if it asks for an embedded page.
-pub fn apply_query(page: &mut Page) -> Option<ParentPage> {
+pub(crate) fn apply_query(page: &mut Page) -> Option<ParentPage> {
     let list = page.platform.query_param("embed")?;
     let embed_parts = parse_embed_parts(&list).unwrap_or_else(|name| {
         let text = format!("Cannot embed “{name}”: the available parts are diagram, {}.", EMBED_PARTS.join(", "));

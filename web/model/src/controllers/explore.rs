@@ -22,7 +22,7 @@ pub struct Exploration {
 }
 
 impl Exploration {
-    pub fn new() -> Exploration {
+    pub(crate) fn new() -> Exploration {
         Exploration { state: Store::new(Explorer::default(), |_| {}), worker: None }
     }
 
@@ -31,7 +31,7 @@ impl Exploration {
     }
 }
 
-pub fn handle(page: &mut Page, command: ExploreCommand) {
+pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
     let effect = {
         let session = page.store.read();
         page.explore.state.change(|e| e.handle(command, &session))
@@ -71,7 +71,7 @@ fn start_search(page: &mut Page, job: &Job) {
     }
 }
 
-pub fn on_worker_message(page: &mut Page, report: WorkerMessage) {
+pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.explore.worker = None;
     }
@@ -98,7 +98,7 @@ fn go_to_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
 }
 
 /// Opens a run at its violation.
-pub fn open_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
+pub(crate) fn open_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
     match labs::parse(&failing_run.scenario) {
         Ok(scenario) => {
             let mut session = Session::new(scenario);

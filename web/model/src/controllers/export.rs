@@ -45,7 +45,7 @@ pub struct ExportState {
 
 impl ExportState {
     /// The command that closes the dialog, if it is open.
-    pub fn close_command(&self) -> Option<Command> {
+    pub(crate) fn close_command(&self) -> Option<Command> {
         self.dialog_options.map(|_| Command::ExportDialog(ExportCommand::Close))
     }
 
@@ -56,12 +56,12 @@ impl ExportState {
     }
 
     /// Terminates the worker of the export in progress.
-    pub fn cancel(&mut self) {
+    pub(crate) fn cancel(&mut self) {
         self.running = None;
     }
 }
 
-pub fn handle(page: &mut Page, command: ExportCommand) {
+pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
     page.export.dialog_options = match command {
         ExportCommand::Open => {
             page.store.change(Session::pause);
@@ -90,7 +90,7 @@ pub fn handle(page: &mut Page, command: ExportCommand) {
     page.export.last_options = Some(options);
 }
 
-pub fn quick_export(page: &mut Page, format: QuickExport) {
+pub(crate) fn quick_export(page: &mut Page, format: QuickExport) {
     page.export.dialog_options = None;
     let s = &*page.store.read();
     let name = file_stem(s);
@@ -165,7 +165,7 @@ fn start_worker(page: &mut Page, job: &Job, file_name: String, media_type: &'sta
 }
 
 /// Handles a message from the export worker.
-pub fn on_worker_message(page: &mut Page, report: WorkerMessage) {
+pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     let Some(export) = &mut page.export.running else { return };
     match report {
         WorkerMessage::Progress(done, total) => (export.done, export.total) = (done, total),

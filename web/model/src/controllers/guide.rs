@@ -22,17 +22,17 @@ use programming::{close_other_test_results, open_task_program};
 use std::rc::Rc;
 
 /// Whether the user allows animations.
-pub fn user_allows_animation(page: &Page) -> bool {
+pub(crate) fn user_allows_animation(page: &Page) -> bool {
     !page.platform.prefers_reduced_motion()
 }
 
 /// The guide and 0-based step in a fragment such as `guide=LAB` or `guide=LAB.3`.
-pub fn guide_from_hash(hash: &str) -> Option<(GuideSource, usize)> {
+pub(crate) fn guide_from_hash(hash: &str) -> Option<(GuideSource, usize)> {
     GuideSource::parse(&Link::parse(hash).value("guide")?)
 }
 
 /// The lab to open while a guide is loading.
-pub fn initial_lab(source: GuideSource) -> &'static LabSpec {
+pub(crate) fn initial_lab(source: GuideSource) -> &'static LabSpec {
     let lab = if let GuideSource::Builtin(name) = source { labs::find(name) } else { None };
     lab.unwrap_or(labs::LABS[0]).spec()
 }
@@ -61,18 +61,18 @@ impl GuideState {
         Some(format!("{}.{}", player.source, player.current_step + 1))
     }
 
-    pub fn clear_animation_goal(&mut self) {
+    pub(crate) fn clear_animation_goal(&mut self) {
         self.animation_goal = None;
     }
 
     /// Jumps to the goal. Returns whether there was one.
-    pub fn skip_animation(&mut self, store: &Store) -> bool {
+    pub(crate) fn skip_animation(&mut self, store: &Store) -> bool {
         self.animation_goal.take().inspect(|goal| store.change(|s| goal.jump(s))).is_some()
     }
 }
 
 /// Stops playback at the goal and checks the user's progress. Called after every frame.
-pub fn check_progress(page: &mut Page) {
+pub(crate) fn check_progress(page: &mut Page) {
     let Page { guide, store, platform, .. } = page;
     if guide.animation_goal.is_some_and(|goal| store.read().view_us() >= goal.at_us as f64) {
         guide.skip_animation(store);
@@ -89,7 +89,7 @@ pub fn check_progress(page: &mut Page) {
     }
 }
 
-pub fn handle(page: &mut Page, command: GuideCommand) {
+pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
     let result = match command {
         GuideCommand::Open => return start_builtin_guide(page, page.store.read().lab().spec().id),
         GuideCommand::Tour => return start_builtin_guide(page, TOUR),
@@ -156,7 +156,7 @@ pub fn handle(page: &mut Page, command: GuideCommand) {
     }
 }
 
-pub fn open_linked_guide(page: &mut Page) {
+pub(crate) fn open_linked_guide(page: &mut Page) {
     if let Some((source, step)) = guide_from_hash(&page.platform.url_fragment()) {
         // Keep the URL's run if it has one; otherwise the guide opens its own.
         let restored = !page.platform.url_fragment().starts_with("guide=");
@@ -170,7 +170,7 @@ fn step_views(page: &Page) -> Rc<[String]> {
     with_player(page, |player, _| Rc::clone(&player.lab_panels)).unwrap_or_default()
 }
 
-pub fn with_player<T>(page: &Page, f: impl FnOnce(&mut GuidePlayer, &Session) -> T) -> Option<T> {
+pub(crate) fn with_player<T>(page: &Page, f: impl FnOnce(&mut GuidePlayer, &Session) -> T) -> Option<T> {
     let player = page.guide.player.as_ref()?;
     Some(f(&mut player.0.borrow_mut(), &page.store.read()))
 }
@@ -179,7 +179,10 @@ fn change_player(page: &Page, change: impl FnOnce(&mut GuidePlayer)) {
     with_player(page, |player, _| change(player));
 }
 
-pub fn with_player_and_session_mut<T>(page: &Page, f: impl FnOnce(&mut GuidePlayer, &mut Session) -> T) -> Option<T> {
+pub(crate) fn with_player_and_session_mut<T>(
+    page: &Page,
+    f: impl FnOnce(&mut GuidePlayer, &mut Session) -> T,
+) -> Option<T> {
     let player = page.guide.player.as_ref()?;
     Some(page.store.change(|s| f(&mut player.0.borrow_mut(), s)))
 }
@@ -202,7 +205,7 @@ fn ensure_lab_open(page: &mut Page, lab: Option<&'static dyn Lab>) -> Result<(),
     Ok(())
 }
 
-pub fn enter_step(page: &mut Page, step: usize) -> Result<(), String> {
+pub(crate) fn enter_step(page: &mut Page, step: usize) -> Result<(), String> {
     page.notices.dismiss();
     page.uncover_diagram();
     // The user may have switched labs meanwhile.
@@ -233,14 +236,14 @@ fn scroll_to_pointed_section(page: &mut Page, part: Option<&str>) {
     }
 }
 
-pub fn leave(page: &mut Page) {
+pub(crate) fn leave(page: &mut Page) {
     page.guide.player = None;
     page.guide.is_loading = false;
     page.guide.animation_goal = None;
     page.store.change(|s| s.set_guide_highlights(Vec::new(), None));
 }
 
-pub fn show_solution(page: &mut Page) -> Result<(), String> {
+pub(crate) fn show_solution(page: &mut Page) -> Result<(), String> {
     let goal = with_player_and_session_mut(page, |player, s| player.show_solution(s, user_allows_animation(page)));
     page.guide.animation_goal = goal.transpose()?.flatten();
     // An audience cannot scroll to it.

@@ -13,7 +13,7 @@ use crate::session::Session;
 use lightcone_core::diagram::{lay_out_history, svg};
 use lightcone_core::export::history::ClientHistory;
 
-pub const HISTORY_STORAGE_KEY: &str = "lightcone.history";
+pub(crate) const HISTORY_STORAGE_KEY: &str = "lightcone.history";
 
 /// A check that takes longer moves to a worker.
 const MAIN_THREAD_BUDGET_MS: f64 = 40.0;
@@ -26,7 +26,7 @@ pub struct HistoryCheck {
 }
 
 /// Ends the link between a test's history and its diagram, because the log is closed or replaced.
-pub fn detach_from_log(page: &Page) {
+pub(crate) fn detach_from_log(page: &Page) {
     if page.history_check.state.read().has_diagram {
         page.history_check.state.change(|checker| checker.has_diagram = false);
         page.save_opened_file(HISTORY_STORAGE_KEY, page.history_check.state.read().to_saved_file());
@@ -34,7 +34,7 @@ pub fn detach_from_log(page: &Page) {
 }
 
 impl HistoryCheck {
-    pub fn new() -> HistoryCheck {
+    pub(crate) fn new() -> HistoryCheck {
         HistoryCheck { state: Store::new(HistoryCheckState::default(), |_| {}), worker: None }
     }
 
@@ -43,7 +43,7 @@ impl HistoryCheck {
     }
 }
 
-pub fn handle(page: &mut Page, command: HistoryCommand) {
+pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
     let changes_history = matches!(
         command,
         HistoryCommand::CheckOpenRun
@@ -109,7 +109,7 @@ pub fn handle(page: &mut Page, command: HistoryCommand) {
 }
 
 /// Reopens the history that was stored before a reload.
-pub fn restore(page: &mut Page, saved: Option<String>) {
+pub(crate) fn restore(page: &mut Page, saved: Option<String>) {
     if let Some(RestoredFile { name, settings, text }) = page.parse_saved_file(saved) {
         page.history_check.state.change(|checker| checker.restore(name, &settings, text));
         page.save_opened_file(HISTORY_STORAGE_KEY, page.history_check.state.read().to_saved_file());
@@ -147,7 +147,7 @@ fn select_operation(page: &mut Page, operation: Option<usize>) {
     }
 }
 
-pub fn on_worker_message(page: &mut Page, report: WorkerMessage) {
+pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.history_check.worker = None;
     }

@@ -5,7 +5,7 @@ use crate::load_test::LoadTestCommand;
 use crate::page::Page;
 use crate::session::Session;
 
-pub fn handle(page: &mut Page, command: LoadTestCommand) {
+pub(crate) fn handle(page: &mut Page, command: LoadTestCommand) {
     match command {
         // Only a render is needed.
         LoadTestCommand::OpenForm => {}

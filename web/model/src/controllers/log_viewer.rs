@@ -29,7 +29,7 @@ pub struct LogViewer {
 }
 
 impl LogViewer {
-    pub fn new() -> LogViewer {
+    pub(crate) fn new() -> LogViewer {
         LogViewer { state: Store::new(LogViewerState::default(), |_| {}), regex_worker: None }
     }
 
@@ -42,7 +42,7 @@ impl LogViewer {
     }
 }
 
-pub fn handle(page: &mut Page, command: LogCommand) {
+pub(crate) fn handle(page: &mut Page, command: LogCommand) {
     match &command {
         LogCommand::Save(format) => return export_log(page, *format),
         LogCommand::Replay => return replay_log(page),
@@ -69,25 +69,23 @@ pub fn handle(page: &mut Page, command: LogCommand) {
     let Some(match_job) = match_job else { return };
     let platform = Rc::clone(&page.platform);
     let job = match_job.clone();
-    page.log_viewer.regex_worker = page.platform.start_regex_worker(
-        &match_job,
-        Rc::new(move |reply| {
-            platform.send(Message::Command(Command::Log(LogCommand::MatchResult(Box::new(job.clone()), reply))));
-        }),
-    );
+    let on_done = move |reply| {
+        platform.send(Message::Command(Command::Log(LogCommand::MatchResult(Box::new(job.clone()), reply))));
+    };
+    page.log_viewer.regex_worker = page.platform.start_regex_worker(&match_job, Rc::new(on_done));
     if page.log_viewer.regex_worker.is_none() {
         page.notices.error("Matching a regular expression needs web workers, which this browser lacks.".into());
     }
 }
 
-pub fn close(page: &mut Page) {
+pub(crate) fn close(page: &mut Page) {
     if !page.log_viewer.state.read().files.is_empty() {
         handle(page, LogCommand::Close);
     }
 }
 
 /// Hides the log without closing it, or shows it again.
-pub fn set_shown(page: &Page, shown: bool) {
+pub(crate) fn set_shown(page: &Page, shown: bool) {
     page.log_viewer.state.change(|viewer| viewer.is_open = shown);
 }
 
@@ -97,7 +95,7 @@ fn save_log_for_reload(page: &Page) {
 }
 
 /// Restores the log after a reload.
-pub fn restore(page: &mut Page) {
+pub(crate) fn restore(page: &mut Page) {
     let saved = page
         .platform
         .storage()
@@ -114,7 +112,7 @@ pub fn restore(page: &mut Page) {
 }
 
 /// Paints the log and returns whether to render again; `None` if no log is open.
-pub fn paint_log(page: &Page) -> Option<bool> {
+pub(crate) fn paint_log(page: &Page) -> Option<bool> {
     if !page.log_viewer.state.read().is_open {
         return None;
     }

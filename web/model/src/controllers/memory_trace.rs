@@ -12,7 +12,7 @@ use crate::screen::Tool;
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::Lab;
 
-pub const MEMORY_TRACE_STORAGE_KEY: &str = "lightcone.trace";
+pub(crate) const MEMORY_TRACE_STORAGE_KEY: &str = "lightcone.trace";
 
 /// Working time between renders.
 const SLICE_MS: f64 = 8.0;
@@ -24,7 +24,7 @@ pub struct MemoryTraceViewer {
 }
 
 impl MemoryTraceViewer {
-    pub fn new() -> MemoryTraceViewer {
+    pub(crate) fn new() -> MemoryTraceViewer {
         MemoryTraceViewer { state: Store::new(MemoryTraceState::default(), |_| {}), slice_timer: None }
     }
 
@@ -33,7 +33,7 @@ impl MemoryTraceViewer {
     }
 }
 
-pub fn handle(page: &mut Page, command: MemoryTraceCommand) {
+pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
     match command {
         MemoryTraceCommand::Open(files) => {
             let Some(&first) = files.first() else { return };
@@ -68,18 +68,12 @@ pub fn handle(page: &mut Page, command: MemoryTraceCommand) {
         MemoryTraceCommand::Simulate => return open_as_scenario(page),
         MemoryTraceCommand::CopyCounters => return copy_counters(page),
         MemoryTraceCommand::Save => {
-            return page.platform.download_text(
-                &page.memory_trace.state.read().accesses.text(),
-                "memory-trace.txt",
-                "text/plain",
-            );
+            let text = page.memory_trace.state.read().accesses.text();
+            return page.platform.download_text(&text, "memory-trace.txt", "text/plain");
         }
         MemoryTraceCommand::SaveTable => {
-            return page.platform.download_text(
-                &page.memory_trace.state.read().table_csv(),
-                "memory-trace.csv",
-                "text/csv",
-            );
+            let text = page.memory_trace.state.read().table_csv();
+            return page.platform.download_text(&text, "memory-trace.csv", "text/csv");
         }
         other => page.memory_trace.state.change(|viewer| viewer.handle(&other)),
     }
@@ -87,7 +81,7 @@ pub fn handle(page: &mut Page, command: MemoryTraceCommand) {
 }
 
 /// Reopens the trace that was stored before a reload.
-pub fn restore(page: &mut Page, saved: Option<String>) {
+pub(crate) fn restore(page: &mut Page, saved: Option<String>) {
     if let Some(RestoredFile { name, settings, text }) = page.parse_saved_file(saved) {
         page.memory_trace.state.change(|viewer| viewer.restore(name, &settings, &text));
         continue_analysis(page);
@@ -124,7 +118,7 @@ fn open_as_scenario(page: &mut Page) {
 }
 
 fn copy_counters(page: &Page) {
-    let on_done = page.callback(move |succeeded: bool| {
+    let on_done = page.callback(move |succeeded| {
         let text = if succeeded {
             "Copied the counters to the clipboard."
         } else {

@@ -94,18 +94,14 @@ pub fn open(page: &mut Page, files: Vec<FileId>) {
     if maelstrom::open_if_test(&platform, &files) {
         return;
     }
-    page.platform.read_chunk(
-        first,
-        0.0,
-        SNIFF_BYTES,
-        Box::new(move |head| {
-            if head.is_some_and(|head| looks_like_trace(&head)) {
-                platform.send(Message::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
-            } else {
-                open_text_files(&platform, files);
-            }
-        }),
-    );
+    let on_done = move |head: Option<Vec<u8>>| {
+        if head.is_some_and(|head: Option<Vec<u8>>| looks_like_trace(&head)) {
+            platform.send(Message::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
+        } else {
+            open_text_files(&platform, files);
+        }
+    };
+    page.platform.read_chunk(first, 0.0, SNIFF_BYTES, Box::new(on_done));
 }
 
 #[cfg(test)]

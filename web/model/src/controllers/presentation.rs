@@ -23,7 +23,7 @@ pub struct PresentationState {
 }
 
 /// Presents the guide's current step, or else the run from its start.
-pub fn start(page: &mut Page) {
+pub(crate) fn start(page: &mut Page) {
     if guide::with_player(page, |player, s| player.has_other_title(s)) == Some(true) {
         guide::leave(page);
     }
@@ -37,7 +37,7 @@ pub fn start(page: &mut Page) {
 }
 
 /// Whether a guide's step may play instead of jumping to its end.
-pub fn may_animate(page: &Page) -> bool {
+pub(crate) fn may_animate(page: &Page) -> bool {
     user_allows_animation(page) && (page.mode != PageMode::Presentation || page.presentation.has_begun)
 }
 
@@ -49,7 +49,7 @@ pub fn current_plan(page: &Page) -> Rc<PresentationPlan> {
 }
 
 /// A guide has its own steps, so the scenario's are not numbered. A presentation numbers only those so far.
-pub fn adapt_view(page: &Page, mut view: DiagramView) -> DiagramView {
+pub(crate) fn adapt_view(page: &Page, mut view: DiagramView) -> DiagramView {
     view.fade_idle = page.mode == PageMode::Presentation;
     if page.guide.player.is_some() || page.on_start_screen {
         view.excerpt.events.clear();
@@ -89,12 +89,12 @@ pub fn command_for_key(page: &Page, press: &KeyPress) -> Option<GuideCommand> {
 }
 
 /// A presentation disables all other shortcuts except the theme.
-pub fn is_key_disabled(page: &Page, press: &KeyPress) -> bool {
+pub(crate) fn is_key_disabled(page: &Page, press: &KeyPress) -> bool {
     page.mode == PageMode::Presentation && press.key != "t"
 }
 
 /// Moves through the guide if one is open, else through the events of the run.
-pub fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), String> {
+pub(crate) fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), String> {
     let was_animating = page.guide.skip_animation(&page.store);
     page.presentation.has_begun = true;
     page.notices.dismiss();

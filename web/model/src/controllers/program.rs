@@ -5,8 +5,7 @@ mod testing;
 pub use testing::TestRun;
 pub(crate) use testing::on_tests_message;
 
-use crate::command::Command;
-use crate::command::SessionCommand;
+use crate::command::{Command, SessionCommand};
 use crate::page::{Message, Page, PageMode};
 use crate::platform::Worker;
 use crate::program::{ProgramCommand, ProgramDrafts};
@@ -53,12 +52,12 @@ pub struct ProgramState {
 
 impl ProgramState {
     /// The command that closes the gallery, if it is open.
-    pub fn close_command(&self) -> Option<Command> {
+    pub(crate) fn close_command(&self) -> Option<Command> {
         self.gallery.as_ref().map(|_| Command::Program(ProgramCommand::Gallery { open: false }))
     }
 }
 
-pub fn handle(page: &mut Page, command: ProgramCommand) {
+pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
     match command {
         ProgramCommand::Gallery { open } => page.program.gallery = open.then(|| Rc::new(load_drafts(page).0)),
         _ if !page.platform.is_python_loaded() => load_python_then_retry(page, command),
@@ -106,7 +105,7 @@ pub fn handle(page: &mut Page, command: ProgramCommand) {
 }
 
 /// Closes the gallery. A rejected edit and test results are forgotten unless the run to open has the same program.
-pub fn before_opening(page: &mut Page, lab: &'static dyn Lab) {
+pub(crate) fn before_opening(page: &mut Page, lab: &'static dyn Lab) {
     page.program.gallery = None;
     if lab != page.store.read().lab() {
         set_rejected_edit(page, None);
@@ -142,7 +141,7 @@ fn announce_interruption(page: &mut Page) {
 
 /// If a link could not be opened because its program was stopped while loading, keeps the link and shows the code.
 /// Returns whether the editor says what has happened.
-pub fn show_interrupted_link_program(page: &mut Page) -> bool {
+pub(crate) fn show_interrupted_link_program(page: &mut Page) -> bool {
     let Some(stopped) = page.platform.take_stopped_load() else { return false };
     apply_program_source(page, stopped.source);
     page.screen.sheet = Sheet::Code;
@@ -151,7 +150,7 @@ pub fn show_interrupted_link_program(page: &mut Page) -> bool {
 }
 
 fn load_python_then_retry(page: &mut Page, command: ProgramCommand) {
-    let on_done = page.callback(move |succeeded: bool| {
+    let on_done = page.callback(move |succeeded| {
         let text = "The Python interpreter could not be downloaded. Check your connection and try again.".into();
         if succeeded { Message::Command(Command::Program(command)) } else { Message::Notice { text, is_error: true } }
     });
@@ -186,7 +185,7 @@ fn edit_program(page: &mut Page, text: String) {
 }
 
 /// Runs the text in place of the current program, or keeps it in the editor with its error.
-pub fn apply_program_source(page: &mut Page, text: String) {
+pub(crate) fn apply_program_source(page: &mut Page, text: String) {
     let Some(program) = page.store.read().program() else { return };
     page.platform.take_stopped_load();
     let mut loaded = (PYTHON.load_with_tests)(&text, program.processes, program.tests);
@@ -233,7 +232,7 @@ fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
 }
 
 /// After a reload, restores a text that did not load. On a phone, shows that a link contains a program.
-pub fn restore_editor(page: &mut Page) {
+pub(crate) fn restore_editor(page: &mut Page) {
     announce_interruption(page);
     if !shows_editor(page) || page.mode.is_embedded() || page.url.awaits_program {
         return;

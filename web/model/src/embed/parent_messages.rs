@@ -19,7 +19,7 @@ pub struct ParentNotifier {
 
 impl ParentNotifier {
     /// JSON messages for the changes since the last call: the run, the cursor, the latest event and new violations.
-    pub fn take_messages(&mut self, s: &Session) -> Vec<String> {
+    pub(crate) fn take_messages(&mut self, s: &Session) -> Vec<String> {
         let mut messages = Vec::new();
         let run = Some(s.scenario_cache_key());
         if self.scenario_key != run {

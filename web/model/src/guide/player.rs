@@ -31,12 +31,12 @@ impl PlaybackTarget {
     }
 
     /// Just after an event.
-    pub fn after_event(run: &Run, id: RecordId) -> PlaybackTarget {
+    pub(crate) fn after_event(run: &Run, id: RecordId) -> PlaybackTarget {
         PlaybackTarget { at_us: run.trace().record(id).at_us, position: Some(id + 1), select: [None, None] }
     }
 
     /// Jumps to the goal.
-    pub fn jump(self, session: &mut Session) {
+    pub(crate) fn jump(self, session: &mut Session) {
         session.pause();
         session.seek_time(self.at_us as f64);
         if let Some(position) = self.position.filter(|&position| position != session.run().position()) {
@@ -48,7 +48,7 @@ impl PlaybackTarget {
     }
 
     /// Starts playing to the goal and returns it, or jumps there and returns `None`.
-    pub fn play_or_jump(self, session: &mut Session, animate: bool) -> Option<PlaybackTarget> {
+    pub(crate) fn play_or_jump(self, session: &mut Session, animate: bool) -> Option<PlaybackTarget> {
         if !animate || session.view_us() >= self.at_us as f64 {
             self.jump(session);
             return None;
@@ -168,7 +168,7 @@ impl GuidePlayer {
     }
 
     /// Whether the user has opened another scenario than the step's.
-    pub fn has_other_title(&self, session: &Session) -> bool {
+    pub(crate) fn has_other_title(&self, session: &Session) -> bool {
         self.expected_scenario.as_ref().is_some_and(|expected| expected.title != session.run().scenario().title)
     }
 
@@ -226,7 +226,7 @@ impl GuidePlayer {
     }
 
     /// Resumes at a step without changing the restored run.
-    pub fn resume_at_step(&mut self, session: &mut Session, step: usize) -> Result<(), String> {
+    pub(crate) fn resume_at_step(&mut self, session: &mut Session, step: usize) -> Result<(), String> {
         // A student's program may never finish, so it must not run here.
         let start = self.guide.steps.get(step).filter(|step| step.programming_task().is_some());
         let start = start.and_then(|step| step.start.as_ref()).unwrap_or(session.run().scenario());
@@ -342,7 +342,12 @@ impl GuidePlayer {
         Ok(())
     }
 
-    pub fn submit_answer(&mut self, s: &mut Session, answer: Vec<String>, animate: bool) -> Option<PlaybackTarget> {
+    pub(crate) fn submit_answer(
+        &mut self,
+        s: &mut Session,
+        answer: Vec<String>,
+        animate: bool,
+    ) -> Option<PlaybackTarget> {
         let is_right = self.correct_answer.as_ref().is_some_and(|a| a.is_correct(&answer));
         let progress = &mut self.progress[self.current_step];
         progress.answer = answer;
@@ -352,7 +357,7 @@ impl GuidePlayer {
     }
 
     /// Reveals the answer or performs the task.
-    pub fn show_solution(&mut self, s: &mut Session, animate: bool) -> Result<Option<PlaybackTarget>, String> {
+    pub(crate) fn show_solution(&mut self, s: &mut Session, animate: bool) -> Result<Option<PlaybackTarget>, String> {
         // Playing the run gives nothing away.
         let only_plays =
             |check: &TaskCheck| check.solution_commands.iter().all(|c| matches!(c.command, StepCommand::Play(_)));
@@ -395,7 +400,7 @@ impl GuidePlayer {
     }
 
     /// Checks whether the user has completed the task, and otherwise remembers their attempt.
-    pub fn check_progress(&mut self, s: &Session) {
+    pub(crate) fn check_progress(&mut self, s: &Session) {
         if self.guide.steps[self.current_step].programming_task().is_some() {
             return self.check_program_progress(s);
         }
@@ -503,7 +508,7 @@ impl GuidePlayer {
     }
 
     /// Forgets a step's answer, solution or attempt, so that the user can try again.
-    pub fn reset_step(&mut self, step: usize) {
+    pub(crate) fn reset_step(&mut self, step: usize) {
         self.progress[step] = StepProgress::default();
         self.reset_program(step);
         if let Some((solution, attempt)) = self.solution_slots(step) {
@@ -525,7 +530,7 @@ impl GuidePlayer {
     }
 
     /// Whether the step has an answer or a solution that is still to be shown.
-    pub fn has_unrevealed_solution(&self) -> bool {
+    pub(crate) fn has_unrevealed_solution(&self) -> bool {
         let (step, progress) = (&self.guide.steps[self.current_step], &self.progress[self.current_step]);
         (step.question.is_some() && !progress.status.is_resolved())
             || (step.check.as_ref().is_some_and(|check| !check.solution_commands.is_empty()) && !progress.is_task_done)

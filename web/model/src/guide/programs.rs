@@ -53,13 +53,13 @@ impl GuidePlayer {
     }
 
     /// The text that belongs in the editor, if the current step is a programming task and it is open.
-    pub fn program_to_edit(&self, s: &Session) -> Option<String> {
+    pub(crate) fn program_to_edit(&self, s: &Session) -> Option<String> {
         let (program, task) = self.open_task_program(s).and(self.task_program(self.current_step))?;
         Some(program.text(task).into())
     }
 
     /// Keeps the editor's text, whether or not it loads. Returns whether it belongs to a programming task.
-    pub fn record_program_edit(&mut self, s: &Session, text: &str) -> bool {
+    pub(crate) fn record_program_edit(&mut self, s: &Session, text: &str) -> bool {
         let Some((index, task)) = self.open_task_program(s).and(self.programming_task_at(self.current_step)) else {
             return false;
         };
@@ -92,7 +92,7 @@ impl GuidePlayer {
     }
 
     /// Records that a program has passed all its tests. The student may have moved to another step meanwhile.
-    pub fn record_passed_tests(&mut self, tested: Program) {
+    pub(crate) fn record_passed_tests(&mut self, tested: Program) {
         for step in 0..self.guide.steps.len() {
             let Some((index, task)) = self.programming_task_at(step) else { continue };
             let program = &mut self.results.programs[index];

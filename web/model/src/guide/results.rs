@@ -54,7 +54,12 @@ impl GuideResults {
     }
 
     /// Continues with an answer, keeping its programs and the solutions that have passed a replay.
-    pub fn adopt_submission(&mut self, guide: &Guide, answer: &AnswerFile, verdicts: &[Result<Solution, String>]) {
+    pub(crate) fn adopt_submission(
+        &mut self,
+        guide: &Guide,
+        answer: &AnswerFile,
+        verdicts: &[Result<Solution, String>],
+    ) {
         if guide.is_assignment {
             let solutions = verdicts.iter().map(|verdict| verdict.clone().ok()).collect();
             self.submission = Some(Submission { name: answer.name.clone(), handout: guide.handout.clone(), solutions });
@@ -65,20 +70,20 @@ impl GuideResults {
     }
 
     /// Puts the student's name on the answer.
-    pub fn set_student_name(&mut self, name: String) {
+    pub(crate) fn set_student_name(&mut self, name: String) {
         if let Some(answer) = &mut self.submission {
             answer.name = name;
         }
     }
 
     /// The text of the answer file, if the guide is an assignment.
-    pub fn answer_json(&self) -> Option<String> {
+    pub(crate) fn answer_json(&self) -> Option<String> {
         let sources: Vec<Option<&str>> = self.programs.iter().map(|program| program.source.as_deref()).collect();
         Some(self.submission.as_ref()?.json_with_programs(&sources))
     }
 
     /// The stored form.
-    pub fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         let codes: String = self.outcomes.iter().map(|outcome| char::from(*outcome as u8)).collect();
         let text = format!("{codes}\n{}", self.answer_json().unwrap_or_default());
         if self.attempts.iter().all(Option::is_none) && self.programs.iter().all(|p| p.passed_version.is_none()) {
@@ -95,7 +100,7 @@ impl GuideResults {
     }
 
     /// The storage key under which a corrected version of an assignment finds the solutions so far.
-    pub fn storage_key_by_title(guide: &Guide) -> Option<String> {
+    pub(crate) fn storage_key_by_title(guide: &Guide) -> Option<String> {
         guide.is_assignment.then(|| format!("lightcone.assignment.{}", guide.id))
     }
 

@@ -39,7 +39,7 @@ impl GuideSource {
     }
 
     /// The source for a text that has no path.
-    pub fn from_text(text: &str) -> GuideSource {
+    pub(crate) fn from_text(text: &str) -> GuideSource {
         let packed = pack(text);
         if packed.len() <= PACKED_CHARS_MAX { GuideSource::Packed(packed) } else { GuideSource::Stored(hash(text)) }
     }

@@ -75,7 +75,7 @@ impl MultiLevelCheck {
     }
 
     /// The results, to send to the page.
-    pub fn results_json(&self) -> String {
+    pub(crate) fn results_json(&self) -> String {
         to_json(&self.results)
     }
 }

@@ -37,7 +37,7 @@ pub struct Utf16Matches {
 
 impl Utf16Matches {
     /// Converts the offsets to bytes.
-    pub fn into_byte_matches(self, job: &MatchJob) -> LogMatches {
+    pub(crate) fn into_byte_matches(self, job: &MatchJob) -> LogMatches {
         let offsets = Utf16Index::new(&job.text);
         let mut rows: Vec<u32> = self.rows;
         rows.iter_mut().for_each(|at| *at = offsets.byte_offset(*at));

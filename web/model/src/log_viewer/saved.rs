@@ -30,7 +30,7 @@ pub struct SavedLogContents {
 
 impl LogViewerState {
     /// The log and its expressions as JSON; `None` if no log is open. Omits the text unless there is `include_text`.
-    pub fn to_saved_json(&self, include_text: bool) -> Option<String> {
+    pub(crate) fn to_saved_json(&self, include_text: bool) -> Option<String> {
         if !self.is_open {
             return None;
         }

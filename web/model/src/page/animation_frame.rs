@@ -192,12 +192,10 @@ impl Page {
 /// If this fails, terms are shown without explanations.
 fn fetch_glossary(page: &Page) {
     let platform = Rc::clone(&page.platform);
-    page.platform.fetch(
-        "guides/glossary.json",
-        Box::new(move |bytes| {
-            if let Some(Ok(glossary)) = bytes.map(|bytes| Glossary::parse(&String::from_utf8_lossy(&bytes))) {
-                platform.send(Message::GlossaryLoaded(glossary));
-            }
-        }),
-    );
+    let on_done = move |bytes: Option<Vec<u8>>| {
+        if let Some(Ok(glossary)) = bytes.map(|bytes| Glossary::parse(&String::from_utf8_lossy(&bytes))) {
+            platform.send(Message::GlossaryLoaded(glossary));
+        }
+    };
+    page.platform.fetch("guides/glossary.json", Box::new(on_done));
 }

@@ -2,9 +2,7 @@
 
 use super::Page;
 use crate::branches::BranchCommand;
-use crate::command::Command;
-use crate::command::LayoutCommand;
-use crate::command::SessionCommand;
+use crate::command::{Command, LayoutCommand, SessionCommand};
 use crate::controllers::{branches, log_viewer, presentation};
 use crate::panel_layout::MainArea;
 use crate::screen::ScreenCommand;

@@ -22,7 +22,7 @@ pub struct Notices {
 }
 
 impl Notices {
-    pub fn new(platform: Rc<dyn Platform>) -> Notices {
+    pub(crate) fn new(platform: Rc<dyn Platform>) -> Notices {
         Notices { platform, text: None, is_error: false, button: None, timer: None }
     }
 
@@ -38,34 +38,34 @@ impl Notices {
         self.button.clone()
     }
 
-    pub fn show(&mut self, text: String, is_error: bool) {
+    pub(crate) fn show(&mut self, text: String, is_error: bool) {
         (self.text, self.is_error, self.button) = (Some(text), is_error, None);
         self.expire_in(if is_error { 2 * NOTICE_DURATION_MS } else { NOTICE_DURATION_MS });
     }
 
-    pub fn info(&mut self, text: String) {
+    pub(crate) fn info(&mut self, text: String) {
         self.show(text, false);
     }
 
-    pub fn error(&mut self, text: String) {
+    pub(crate) fn error(&mut self, text: String) {
         self.show(text, true);
     }
 
     /// Adds a button to the current notice.
-    pub fn add_button(&mut self, button: (&'static str, Command)) {
+    pub(crate) fn add_button(&mut self, button: (&'static str, Command)) {
         self.button = Some(button);
     }
 
-    pub fn dismiss(&mut self) {
+    pub(crate) fn dismiss(&mut self) {
         (self.text, self.is_error, self.button) = (None, false, None);
     }
 
-    pub fn expire_in(&mut self, ms: u32) {
+    pub(crate) fn expire_in(&mut self, ms: u32) {
         self.timer = Some(self.platform.set_timeout(ms, Message::NoticeExpired));
     }
 
     /// Prepends warnings to the notice, unless it is an error. It then stays until it is dismissed or replaced.
-    pub fn add_warnings(&mut self, mut warnings: Vec<String>) {
+    pub(crate) fn add_warnings(&mut self, mut warnings: Vec<String>) {
         if !warnings.is_empty() && !self.is_error {
             warnings.extend(self.text.take());
             (self.text, self.timer) = (Some(warnings.join(" ")), None);

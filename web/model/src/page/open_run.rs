@@ -3,8 +3,7 @@
 use super::screen::load_saved_layout;
 use super::{Page, PageMode};
 use crate::branches::{BranchCommand, compare_settings};
-use crate::command::Command;
-use crate::command::SessionCommand;
+use crate::command::{Command, SessionCommand};
 use crate::controllers::{actions, guide, program};
 use crate::log_viewer::to_sentence;
 use crate::screen::{Section, Sheet};
@@ -21,7 +20,7 @@ const UNDO_BUTTON: (&str, Command) = ("Undo", Command::Branch(BranchCommand::Und
 
 impl Page {
     /// Replaces the session. `undo_label` labels the undo step.
-    pub fn replace_session(&mut self, mut session: Session, undo_label: String) {
+    pub(crate) fn replace_session(&mut self, mut session: Session, undo_label: String) {
         session.set_orientation(self.store.read().view_state().orientation);
         session.set_diagram_length(self.diagram_length());
         self.guide.clear_animation_goal();
@@ -42,7 +41,7 @@ impl Page {
         self.throttle.restart_clock();
     }
 
-    pub fn open_scenario_json(&mut self, text: &str) {
+    pub(crate) fn open_scenario_json(&mut self, text: &str) {
         match labs::parse(text) {
             Ok(scenario) => {
                 self.notices.dismiss();
@@ -61,19 +60,19 @@ impl Page {
     }
 
     /// Restarts the scenario without the user's actions.
-    pub fn reset_run(&mut self) {
+    pub(crate) fn reset_run(&mut self) {
         let text = self.store.read().tree().original_scenario.to_json();
         self.open_scenario_json(&text);
     }
 
-    pub fn open_builtin(&mut self, spec: &'static LabSpec, id: &str) {
+    pub(crate) fn open_builtin(&mut self, spec: &'static LabSpec, id: &str) {
         if let Some(builtin) = spec.scenario(id) {
             self.open_scenario_json(&builtin.json());
         }
     }
 
     /// Opens a scenario that a user wrote, or the one inside an exported figure.
-    pub fn open_user_scenario(&mut self, text: &str) {
+    pub(crate) fn open_user_scenario(&mut self, text: &str) {
         let embedded = svg::extract_scenario(text);
         if embedded.is_none() && text.trim_start().starts_with("<svg") {
             let message = "The file cannot be opened. This SVG contains no scenario; only SVGs exported from a run do.";
@@ -88,7 +87,7 @@ impl Page {
         }
     }
 
-    pub fn open_new_run(&mut self, scenario: Scenario) {
+    pub(crate) fn open_new_run(&mut self, scenario: Scenario) {
         let mut session = Session::new(scenario);
         session.pause();
         self.dialogs.run_dialog = None;
@@ -104,13 +103,13 @@ impl Page {
         }
     }
 
-    pub fn toggle_switch(&mut self, name: &'static str) {
+    pub(crate) fn toggle_switch(&mut self, name: &'static str) {
         let next = self.store.read().with_switch_toggled(name);
         self.restart_with_setup(next, format!("switch “{}”", identifier_to_words(name)));
     }
 
     /// Restarts the run, unless the field affects only the display.
-    pub fn set_setup_field(&mut self, field: &'static str, json: &str) {
+    pub(crate) fn set_setup_field(&mut self, field: &'static str, json: &str) {
         let result = if self.store.read().lab().spec().shows == Some(field) {
             self.store.change(|s| s.set_display_setting(field, json))
         } else {

@@ -6,8 +6,7 @@ use crate::controllers::log_viewer;
 use crate::panel_layout::{MainArea, PanelLayout, PanelSlot};
 use crate::platform::Region;
 use crate::screen::{ScreenCommand, Section, Sheet, Tool};
-use crate::storage::Storage;
-use crate::storage::StorageArea;
+use crate::storage::{Storage, StorageArea};
 use crate::view_state::{self, ViewCommand};
 
 pub(super) const TOOL_STORAGE_KEY: &str = "lightcone.panels";
@@ -24,7 +23,7 @@ pub(super) fn load_saved_layout(storage: &dyn Storage, lab: &str) -> PanelLayout
 }
 
 impl Page {
-    pub fn handle_screen_command(&mut self, command: ScreenCommand) {
+    pub(crate) fn handle_screen_command(&mut self, command: ScreenCommand) {
         match command {
             ScreenCommand::OpenTool(tool) => {
                 if tool.is_none() && self.layout.main_area == MainArea::Whole {
@@ -58,7 +57,7 @@ impl Page {
     }
 
     /// Shows a tool, or with `None` the panes, even if their area was closed.
-    pub fn open_tool(&mut self, tool: Option<Tool>) {
+    pub(crate) fn open_tool(&mut self, tool: Option<Tool>) {
         (self.screen.tool, self.screen.sheet) = (tool, Sheet::Pane);
         if !self.mode.is_embedded() {
             self.reopen(PanelSlot::Below);
@@ -67,7 +66,7 @@ impl Page {
     }
 
     /// Expands a section and scrolls to it, even if it was closed.
-    pub fn expand_section(&mut self, section: Section) {
+    pub(crate) fn expand_section(&mut self, section: Section) {
         self.screen.set_expanded(section, true);
         self.screen.sheet = Sheet::Section(section);
         if !self.mode.is_embedded() {
@@ -82,21 +81,21 @@ impl Page {
         }
     }
 
-    pub fn show_step_editor(&mut self, has_new_step: bool) {
+    pub(crate) fn show_step_editor(&mut self, has_new_step: bool) {
         self.expand_section(Section::Steps);
         self.screen.has_new_step = has_new_step;
     }
 
     /// Otherwise the user's text would be taken for shortcuts. A timer would not do: Yew lets timers run between
     /// rendering a component and its children.
-    pub fn focus_new_step_after_render(&mut self) {
+    pub(crate) fn focus_new_step_after_render(&mut self) {
         if std::mem::take(&mut self.screen.has_new_step) {
             self.platform.select_step_text();
         }
     }
 
     /// On a small screen, scrolls back to the diagram after a panel below it has changed what it shows.
-    pub fn scroll_to_diagram(&self) {
+    pub(crate) fn scroll_to_diagram(&self) {
         if self.platform.is_narrow_screen() {
             self.platform.scroll_into_view(Region::DiagramCard);
         }
@@ -120,7 +119,7 @@ impl Page {
     }
 
     /// Closes whatever is shown instead of the diagram.
-    pub fn uncover_diagram(&mut self) {
+    pub(crate) fn uncover_diagram(&mut self) {
         log_viewer::close(self);
         if self.is_diagram_covered() || self.screen.tool.is_some_and(|tool| !self.has_tool(tool)) {
             self.open_tool(None);
@@ -128,7 +127,7 @@ impl Page {
     }
 
     /// Applies a layout command and stores the result.
-    pub fn handle_layout_command(&mut self, command: LayoutCommand) {
+    pub(crate) fn handle_layout_command(&mut self, command: LayoutCommand) {
         match command {
             LayoutCommand::MoveSplitter(edge, size) => self.layout.set_size(edge, size),
             LayoutCommand::ResetSplitter(edge) => self.layout.reset_size(edge),
@@ -161,7 +160,7 @@ impl Page {
     }
 
     /// Opens the tool that was open before a reload. Older versions stored the ids of several tabs.
-    pub fn restore_tool(&mut self, stored: Option<String>) {
+    pub(crate) fn restore_tool(&mut self, stored: Option<String>) {
         let is_stored = |id: &str| stored.iter().flat_map(|ids| ids.split(' ')).any(|stored| stored == id);
         let found = Tool::ALL.into_iter().find(|(tool, id, _)| is_stored(id) && self.has_tool(*tool));
         self.open_tool(found.map(|(tool, ..)| tool));

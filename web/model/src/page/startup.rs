@@ -3,8 +3,7 @@
 use super::frame_throttle::FrameThrottle;
 use super::screen::{TOOL_STORAGE_KEY, load_saved_layout};
 use super::url_sync::{UrlState, initial_session, is_start_url};
-use super::{Canvases, Dialogs, Notices, THEME_STORAGE_KEY};
-use super::{Message, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode};
+use super::{Canvases, Dialogs, Message, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode, THEME_STORAGE_KEY};
 use crate::Store;
 use crate::canvas_state::SceneRef;
 use crate::controllers::history_check::HISTORY_STORAGE_KEY;
@@ -102,11 +101,8 @@ impl Page {
 /// The stored theme, or else the system's.
 fn initial_theme(platform: &dyn Platform) -> Theme {
     // An embedding page may set the theme.
-    match platform
-        .query_param("theme")
-        .or_else(|| platform.storage().read(StorageArea::Local, THEME_STORAGE_KEY))
-        .as_deref()
-    {
+    let stored = || platform.storage().read(StorageArea::Local, THEME_STORAGE_KEY);
+    match platform.query_param("theme").or_else(stored).as_deref() {
         Some("dark") => Theme::Dark,
         Some("light") => Theme::Light,
         _ if platform.prefers_dark_theme() => Theme::Dark,

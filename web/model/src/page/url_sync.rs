@@ -82,7 +82,7 @@ impl UrlState {
 impl Page {
     /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be the very next
     /// thing.
-    pub fn open_in_new_history_entry(&mut self, session: Session, undo_label: String) {
+    pub(crate) fn open_in_new_history_entry(&mut self, session: Session, undo_label: String) {
         self.write_url_and_save();
         self.platform.push_history_entry();
         self.leave_history_entry();
@@ -91,7 +91,7 @@ impl Page {
     }
 
     /// Goes to the start screen. Back returns from it.
-    pub fn show_start_screen(&mut self) {
+    pub(crate) fn show_start_screen(&mut self) {
         self.write_url_and_save();
         self.platform.navigate_to_fragment("");
     }
@@ -119,7 +119,7 @@ impl Page {
     }
 
     /// Opens the current address again.
-    pub fn reopen_url(&mut self) {
+    pub(crate) fn reopen_url(&mut self) {
         self.url.hash.borrow_mut().clear();
         self.on_navigation();
     }
@@ -168,14 +168,14 @@ impl Page {
         documents::open_linked_exercise(self);
     }
 
-    pub fn schedule_url_write(&mut self) {
+    pub(crate) fn schedule_url_write(&mut self) {
         let title = if self.on_start_screen { "Start".into() } else { self.store.read().title() };
         self.platform.set_title(&format!("{title} · Lightcone"));
         self.url.write_timer = Some(self.platform.set_timeout(URL_DEBOUNCE_MS, Message::WriteUrl));
     }
 
     /// Saves the run and warns once if that fails. Returns whether it warned.
-    pub fn save_run_or_warn(&mut self) -> bool {
+    pub(crate) fn save_run_or_warn(&mut self) -> bool {
         // An embedded page stores nothing.
         let lost = self.write_url_and_save() == RunStorage::Nowhere && !self.mode.is_embedded();
         let already_warned = std::mem::replace(&mut self.url.warned_not_stored, lost);
@@ -189,7 +189,7 @@ impl Page {
     }
 
     /// Writes the URL and stores the session for a reload.
-    pub fn write_url_and_save(&self) -> RunStorage {
+    pub(crate) fn write_url_and_save(&self) -> RunStorage {
         if self.url.is_outdated(&*self.platform)
             || self.url.awaits_program
             || self.guide.is_loading
@@ -228,18 +228,18 @@ impl Page {
         }
     }
 
-    pub fn copy_text(&self, subject: &'static str, text: &str) {
-        let on_done = self.callback(move |succeeded: bool| export::clipboard_notice(subject, succeeded));
+    pub(crate) fn copy_text(&self, subject: &'static str, text: &str) {
+        let on_done = self.callback(move |succeeded| export::clipboard_notice(subject, succeeded));
         self.platform.copy_to_clipboard(text, on_done);
     }
 
-    pub fn copy_link(&mut self) {
+    pub(crate) fn copy_link(&mut self) {
         if self.write_url_and_save() != RunStorage::InLink {
             self.notices.info("This run is too long for a link. Save it and share the file instead.".into());
             self.notices.add_button(SAVE_FILE_BUTTON);
             return;
         }
-        let on_done = self.callback(move |succeeded: bool| {
+        let on_done = self.callback(move |succeeded| {
             let text =
                 if succeeded { "Copied the link to the clipboard." } else { "Copy the link from the address bar." };
             Message::Notice { text: text.into(), is_error: false }

@@ -18,7 +18,7 @@ pub enum WorkerRole {
 
 impl WorkerRole {
     /// Starts a worker whose messages arrive with this role. `None` if the browser has no workers.
-    pub fn spawn(self, page: &Page, job: &Job) -> Option<Box<dyn Worker>> {
+    pub(crate) fn spawn(self, page: &Page, job: &Job) -> Option<Box<dyn Worker>> {
         let platform = Rc::clone(&page.platform);
         page.platform.start_worker(job, Rc::new(move |report| platform.send(Message::WorkerReport(self, report))))
     }

@@ -18,7 +18,7 @@ impl ProgramDrafts {
     }
 
     /// Records an edit. The earlier text is only replaced if most of it is still there.
-    pub fn record_edit(&mut self, before: &str, after: &str) {
+    pub(crate) fn record_edit(&mut self, before: &str, after: &str) {
         let removed = before.lines().filter(|line| !after.contains(line)).count();
         let is_small_change = removed <= 2.max(before.lines().count() / 4);
         self.0.retain(|text| text != after && !(is_small_change && text == before));

@@ -142,7 +142,7 @@ impl Session {
         Ok((planned, at_us, label))
     }
 
-    pub fn move_action(&mut self, index: usize, millis: &str) -> Result<(), InputError> {
+    pub(crate) fn move_action(&mut self, index: usize, millis: &str) -> Result<(), InputError> {
         let (planned, old_us, label) = self.planned_action(index)?;
         let at_us = parse_millis_as_us(millis)?;
         if planned.when == ActionTime::At(at_us) {
@@ -154,7 +154,7 @@ impl Session {
         Ok(())
     }
 
-    pub fn change_action(&mut self, index: usize, line: &str) -> Result<(), InputError> {
+    pub(crate) fn change_action(&mut self, index: usize, line: &str) -> Result<(), InputError> {
         let action = self.run.scenario().read_line(line)?;
         let (planned, at_us, label) = self.planned_action(index)?;
         if planned.act == action {
@@ -166,7 +166,7 @@ impl Session {
         Ok(())
     }
 
-    pub fn duplicate_action(&mut self, index: usize) -> Result<(), InputError> {
+    pub(crate) fn duplicate_action(&mut self, index: usize) -> Result<(), InputError> {
         let (planned, at_us, label) = self.planned_action(index)?;
         self.check_action_limit()?;
         let mut actions = self.with_stable_references(at_us);
@@ -176,7 +176,7 @@ impl Session {
         Ok(())
     }
 
-    pub fn remove_action(&mut self, index: usize) -> Result<(), InputError> {
+    pub(crate) fn remove_action(&mut self, index: usize) -> Result<(), InputError> {
         let (_, at_us, label) = self.planned_action(index)?;
         let mut actions = self.with_stable_references(at_us);
         actions.remove(index);
@@ -336,7 +336,7 @@ impl Session {
     }
 
     /// Describes the effect that playback has just stopped at. Returns it only once.
-    pub fn take_effect_description(&mut self) -> Option<String> {
+    pub(crate) fn take_effect_description(&mut self) -> Option<String> {
         self.playback.take_effect_description()
     }
 

@@ -131,7 +131,7 @@ impl Session {
     }
 
     /// Attributes the changes in `change` to a guide.
-    pub fn as_guide<T>(&mut self, change: impl FnOnce(&mut Session) -> T) -> T {
+    pub(crate) fn as_guide<T>(&mut self, change: impl FnOnce(&mut Session) -> T) -> T {
         self.is_guide_acting = true;
         let result = change(self);
         self.is_guide_acting = false;
@@ -184,7 +184,7 @@ impl Session {
     }
 
     /// Goes back to the start with nothing simulated. The diagram would otherwise show what is to come.
-    pub fn restart_unsimulated(&mut self) {
+    pub(crate) fn restart_unsimulated(&mut self) {
         self.run = Run::new(self.scenario());
         self.run_generation += 1;
         self.on_run_replaced(0.0, None);
@@ -213,7 +213,7 @@ impl Session {
         (is_edit && step.tree.current().scenario != self.tree.current().scenario).then_some(&step.label)
     }
 
-    pub fn set_undo_history(&mut self, history: UndoHistory) {
+    pub(crate) fn set_undo_history(&mut self, history: UndoHistory) {
         self.undo_history = history;
     }
 
@@ -262,7 +262,7 @@ impl Session {
     }
 
     /// Creates an unchanged branch at the cursor.
-    pub fn fork_at_cursor(&mut self) {
+    pub(crate) fn fork_at_cursor(&mut self) {
         let name = self.tree.default_name();
         self.push_undo_step(format!("create {name}"));
         self.fork(&name);
@@ -297,7 +297,7 @@ impl Session {
         self.run.scenario().until_us.max(self.run.trace().last_us()) as f64
     }
 
-    pub fn rename_branch(&mut self, id: BranchId, name: &str) {
+    pub(crate) fn rename_branch(&mut self, id: BranchId, name: &str) {
         let mut next = self.tree.clone();
         if next.rename(id, name) {
             let old = self.tree.find(id).map_or_else(String::new, |b| b.name.clone());
@@ -306,7 +306,7 @@ impl Session {
         }
     }
 
-    pub fn delete_branch(&mut self, id: BranchId) {
+    pub(crate) fn delete_branch(&mut self, id: BranchId) {
         let (Some(branch), Some(fallback)) = (self.tree.find(id), self.tree.fallback_after_delete(id)) else { return };
         let label = format!("delete {}", branch.name);
         self.push_undo_step(label);
@@ -359,7 +359,7 @@ impl Session {
     }
 
     /// A restarted session with another seed.
-    pub fn with_seed(&self, text: &str) -> Result<Session, InputError> {
+    pub(crate) fn with_seed(&self, text: &str) -> Result<Session, InputError> {
         let seed = JsonValue::parse(text.trim()).and_then(|doc| doc.int(0, u64::MAX));
         let seed =
             seed.map_err(|_| InputError::new("seed", format!("expected a whole number from 0 to {}", u64::MAX)))?;
@@ -376,7 +376,7 @@ impl Session {
     }
 
     /// The state to store for a reload.
-    pub fn snapshot_for_storage(&mut self, hash: String) -> SavedSession {
+    pub(crate) fn snapshot_for_storage(&mut self, hash: String) -> SavedSession {
         let step = self.capture_undo_step(String::new());
         let (at_us, position) = (step.at_us as u64, step.position);
         let compared = self.comparison.as_ref().map(|comparison| (comparison.branch, comparison.variant.clone()));
@@ -384,7 +384,7 @@ impl Session {
     }
 
     /// Restores a stored session, paused.
-    pub fn from_saved(saved: SavedSession) -> Session {
+    pub(crate) fn from_saved(saved: SavedSession) -> Session {
         let mut session = Session::new((*saved.tree.current().scenario).clone());
         session.tree = saved.tree;
         session.builtin_id = session.tree.builtin_id;
@@ -402,7 +402,7 @@ impl Session {
     }
 
     /// Opens a link's run at the link's time. Also returns a warning about invalid fields.
-    pub fn from_link(scenario: Scenario, link: &Link) -> (Session, Option<String>) {
+    pub(crate) fn from_link(scenario: Scenario, link: &Link) -> (Session, Option<String>) {
         let mut session = Session::new(scenario);
         if let Some(at_us) = link.value("t").and_then(|t| t.parse().ok()).filter(|t| (1..=TIME_US_MAX).contains(t)) {
             session.pause();
@@ -415,7 +415,7 @@ impl Session {
     }
 
     /// Applies a link's view settings and moment. Returns a warning about invalid ones.
-    pub fn apply_link_view(&mut self, link: &Link) -> Option<String> {
+    pub(crate) fn apply_link_view(&mut self, link: &Link) -> Option<String> {
         let warning = self.apply_link_fields(|key| link.value(key));
         let selected = self.selection.selected;
         let moment_warning = link.value("moment").and_then(|name| self.seek_named_moment(&name).err());
@@ -425,7 +425,7 @@ impl Session {
 
     /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about invalid view
     /// settings.
-    pub fn apply_link_fields(&mut self, value: impl Fn(&str) -> Option<String>) -> Option<String> {
+    pub(crate) fn apply_link_fields(&mut self, value: impl Fn(&str) -> Option<String>) -> Option<String> {
         let spec = self.lab().spec();
         if let Some(builtin) = value("b").and_then(|id| spec.scenario(&id))
             && let Ok(origin) = labs::parse(&builtin.json())
@@ -446,7 +446,7 @@ impl Session {
     }
 
     /// A link's fields other than the scenario and the time.
-    pub fn link_fields(&self) -> ViewSettings {
+    pub(crate) fn link_fields(&self) -> ViewSettings {
         let mut pairs = ViewSettings::new();
         let mut put = |key: &str, value: String| pairs.push((key.to_string(), value));
         if let Some(builtin) = self.builtin_id.filter(|_| self.run.scenario().builtin().is_none()) {
@@ -464,7 +464,7 @@ impl Session {
     }
 
     /// An action's label, for the list and for branch names.
-    pub fn action_label(&self, action: &Action) -> String {
+    pub(crate) fn action_label(&self, action: &Action) -> String {
         let trace = self.run.trace();
         let label = |id| if id < trace.message_count() { self.run.quoted_message_label(id) } else { id.to_string() };
         action.plain_label(self.run.names(), &label)
@@ -491,7 +491,7 @@ impl Session {
     }
 
     /// The current branch's parent, or else its newest child.
-    pub fn parent_or_newest_child(&self) -> Option<BranchId> {
+    pub(crate) fn parent_or_newest_child(&self) -> Option<BranchId> {
         let current = self.tree.current();
         let children = || self.tree.branches().iter().rev().find(|b| b.parent == Some(current.id));
         current.parent.or_else(|| children().map(|b| b.id))
@@ -526,7 +526,7 @@ impl Session {
     }
 
     /// Adds a branch for another run and compares with it.
-    pub fn compare_with_new_branch(&mut self, target: CompareTarget) -> Result<(), InputError> {
+    pub(crate) fn compare_with_new_branch(&mut self, target: CompareTarget) -> Result<(), InputError> {
         let (name, scenario) = self.comparison_scenario(&target)?;
         self.push_undo_step(format!("compare with “{name}”"));
         self.tree.update_current(self.run.scenario(), self.run.trace().len());
@@ -584,7 +584,7 @@ impl Session {
         Some(if is_variant { differences } else { [self.tree.current().name.clone(), other.name.clone()] })
     }
 
-    pub fn set_compared_clock(&mut self, clock: ComparedClockCommand) {
+    pub(crate) fn set_compared_clock(&mut self, clock: ComparedClockCommand) {
         let current_us = self.playback.view_us as u64;
         if let Some(comparison) = &mut self.comparison {
             comparison.set_clock(clock, current_us);
@@ -593,7 +593,7 @@ impl Session {
     }
 
     /// Keeps the compared run's cursor in step.
-    pub fn sync_compared_cursor(&mut self) {
+    pub(crate) fn sync_compared_cursor(&mut self) {
         let at_us = self.playback.view_us as u64;
         let Some(comparison) = &mut self.comparison else { return };
         comparison.seek(comparison.unlinked_time_us.unwrap_or(at_us));
@@ -603,7 +603,7 @@ impl Session {
     }
 
     /// Goes to the first difference.
-    pub fn go_to_first_difference(&mut self) {
+    pub(crate) fn go_to_first_difference(&mut self) {
         let Some(first) = self.comparison.as_ref().and_then(|c| c.first_difference) else { return };
         self.playback.playing = false;
         self.viewport.follows_cursor = true;

@@ -59,38 +59,38 @@ impl Session {
     }
 
     /// Plays and follows the cursor, without resting at steps.
-    pub fn play_and_follow(&mut self) {
+    pub(crate) fn play_and_follow(&mut self) {
         self.playback.tells_story = false;
         (self.playback.playing, self.viewport.follows_cursor) = (true, true);
     }
 
-    pub fn follow_cursor(&mut self) {
+    pub(crate) fn follow_cursor(&mut self) {
         self.viewport.follows_cursor = true;
     }
 
-    pub fn set_selection(&mut self, events: [Option<RecordId>; 2]) {
+    pub(crate) fn set_selection(&mut self, events: [Option<RecordId>; 2]) {
         self.selection.selected = events;
     }
 
     /// Highlights events for a guide, and hides clocks starting at `clocks_hidden_from`.
-    pub fn set_guide_highlights(&mut self, events: Vec<RecordId>, clocks_hidden_from: Option<RecordId>) {
+    pub(crate) fn set_guide_highlights(&mut self, events: Vec<RecordId>, clocks_hidden_from: Option<RecordId>) {
         (self.selection.highlighted, self.selection.clocks_hidden_from) = (events, clocks_hidden_from);
     }
 
-    pub fn set_clock_labels(&mut self, labels: ClockLabels) {
+    pub(crate) fn set_clock_labels(&mut self, labels: ClockLabels) {
         self.detail_level.clock_labels = labels;
     }
 
-    pub fn toggle_hidden(&mut self, kind: &'static str) {
+    pub(crate) fn toggle_hidden(&mut self, kind: &'static str) {
         self.detail_level.toggle_hidden(kind);
     }
 
-    pub fn set_orientation(&mut self, orientation: Orientation) {
+    pub(crate) fn set_orientation(&mut self, orientation: Orientation) {
         self.view_state.orientation = orientation;
     }
 
     /// Simulates up to a time without moving the cursor.
-    pub fn simulate_until(&mut self, until_us: u64) {
+    pub(crate) fn simulate_until(&mut self, until_us: u64) {
         let position = self.run.position();
         self.run.seek_time(until_us, u32::MAX);
         self.run.seek(position);
@@ -98,11 +98,11 @@ impl Session {
     }
 
     /// While set, all changes share one undo step.
-    pub fn set_guide_acting(&mut self, guided: bool) {
+    pub(crate) fn set_guide_acting(&mut self, guided: bool) {
         self.is_guide_acting = guided;
     }
 
-    pub fn close_load_test(&mut self) {
+    pub(crate) fn close_load_test(&mut self) {
         self.pause_load_test();
         self.load_test = None;
     }

@@ -41,7 +41,7 @@ fn last_news_us(run: &Run, index: &DiagramIndex, first: RecordId, has_timers: bo
 
 impl Session {
     /// Plays on after the user's action. Returns a sentence about its first effect, if it changed a known future.
-    pub fn play_consequences(&mut self) -> Option<String> {
+    pub(crate) fn play_consequences(&mut self) -> Option<String> {
         let effect = self.playback.awaited_effect.take();
         self.extend_past_consequences(self.playback.view_us as u64);
         self.play_story();
@@ -77,7 +77,7 @@ impl Session {
     }
 
     /// Whether a change of the network would come too late to have an effect.
-    pub fn has_nothing_left_to_send(&self) -> bool {
+    pub(crate) fn has_nothing_left_to_send(&self) -> bool {
         let sends_later = |run: Run| {
             let trace = run.trace();
             (0..trace.message_count()).any(|id| {
@@ -90,7 +90,7 @@ impl Session {
     }
 
     /// Plays the run again as a branch in which a setting of the network holds from the start.
-    pub fn replay_with_network(&mut self, change: LinkChange, name: &str) {
+    pub(crate) fn replay_with_network(&mut self, change: LinkChange, name: &str) {
         self.push_undo_step(format!("replay with {name}"));
         let mut scenario = self.run.scenario().clone();
         scenario.acts = self.with_stable_references(0);

@@ -150,7 +150,7 @@ impl Session {
     }
 
     /// Carries out an edit as one undo step.
-    pub fn handle_draw_command(&mut self, command: DrawCommand) -> Result<(), InputError> {
+    pub(crate) fn handle_draw_command(&mut self, command: DrawCommand) -> Result<(), InputError> {
         if !self.can_draw() {
             return Ok(());
         }

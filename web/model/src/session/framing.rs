@@ -60,7 +60,7 @@ impl Session {
         }
     }
 
-    pub fn needs_framing(&self) -> bool {
+    pub(crate) fn needs_framing(&self) -> bool {
         self.needs_story()
             || self.framing.as_ref().is_none_or(|state| {
                 state.key != self.framing_key()
@@ -75,7 +75,7 @@ impl Session {
     }
 
     /// Makes a new framing if the old one is out of date. A window that the user has not zoomed adapts to it.
-    pub fn update_framing(&mut self) {
+    pub(crate) fn update_framing(&mut self) {
         if !self.needs_framing() {
             return;
         }
@@ -167,7 +167,7 @@ impl Session {
     }
 
     /// Sets the order of all lanes. The lab's own order is stored as none, so that links need not mention it.
-    pub fn set_lane_order(&mut self, order: Vec<NodeId>) {
+    pub(crate) fn set_lane_order(&mut self, order: Vec<NodeId>) {
         self.view_state.lane_order.clear();
         if order != self.lanes() {
             self.view_state.lane_order = order;
@@ -202,7 +202,7 @@ impl Session {
         self.viewport.fraction_of_px(self.viewport.px(units))
     }
 
-    pub fn units_at_fraction(&self, fraction: f64) -> f64 {
+    pub(crate) fn units_at_fraction(&self, fraction: f64) -> f64 {
         self.viewport.units(self.viewport.px_at_fraction(fraction))
     }
 

@@ -11,7 +11,7 @@ const RECORDS_PER_DEADLINE_CHECK: u32 = 32;
 
 impl Session {
     /// Starts workloads given as JSON, as one undo step. They run at full speed if `at_full_speed`, else at playback speed.
-    pub fn start_load_test(&mut self, texts: &[String], at_full_speed: bool) -> Result<(), InputError> {
+    pub(crate) fn start_load_test(&mut self, texts: &[String], at_full_speed: bool) -> Result<(), InputError> {
         if texts.is_empty() {
             return Ok(());
         }
@@ -41,7 +41,7 @@ impl Session {
         self.load_test.as_ref().is_some_and(|load_test| load_test.status == LoadTestStatus::Running)
     }
 
-    pub fn pause_load_test(&mut self) {
+    pub(crate) fn pause_load_test(&mut self) {
         if let Some(load_test) = self.load_test.as_mut().filter(|load_test| load_test.status == LoadTestStatus::Running)
         {
             load_test.status = LoadTestStatus::Paused;
@@ -50,7 +50,7 @@ impl Session {
     }
 
     /// Resumes from the end of the trace, or discards the load test if it is not in this run.
-    pub fn resume_load_test(&mut self) {
+    pub(crate) fn resume_load_test(&mut self) {
         self.run.seek(self.run.trace().len());
         match self.load_test.as_mut().filter(|load_test| load_test.belongs_to_run(&self.run)) {
             Some(load_test) => load_test.status = LoadTestStatus::Running,
@@ -63,7 +63,7 @@ impl Session {
     }
 
     /// Runs the load test until `should_yield` returns true.
-    pub fn continue_load_test(&mut self, mut should_yield: impl FnMut() -> bool) {
+    pub(crate) fn continue_load_test(&mut self, mut should_yield: impl FnMut() -> bool) {
         let Some(mut load_test) = self.load_test.take() else { return };
         self.playback.playing = false;
         if !load_test.belongs_to_run(&self.run) {
@@ -104,13 +104,13 @@ impl Session {
     }
 
     /// Updates the view to the load test's progress.
-    pub fn show_load_test_progress(&mut self) {
+    pub(crate) fn show_load_test_progress(&mut self) {
         self.on_cursor_moved();
         self.keep_cursor_in_view();
     }
 
     /// Updates the load test's counts up to the cursor.
-    pub fn update_load_test_counts(&mut self) {
+    pub(crate) fn update_load_test_counts(&mut self) {
         let is_in_run = self.load_test.as_ref().is_some_and(|load_test| load_test.belongs_to_run(&self.run));
         if let Some(load_test) = self.load_test.as_mut().filter(|_| is_in_run) {
             load_test.update_counts(&self.run);

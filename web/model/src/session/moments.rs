@@ -17,7 +17,7 @@ fn chapter_moment(chapter: &Chapter) -> KeyMoment {
 
 impl Session {
     /// The built-in scenario's scripted chapters, if any.
-    pub fn scripted_chapters(&self) -> Vec<&'static Chapter> {
+    pub(crate) fn scripted_chapters(&self) -> Vec<&'static Chapter> {
         let Some(builtin) = self.builtin() else { return Vec::new() };
         let spec = self.lab().spec();
         let own = spec.chapters.iter().filter(|chapter| chapter.scenario == builtin.id);
@@ -25,7 +25,7 @@ impl Session {
     }
 
     /// The key moments known so far, in time order.
-    pub fn key_moments(&self) -> Vec<KeyMoment> {
+    pub(crate) fn key_moments(&self) -> Vec<KeyMoment> {
         let scripted = self.scripted_chapters();
         if !scripted.is_empty() {
             return scripted.into_iter().map(chapter_moment).collect();
@@ -34,14 +34,14 @@ impl Session {
     }
 
     /// Simulates ahead to find key moments, unless they are scripted.
-    pub fn find_moments(&mut self) {
+    pub(crate) fn find_moments(&mut self) {
         if self.scripted_chapters().is_empty() {
             self.simulate_ahead();
         }
     }
 
     /// Simulates to the end, or [`LOOKAHEAD_RECORDS_MAX`] records, without moving the cursor.
-    pub fn simulate_ahead(&mut self) {
+    pub(crate) fn simulate_ahead(&mut self) {
         let position = self.run.position();
         self.run.seek_time(self.run.scenario().until_us, LOOKAHEAD_RECORDS_MAX);
         self.run.seek(position);
@@ -49,7 +49,7 @@ impl Session {
     }
 
     /// Goes to a moment given by an event's id, by its 1-based number or by part of its label.
-    pub fn seek_named_moment(&mut self, query: &str) -> Result<(), String> {
+    pub(crate) fn seek_named_moment(&mut self, query: &str) -> Result<(), String> {
         if let Some(id) = self.record_with_id(query) {
             self.inspect_record(id);
             return Ok(());
@@ -104,13 +104,13 @@ impl Session {
     }
 
     /// Stops just after a record and clears the selection, so that the inspector explains this record.
-    pub fn inspect_record(&mut self, id: RecordId) {
+    pub(crate) fn inspect_record(&mut self, id: RecordId) {
         self.selection.selected = [None; 2];
         self.seek_event(id);
     }
 
     /// Seeks and pauses.
-    pub fn pause_at(&mut self, at_us: f64) {
+    pub(crate) fn pause_at(&mut self, at_us: f64) {
         self.playback.playing = false;
         self.seek_time(at_us);
     }

@@ -80,7 +80,7 @@ impl Playback {
 
 impl Session {
     /// Plays or pauses. At the end, plays the run again.
-    pub fn toggle_play(&mut self) {
+    pub(crate) fn toggle_play(&mut self) {
         self.playback.awaited_effect = None;
         if self.playback.long_seek_target_us.is_some() {
             return self.cancel_long_seek();

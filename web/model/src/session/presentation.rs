@@ -46,7 +46,7 @@ impl PresentationPlan {
     }
 
     /// Whether this still describes the session's run.
-    pub fn is_up_to_date(&self, s: &Session) -> bool {
+    pub(crate) fn is_up_to_date(&self, s: &Session) -> bool {
         self.run.scenario() == s.run.scenario() && s.run.position() <= self.run.position()
     }
 
@@ -58,7 +58,7 @@ impl PresentationPlan {
     }
 
     /// The first stop after the cursor.
-    pub fn next_stop(&self, s: &Session) -> Option<RecordId> {
+    pub(crate) fn next_stop(&self, s: &Session) -> Option<RecordId> {
         (s.run.position()..self.run.position()).find(|&id| self.stops_at(s, id))
     }
 
@@ -68,7 +68,7 @@ impl PresentationPlan {
     }
 
     /// The stop before the current one. The cursor cannot rest between an event and the violations that it causes.
-    pub fn previous_stop(&self, s: &Session) -> Option<RecordId> {
+    pub(crate) fn previous_stop(&self, s: &Session) -> Option<RecordId> {
         let event =
             (0..=self.current_stop(s)?).rfind(|&id| self.run.trace().record(id).kind != RecordKind::Violation)?;
         self.last_stop_before(s, event)
@@ -82,33 +82,33 @@ impl PresentationPlan {
 
 impl Session {
     /// A run that would play by itself waits at its start instead. One opened at a given time stays there.
-    pub fn wait_at_start(&mut self) {
+    pub(crate) fn wait_at_start(&mut self) {
         if self.playback.playing {
             self.pause_at(0.0);
         }
     }
 
     /// A copy of the run with the cursor after the last record simulated so far.
-    pub fn run_at_latest_record(&self) -> Run {
+    pub(crate) fn run_at_latest_record(&self) -> Run {
         let mut run = self.run.fork();
         run.seek(run.trace().len());
         run
     }
 
     /// A copy of the run that is simulated to its end, or for another [`LOOKAHEAD_RECORDS_MAX`] records.
-    pub fn completed_run(&self) -> Run {
+    pub(crate) fn completed_run(&self) -> Run {
         let mut run = self.run_at_latest_record();
         run.seek_time(run.scenario().until_us.max(run.now_us()), LOOKAHEAD_RECORDS_MAX);
         run
     }
 
     /// Lets playback pass violations, because the presentation decides where to stop.
-    pub fn ignore_stops(&mut self) {
+    pub(crate) fn ignore_stops(&mut self) {
         self.playback.last_violation_stop = Some(RecordId::MAX);
     }
 
     /// Makes the violations after the cursor stop playback again.
-    pub fn restore_stops(&mut self) {
+    pub(crate) fn restore_stops(&mut self) {
         self.playback.last_violation_stop = self.frame.event;
     }
 }

@@ -47,7 +47,7 @@ impl Session {
 
     /// A session with another version of the program, in a new branch. It has the same actions, except for changes to
     /// the program's own scenario.
-    pub fn with_program(&self, lab: &'static dyn Lab) -> Session {
+    pub(crate) fn with_program(&self, lab: &'static dyn Lab) -> Session {
         let builtin = self.builtin_id.and_then(|id| lab.spec().scenario(id).or(lab.spec().scenarios.first()));
         let base = self
             .builtin()
@@ -88,7 +88,7 @@ impl Session {
     }
 
     /// Continues an interrupted run up to the time that is shown.
-    pub fn resume_interrupted(&mut self) {
+    pub(crate) fn resume_interrupted(&mut self) {
         let (position, was_blocked) = (self.run.position(), self.blocking_interruption().is_some());
         if self.run.interruption().is_some_and(|interruption| interruption.kind != InterruptionKind::Yielded) {
             // The event may lie after that time, if the page was looking ahead.
@@ -102,7 +102,7 @@ impl Session {
     }
 
     /// Highlights the events of a line or, if it has none, those of its handler.
-    pub fn select_source_line(&mut self, line: u32) {
+    pub(crate) fn select_source_line(&mut self, line: u32) {
         let Some(Program { source, .. }) = self.program() else { return };
         let events = |(first, last)| -> Vec<_> {
             let is_inside = |id: &u32| self.run.source_line(*id).is_some_and(|line| (first..=last).contains(&line));

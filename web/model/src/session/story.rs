@@ -129,7 +129,7 @@ impl Session {
     }
 
     /// Goes to the next or previous step. The run's start and end come before and after them.
-    pub fn seek_step(&mut self, forward: bool) {
+    pub(crate) fn seek_step(&mut self, forward: bool) {
         self.pause();
         if forward && self.story.known_records.is_some() {
             self.simulate_ahead();
@@ -186,7 +186,7 @@ impl Session {
     }
 
     /// The steps on the screen as a scenario stores them, followed by those that cannot be shown.
-    pub fn steps_to_store(&self) -> Vec<Step> {
+    pub(crate) fn steps_to_store(&self) -> Vec<Step> {
         let mut steps: Vec<Step> = self.steps().iter().map(|step| step.event.step.clone()).collect();
         let skipped: Vec<Step> =
             self.run.scenario().steps.iter().filter(|step| !steps.contains(step)).cloned().collect();
@@ -200,7 +200,7 @@ impl Session {
     }
 
     /// Stores all steps on the screen in the scenario, with one change.
-    pub fn edit_steps(&mut self, edit: StepEdit) -> Result<(), String> {
+    pub(crate) fn edit_steps(&mut self, edit: StepEdit) -> Result<(), String> {
         let (mut steps, shown) = (self.steps_to_store(), self.steps().len());
         let at_selection = self.event_for_new_step().map(|id| step_at(&self.run, &self.index, id).step);
         let no_event = "Select an event that has no step yet.";

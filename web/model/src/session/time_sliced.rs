@@ -26,7 +26,7 @@ pub enum SeekProgress {
 
 impl Session {
     /// Seeks immediately if that is quick. Otherwise [`Session::continue_long_seek`] continues in each frame.
-    pub fn start_long_seek(&mut self, at_us: f64) {
+    pub(crate) fn start_long_seek(&mut self, at_us: f64) {
         if self.playback.awaited_effect.take().is_some_and(|awaited| awaited.started_playback) {
             self.playback.playing = false;
         }
@@ -50,12 +50,12 @@ impl Session {
     }
 
     /// Target and current time of a long seek, in microseconds.
-    pub fn long_seek_progress(&self) -> Option<(f64, f64)> {
+    pub(crate) fn long_seek_progress(&self) -> Option<(f64, f64)> {
         self.playback.long_seek_target_us.map(|target_us| (target_us, self.run.now_us() as f64))
     }
 
     /// Continues the seek until `should_yield` returns true.
-    pub fn continue_long_seek(&mut self, mut should_yield: impl FnMut() -> bool) -> SeekProgress {
+    pub(crate) fn continue_long_seek(&mut self, mut should_yield: impl FnMut() -> bool) -> SeekProgress {
         let Some(target_us) = self.playback.long_seek_target_us else { return SeekProgress::Arrived };
         loop {
             if self.run.seek_time(target_us as u64, RECORDS_PER_DEADLINE_CHECK) {
@@ -73,13 +73,13 @@ impl Session {
     }
 
     /// Updates the view to the seek's progress.
-    pub fn show_long_seek_progress(&mut self) {
+    pub(crate) fn show_long_seek_progress(&mut self) {
         self.playback.view_us = self.run.now_us() as f64;
         self.on_cursor_moved();
         self.keep_cursor_in_view();
     }
 
-    pub fn cancel_long_seek(&mut self) {
+    pub(crate) fn cancel_long_seek(&mut self) {
         if self.playback.long_seek_target_us.take().is_some() {
             self.show_long_seek_progress();
         }
@@ -106,7 +106,7 @@ impl Rebuild {
 
 impl Session {
     /// Starts the rebuild, keeping all events and actions. Fails if the value is invalid.
-    pub fn set_display_setting(&mut self, field: &'static str, json: &str) -> Result<(), InputError> {
+    pub(crate) fn set_display_setting(&mut self, field: &'static str, json: &str) -> Result<(), InputError> {
         let scenario = self.run.scenario();
         let without_actions = Scenario { acts: Vec::new(), ..scenario.clone() };
         let Setup { fields, .. } = without_actions.with_setup_field(field, json)?.setup;
@@ -122,12 +122,12 @@ impl Session {
         Some((field, self.run.scenario().setup.fields.value(spec.setup, field)))
     }
 
-    pub fn is_rebuilding(&self) -> bool {
+    pub(crate) fn is_rebuilding(&self) -> bool {
         self.rebuild.is_some()
     }
 
     /// Continues the rebuild. Returns whether it did any work.
-    pub fn continue_rebuild(&mut self, mut should_yield: impl FnMut() -> bool) -> bool {
+    pub(crate) fn continue_rebuild(&mut self, mut should_yield: impl FnMut() -> bool) -> bool {
         let Some(mut rebuild) = self.rebuild.take() else { return false };
         let (current, rebuilt) = (self.run.scenario(), rebuild.run.scenario());
         if rebuilt.lab != current.lab {

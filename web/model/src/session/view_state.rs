@@ -63,7 +63,7 @@ pub struct ViewState {
 
 impl ViewState {
     /// The settings that survive a restart.
-    pub fn for_restart(&self, same_lanes: bool) -> ViewState {
+    pub(crate) fn for_restart(&self, same_lanes: bool) -> ViewState {
         let lanes = |lanes: &Vec<NodeId>| if same_lanes { lanes.clone() } else { Vec::new() };
         let (collapsed, order) = (lanes(&self.collapsed), lanes(&self.lane_order));
         ViewState {
@@ -75,7 +75,7 @@ impl ViewState {
         }
     }
 
-    pub fn cut_line(&self) -> Option<CutLine> {
+    pub(crate) fn cut_line(&self) -> Option<CutLine> {
         self.cut.as_ref().map(|cut| CutLine {
             handles: cut.handles.clone(),
             chosen: Some(cut.selected_lane),
@@ -196,7 +196,7 @@ pub(super) fn on_run_replaced(s: &mut Session) {
 }
 
 /// Searches until `should_yield` returns true. Returns whether records remain.
-pub fn continue_search(s: &mut Session, mut should_yield: impl FnMut() -> bool) -> bool {
+pub(crate) fn continue_search(s: &mut Session, mut should_yield: impl FnMut() -> bool) -> bool {
     let Session { run, index, view_state, .. } = s;
     let Some(search_state) = view_state.search_state.as_mut().filter(|f| f.error.is_none() && !f.stopped) else {
         return false;
@@ -235,7 +235,7 @@ fn axis_position(s: &Session, id: RecordId) -> f64 {
 }
 
 /// The first record after a position on the axis.
-pub fn record_bound_at(s: &Session, units: f64) -> RecordId {
+pub(crate) fn record_bound_at(s: &Session, units: f64) -> RecordId {
     s.index.first_record_after(s.viewport.axis, s.run.trace(), units)
 }
 
@@ -260,7 +260,7 @@ fn step_cut_handle(s: &mut Session, forward: bool) {
 }
 
 /// Updates the cut's report and resumes the search after the cut or the trace has changed.
-pub fn refresh(s: &mut Session) {
+pub(crate) fn refresh(s: &mut Session) {
     let trace = s.run.trace();
     let trace_version = (trace.len(), trace.revision());
     if let Some(search_state) =
@@ -461,7 +461,7 @@ impl Session {
         self.pause();
     }
 
-    pub fn has_clock(&self, id: RecordId) -> bool {
+    pub(crate) fn has_clock(&self, id: RecordId) -> bool {
         causality::is_event(self.run.trace().record(id))
     }
 
@@ -472,7 +472,7 @@ impl Session {
     }
 
     /// Highlights a step of a violation.
-    pub fn highlight_violation_step(&mut self, step: Explanation) {
+    pub(crate) fn highlight_violation_step(&mut self, step: Explanation) {
         if step.event < self.run.trace().len() {
             self.pin_explanation(None, step);
         }
@@ -518,7 +518,7 @@ impl Session {
     }
 
     /// Plays a few message delays past a violation, since a correct protocol takes longer to reach its result.
-    pub fn play_past_violation(&mut self, violation_us: u64) {
+    pub(crate) fn play_past_violation(&mut self, violation_us: u64) {
         self.run.extend(violation_us + (DELAYS_AFTER_VIOLATION * self.index.story_unit()) as u64);
         self.seek_time(self.run.scenario().until_us as f64);
         self.select_event(None);
@@ -526,7 +526,7 @@ impl Session {
     }
 
     /// Shows a minimised run to its end, where its arrows are complete, with the lanes of a violation's events adjacent.
-    pub fn present_violation(&mut self, record: RecordId) {
+    pub(crate) fn present_violation(&mut self, record: RecordId) {
         self.pause();
         self.seek_time(self.run.scenario().until_us as f64);
         self.select_event(None);
@@ -565,7 +565,7 @@ impl Session {
         self.viewport.default_window(until_us, self.lab().spec().diagram.span_us as f64)
     }
 
-    pub fn has_length_changed(&self, width_px: f64) -> bool {
+    pub(crate) fn has_length_changed(&self, width_px: f64) -> bool {
         (width_px - self.viewport.width_px).abs() >= 1.0
     }
 
@@ -610,7 +610,7 @@ impl Session {
     }
 
     /// The cursor's position on the axis.
-    pub fn cursor_units(&self) -> f64 {
+    pub(crate) fn cursor_units(&self) -> f64 {
         self.index.cursor_units(self.viewport.axis, self.run.trace(), self.frame.event, self.playback.view_us)
     }
 
@@ -619,16 +619,16 @@ impl Session {
         !self.detail_level.shows_routine
     }
 
-    pub fn toggle_routine(&mut self) {
+    pub(crate) fn toggle_routine(&mut self) {
         self.detail_level.shows_routine = !self.detail_level.shows_routine;
     }
 
-    pub fn end_units(&self) -> f64 {
+    pub(crate) fn end_units(&self) -> f64 {
         self.index.end(self.viewport.axis, self.end_us())
     }
 
     /// Changes the axis and fits the run, or as much of the logical axis as stays readable.
-    pub fn set_axis(&mut self, axis: Axis) {
+    pub(crate) fn set_axis(&mut self, axis: Axis) {
         let old_axis = std::mem::replace(&mut self.viewport.axis, axis);
         self.viewport.returns_to_story = false;
         move_cut_to_new_axis(self, old_axis);

@@ -1,7 +1,6 @@
 //! Remembers the programs that did not finish, so that the next visit shows their code without running it.
 
-use crate::platform::WebStorage;
-use crate::platform::query_param;
+use crate::platform::{WebStorage, query_param};
 use lightcone_model::storage::{Storage, StorageArea};
 use std::cell::{Cell, RefCell};
 

@@ -6,8 +6,7 @@ use crate::ui::branches::BranchMenu;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::svg::format_number;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{PACES, Session};
 use yew::prelude::*;
 

@@ -4,8 +4,7 @@ use super::input_number;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{Session, StoryStep};
 use yew::prelude::*;
 

@@ -1,7 +1,6 @@
 //! A splitter, moved by dragging or with the arrow keys.
 
-use lightcone_model::command::Command;
-use lightcone_model::command::LayoutCommand;
+use lightcone_model::command::{Command, LayoutCommand};
 use lightcone_model::panel_layout::SplitterEdge;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};

@@ -5,11 +5,10 @@
 
 mod flick;
 
-use super::SceneRef;
 use super::drawing::DrawingSurface;
 use super::retime::{self, InFlightArrow};
 use super::wheel::{capture_wheel, wheel_command};
-use super::{drag_request, lane_reorder};
+use super::{SceneRef, drag_request, lane_reorder};
 use crate::ui::controls::select_command;
 use flick::PointerVelocity;
 use gloo_timers::callback::Timeout;
@@ -18,8 +17,7 @@ use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_core::trace::NodeId;
 use lightcone_model::Model;
-use lightcone_model::command::SessionCommand;
-use lightcone_model::command::{Command, MenuRequest, MenuTarget};
+use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand};
 use lightcone_model::cut_placement::{move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through};
 use lightcone_model::session::Session;
 use lightcone_model::view_state::ViewCommand;

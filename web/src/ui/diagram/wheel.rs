@@ -2,8 +2,7 @@
 
 use super::SceneRef;
 use lightcone_core::diagram::scene::Point;
-use lightcone_model::command::Command;
-use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, SessionCommand};
 use web_sys::WheelEvent;
 use yew::TargetCast;
 

@@ -4,8 +4,7 @@ use super::{
     DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, file_name_from_title,
     render_preview, select_field, text_area_field, text_input_field,
 };
-use crate::platform;
-use crate::platform::WebStorage;
+use crate::platform::{self, WebStorage};
 use crate::ui::controls::ControlProps;
 use gloo_timers::callback::Timeout;
 use lightcone_core::base::format::shorten;

@@ -7,8 +7,7 @@ use crate::ui::glossary::with_glossary_terms;
 use crate::ui::screen::SectionProps;
 use lightcone_core::base::format::{capitalised, pluralize};
 use lightcone_core::engine::{NOT_SETTLED, Run};
-use lightcone_model::command::Command;
-use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::screen::{ScreenCommand, Tool};
 use yew::prelude::*;
 

@@ -6,8 +6,7 @@ use crate::command::Command;
 use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, SharedGuidePlayer, require_same_origin};
 use crate::page::{Message, Page};
 use crate::share_link::{WRITTEN_CHARS_MAX, percent_encode, truncate_for_error};
-use crate::storage::Storage;
-use crate::storage::StorageArea;
+use crate::storage::{Storage, StorageArea};
 use lightcone_core::base::decode::decode;
 use lightcone_core::base::format::{pluralize, shorten};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
@@ -82,8 +81,9 @@ pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored
 
 fn fetch_text(page: &Page, path: &str, on_loaded: impl FnOnce(Result<String, String>) + 'static) {
     let missing = format!("the file “{}” is missing, or you are offline", truncate_for_error(path));
-    page.platform
-        .fetch(path, Box::new(move |bytes| on_loaded(bytes.ok_or(missing).and_then(|bytes| Ok(decode(&bytes)?.text)))));
+    let on_done =
+        move |bytes: Option<Vec<u8>>| on_loaded(bytes.ok_or(missing).and_then(|bytes| Ok(decode(&bytes)?.text)));
+    page.platform.fetch(path, Box::new(on_done));
 }
 
 /// Reads a guide, or an answer and the assignment in it.
@@ -110,7 +110,7 @@ fn format_errors(errors: &[GuideError]) -> String {
 }
 
 fn load_python_then_retry(page: &mut Page, command: GuideCommand) {
-    let on_done = page.callback(move |succeeded: bool| {
+    let on_done = page.callback(move |succeeded| {
         let failure = || GuideCommand::LoadFailed("the Python interpreter could not be downloaded".into());
         Message::Command(Command::Guide(if succeeded { command } else { failure() }))
     });
@@ -219,18 +219,16 @@ fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
         None => return,
     };
     let platform = Rc::clone(&page.platform);
-    page.platform.copy_to_clipboard(
-        &link.clone(),
-        Box::new(move |succeeded| {
-            let text = if !succeeded {
-                platform.download_text(&link, "link.txt", "text/plain");
-                "The clipboard is not available, so the link was saved as link.txt."
-            } else if link.len() > WRITTEN_CHARS_MAX {
-                "Copied the link. It is so long that some programs may cut it off, so a file is safer."
-            } else {
-                "Copied the link to the clipboard."
-            };
-            platform.send(Message::Notice { text: text.into(), is_error: false });
-        }),
-    );
+    let on_done = move |succeeded: bool| {
+        let text = if !succeeded {
+            platform.download_text(&link, "link.txt", "text/plain");
+            "The clipboard is not available, so the link was saved as link.txt."
+        } else if link.len() > WRITTEN_CHARS_MAX {
+            "Copied the link. It is so long that some programs may cut it off, so a file is safer."
+        } else {
+            "Copied the link to the clipboard."
+        };
+        platform.send(Message::Notice { text: text.into(), is_error: false });
+    };
+    page.platform.copy_to_clipboard(&link.clone(), Box::new(on_done));
 }

@@ -5,8 +5,7 @@ use crate::ui::diagram::retime::{fraction_to_px, px_to_us};
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::{NodeId, RecordId, RecordKind};
-use lightcone_model::command::Command;
-use lightcone_model::command::SessionCommand;
+use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::session::{DrawCommand, LanePoint, Session};
 use yew::prelude::*;
 
