@@ -1,7 +1,8 @@
 //! Runs the manual's examples and checks its links.
 //!
 //! - In a block marked `sh`, each line that starts with `lightcone` is run. Quotes and pipes work. It must succeed,
-//!   unless its comment ends in `exits with N`. Blocks marked `sh untested` are skipped.
+//!   unless its comment ends in `exits with N`. Blocks marked `sh untested` are skipped. Long searches run only
+//!   in the full suite.
 //! - A block marked `LANGUAGE file=NAME` is an input file for the commands of every page except the README,
 //!   which may read only the files in `examples/`.
 //! - A block marked `LANGUAGE output` must appear in the output of the previous command.
@@ -14,9 +15,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Output;
 
+/// A search with this many runs takes several seconds.
+const LONG_SEARCH_RUNS_MIN: u64 = 1_000;
+
 struct CodeBlock {
     info: String,
     text: String,
+}
+
+impl CodeBlock {
+    fn commands(&self) -> impl Iterator<Item = &str> {
+        self.text.lines().filter(|line| self.info == "sh" && line.starts_with("lightcone "))
+    }
 }
 
 struct Page {
@@ -147,6 +157,27 @@ fn run_pipeline(line: &str, input: &str, folder: &Path, statuses: &[i32]) -> Str
     String::from_utf8_lossy(&data).into_owned()
 }
 
+fn run_command(line: &str, folder: &Path) -> String {
+    let status = line.split_once("exits with ").map_or(0, |(_, n)| n.parse().expect("an exit status"));
+    run_pipeline(line, "", folder, &[status])
+}
+
+fn is_long_search(line: &str) -> bool {
+    let runs = split_words(line).into_iter().skip_while(|word| *word != "--runs").nth(1);
+    runs.is_some_and(|runs| runs.parse::<u64>().expect("a number of runs") >= LONG_SEARCH_RUNS_MIN)
+}
+
+#[test]
+#[ignore = "slow"]
+fn long_searches_end_as_the_manual_says() {
+    let blocks = Vec::from_iter(pages().into_iter().flat_map(|page| page.blocks));
+    let searches = Vec::from_iter(blocks.iter().flat_map(CodeBlock::commands).filter(|line| is_long_search(line)));
+    assert!(!searches.is_empty(), "no long searches were found");
+    for line in searches {
+        run_command(line, &fresh_folder("long-searches"));
+    }
+}
+
 #[test]
 fn commands_run_and_print_what_the_manual_shows() {
     let mut count = 0;
@@ -157,9 +188,8 @@ fn commands_run_and_print_what_the_manual_shows() {
             if block.info.ends_with(" output") {
                 assert!(output.contains(block.text.trim_end()), "expected\n{}in\n{output}", block.text);
             }
-            for line in block.text.lines().filter(|line| block.info == "sh" && line.starts_with("lightcone ")) {
-                let status = line.split_once("exits with ").map_or(0, |(_, n)| n.parse().expect("an exit status"));
-                output = run_pipeline(line, "", &folder, &[status]);
+            for line in block.commands().filter(|line| !is_long_search(line)) {
+                output = run_command(line, &folder);
                 count += 1;
             }
         }

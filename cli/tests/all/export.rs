@@ -82,9 +82,21 @@ fn run_successfully(command: &mut Command) -> String {
 }
 
 #[test]
-fn every_lab_renders_in_every_format() {
+fn every_lab_renders_in_every_vector_and_text_format() {
+    assert_every_lab_renders(&Vec::from_iter(
+        ExportFormat::ALL.into_iter().filter(|format| *format != ExportFormat::Png),
+    ));
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_lab_renders_as_png() {
+    assert_every_lab_renders(&[ExportFormat::Png]);
+}
+
+fn assert_every_lab_renders(formats: &[ExportFormat]) {
     for (scenario, name) in scenarios() {
-        for format in ExportFormat::ALL {
+        for &format in formats {
             let bytes = std::fs::read(render(&scenario, &name, format, &["--caption"])).expect("the file is there");
             let prefix: &[u8] = match format {
                 ExportFormat::Svg => b"<svg",

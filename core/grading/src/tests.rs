@@ -1,8 +1,10 @@
 //! Runs tests with the real interpreter.
 
+mod assignments;
+
 use super::*;
 use lightcone_program::{Interpreter, install};
-use std::path::Path;
+use lightcone_test_support::scaled_cases;
 
 const LOCK: &str = include_str!("../../../programs/ricart-agrawala.py");
 const LOCK_TESTS: &str = r#"
@@ -27,8 +29,12 @@ def scenario_race():
     at(10, everybody, "enter")
 "#;
 
-fn runner(program: &str, tests: Option<&str>) -> Result<TestRunner, InputError> {
+fn install_interpreter() {
     install(Interpreter { is_available: || true, call: lightcone_python::call_natively });
+}
+
+fn runner(program: &str, tests: Option<&str>) -> Result<TestRunner, InputError> {
+    install_interpreter();
     TestRunner::new(program, None, tests)
 }
 
@@ -225,10 +231,18 @@ def scenario_two():
     assert!(failure(&missing.tests[0]).0.ends_with("the tests need the attribute 'size', which Process does not have"));
 }
 
+/// Twenty runs are enough to find the gross mistakes below.
+fn runner_with_short_search(program: &str) -> TestRunner {
+    let mut runner = runner(program, None).expect("it loads");
+    let search = runner.report.tests.last_mut().expect("the search is last");
+    search.max_runs = scaled_cases(search.max_runs.into()).max(20) as u32;
+    runner
+}
+
 #[test]
 fn without_a_tests_file_each_scenario_and_the_search_is_a_test() {
     let outcomes = |program: &str| {
-        let report = runner(program, None).expect("it loads").with_shrink_budget(0).finish();
+        let report = runner_with_short_search(program).with_shrink_budget(0).finish();
         report.tests.iter().filter(|test| !test.passed()).map(|test| test.name.clone()).collect::<Vec<_>>()
     };
     assert_eq!(outcomes(LOCK), [""; 0]);
@@ -240,30 +254,7 @@ fn without_a_tests_file_each_scenario_and_the_search_is_a_test() {
 fn the_search_does_not_call_a_helper_that_lacks_an_underscore() {
     let program =
         LOCK.replace("    def after_leave", "    def force(self):\n        self.state = 'held'\n    def after_leave");
-    let search = runner(&program, None).expect("it loads").finish().tests.pop().expect("the search is last");
+    let search = runner_with_short_search(&program).finish().tests.pop().expect("the search is last");
     let note = "The search requests only the operations that the scenarios use: enter. It leaves out force.";
     assert_eq!(search.status, TestStatus::Passed { notes: vec![note.into()] });
-}
-
-#[test]
-fn each_example_assignment_accepts_its_solution_and_rejects_classic_mistakes() {
-    for name in ["causal-broadcast", "lock", "raft-election"] {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/assignments").join(name);
-        let read = |file| std::fs::read_to_string(folder.join(file)).expect("each assignment is complete");
-        let (solution, tests) = (read("solution.py"), read("tests.py"));
-        let passes = |program: &str| {
-            let mut runner = runner(program, Some(&tests)).expect("the tests load").with_shrink_budget(0);
-            let has_failed = |test: &TestResult| matches!(test.status, TestStatus::Failed { .. });
-            while runner.step() && !runner.report().tests.iter().any(has_failed) {}
-            runner.report().all_passed()
-        };
-        assert!(passes(&solution) && !passes(&read("starter.py")), "{name}");
-        let mistakes: Vec<serde_json::Value> = serde_json::from_str(&read("mistakes.json")).expect("a JSON list");
-        for mistake in mistakes {
-            let [old, new] = ["replace", "with"].map(|key| mistake[key].as_str().expect("a text"));
-            assert_eq!(solution.matches(old).count(), 1, "{name}: {mistake}");
-            let wrong = solution.replace(old, new);
-            assert!((PYTHON.load)(&wrong, None).is_ok() && !passes(&wrong), "{name}: {mistake}");
-        }
-    }
 }

@@ -1,13 +1,12 @@
 //! The causal store under random faults. The lab's checks are compared with an independent implementation of each rule
 //! that reads only the trace.
 
-use crate::common::{
-    TestRng, format_ms, is_full_suite, parse_scenario, parsed_trace_lines, run_in_parallel, scaled_cases,
-    scaled_slow_cases,
-};
+use crate::common::{TestRng, format_ms, parse_scenario, parsed_trace_lines, run_in_parallel, scaled_cases};
+use crate::switches::replay_failing_runs;
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::find;
+use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::Setup;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -315,30 +314,27 @@ fn check_trace(run: &Run) -> BTreeSet<&'static str> {
 }
 
 /// Runs and settles a scenario, and asserts that both checkers report the same rules.
-fn run_and_compare_checkers(seed: u64, broken: &str) -> BTreeSet<&'static str> {
-    let text = random_scenario_json(seed, broken);
-    let run = run_and_settle(parse_scenario(&text));
+fn run_and_compare_checkers(scenario: Scenario) -> BTreeSet<&'static str> {
+    let text = scenario.to_json();
+    let run = run_and_settle(scenario);
     let lab_violations: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
     let mut trace_violations = check_trace(&run);
-    if !matches!(broken, "" | "\"one-by-one\"") {
+    if !matches!(run.scenario().setup.broken[..], [] | ["one-by-one"]) {
         // Once causal order is violated, sets and clocks no longer describe the same past.
         trace_violations.remove("fitting-reads");
         trace_violations.extend(lab_violations.get("fitting-reads"));
     }
-    assert_eq!(
-        lab_violations, trace_violations,
-        "seed {seed}, broken [{broken}]: the lab's checks, and those of this file\n{text}"
-    );
+    assert_eq!(lab_violations, trace_violations, "the lab's checks, and those of this file\n{text}");
     lab_violations
 }
 
 /// Plays up to a thousand runs with a switch, in batches of a hundred, until more than `min_detections(switch)` violate its
-/// rule. `LIGHTCONE_CASES=100` plays all of them.
+/// rule.
 fn assert_switch_is_caught(label: &str, switch: &str, rule: &str, play: impl Fn(u64) -> BTreeSet<&'static str> + Sync) {
     // Fewer cases lower the goal but not the limit, so that a miss still fails.
     let (max, detections_min) =
         (scaled_cases(1_000).max(1_000), scaled_cases(min_detections(switch)).min(min_detections(switch)));
-    let batch_size = if is_full_suite() { max } else { scaled_cases(1_000).div_ceil(10) };
+    let batch_size = scaled_cases(100);
     let mut found: BTreeMap<&str, u64> = BTreeMap::new();
     let mut runs = 0;
     while runs < max && found.get(rule).is_none_or(|n| *n <= detections_min) {
@@ -356,21 +352,27 @@ fn assert_switch_is_caught(label: &str, switch: &str, rule: &str, play: impl Fn(
 #[test]
 fn without_switches_no_rule_is_violated() {
     let play = |seed, (): &mut ()| {
-        assert_eq!(
-            run_and_compare_checkers(seed, ""),
-            BTreeSet::new(),
-            "seed {seed}\n{}",
-            random_scenario_json(seed, "")
-        );
+        let text = random_scenario_json(seed, "");
+        assert_eq!(run_and_compare_checkers(parse_scenario(&text)), BTreeSet::new(), "seed {seed}\n{text}");
     };
-    run_in_parallel(0..scaled_slow_cases(2_000), play, |(), ()| {});
+    run_in_parallel(0..scaled_cases(200), play, |(), ()| {});
+}
+
+fn random_broken_scenario(switch: &str, seed: u64) -> Scenario {
+    parse_scenario(&random_scenario_json(seed, &format!("\"{switch}\"")))
 }
 
 #[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    replay_failing_runs("causal-kv", &[], random_broken_scenario, |_, scenario| run_and_compare_checkers(scenario));
+}
+
+#[test]
+#[ignore = "slow"]
 fn every_switch_is_caught_by_its_rule() {
     for (switch, rule) in SWITCHES {
         assert_switch_is_caught("random runs", switch, rule, |seed| {
-            run_and_compare_checkers(seed, &format!("\"{switch}\""))
+            run_and_compare_checkers(random_broken_scenario(switch, seed))
         });
     }
 }
@@ -383,7 +385,13 @@ fn explorer_runs_violate_nothing_and_both_checkers_agree() {
         assert_eq!(run.violations(), [], "seed {seed}");
         assert_eq!(check_trace(&run), BTreeSet::new(), "seed {seed}");
     };
-    run_in_parallel(0..scaled_slow_cases(1_000), play, |(), ()| {});
+    run_in_parallel(0..scaled_cases(100), play, |(), ()| {});
+}
+
+#[test]
+#[ignore = "slow"]
+fn explorer_runs_catch_every_switch() {
+    let lab = find("causal-kv").expect("the lab is registered");
     for (switch, rule) in SWITCHES {
         assert_switch_is_caught("the explorer's runs", switch, rule, |seed| {
             let setup = Setup { broken: vec![switch], ..Setup::default() };

@@ -1,6 +1,7 @@
 //! Causal multicast under random faults, with its rules checked independently from the trace.
 
 use crate::common::{TestRng, parse_scenario, parsed_trace_lines, scaled_cases};
+use crate::switches::replay_failing_runs;
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::find;
@@ -199,15 +200,31 @@ fn assert_vectors_count_deliveries(lines: &[Value], seed: u64) {
     }
 }
 
+/// Runs and settles a scenario, and asserts that both checkers report the same rules.
+fn run_and_compare_checkers(scenario: Scenario) -> BTreeSet<&'static str> {
+    let run = run_and_settle(scenario);
+    let checker = TraceChecker::from_lines(&parsed_trace_lines(&run));
+    assert_eq!(violated_rules(&run), checker.violated_rules, "{}", run.scenario().to_json());
+    checker.violated_rules
+}
+
+#[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    replay_failing_runs(
+        "causal-multicast",
+        &[],
+        |switch, seed| random_multicast_scenario(seed, &[switch]),
+        |_, scenario| run_and_compare_checkers(scenario),
+    );
+}
+
 /// Asserts that random runs with `switch` violate `rule`, according to both the lab's checks and the trace.
 fn assert_switch_is_caught(switch: &'static str, rule: &'static str) {
     let (mut caught, mut runs) = (0, 0);
     while runs < scaled_cases(RUNS) || caught == 0 && runs < RUNS {
         let seed = runs;
         runs += 1;
-        let run = run_and_settle(random_multicast_scenario(seed, &[switch]));
-        let (lab_violations, checker) = (violated_rules(&run), TraceChecker::from_lines(&parsed_trace_lines(&run)));
-        assert_eq!(lab_violations, checker.violated_rules, "seed {seed}: {}", run.scenario().to_json());
+        let lab_violations = run_and_compare_checkers(random_multicast_scenario(seed, &[switch]));
         caught += u64::from(lab_violations.contains(rule));
         assert!(
             lab_violations.iter().all(|r| *r == rule),
@@ -219,31 +236,37 @@ fn assert_switch_is_caught(switch: &'static str, rule: &'static str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_buffer_is_caught() {
     assert_switch_is_caught("no-buffer", "causal-order");
 }
 
 #[test]
+#[ignore = "slow"]
 fn tick_on_receive_is_caught() {
     assert_switch_is_caught("tick-on-receive", "stuck");
 }
 
 #[test]
+#[ignore = "slow"]
 fn tick_on_local_is_caught() {
     assert_switch_is_caught("tick-on-local", "stuck");
 }
 
 #[test]
+#[ignore = "slow"]
 fn raw_links_are_caught() {
     assert_switch_is_caught("raw-links", "stuck");
 }
 
 #[test]
+#[ignore = "slow"]
 fn single_pass_is_caught() {
     assert_switch_is_caught("single-pass", "stuck");
 }
 
 #[test]
+#[ignore = "slow"]
 fn deliver_before_disk_is_caught() {
     assert_switch_is_caught("deliver-before-disk", "no-duplication");
 }

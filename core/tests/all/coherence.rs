@@ -6,6 +6,7 @@ use lightcone_core::coherence::{
     Transaction,
 };
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use serde_json::Value;
 
 /// Processor, `R` or `W`, line, expected bus transaction, the line's states at P0 to P3, and the evicted line.
@@ -143,7 +144,7 @@ fn trace_text_strategy() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(scaled_cases(2_000) as u32) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(scaled_cases(2_000) as u32) })]
 
     #[test]
     fn chunk_size_does_not_affect_parsing(text in trace_text_strategy(), piece in 1..40usize) {

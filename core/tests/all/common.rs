@@ -8,14 +8,13 @@ use lightcone_core::diagram::{
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::Switch;
+use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::frame::{Frame, Panel};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::PathBuf;
 
-pub(crate) use lightcone_test_support::{format_ms, is_full_suite, scaled_cases, scaled_slow_cases};
+pub(crate) use lightcone_test_support::{exceeds_full_suite, format_ms, sampled_cases, scaled_cases};
 
 /// Seeded random numbers, so that a failure can be reproduced from its seed.
 pub(crate) struct TestRng {
@@ -99,13 +98,30 @@ pub(crate) fn scene_texts(scene: &Scene) -> Vec<&str> {
 }
 
 /// Every built-in scenario, played to its end, with its name.
-pub(crate) fn for_each_scenario(mut check: impl FnMut(&str, &Run, &DiagramIndex)) {
+pub(crate) fn for_each_scenario(check: impl FnMut(&str, &Run, &DiagramIndex)) {
+    play_scenarios(Vec::from_iter, check);
+}
+
+/// Like [`for_each_scenario`], for expensive checks: only the full suite plays all scenarios of each lab.
+pub(crate) fn for_sampled_scenarios(check: impl FnMut(&str, &Run, &DiagramIndex)) {
+    play_scenarios(sampled_cases, check);
+}
+
+fn play_scenarios(
+    select: impl Fn(&'static [BuiltinScenario]) -> Vec<&'static BuiltinScenario>,
+    mut check: impl FnMut(&str, &Run, &DiagramIndex),
+) {
     for lab in labs::LABS {
-        for builtin in lab.spec().scenarios {
+        for builtin in select(lab.spec().scenarios) {
             let (run, index) = run_with_index(&builtin.json());
             check(&format!("{}/{}", lab.spec().id, builtin.id), &run, &index);
         }
     }
+}
+
+/// How many things a sample of the scenarios must contain, if all of them together must contain `full_count`.
+pub(crate) fn scaled_minimum(full_count: u64) -> usize {
+    scaled_cases(full_count).min(full_count) as usize
 }
 
 /// What is visible at a run's cursor.
@@ -286,77 +302,9 @@ pub(crate) fn run_in_parallel<T: Default + Send>(
     total.into_inner().expect("no worker has failed")
 }
 
-/// Number of runs in which a rule must catch its switch.
-const DETECTIONS_MIN: u64 = 3;
-
-/// The results so far of the random runs with one switch.
-struct SwitchDetection {
-    switch: &'static str,
-    rule: &'static str,
-    runs: u64,
-    violation_counts: BTreeMap<&'static str, u64>,
-}
-
-impl SwitchDetection {
-    fn detection_count(&self) -> u64 {
-        self.violation_counts.get(self.rule).copied().unwrap_or(0)
-    }
-}
-
-/// Plays up to `runs` random runs with each switch of a lab. Asserts that each switch violates its rule, and that every
-/// rule fires or is listed in `covered_elsewhere`. Stops as soon as both hold, unless `LIGHTCONE_CASES=100`. Fewer cases only make it
-/// stop sooner: the limit never shrinks, or a miss would prove nothing.
-///
-/// `play` takes a switch and seeds, and returns the number of runs in which each rule fired.
-pub(crate) fn assert_every_switch_is_caught(
-    lab: &str,
-    runs: u64,
-    covered_elsewhere: &[&'static str],
-    mut play: impl FnMut(&'static str, Range<u64>) -> BTreeMap<&'static str, u64>,
-) {
-    let spec = labs::find(lab).expect("the lab is registered").spec();
-    let (max, detections_min) = (scaled_cases(runs).max(runs), scaled_cases(DETECTIONS_MIN));
-    let batch_size = if is_full_suite() { max } else { scaled_cases(runs).div_ceil(10) };
-    let mut fired: BTreeSet<&str> = covered_elsewhere.iter().copied().collect();
-    let mut run_batch = |detection: &mut SwitchDetection, fired: &mut BTreeSet<&str>| {
-        let seeds = detection.runs..max.min(detection.runs + batch_size);
-        detection.runs = seeds.end;
-        for (rule, n) in play(detection.switch, seeds) {
-            *detection.violation_counts.entry(rule).or_default() += n;
-            fired.insert(rule);
-        }
-    };
-    let detection = |switch: &Switch| SwitchDetection {
-        switch: switch.name,
-        rule: switch.rule,
-        runs: 0,
-        violation_counts: BTreeMap::new(),
-    };
-    let mut detections: Vec<SwitchDetection> = spec.switches.iter().map(detection).collect();
-    for detection in &mut detections {
-        while detection.runs < max && detection.detection_count() < detections_min {
-            run_batch(detection, &mut fired);
-        }
-        let SwitchDetection { switch, rule, runs, violation_counts: found } = &detection;
-        println!(
-            "{switch} is caught by {rule} in {} of {runs} random runs; all rules: {found:?}",
-            detection.detection_count()
-        );
-        assert!(detection.detection_count() > 0, "{switch} was not caught by {rule} in {runs} runs");
-    }
-    for detection in &mut detections {
-        while detection.runs < max && spec.rules.iter().any(|rule| !fired.contains(rule.name)) {
-            run_batch(detection, &mut fired);
-        }
-    }
-    for rule in spec.rules {
-        assert!(fired.contains(rule.name), "{} never fired", rule.name);
-    }
-}
-
 /// Whether a combination of three options with three values and two options with two values is tested.
 ///
-/// 18 of the 108 are, and they contain every pair of values. With `LIGHTCONE_CASES=100`, all are.
+/// 18 of the 108 are, and they contain every pair of values. With `LIGHTCONE_CASES` above 100, all are.
 pub(crate) fn is_in_pairwise_sample([a, b, c]: [usize; 3], [x, y]: [bool; 2]) -> bool {
-    is_full_suite() || ((a + b) % 3 == c && (x == y) == (a == b))
+    exceeds_full_suite() || ((a + b) % 3 == c && (x == y) == (a == b))
 }

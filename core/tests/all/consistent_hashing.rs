@@ -7,6 +7,8 @@ use lightcone_core::trace::NodeId;
 
 const KEYS: u64 = 100_000;
 const RINGS: u64 = 200;
+/// With fewer rings, the averages vary too much to compare them with the theory.
+const RINGS_MIN: u64 = 25;
 const BROKERS: u16 = 10;
 
 fn broker_names(brokers: u16) -> Vec<(NodeId, String)> {
@@ -70,7 +72,7 @@ fn a_join_preserves_the_replica_order_of_other_brokers() {
 #[test]
 fn the_share_that_moves_is_on_average_the_ideal_one() {
     let (ten, eleven) = (broker_names(BROKERS), broker_names(BROKERS + 1));
-    let rings = scaled_cases(RINGS);
+    let rings = scaled_cases(RINGS).max(RINGS_MIN);
     let (mut joined, mut left) = (0u64, 0u64);
     for salt in 0..rings {
         let (before, after) = (build_ring(salt, 64, &ten), build_ring(salt, 64, &eleven));
@@ -84,7 +86,7 @@ fn the_share_that_moves_is_on_average_the_ideal_one() {
     for (moved, broker_count, change) in [(joined, 11, "join"), (left, 10, "leave")] {
         let (mean, ideal) = (moved as f64 / rings as f64, KEYS as f64 / f64::from(broker_count));
         println!("{change}: {mean:.1} of {KEYS} keys move on average, ideal are {ideal:.1}");
-        assert!(rings < RINGS || (mean / ideal - 1.0).abs() < 0.05, "{change}: {mean} and {ideal}");
+        assert!((mean / ideal - 1.0).abs() < 0.05, "{change}: {mean} and {ideal}");
     }
 }
 
@@ -92,7 +94,7 @@ fn the_share_that_moves_is_on_average_the_ideal_one() {
 #[test]
 fn the_spread_is_what_the_formula_says() {
     let ten = broker_names(BROKERS);
-    let (n, rings) = (f64::from(BROKERS), scaled_cases(RINGS));
+    let (n, rings) = (f64::from(BROKERS), scaled_cases(RINGS).max(RINGS_MIN));
     for virtual_nodes in [16, 64, 256] {
         let mut squares = 0.0;
         for salt in 0..rings {
@@ -107,7 +109,9 @@ fn the_spread_is_what_the_formula_says() {
         let spread = (squares / rings as f64).sqrt();
         let expected = ((n - 1.0) / (n * virtual_nodes as f64 + 1.0)).sqrt();
         println!("V = {virtual_nodes}: std/mean is {spread:.4}, expected {expected:.4}");
-        assert!(rings < RINGS || (spread / expected - 1.0).abs() < 0.1, "V = {virtual_nodes}: {spread} and {expected}");
+        // The standard error falls with the square root of the sample size.
+        let tolerance = 0.1 * (RINGS as f64 / rings.min(RINGS) as f64).sqrt();
+        assert!((spread / expected - 1.0).abs() < tolerance, "V = {virtual_nodes}: {spread} and {expected}");
     }
 }
 

@@ -5,6 +5,7 @@ use lightcone_core::labs::LABS;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::scenario::console::COMMANDS;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn check_line(lab: usize, line: &str, cursor: usize) -> bool {
     let scenario = Scenario::empty(LABS[lab % LABS.len()]);
@@ -47,7 +48,7 @@ fn word_strategy() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(scaled_cases(20_000) as u32) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(scaled_cases(20_000) as u32) })]
 
     #[test]
     fn arbitrary_text_does_not_panic(lab in 0usize..8, line in ".{0,60}", cursor in 0usize..70) {

@@ -2,7 +2,7 @@
 
 mod sheets;
 
-use crate::common::{is_full_suite, scaled_cases};
+use crate::common::{sampled_cases, scaled_cases, scaled_minimum};
 use lightcone_core::diagram::font::text_width;
 use lightcone_core::diagram::scene::{Rect, Shape, TextAnchor};
 use lightcone_core::engine::run;
@@ -306,7 +306,7 @@ fn random_exercises_can_be_solved_from_the_given_information() {
         for (kind, level) in lab.spec().exercises.all().flat_map(|k| Level::ALL.map(|l| (k, l))) {
             // Some kinds exist in only one lab.
             let labs = LABS.iter().filter(|lab| lab.spec().exercises.all().any(|other| other == kind)).count() as u64;
-            for seed in 0..scaled_cases(if is_full_suite() { 10_000 } else { 320 }).div_ceil(labs) {
+            for seed in 0..scaled_cases(320).div_ceil(labs) {
                 // Neighbouring labs have different seeds.
                 let seed = seed * 1_000 + number;
                 let exercise = Exercise::random(*lab, exercise_params(kind, level, seed))
@@ -332,7 +332,7 @@ fn random_exercises_can_be_solved_from_the_given_information() {
 fn exercises_from_builtin_scenarios_can_be_solved_from_the_given_information() {
     let mut exercise_count = 0;
     for lab in LABS {
-        for builtin in lab.spec().scenarios {
+        for builtin in sampled_cases(lab.spec().scenarios) {
             let run = run(parse(&builtin.json()).expect("the scenario is valid"));
             for (kind, level) in lab.spec().exercises.all().flat_map(|k| Level::ALL.map(|l| (k, l))) {
                 let Ok(exercise) = Exercise::of(&run, exercise_params(kind, level, 1)) else { continue };
@@ -345,7 +345,7 @@ fn exercises_from_builtin_scenarios_can_be_solved_from_the_given_information() {
             }
         }
     }
-    assert!(exercise_count > 300, "{exercise_count}");
+    assert!(exercise_count > scaled_minimum(300), "{exercise_count}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Exports every scenario in every format and reads it back with independent parsers.
 
-use crate::common::{for_each_scenario, run_builtin_with_index, run_with_index, scene_texts};
+use crate::common::{for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_minimum, scene_texts};
 use lightcone_core::base::clock::Relation;
 use lightcone_core::diagram::scene::Shape;
 use lightcone_core::diagram::theme::Theme;
@@ -20,7 +20,7 @@ const PAIRS_MAX: usize = 40_000;
 
 #[test]
 fn tex_and_typst_exports_contain_the_whole_scene() {
-    for_each_scenario(|name, run, index| {
+    for_sampled_scenarios(|name, run, index| {
         let view = figure_view(run, index, default_view(run.scenario()).axis, FigurePreset::Page, None);
         let scene = lay_out(run, index, &view, &run.frame());
         let (tex, typst) = (tex::write(&scene, Theme::Print, name), typst::write(&scene, Theme::Dark, name));
@@ -39,7 +39,7 @@ fn tex_and_typst_exports_contain_the_whole_scene() {
 
 #[test]
 fn json_lines_and_csv_have_a_line_for_each_record() {
-    for_each_scenario(|name, run, index| {
+    for_sampled_scenarios(|name, run, index| {
         let half_us = run.scenario().until_us / 2;
         let ids = selected_records(run, index, half_us / 2, half_us);
         let inside = |id: &RecordId| (half_us / 2..=half_us).contains(&run.trace().record(*id).at_us);
@@ -123,13 +123,13 @@ fn assert_same_order(name: &str, run: &Run, ids: &[RecordId]) -> usize {
 #[test]
 fn a_log_for_shiviz_has_the_order_of_the_trace() {
     let mut compared = 0;
-    for_each_scenario(|name, run, index| {
+    for_sampled_scenarios(|name, run, index| {
         compared += assert_same_order(name, run, &selected_records(run, index, 0, u64::MAX));
         // A range that starts mid-run renumbers the clocks but preserves the order.
         let until_us = run.scenario().until_us;
         compared += assert_same_order(name, run, &selected_records(run, index, until_us / 5, until_us / 2));
     });
-    assert!(compared > 1_000_000, "{compared} pairs");
+    assert!(compared > scaled_minimum(1_000_000), "{compared} pairs");
     let (run, _) = run_builtin_with_index("raft-lock", "first-election");
     let request_id =
         (0..run.trace().len()).find(|&id| run.trace().record(id).kind == RecordKind::Request).expect("a request");
@@ -141,7 +141,7 @@ fn a_log_for_shiviz_has_the_order_of_the_trace() {
 
 #[test]
 fn sequence_diagrams_have_every_message_and_every_loss() {
-    for_each_scenario(|name, run, index| {
+    for_sampled_scenarios(|name, run, index| {
         let ids = selected_records(run, index, 0, u64::MAX);
         let records: Vec<_> = ids.iter().map(|&id| *run.trace().record(id)).collect();
         let of = |kind| records.iter().filter(move |record| record.kind == kind);

@@ -2,7 +2,7 @@
 
 mod steps;
 
-use crate::common::{run_builtin_with_index, run_with_index};
+use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scaled_minimum};
 use lightcone_core::base::clock::Relation;
 use lightcone_core::diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
 use lightcone_core::diagram::theme::Theme;
@@ -48,7 +48,7 @@ fn covered_texts(scene: &Scene) -> Vec<String> {
 fn every_scenario_fits_every_figure_preset() {
     let mut marks = 0;
     for lab in LABS {
-        for builtin in lab.spec().scenarios {
+        for builtin in sampled_cases(lab.spec().scenarios) {
             let (run, index) = run_with_index(&builtin.json());
             for preset in FigurePreset::ALL {
                 let name = format!("{}/{} {}", lab.spec().id, builtin.id, preset.name());
@@ -72,7 +72,7 @@ fn every_scenario_fits_every_figure_preset() {
             }
         }
     }
-    assert!(marks > 4_000, "{marks} marks");
+    assert!(marks > scaled_minimum(4_000), "{marks} marks");
 }
 
 #[test]

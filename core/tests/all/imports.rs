@@ -1,6 +1,6 @@
 //! Malformed logs never cause a panic. Each problem is reported in one sentence with its line, and the rest is drawn.
 
-use crate::common::{TestRng, run_in_parallel, scaled_slow_cases};
+use crate::common::{TestRng, run_in_parallel, scaled_cases};
 use lightcone_core::base::decode::normalize_lines;
 use lightcone_core::diagram::lay_out_log;
 use lightcone_core::log_import::{LogFormat, ShivizFile, read_with_format};
@@ -56,7 +56,7 @@ fn corrupt_log(text: &str, rng: &mut TestRng) -> String {
 #[test]
 fn corrupted_logs_are_read_as_far_as_possible() {
     let drawn = run_in_parallel(
-        0..scaled_slow_cases(1_000_000),
+        0..scaled_cases(100_000),
         |seed, drawn: &mut u64| {
             let mut rng = TestRng::new(seed);
             let log_format = rng.choose(&[
@@ -86,5 +86,5 @@ fn corrupted_logs_are_read_as_far_as_possible() {
         },
         |all, count| *all += count,
     );
-    assert!(drawn > scaled_slow_cases(1_000_000), "most of each log is still there: {drawn}");
+    assert!(drawn > scaled_cases(100_000), "most of each log is still there: {drawn}");
 }

@@ -1,6 +1,6 @@
 //! In many layouts of every scenario, no text overlaps another text, an arrowhead or a mark.
 
-use crate::common::{is_in_pairwise_sample, run_in_parallel, run_with_index};
+use crate::common::{is_in_pairwise_sample, run_in_parallel, run_with_index, sampled_cases, scaled_minimum};
 use lightcone_core::diagram::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use lightcone_core::diagram::{Axis, DiagramIndex, DiagramView, LOGICAL_STEP, Orientation, font, lay_out};
 use lightcone_core::engine::Run;
@@ -196,7 +196,7 @@ const DIAGRAM_WIDTHS: [f32; 6] = [1_100.0, 870.0, 768.0, 620.0, 390.0, 300.0];
 fn no_text_overlaps_or_is_cut_off_at_any_width() {
     let mut errors = Vec::new();
     for spec in LABS.iter().map(|lab| lab.spec()) {
-        for builtin in spec.scenarios {
+        for builtin in sampled_cases(spec.scenarios) {
             let (run, index) = run_with_index(&builtin.json());
             let (span, frame) = (run.scenario().until_us as f64, run.frame());
             for width in DIAGRAM_WIDTHS {
@@ -212,7 +212,8 @@ fn no_text_overlaps_or_is_cut_off_at_any_width() {
 #[test]
 fn no_text_overlaps_another_text_an_arrowhead_or_a_mark() {
     let all = LABS.iter().map(|lab| lab.spec());
-    let all: Vec<(&str, &BuiltinScenario)> = all.flat_map(|spec| spec.scenarios.iter().map(|b| (spec.id, b))).collect();
+    let all: Vec<(&str, &BuiltinScenario)> =
+        all.flat_map(|spec| sampled_cases(spec.scenarios).into_iter().map(|b| (spec.id, b))).collect();
     let play = |i: u64, report: &mut OverlapReport| check_scenario(all[i as usize].0, all[i as usize].1, report);
     let OverlapReport { texts, scenes, errors } =
         run_in_parallel(0..all.len() as u64, play, |total: &mut OverlapReport, more| {
@@ -221,6 +222,6 @@ fn no_text_overlaps_another_text_an_arrowhead_or_a_mark() {
             total.errors.extend(more.errors);
         });
     println!("{texts} texts in {scenes} scenes");
-    assert!(texts > 10_000, "there is something to read");
+    assert!(texts > scaled_minimum(10_000), "there is something to read");
     assert!(errors.is_empty(), "{} places, such as\n{}", errors.len(), errors[..errors.len().min(40)].join("\n"));
 }

@@ -36,6 +36,7 @@ mod replay;
 mod screens;
 mod sim;
 mod summary;
+mod switches;
 mod time_series;
 mod total_order;
 mod trace_contract;

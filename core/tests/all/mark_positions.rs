@@ -1,7 +1,10 @@
 //! In many layouts of built-in and random runs, marks, ticks and the cursor are drawn at the right time, no arrow
 //! points backwards, and the marks of a lane do not overlap.
 
-use crate::common::{is_in_pairwise_sample, parse_scenario, run_builtin_with_index, run_in_parallel, scaled_cases};
+use crate::common::{
+    is_in_pairwise_sample, parse_scenario, run_builtin_with_index, run_in_parallel, sampled_cases, scaled_cases,
+    scaled_minimum,
+};
 use lightcone_core::diagram::scene::{EventHitbox, Scene, Shape, ShapeOwner};
 use lightcone_core::diagram::theme::{ColourRole, Theme};
 use lightcone_core::diagram::{Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out, svg};
@@ -175,7 +178,7 @@ fn check_run(run: &mut Run, context: &str) -> usize {
 
 #[test]
 fn marks_are_drawn_at_their_times_in_every_scenario() {
-    let all: Vec<&BuiltinScenario> = LABS.iter().flat_map(|lab| lab.spec().scenarios).collect();
+    let all: Vec<&BuiltinScenario> = LABS.iter().flat_map(|lab| sampled_cases(lab.spec().scenarios)).collect();
     let play = |i: u64, marks: &mut usize| {
         let builtin = all[i as usize];
         let scenario = parse_scenario(&builtin.json());
@@ -185,7 +188,7 @@ fn marks_are_drawn_at_their_times_in_every_scenario() {
         *marks += check_run(&mut run, builtin.id);
     };
     let marks = run_in_parallel(0..all.len() as u64, play, |total: &mut usize, more| *total += more);
-    assert!(marks > 100_000, "{marks} marks");
+    assert!(marks > scaled_minimum(100_000), "{marks} marks");
 }
 
 #[test]

@@ -9,9 +9,9 @@ mod requests;
 mod sharing;
 
 use crate::common::{
-    TestRng, assert_every_switch_is_caught, assert_same_trace, format_ms, parse_scenario, run_in_parallel,
-    scaled_cases, scaled_slow_cases, visible_state,
+    TestRng, assert_same_trace, format_ms, parse_scenario, run_in_parallel, scaled_cases, visible_state,
 };
+use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
 use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::trace::RecordKind;
@@ -20,8 +20,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Instant;
 
-/// Random runs with nothing broken, in the full suite. A tenth of them run by default.
-const RUNS: u64 = 5_000;
+/// Random runs with nothing broken, in the full suite.
+const RUNS: u64 = 500;
+/// Enough runs to include each difficult case that the test asks for.
+const RUNS_MIN: u64 = 300;
 /// Random runs with each switch, at most.
 const RUNS_PER_SWITCH_MAX: u64 = 400;
 
@@ -456,20 +458,19 @@ struct RunStats {
     counts: BTreeMap<&'static str, u64>,
 }
 
-fn run_seed(seed: u64, broken: &str, stats: &mut RunStats) {
-    let scenario_text = random_scenario_json(seed, broken);
-    let scenario = parse_scenario(&scenario_text);
+fn check_scenario(scenario_text: &str, broken: &str, stats: &mut RunStats) {
+    let scenario = parse_scenario(scenario_text);
     // A safety rule needs no settling.
     let settles = matches!(broken, "" | "no-retry");
     let run = if settles { run_and_settle(scenario) } else { run(scenario) };
-    let given: Value = serde_json::from_str(&scenario_text).expect("the text is valid JSON");
+    let given: Value = serde_json::from_str(scenario_text).expect("the text is valid JSON");
     let checker = check_trace(&run, &given["setup"]);
     let lab_violations: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
     let comparable: BTreeSet<&str> = lab_violations.iter().copied().filter(|rule| *rule != "stuck").collect();
     assert_eq!(
         comparable,
         checker.violated_rules,
-        "the two judges, seed {seed} [{broken}] {:?}\n{scenario_text}",
+        "the two checkers [{broken}] {:?}\n{scenario_text}",
         run.violations()
     );
     // The sharing checker supports only protocols that update memory when a modified line is supplied.
@@ -482,7 +483,7 @@ fn run_seed(seed: u64, broken: &str, stats: &mut RunStats) {
             *stats.counts.entry(name).or_default() += value;
         }
     }
-    assert!(!broken.is_empty() || lab_violations.is_empty(), "seed {seed}: {:?}\n{scenario_text}", run.violations());
+    assert!(!broken.is_empty() || lab_violations.is_empty(), "{:?}\n{scenario_text}", run.violations());
     stats.runs += 1;
     stats.replies += checker.replies;
     stats.lost_lines += checker.lost_lines;
@@ -511,13 +512,13 @@ fn run_seeds(seeds: Range<u64>, broken: &str) -> RunStats {
         stats.violation_counts.into_iter().for_each(|(rule, n)| *total.violation_counts.entry(rule).or_default() += n);
         stats.counts.into_iter().for_each(|(name, n)| *total.counts.entry(name).or_default() += n);
     };
-    run_in_parallel(seeds, |seed, stats| run_seed(seed, broken, stats), add)
+    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, broken), broken, stats), add)
 }
 
 #[test]
 fn no_fault_breaks_a_rule_and_every_access_ends() {
     let start = Instant::now();
-    let t = run_seeds(0..scaled_slow_cases(RUNS), "");
+    let t = run_seeds(0..scaled_cases(RUNS).max(RUNS_MIN), "");
     println!(
         "{} runs, {} a second: {} records, {} accesses served, {} messages lost, {} crashes, {} modified lines died; {:?}",
         t.runs,
@@ -530,28 +531,33 @@ fn no_fault_breaks_a_rule_and_every_access_ends() {
         t.counts
     );
     // Make sure that the runs covered all the difficult cases.
-    if t.runs >= RUNS / 10 {
-        let names =
-            ["i_to_e", "i_to_s", "i_to_m", "e_to_m", "s_to_m", "m_to_s", "e_to_s", "m_to_i", "e_to_i", "s_to_i"];
-        let relatives = ["m_to_o", "o_to_m", "o_to_i", "i_to_f", "f_to_m", "f_to_s", "f_to_i", "i_to_v", "v_to_i"];
-        let names = names.into_iter().chain(relatives).chain(["bus_wr", "bus_rescue"]);
-        for name in names.chain(["bus_rd", "bus_rdx", "bus_upgr", "bus_write_back", "cache_to_cache"]) {
-            assert!(t.counts[name] > 0, "{name}");
-        }
-        assert!(t.lost_lines > 0 && t.crashes > t.runs / 2);
-        let [coherence, true_sharing, false_sharing] =
-            ["coherence", "by_true_sharing", "by_false_sharing"].map(|name| t.counts[name]);
-        let classified = t.counts["judged"];
-        assert!(classified > t.runs / 4, "{classified}");
-        assert!(
-            true_sharing > classified / 10 && false_sharing > classified / 20,
-            "{true_sharing} and {false_sharing}"
-        );
-        assert!(coherence > true_sharing + false_sharing, "writes died with their caches, too");
+    let names = ["i_to_e", "i_to_s", "i_to_m", "e_to_m", "s_to_m", "m_to_s", "e_to_s", "m_to_i", "e_to_i", "s_to_i"];
+    let relatives = ["m_to_o", "o_to_m", "o_to_i", "i_to_f", "f_to_m", "f_to_s", "f_to_i", "i_to_v", "v_to_i"];
+    let names = names.into_iter().chain(relatives).chain(["bus_wr", "bus_rescue"]);
+    for name in names.chain(["bus_rd", "bus_rdx", "bus_upgr", "bus_write_back", "cache_to_cache"]) {
+        assert!(t.counts[name] > 0, "{name}");
     }
+    assert!(t.lost_lines > 0 && t.crashes > t.runs / 2);
+    let [coherence, true_sharing, false_sharing] =
+        ["coherence", "by_true_sharing", "by_false_sharing"].map(|name| t.counts[name]);
+    let classified = t.counts["judged"];
+    assert!(classified > t.runs / 4, "{classified}");
+    assert!(true_sharing > classified / 10 && false_sharing > classified / 20, "{true_sharing} and {false_sharing}");
+    assert!(coherence > true_sharing + false_sharing, "writes died with their caches, too");
 }
 
 #[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    let random_scenario = |switch, seed| parse_scenario(&random_scenario_json(seed, switch));
+    replay_failing_runs("mesi", &[], random_scenario, |switch, scenario| {
+        let mut stats = RunStats::default();
+        check_scenario(&scenario.to_json(), switch, &mut stats);
+        stats.violation_counts.into_keys().collect()
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     assert_every_switch_is_caught("mesi", RUNS_PER_SWITCH_MAX, &[], |switch, seeds| {
         run_seeds(seeds, switch).violation_counts

@@ -1,10 +1,11 @@
 //! Fuzzes the scenario parser: it never panics, accepted input round-trips, and every error has a JSON path.
 
-use crate::common::{ALL_FEATURES, TestRng, random_scenario_json, scaled_cases, scaled_slow_cases};
+use crate::common::{ALL_FEATURES, TestRng, random_scenario_json, scaled_cases};
 use lightcone_core::labs;
 use lightcone_core::labs::{LABS, find};
 use lightcone_core::scenario::Scenario;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// Numbers at and beyond the limits.
@@ -271,12 +272,11 @@ fn corpus() -> Vec<String> {
     corpus
 }
 
-/// A million inputs with `LIGHTCONE_CASES=100`, otherwise a tenth of that.
 #[test]
 fn fuzzed_inputs_do_not_panic() {
     let corpus = corpus();
     let split: Vec<Vec<&str>> = corpus.iter().map(|text| split_tokens(text)).collect();
-    let total = scaled_slow_cases(1_000_000);
+    let total = scaled_cases(100_000);
     let threads = 2;
     let work = |thread: u64| {
         let (mut accepted, mut records) = (0u64, 0u64);
@@ -320,11 +320,11 @@ fn fuzzed_inputs_do_not_panic() {
     });
     let sum = counts.iter().fold((0, 0), |a, c| (a.0 + c.0, a.1 + c.1));
     println!("{total} inputs, {} of them accepted and run, {} records", sum.0, sum.1);
-    assert!(total < 1_000 || (sum.0 > total / 20 && sum.1 > 0), "the mutators find what is accepted");
+    assert!(sum.0 > total / 20 && sum.1 > 0, "the mutators find what is accepted");
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(scaled_cases(2_000) as u32) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(scaled_cases(2_000) as u32) })]
 
     #[test]
     fn any_title_seed_and_payload_round_trips(title in ".{0,40}", seed: u64, payload in ".{0,40}") {

@@ -4,9 +4,8 @@
 //! total-queue test to the trace. Finally all brokers restart and the run settles.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
-use crate::common::{
-    TestRng, assert_every_switch_is_caught, format_ms, parse_scenario, run_in_parallel, scaled_slow_cases,
-};
+use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, sampled_cases, scaled_cases};
+use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
 use lightcone_core::engine::{Run, run};
 use lightcone_core::trace::RecordKind;
 use serde_json::Value;
@@ -14,8 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Instant;
 
-/// Random runs with nothing broken, with `LIGHTCONE_CASES=100`; else a tenth of them.
-const RUNS: u64 = 3_000;
+/// Random runs with nothing broken, in the full suite.
+const RUNS: u64 = 300;
+/// Enough runs to include each difficult case that the test asks for.
+const RUNS_MIN: u64 = 20;
 /// Random runs with each switch, at most.
 const RUNS_PER_SWITCH_MAX: u64 = 300;
 
@@ -351,9 +352,8 @@ struct RunStats {
     violation_counts: BTreeMap<&'static str, u64>,
 }
 
-fn run_seed(seed: u64, broken: &str, stats: &mut RunStats) {
-    let scenario_text = random_scenario_json(seed, broken);
-    let mut run = run(parse_scenario(&scenario_text));
+fn check_scenario(scenario_text: &str, broken: &str, stats: &mut RunStats) {
+    let mut run = run(parse_scenario(scenario_text));
     let checker = check_trace(&run);
     run.settle();
     let lab_violations: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
@@ -364,7 +364,8 @@ fn run_seed(seed: u64, broken: &str, stats: &mut RunStats) {
     if broken.is_empty() && !is_correct {
         let (violations, lost) = (run.violations(), checker.lost());
         stats.failures.push(format!(
-            "seed {seed}: {violations:?}, lost {lost:?}, {} foreign\n{scenario_text}",
+            "seed {}: {violations:?}, lost {lost:?}, {} foreign\n{scenario_text}",
+            run.scenario().seed,
             checker.foreign_acks
         ));
     }
@@ -374,7 +375,7 @@ fn run_seed(seed: u64, broken: &str, stats: &mut RunStats) {
         assert_eq!(
             lab_violations.contains(rule),
             found_in_trace,
-            "the two judges on {rule}, seed {seed} [{broken}]\n{scenario_text}"
+            "the two checkers on {rule} [{broken}]\n{scenario_text}"
         );
     }
     stats.runs += 1;
@@ -415,13 +416,13 @@ fn run_seeds(seeds: Range<u64>, broken: &str) -> RunStats {
             *total.violation_counts.entry(rule).or_default() += count;
         }
     };
-    run_in_parallel(seeds, |seed, stats| run_seed(seed, broken, stats), add)
+    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, broken), broken, stats), add)
 }
 
 #[test]
 fn no_fault_loses_a_message_and_every_run_settles() {
     let start = Instant::now();
-    let t = run_seeds(0..scaled_slow_cases(RUNS), "");
+    let t = run_seeds(0..scaled_cases(RUNS).max(RUNS_MIN), "");
     t.failures.iter().filter_map(|failure| failure.lines().next()).for_each(|first| println!("{first}"));
     assert!(t.failures.is_empty(), "{} runs, such as {}", t.failures.len(), t.failures[0]);
     println!(
@@ -438,10 +439,21 @@ fn no_fault_loses_a_message_and_every_run_settles() {
         t.crashes,
         t.drops
     );
-    assert!(t.runs < 100 || t.duplicates > 0 && t.dead > 0 && t.membership_changes > 0);
+    assert!(t.duplicates > 0 && t.dead > 0 && t.membership_changes > 0);
 }
 
 #[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    let random_scenario = |switch, seed| parse_scenario(&random_scenario_json(seed, switch));
+    replay_failing_runs("queue", &[], random_scenario, |switch, scenario| {
+        let mut stats = RunStats::default();
+        check_scenario(&scenario.to_json(), switch, &mut stats);
+        stats.violation_counts.into_keys().collect()
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     assert_every_switch_is_caught("queue", RUNS_PER_SWITCH_MAX, &[], |switch, seeds| {
         run_seeds(seeds, switch).violation_counts
@@ -487,36 +499,35 @@ fn short_scenario_json(extra: &str) -> String {
 /// Faults are injected into the short run up to this time.
 const SHORT_RUN_FAULTS_UNTIL_US: u64 = 700_000;
 
-fn assert_short_run_is_correct(extra: &str) -> bool {
+fn assert_short_run_is_correct(extra: &str) {
     let mut run = run(parse_scenario(&short_scenario_json(extra)));
     let checker = check_trace(&run);
     run.settle();
     assert!(run.violations().is_empty(), "{extra}: {:?}", run.violations());
     assert!(checker.lost().is_empty() && checker.unexpected.is_empty(), "{extra}: lost {:?}", checker.lost());
-    true
 }
 
 #[test]
 fn each_message_of_a_short_run_may_be_lost() {
     let base = run(parse_scenario(&short_scenario_json("")));
-    let mut tried = 0;
+    let mut faults = Vec::new();
     for id in 0..base.trace().len() {
         let record = base.trace().record(id);
         if record.kind == RecordKind::Send && record.at_us < SHORT_RUN_FAULTS_UNTIL_US {
             for message in record.message..record.message + u32::from(record.count) {
                 let action = format!("{{\"message\":{{\"id\":{message},\"drop\":true}}}}");
-                tried += u32::from(assert_short_run_is_correct(&format!("{{\"after_event\":{id},\"act\":{action}}}")));
+                faults.push(format!("{{\"after_event\":{id},\"act\":{action}}}"));
             }
         }
     }
-    println!("{tried} runs, a message lost in each");
-    assert!(tried > 100);
+    assert!(faults.len() > 100);
+    sampled_cases(faults).iter().for_each(|fault| assert_short_run_is_correct(fault));
 }
 
 #[test]
 fn each_process_of_a_short_run_may_crash_at_each_record() {
     let base = run(parse_scenario(&short_scenario_json("")));
-    let mut tried = 0;
+    let mut faults = Vec::new();
     for id in 0..base.trace().len() {
         let record = base.trace().record(id);
         if record.at_us >= SHORT_RUN_FAULTS_UNTIL_US || usize::from(record.node) >= base.names().len() {
@@ -524,10 +535,10 @@ fn each_process_of_a_short_run_may_crash_at_each_record() {
         }
         let name = &base.names()[usize::from(record.node)];
         let action = format!("{{\"crash\":{{\"node\":\"{name}\"}}}}");
-        tried += u32::from(assert_short_run_is_correct(&format!("{{\"after_event\":{id},\"act\":{action}}}")));
+        faults.push(format!("{{\"after_event\":{id},\"act\":{action}}}"));
     }
-    println!("{tried} runs, a crash in each");
-    assert!(tried > 200);
+    assert!(faults.len() > 200);
+    sampled_cases(faults).iter().for_each(|fault| assert_short_run_is_correct(fault));
 }
 
 /// Histories and verdicts from Jepsen's total-queue tests (jepsen checker_test.clj, EPL-1.0; facts only). Here `inv

@@ -4,22 +4,24 @@
 //! checker may report a violation; with one, both must report the same.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
-use crate::common::{
-    TestRng, assert_every_switch_is_caught, format_ms, parse_scenario, run_in_parallel, scaled_slow_cases,
-};
+use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, scaled_cases};
+use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
 use lightcone_core::engine::explore::{Search, run_and_settle};
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;
+use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::RecordKind;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Instant;
 
-/// Random runs with nothing broken, in the full suite. A tenth of them run by default.
-const RUNS: u64 = 5_000;
+/// Random runs with nothing broken, in the full suite.
+const RUNS: u64 = 500;
+/// Enough runs to include each difficult case that the test asks for.
+const RUNS_MIN: u64 = 20;
 /// Random runs in which clients hold locks for a long time and are isolated, paused and crashed.
-const HOLDING_RUNS: u64 = 3_000;
+const HOLDING_RUNS: u64 = 300;
 /// Random runs with each switch, at most.
 const RUNS_PER_SWITCH_MAX: u64 = 400;
 /// Every request must finish within this time after the last fault: twenty times the longest election timeout.
@@ -318,9 +320,8 @@ struct RunStats {
     violation_counts: BTreeMap<&'static str, u64>,
 }
 
-fn run_seed(seed: u64, bias: ScenarioBias, stats: &mut RunStats) {
-    let scenario_text = random_scenario_json(seed, bias);
-    let scenario = parse_scenario(&scenario_text);
+fn check_scenario(scenario_text: &str, bias: ScenarioBias, stats: &mut RunStats) {
+    let scenario = parse_scenario(scenario_text);
     let until_us = scenario.until_us;
     // Safety rules need no settling, and a deliberately broken run may never settle.
     let run = if bias.needs_settling() { run_and_settle(scenario) } else { run(scenario) };
@@ -329,9 +330,9 @@ fn run_seed(seed: u64, bias: ScenarioBias, stats: &mut RunStats) {
     let checked_rules = ["election-safety", "lock-exclusion"];
     let comparable: BTreeSet<&str> =
         lab_violations.iter().copied().filter(|rule| checked_rules.contains(rule)).collect();
-    assert_eq!(comparable, checker.violated_rules, "the two judges, seed {seed} [{}]\n{scenario_text}", bias.switch);
+    assert_eq!(comparable, checker.violated_rules, "the two checkers [{}]\n{scenario_text}", bias.switch);
     if bias.switch.is_empty() {
-        assert!(lab_violations.is_empty(), "seed {seed}: {:?}\n{scenario_text}", run.violations());
+        assert!(lab_violations.is_empty(), "{:?}\n{scenario_text}", run.violations());
     }
     stats.runs += 1;
     stats.deliveries += checker.deliveries;
@@ -370,13 +371,13 @@ fn run_seeds(seeds: Range<u64>, bias: ScenarioBias) -> RunStats {
             *total.violation_counts.entry(rule).or_default() += count;
         }
     };
-    run_in_parallel(seeds, |seed, stats| run_seed(seed, bias, stats), add)
+    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, bias), bias, stats), add)
 }
 
 #[test]
 fn no_fault_breaks_a_rule_and_every_request_ends() {
     let start = Instant::now();
-    let t = run_seeds(0..scaled_slow_cases(RUNS), NO_BIAS);
+    let t = run_seeds(0..scaled_cases(RUNS).max(RUNS_MIN), NO_BIAS);
     println!(
         "{} runs, {} a second: {} records, {} entries applied, {} leaders, {} messages lost, {} crashes, {} of them right \
          behind a write; the last answer came {} ms after faults had ended",
@@ -395,12 +396,12 @@ fn no_fault_breaks_a_rule_and_every_request_ends() {
         "a request has ended only {} ms after faults had",
         t.latest_reply_us / 1000
     );
-    assert!(t.runs < 100 || t.crashes_after_write > 0 && t.leaders > t.runs);
+    assert!(t.crashes_after_write > 0 && t.leaders > t.runs);
 }
 
 #[test]
 fn clients_never_believe_they_hold_an_expired_lock() {
-    let t = run_seeds(0..scaled_slow_cases(HOLDING_RUNS), LONG_HOLD_BIAS);
+    let t = run_seeds(0..scaled_cases(HOLDING_RUNS), LONG_HOLD_BIAS);
     println!("{} runs: {} records, {} entries applied, {} messages lost", t.runs, t.records, t.deliveries, t.drops);
     assert!(
         t.latest_reply_us <= REQUEST_DEADLINE_US + TOTAL_HOLD_MAX_US,
@@ -466,6 +467,16 @@ const SWITCH_BIASES: [ScenarioBias; 13] = [
     },
 ];
 
+fn switch_bias(switch: &str) -> Option<ScenarioBias> {
+    SWITCH_BIASES.into_iter().find(|bias| bias.switch == switch)
+}
+
+fn empty_scenario(switch: &'static str) -> Scenario {
+    let mut base = parse_scenario(r#"{"format":"lightcone/1","lab":"raft-lock"}"#);
+    base.setup.toggle_switch(switch);
+    base
+}
+
 #[test]
 fn a_refused_prevote_is_not_explained_as_a_refused_vote() {
     let mut refusals = 0;
@@ -483,6 +494,25 @@ fn a_refused_prevote_is_not_explained_as_a_refused_vote() {
 }
 
 #[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    let random_scenario = |switch, seed| match switch_bias(switch) {
+        Some(bias) => parse_scenario(&random_scenario_json(seed, bias)),
+        None => {
+            let base = empty_scenario(switch);
+            Search::new(base.clone()).attempt(seed).found.map_or(base, |found| found.scenario)
+        }
+    };
+    // `LATE_ACQUIRE` leaves an orphan lock.
+    replay_failing_runs("raft-lock", &["no-orphan-lock"], random_scenario, |switch, scenario| {
+        let Some(bias) = switch_bias(switch) else { return violated_rules(&scenario.to_json()).into_iter().collect() };
+        let mut stats = RunStats::default();
+        check_scenario(&scenario.to_json(), bias, &mut stats);
+        stats.violation_counts.into_keys().collect()
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     // Random runs rarely have two leaders of one term that meet, so a built-in scenario covers that.
     let builtin = find("raft-lock")
@@ -491,19 +521,15 @@ fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
         .scenario("broken-vote")
         .expect("the lab has this scenario");
     let more = [violated_rules(&builtin.json()), violated_rules(LATE_ACQUIRE)].concat();
-    assert_every_switch_is_caught("raft-lock", RUNS_PER_SWITCH_MAX, &more, |switch, seeds| {
-        match SWITCH_BIASES.into_iter().find(|b| b.switch == switch) {
-            Some(bias) => run_seeds(seeds, bias).violation_counts,
-            None => search_violation_counts(switch, seeds),
-        }
+    assert_every_switch_is_caught("raft-lock", RUNS_PER_SWITCH_MAX, &more, |switch, seeds| match switch_bias(switch) {
+        Some(bias) => run_seeds(seeds, bias).violation_counts,
+        None => search_violation_counts(switch, seeds),
     });
 }
 
 /// The rules that the search finds broken. Unlike the scenarios above, its runs include membership changes.
 fn search_violation_counts(switch: &'static str, numbers: Range<u64>) -> BTreeMap<&'static str, u64> {
-    let mut base = parse_scenario(r#"{"format":"lightcone/1","lab":"raft-lock"}"#);
-    base.setup.toggle_switch(switch);
-    let (search, mut rules) = (Search::new(base), BTreeMap::new());
+    let (search, mut rules) = (Search::new(empty_scenario(switch)), BTreeMap::new());
     for found in numbers.filter_map(|number| search.attempt(number).found) {
         *rules.entry(found.violation.rule).or_default() += 1;
     }

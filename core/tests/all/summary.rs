@@ -1,7 +1,8 @@
 //! A summary hides bookkeeping and says so, tells the whole story, and is never false.
 
 use crate::common::{
-    for_each_scenario, framed_view, preset_figure, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
+    for_sampled_scenarios, framed_view, preset_figure, run_builtin_with_index, run_with_index, scaled_cases,
+    scaled_minimum, scene_texts,
 };
 use lightcone_core::diagram::scene::{Scene, Shape};
 use lightcone_core::diagram::{DiagramIndex, DiagramView, FigurePreset, ResolvedSteps, lay_out};
@@ -54,19 +55,19 @@ fn assert_truthful_everywhere(name: &str, run: &Run, index: &DiagramIndex) -> us
 #[test]
 fn arrows_are_real_and_marks_follow_happened_before() {
     let mut arrows = 0;
-    for_each_scenario(|name, run, index| arrows += assert_truthful_everywhere(name, run, index));
+    for_sampled_scenarios(|name, run, index| arrows += assert_truthful_everywhere(name, run, index));
     for lab in LABS {
         for seed in 0..scaled_cases(2) {
             let (run, index) = run_with_index(&random_scenario(*lab, &Setup::default(), seed).to_json());
             arrows += assert_truthful_everywhere(&format!("{} {seed}", lab.spec().id), &run, &index);
         }
     }
-    assert!(arrows > 10_000, "{arrows}");
+    assert!(arrows > scaled_minimum(10_000), "{arrows}");
 }
 
 #[test]
 fn no_text_is_smaller_than_12_px() {
-    for_each_scenario(|name, run, index| {
+    for_sampled_scenarios(|name, run, index| {
         for item in page_scene(run, index, |_| {}).items {
             assert!(!matches!(item.shape, Shape::Text { size, .. } if size < 12.0), "{name}: {item:?}");
         }

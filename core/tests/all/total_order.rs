@@ -4,6 +4,7 @@
 //! must report the same.
 
 use crate::common::{parsed_trace_lines, scaled_cases};
+use crate::switches::replay_failing_runs;
 use lightcone_core::base::random::Rng;
 use lightcone_core::engine::explore::random_scenario;
 use lightcone_core::engine::{Run, run};
@@ -155,16 +156,33 @@ fn no_fault_breaks_a_rule_and_nothing_stays_stuck() {
     assert!(deliveries > 0 && drops > 0 && crashes > 0);
 }
 
+/// Runs and settles a scenario, and asserts that both checkers report the same rules.
+fn run_and_compare_checkers(scenario: Scenario) -> BTreeSet<&'static str> {
+    let run = run_until_settled(scenario);
+    let lab_violations = violated_rules(&run);
+    assert_eq!(lab_violations, check_deliveries(&read_deliveries(&run)), "{}", run.scenario().to_json());
+    lab_violations
+}
+
 #[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    replay_failing_runs(
+        "total-order",
+        &[],
+        |switch, seed| random_total_order_scenario(seed, &[switch]),
+        |_, scenario| run_and_compare_checkers(scenario),
+    );
+}
+
+#[test]
+#[ignore = "slow"]
 fn both_checkers_agree_for_every_switch() {
     let lab = labs::find("total-order").expect("the lab is registered");
     let mut fired: BTreeMap<&str, u64> = BTreeMap::new();
     for switch in lab.spec().switches {
         let mut caught = 0;
         for seed in 0..scaled_cases(RUNS) {
-            let run = run_until_settled(random_total_order_scenario(seed, &[switch.name]));
-            let (lab_violations, trace_violations) = (violated_rules(&run), check_deliveries(&read_deliveries(&run)));
-            assert_eq!(lab_violations, trace_violations, "{}: {}", switch.name, run.scenario().to_json());
+            let lab_violations = run_and_compare_checkers(random_total_order_scenario(seed, &[switch.name]));
             caught += u64::from(lab_violations.contains(switch.rule));
             for rule in lab_violations {
                 *fired.entry(rule).or_default() += 1;

@@ -5,9 +5,8 @@
 //! report the same.
 #![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
 
-use crate::common::{
-    TestRng, assert_every_switch_is_caught, format_ms, parse_scenario, run_in_parallel, scaled_cases, scaled_slow_cases,
-};
+use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, scaled_cases};
+use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
 use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::trace::RecordKind;
@@ -16,8 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Instant;
 
-/// Random runs with nothing broken, in the full suite. A tenth of them run by default.
-const RUNS: u64 = 3_000;
+/// Random runs with nothing broken, in the full suite.
+const RUNS: u64 = 300;
+/// Enough runs to include each difficult case that the test asks for.
+const RUNS_MIN: u64 = 20;
 /// Random runs with each switch, at most.
 const RUNS_PER_SWITCH_MAX: u64 = 300;
 /// Every request must finish within this time after the last fault: twice the longest session, plus all the work.
@@ -412,9 +413,8 @@ struct RunStats {
     violation_counts: BTreeMap<&'static str, u64>,
 }
 
-fn run_seed(seed: u64, bias: ScenarioBias, stats: &mut RunStats) {
-    let scenario_text = random_scenario_json(seed, bias);
-    let scenario = parse_scenario(&scenario_text);
+fn check_scenario(scenario_text: &str, bias: ScenarioBias, stats: &mut RunStats) {
+    let scenario = parse_scenario(scenario_text);
     let until_us = scenario.until_us;
     let run = if bias.needs_settling { run_and_settle(scenario) } else { run(scenario) };
     let checker = check_trace(&run);
@@ -422,9 +422,9 @@ fn run_seed(seed: u64, bias: ScenarioBias, stats: &mut RunStats) {
     let checked_rules = ["mutual-exclusion", "fifo-grants", "no-stale-access", "no-lost-increment", "committed-agree"];
     let comparable: BTreeSet<&str> =
         lab_violations.iter().copied().filter(|rule| checked_rules.contains(rule)).collect();
-    assert_eq!(comparable, checker.violated_rules, "the two judges, seed {seed} [{}]\n{scenario_text}", bias.switch);
+    assert_eq!(comparable, checker.violated_rules, "the two checkers [{}]\n{scenario_text}", bias.switch);
     if bias.switch.is_empty() {
-        assert!(lab_violations.is_empty(), "seed {seed}: {:?}\n{scenario_text}", run.violations());
+        assert!(lab_violations.is_empty(), "{:?}\n{scenario_text}", run.violations());
     }
     stats.runs += 1;
     stats.transactions += checker.transactions.len() as u64;
@@ -480,13 +480,13 @@ fn run_seeds(seeds: Range<u64>, bias: ScenarioBias) -> RunStats {
             *total.violation_counts.entry(rule).or_default() += count;
         }
     };
-    run_in_parallel(seeds, |seed, stats| run_seed(seed, bias, stats), add)
+    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, bias), bias, stats), add)
 }
 
 #[test]
 fn no_fault_breaks_a_rule_and_the_counter_is_the_number_of_accepted_increments() {
     let start = Instant::now();
-    let t = run_seeds(0..scaled_slow_cases(RUNS), NO_BIAS);
+    let t = run_seeds(0..scaled_cases(RUNS).max(RUNS_MIN), NO_BIAS);
     println!(
         "{} runs, {} a second: {} records, {} transactions, {} leaders, {} sessions expired, {} grants, {} increments; {} \
          accesses rejected, {} late ones accepted, {} times two both believed; {} messages lost, {} crashes, {} of them \
@@ -512,7 +512,7 @@ fn no_fault_breaks_a_rule_and_the_counter_is_the_number_of_accepted_increments()
         "a request has ended only {} ms after faults had",
         t.latest_reply_us / 1000
     );
-    assert!(t.runs < 100 || t.crashes_after_write > 0 && t.leaders > t.runs && t.rejected > 0 && t.double_holders > 0);
+    assert!(t.crashes_after_write > 0 && t.leaders > t.runs && t.rejected > 0 && t.double_holders > 0);
 }
 
 #[test]
@@ -603,10 +603,24 @@ const SWITCH_BIASES: [ScenarioBias; 13] = [
     ScenarioBias { switch: "downgrade-requeues", needs_settling: false, ..REENTRANT_BIAS },
 ];
 
+fn switch_bias(switch: &str) -> ScenarioBias {
+    SWITCH_BIASES.into_iter().find(|bias| bias.switch == switch).expect("each switch has a bias")
+}
+
 #[test]
+fn stored_runs_expose_every_switch_and_violate_every_rule() {
+    let random_scenario = |switch, seed| parse_scenario(&random_scenario_json(seed, switch_bias(switch)));
+    replay_failing_runs("zk-lock", &[], random_scenario, |switch, scenario| {
+        let mut stats = RunStats::default();
+        check_scenario(&scenario.to_json(), switch_bias(switch), &mut stats);
+        stats.violation_counts.into_keys().collect()
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
     assert_every_switch_is_caught("zk-lock", RUNS_PER_SWITCH_MAX, &[], |switch, seeds| {
-        let bias = SWITCH_BIASES.into_iter().find(|b| b.switch == switch).expect("each switch has its runs");
-        run_seeds(seeds, bias).violation_counts
+        run_seeds(seeds, switch_bias(switch)).violation_counts
     });
 }

@@ -10,16 +10,11 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{Fields, Setup, Value};
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::frame::Panel;
+use lightcone_test_support::scaled_cases;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 static LAB: &dyn Lab = &lightcone_example_lab::LAB;
-
-/// So many random runs, scaled by `LIGHTCONE_CASES` (percent), at least one.
-fn case_count(default_count: u64) -> u64 {
-    let percent = std::env::var("LIGHTCONE_CASES").ok().and_then(|t| t.parse().ok()).unwrap_or(100);
-    (default_count * percent / 100).max(1)
-}
 
 fn parse(text: &str) -> Scenario {
     Scenario::parse(text, &[LAB]).unwrap_or_else(|e| panic!("{e}\n{text}"))
@@ -73,7 +68,7 @@ fn a_crash_inside_ends_the_turn_and_keeps_the_token() {
 #[test]
 fn the_rules_hold_in_random_runs_with_faults() {
     let (mut turns, mut crashes, mut drops) = (0, 0, 0);
-    for seed in 0..case_count(200) {
+    for seed in 0..scaled_cases(200) {
         let mut run = run(random_scenario(LAB, &ring_setup(seed, &[]), seed));
         assert!(run.settle(), "the ring comes to rest: {}", run.scenario().to_json());
         assert_eq!(run.violations(), [], "{}", run.scenario().to_json());
@@ -85,7 +80,7 @@ fn the_rules_hold_in_random_runs_with_faults() {
         crashes += count_records(&run, RecordKind::Crash);
         drops += count_records(&run, RecordKind::Drop);
     }
-    println!("{} runs: {turns} turns, {crashes} crashes, {drops} frames lost", case_count(200));
+    println!("{} runs: {turns} turns, {crashes} crashes, {drops} frames lost", scaled_cases(200));
     assert!(turns > 0, "somebody was inside");
 }
 
@@ -103,6 +98,7 @@ fn each_switch_is_caught_in_its_scenario() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_switch_is_caught_in_random_runs() {
     for switch in LAB.spec().switches {
         let find = |seed| run_and_settle(random_scenario(LAB, &ring_setup(seed, &[switch.name]), seed)).violations();

@@ -2,11 +2,12 @@
 
 use super::*;
 use lightcone_labs::{self as labs, LABS};
+use lightcone_test_support::{sampled_cases, scaled_cases};
 
 #[test]
 fn a_seed_always_makes_the_same_run_and_it_can_be_saved() {
     for lab in LABS {
-        for seed in 0..20 {
+        for seed in 0..scaled_cases(20) {
             let scenario = random_scenario(*lab, &Setup::default(), seed);
             assert_eq!(labs::parse(&scenario.to_json()), Ok(scenario.clone()));
             let (a, b) = (run_and_settle(scenario.clone()), run_and_settle(scenario));
@@ -71,7 +72,7 @@ fn the_order_in_which_a_batch_is_made_does_not_matter() {
 #[test]
 fn a_search_keeps_to_its_limits() {
     let count_faults = |s: &Scenario| s.acts.iter().filter(|a| limits::begins_fault(&a.act)).count();
-    for lab in LABS {
+    for lab in sampled_cases(LABS) {
         let mut crashes = 0;
         let only = |fault, most| Limits { faults: vec![fault], most: Some(most), ..Limits::default() };
         for limits in [only(Fault::Crash, 3), only(Fault::Delay, 24), only(Fault::Loss, 2), only(Fault::Partition, 0)] {
@@ -94,6 +95,7 @@ fn a_search_keeps_to_its_limits() {
 
 /// Compares the coverage of the first batches, summed over all labs.
 #[test]
+#[ignore = "slow"]
 fn a_guided_search_covers_more_than_plain_random_runs() {
     let coverage_of = |search: Search| {
         let mut search = search;
@@ -116,6 +118,7 @@ fn a_guided_search_covers_more_than_plain_random_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_safety_switch_is_found_within_two_hundred_runs() {
     let mut missed = Vec::new();
     for lab in LABS {

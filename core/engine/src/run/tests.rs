@@ -5,6 +5,7 @@ use crate::explore::random_scenario;
 use lightcone_labs::{self as labs, LABS};
 use lightcone_scenario::Scenario;
 use lightcone_spec::Setup;
+use lightcone_test_support::{sampled_cases, scaled_cases};
 use std::convert::Infallible;
 
 /// Plays a scenario while discarding old records, and collects each record's line before it is discarded.
@@ -43,16 +44,17 @@ fn assert_discarding_changes_nothing(scenario: &Scenario, keep: u32) {
 
 #[test]
 fn discarding_old_records_does_not_change_a_run() {
+    let runs_per_lab = scaled_cases(12).max(2);
     let mut trimmed_runs = 0;
     for lab in LABS {
-        for builtin in lab.spec().scenarios {
+        for builtin in sampled_cases(lab.spec().scenarios) {
             assert_discarding_changes_nothing(&labs::parse(&builtin.json()).expect("a scenario"), 10);
         }
-        for seed in 0..12 {
+        for seed in 0..runs_per_lab {
             let scenario = random_scenario(*lab, &Setup::default(), seed);
             assert_discarding_changes_nothing(&scenario, 10);
-            trimmed_runs += u32::from(play_discarding_records(scenario, 10).0.first_position() > 0);
+            trimmed_runs += u64::from(play_discarding_records(scenario, 10).0.first_position() > 0);
         }
     }
-    assert!(trimmed_runs > 40, "{trimmed_runs} runs were long enough");
+    assert!(12 * trimmed_runs > 5 * runs_per_lab * LABS.len() as u64, "{trimmed_runs} runs were long enough");
 }

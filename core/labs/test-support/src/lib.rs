@@ -2,31 +2,17 @@
 //!
 //! In a golden test, a run is rendered as a dialogue, one line per relevant record, and compared with a file in the lab.
 
+mod cases;
+mod failing_runs;
+
+pub use cases::{exceeds_full_suite, sampled_cases, scaled_cases};
+pub use failing_runs::{Bug, FailingRuns};
+
 use lightcone_base::json::InputError;
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use serde_json::Value;
 use std::fmt::Display;
-
-/// The value of `LIGHTCONE_CASES`, which scales the number of random cases, in percent.
-pub fn cases_percent() -> Option<u64> {
-    std::env::var("LIGHTCONE_CASES").ok()?.parse().ok()
-}
-
-/// Scales a number of cases by `LIGHTCONE_CASES` (percent, default 100). Returns at least 1.
-pub fn scaled_cases(normal: u64) -> u64 {
-    (normal * cases_percent().unwrap_or(100) / 100).max(1)
-}
-
-/// Whether the full suite is requested, with `LIGHTCONE_CASES=100` or more.
-pub fn is_full_suite() -> bool {
-    cases_percent().is_some_and(|percent| percent >= 100)
-}
-
-/// Like [`scaled_cases`], for slow tests: only a tenth, unless the full suite is requested.
-pub fn scaled_slow_cases(normal: u64) -> u64 {
-    scaled_cases(if is_full_suite() { normal } else { normal / 10 })
-}
 
 /// Parses a scenario that must be valid, with a lab's parser.
 #[track_caller]

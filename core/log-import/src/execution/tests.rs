@@ -2,6 +2,7 @@ use super::*;
 use crate::{LogParser, Regex, read_log};
 use lightcone_base::random::{Purpose, in_range, random_u64};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn parse_execution(text: &str) -> Execution {
     let parser = LogParser::detect(text).expect("a known form");
@@ -143,7 +144,7 @@ fn a_delimiter_separates_and_names_executions() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
     fn a_broken_log_is_read_as_far_as_it_goes(

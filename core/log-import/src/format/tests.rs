@@ -240,7 +240,7 @@ fn logs_without_vector_clocks_are_detected_by_ids_and_lamport_clocks() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
     fn built_in_parsers_agree_with_their_expressions(

@@ -3,6 +3,7 @@ use crate::read_action;
 use lightcone_labs::LABS;
 use lightcone_spec::{HttpKey, LabSpec};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 const fn param(name: &'static str, takes: ParamType, default: Option<&'static str>) -> Param {
     Param { name, takes, default, says: "" }
@@ -226,7 +227,7 @@ fn the_routes_of_all_labs_match_their_operations() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(4_000) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(4_000) })]
 
     #[test]
     fn arbitrary_lines_do_not_panic(line in ".{0,80}") {

@@ -1,7 +1,7 @@
 //! Measures sheets in their SVG, using nothing but what is drawn.
 
 use super::{all_kinds, exercise_params, verify_answers};
-use crate::common::{is_full_suite, scaled_cases};
+use crate::common::scaled_cases;
 use lightcone_core::diagram::svg::write_plain;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::{Edition, Exercise, ExerciseParams, Level, Message};
@@ -129,12 +129,12 @@ fn has_balanced_answers(kind: ExerciseKind, answers: &[String]) -> bool {
     }
 }
 
-/// Checks sheets of every lab, kind and level: 1,000 of each in the full suite.
+/// Checks sheets of every lab, kind and level.
 fn check_edition(edition: Edition) {
     let mut problems = Vec::new();
     for (lab, kind, level) in all_kinds() {
         let (context, mut all) = (format!("{} {} {level:?} {edition:?}", lab.spec().id, kind.name()), Vec::new());
-        for seed in 0..scaled_cases(if is_full_suite() { 1_000 } else { 20 }) {
+        for seed in 0..scaled_cases(20) {
             let exercise = Exercise::random(lab, ExerciseParams { edition, ..exercise_params(kind, level, seed) })
                 .expect("an exercise");
             let (answers, mut found) = (verify_answers(&exercise), find_drawing_problems(&exercise));

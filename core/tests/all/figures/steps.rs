@@ -1,6 +1,6 @@
 //! A figure contains the steps of its scenario.
 
-use crate::common::{parse_scenario, run_builtin_with_index, run_with_index};
+use crate::common::{parse_scenario, run_builtin_with_index, run_with_index, sampled_cases};
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{Axis, DiagramIndex, FigurePreset, ResolvedSteps, figure_view, lay_out, svg};
 use lightcone_core::engine::Run;
@@ -31,17 +31,28 @@ fn is_event_visible(svg: &str, id: RecordId) -> bool {
 }
 
 #[test]
-fn every_figure_contains_the_steps_of_its_scenario() {
+fn the_steps_of_every_scenario_find_their_events_in_order() {
     for lab in LABS {
         for builtin in lab.spec().scenarios {
             let name = format!("{}/{}", lab.spec().id, builtin.id);
-            let (run, index) = run_with_index(&builtin.json());
+            let (run, _) = run_with_index(&builtin.json());
             let resolved = ResolvedSteps::of(&run);
             assert!(resolved.problems.is_empty(), "{name}: {:?}", resolved.problems);
             assert!(resolved.events.len() >= 2, "{name} needs steps in its file");
             let in_order: Vec<_> = resolved.events.iter().map(|event| event.step.clone()).collect();
             assert_eq!(in_order, run.scenario().effective_steps(), "{name}");
             assert_eq!(resolved.clone().with_violation(&run), resolved, "{name} does not explain its violation");
+        }
+    }
+}
+
+#[test]
+fn every_figure_contains_the_steps_of_its_scenario() {
+    for lab in LABS {
+        for builtin in sampled_cases(lab.spec().scenarios) {
+            let name = format!("{}/{}", lab.spec().id, builtin.id);
+            let (run, index) = run_with_index(&builtin.json());
+            let resolved = ResolvedSteps::of(&run);
             for preset in FigurePreset::ALL {
                 let svg = figure_svg(&run, &index, preset);
                 let names_rule = svg.contains("violated</text>") || svg.contains("violated in the end</text>");

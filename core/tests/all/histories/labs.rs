@@ -220,7 +220,7 @@ fn an_expiry_is_a_release_at_its_commit() {
 #[test]
 fn the_causal_store_is_causal_and_often_not_linearizable() {
     let counts = run_in_parallel(
-        0..scaled_cases(RUNS).max(RUNS / 20),
+        0..scaled_cases(RUNS).max(RUNS / 4),
         |seed, counts: &mut BTreeMap<(&str, bool), u64>| {
             let run = run(parse_scenario(&random_scenario_json("causal-kv", seed, "")));
             for consistency in Consistency::ALL {
@@ -237,9 +237,7 @@ fn the_causal_store_is_causal_and_often_not_linearizable() {
     println!("causal-kv: {counts:?}");
     let count = |name, verdict| counts.get(&(name, verdict)).copied().unwrap_or(0);
     assert_eq!(count("causal", false), 0, "{counts:?}");
-    // A share means little in a small sample.
-    let min = if scaled_cases(RUNS) < RUNS { 0 } else { count("linearizable", true) / 3 };
-    assert!(count("linearizable", false) > min, "{counts:?}");
+    assert!(count("linearizable", false) > count("linearizable", true) / 3, "{counts:?}");
     let (verdict, _) = check_run_history(&run_builtin("causal-kv/broken-no-context"), Model::Kv, Consistency::Causal);
     assert_eq!(verdict, Verdict::No);
 }

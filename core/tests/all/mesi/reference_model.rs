@@ -293,7 +293,8 @@ fn tables_and_library_agree_on_states_and_counters() {
         let mut system = SnoopingBus::new(4, geometry, config);
         let mut model = ReferenceModel::new(table, config, 4, (32, 4, 2));
         let mut rng = TestRng::new(77);
-        for number in 0..ACCESSES {
+        let accesses = scaled_cases(ACCESSES);
+        for number in 0..accesses {
             let (cpu, write, address) = random_access(&mut rng, 4, 24, number);
             let outcome = system.access(cpu, write.is_some(), address);
             let result = model.access(cpu, write, address);
@@ -311,7 +312,7 @@ fn tables_and_library_agree_on_states_and_counters() {
             }
         }
         let seen: u64 = model.counters.iter().flat_map(|c| COUNTER_NAMES.iter().filter_map(|name| c.get(name))).sum();
-        assert!(seen > 3 * ACCESSES / 2, "{config:?}: enough has happened");
+        assert!(seen > 3 * accesses / 2, "{config:?}: enough has happened");
     }
 }
 
@@ -396,7 +397,7 @@ fn tables_and_the_simulated_bus_agree_on_states_counters_and_data() {
         // MOESI and MESIF have no other reference, so they get the full number of runs.
         let full = matches!((family, supplier), (CoherenceProtocol::Moesi | CoherenceProtocol::Mesif, Supplier::Cache));
         let runs = if full { ACCESSES / ACCESSES_PER_RUN } else { 2 };
-        let accesses: u64 = (0..scaled_cases(runs).max(1))
+        let accesses: u64 = (0..scaled_cases(runs))
             .map(|seed| compare_bus_with_model(CoherenceConfig { family, supplier }, table, seed))
             .sum();
         println!("{}, clean lines from {}: {accesses} accesses agree", family.name(), supplier.name());

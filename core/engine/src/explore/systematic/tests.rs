@@ -2,6 +2,7 @@
 
 use super::*;
 use lightcone_labs::{self as labs, LABS};
+use lightcone_test_support::scaled_cases;
 
 fn scenario(lab: &str, setup: &str, actions: &str) -> Scenario {
     let text = format!(
@@ -107,7 +108,7 @@ fn a_scenario_without_actions_gets_a_few_requests_and_violates_nothing() {
         let mut search = SystematicSearch::new(&Scenario::empty(*lab), Limits::default(), 12)
             .expect("the scenario has few enough actions to search");
         assert!(!search.scenario().acts.is_empty() && search.scenario().acts.len() <= GENERATED_REQUESTS);
-        for _ in 0..2_000 {
+        for _ in 0..scaled_cases(2_000).max(200) {
             if let StepResult::Found(found) = search.step() {
                 panic!("{}: {:?} {}", lab.spec().id, found.violation, found.scenario.to_json());
             }

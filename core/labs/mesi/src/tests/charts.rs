@@ -7,6 +7,7 @@ use lightcone_diagram::time_series::charts;
 use lightcone_engine::Run;
 use lightcone_engine::explore::{random_scenario, run_and_settle};
 use lightcone_spec::{Aggregation, Sample, Setup};
+use lightcone_test_support::scaled_cases;
 use lightcone_trace::ActionTime;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -116,7 +117,8 @@ fn samples_match_counters_in_every_scenario() {
 fn samples_match_counters_in_random_runs_with_faults() {
     let lab = &crate::LAB;
     let mut lost = 0;
-    for seed in 0..200 {
+    let runs = scaled_cases(200).max(40);
+    for seed in 0..runs {
         let mut scenario = random_scenario(lab, &Setup::default(), seed);
         // A crash tied to a record can cut a step short, leaving counts that never appear in the trace.
         scenario.acts.retain(|planned| matches!(planned.when, ActionTime::At(_)));
@@ -124,7 +126,7 @@ fn samples_match_counters_in_random_runs_with_faults() {
         lost += (0..run.trace().len()).filter(|id| run.data(*id).contains("\"why\":\"crash\"")).count();
         assert_samples_match_counters(&mut run, &format!("seed {seed}"));
     }
-    assert!(lost > 5, "{lost} lines died");
+    assert!(40 * lost as u64 > runs, "{lost} lines died");
 }
 
 #[test]

@@ -11,7 +11,7 @@ use super::super::{Access, CacheStats, Ctx, Disk, DiskChange, Effects, Mesi, Mes
 use lightcone_base::json::Payload;
 use lightcone_coherence::{LineState, Transaction};
 use lightcone_protocol::{CrashNotice, EffectKind, Input, Out, Protocol, context};
-use lightcone_test_support::{cases_percent, valid_scenario};
+use lightcone_test_support::{exceeds_full_suite, sampled_cases, valid_scenario};
 use lightcone_trace::NodeId;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -346,11 +346,6 @@ const WRITE_ALLOCATE: &str = ",\"write\":\"through-allocate\"";
 const OWNER_AND_SHARER: &str = ",\"protocol\":\"moesi\",\"memory\":{\"x\":\"o\"},\"contents\":{\"C1\":{\"x\":{\"state\":\"O\",\"value\":\"n\"}},\"C2\":{\"x\":\"S\"}}";
 const DEFAULT_BOUNDS: SearchBounds = SearchBounds { setup: "", accesses: [3; 2], faults: 0, evicts: false };
 
-/// Whether `LIGHTCONE_CASES` (a percentage) asks for the larger search, which takes about a minute.
-fn is_thorough() -> bool {
-    cases_percent().is_some_and(|percent| percent > 100)
-}
-
 /// Asserts that no state within the bounds violates a rule and that a final state exists.
 fn assert_no_violations(cases: &[(&str, SearchBounds)]) {
     for (name, bounds) in cases {
@@ -362,6 +357,36 @@ fn assert_no_violations(cases: &[(&str, SearchBounds)]) {
 }
 
 #[test]
+fn no_order_of_a_few_accesses_breaks_a_rule() {
+    let setups = [
+        "",
+        MOESI,
+        WRITE_ALLOCATE,
+        OWNER_AND_SHARER,
+        r#","protocol":"msi""#,
+        r#","protocol":"mesif""#,
+        r#","protocol":"mosi""#,
+        r#","protocol":"msi-rdx""#,
+        r#","protocol":"firefly""#,
+        r#","supplier":"memory""#,
+        r#","write":"through""#,
+    ];
+    for setup in sampled_cases(setups) {
+        assert_no_violations(&[
+            (setup, SearchBounds { setup, accesses: [2, 1], faults: 0, evicts: true }),
+            (setup, SearchBounds { setup, accesses: [1; 2], faults: 1, evicts: false }),
+        ]);
+    }
+}
+
+#[test]
+fn a_few_accesses_expose_a_missing_invalidation() {
+    let result = explore(SearchBounds { setup: r#","broken":["no-invalidate"]"#, accesses: [2, 1], ..DEFAULT_BOUNDS });
+    assert!(result.violations.contains("single-writer"), "{:?}", result.violations);
+}
+
+#[test]
+#[ignore = "slow"]
 fn no_order_of_deliveries_breaks_a_rule() {
     assert_no_violations(&[
         ("three accesses each", DEFAULT_BOUNDS),
@@ -379,7 +404,11 @@ fn no_order_of_deliveries_breaks_a_rule() {
         ),
         (
             "with another line",
-            SearchBounds { evicts: true, accesses: if is_thorough() { [3; 2] } else { [2; 2] }, ..DEFAULT_BOUNDS },
+            SearchBounds {
+                evicts: true,
+                accesses: if exceeds_full_suite() { [3; 2] } else { [2; 2] },
+                ..DEFAULT_BOUNDS
+            },
         ),
         ("with another line, MOESI", SearchBounds { setup: MOESI, evicts: true, accesses: [2; 2], ..DEFAULT_BOUNDS }),
         (
@@ -399,12 +428,13 @@ fn no_order_of_deliveries_breaks_a_rule() {
 
 /// Accesses per processor for the largest searches.
 fn large_search_accesses() -> [u8; 2] {
-    if is_thorough() { [2; 2] } else { [2, 1] }
+    if exceeds_full_suite() { [2; 2] } else { [2, 1] }
 }
 
 // Split into three tests so that they run in parallel.
 
 #[test]
+#[ignore = "slow"]
 fn no_order_of_deliveries_with_a_fault_breaks_a_rule() {
     assert_no_violations(&[
         ("two accesses each, one fault", SearchBounds { accesses: [2; 2], faults: 1, ..DEFAULT_BOUNDS }),
@@ -434,6 +464,7 @@ fn no_order_of_deliveries_with_a_fault_breaks_a_rule() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_order_of_deliveries_breaks_a_rule_with_two_faults_or_write_through() {
     assert_no_violations(&[
         (
@@ -458,6 +489,7 @@ fn no_order_of_deliveries_breaks_a_rule_with_two_faults_or_write_through() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_order_of_deliveries_breaks_a_rule_with_a_fault_and_evictions() {
     assert_no_violations(&[
         (
@@ -467,7 +499,7 @@ fn no_order_of_deliveries_breaks_a_rule_with_a_fault_and_evictions() {
         (
             "with another line, one fault",
             SearchBounds {
-                accesses: if is_thorough() { [2; 2] } else { [1; 2] },
+                accesses: if exceeds_full_suite() { [2; 2] } else { [1; 2] },
                 faults: 1,
                 evicts: true,
                 ..DEFAULT_BOUNDS
@@ -482,6 +514,7 @@ fn no_order_of_deliveries_breaks_a_rule_with_a_fault_and_evictions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_switch_breaks_its_rule_in_some_order() {
     for (switch, rule, faults) in [
         ("no-invalidate", "single-writer", 0),
@@ -500,6 +533,7 @@ fn each_switch_breaks_its_rule_in_some_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_order_of_deliveries_breaks_a_rule_in_the_other_variants() {
     for setup in [r#","protocol":"mosi""#, r#","protocol":"msi-rdx""#, r#","protocol":"firefly""#] {
         assert_no_violations(&[

@@ -4,7 +4,7 @@ use crate::spec::SPEC;
 use lightcone_coherence::{Access, AccessRow, CacheGeometry, CoherenceProtocol, SnoopingBus};
 use lightcone_engine::explore::{Search, try_variant};
 use lightcone_scenario::Scenario;
-use lightcone_test_support::cases_percent;
+use lightcone_test_support::scaled_cases;
 
 /// Checks rows of access, resulting states, bus transactions and supplier. Each cache holds one line.
 fn assert_access_rows(protocol: CoherenceProtocol, rows: &[&str]) {
@@ -66,8 +66,8 @@ fn empty_scenario(setup: &str) -> Scenario {
 
 #[test]
 fn random_runs_with_faults_satisfy_all_rules() {
-    let percent = cases_percent().unwrap_or(5);
-    for seed in 0..20 * percent as usize {
+    // Twelve runs combine each protocol with each cache setup.
+    for seed in 0..scaled_cases(500).max(12) as usize {
         let protocol = ["mosi", "msi-rdx", "firefly"][seed % 3];
         let cache_setup = [r#""lines":1"#, r#""caches":4"#, r#""size":128"#, r#""supplier":"memory""#][seed % 4];
         if let Some(failure) =

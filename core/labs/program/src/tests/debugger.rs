@@ -2,6 +2,7 @@
 
 use super::*;
 use lightcone_engine::event_ref::find_step_event;
+use lightcone_test_support::sampled_cases;
 use lightcone_trace::debugger::{Handler, LineNote};
 use lightcone_trace::frame::Panel;
 
@@ -82,7 +83,7 @@ fn a_variable_has_a_history_and_a_line_has_events() {
 
 #[test]
 fn tracing_does_not_change_what_the_examples_do() {
-    for example in crate::examples::ALL {
+    for example in sampled_cases(crate::examples::ALL) {
         let mut run = Run::new(first_scenario(example.source));
         while run.position() < 60 && run.step() {
             let id = run.position() - 1;

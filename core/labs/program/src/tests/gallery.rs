@@ -1,12 +1,14 @@
-//! Checks each algorithm of the gallery against its file in `tests/gallery`.
+//! Checks each algorithm of the gallery against its file in `tests/gallery`, and replays its runs in
+//! `tests/failing_runs`.
 
 use super::*;
 use crate::examples::{ALL, summary};
 use crate::{NO_ERRORS, test_cases};
 use lightcone_engine::event_ref::find_step_event;
-use lightcone_engine::explore::{BATCH_SIZE, FailingRun, Search, run_and_settle};
+use lightcone_engine::explore::{BATCH_SIZE, RunResult, Search, run_and_settle};
 use lightcone_engine::shrink::shrink;
-use lightcone_test_support::scaled_cases;
+use lightcone_spec::Switch;
+use lightcone_test_support::{Bug, FailingRuns, scaled_cases};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -14,6 +16,8 @@ const LINES_MAX: usize = 230;
 const LINE_CHARS_MAX: usize = 72;
 /// As many as the Test button makes.
 const SEARCH_RUNS: u64 = 200;
+/// Runs of the correct program, in the full suite.
+const RANDOM_RUNS: u64 = 100;
 const MINIMISED_ACTIONS_MAX: usize = 8;
 const ANSWER_RULE: &str = "published-answer";
 
@@ -57,12 +61,17 @@ struct Mistake {
     /// Each replaces a text that occurs once.
     edits: Vec<(String, String)>,
     violates: String,
-    /// The body of a scenario function. Without one, the program's own scenarios or a search must find it.
+    /// The body of a scenario function. Without one, the mistake has a stored run, and the program's own scenarios or a
+    /// search must find it.
     scenario: Option<String>,
 }
 
+fn crate_path(path: &str) -> String {
+    format!("{}/{path}", std::env::var("CARGO_MANIFEST_DIR").expect("Cargo sets it"))
+}
+
 fn read(path: &str) -> String {
-    let path = format!("{}/{path}", std::env::var("CARGO_MANIFEST_DIR").expect("Cargo sets it"));
+    let path = crate_path(path);
     std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
@@ -84,21 +93,38 @@ fn run_added_scenario(source: &str, body: &str) -> Run {
     run_and_settle(parse(lab.spec().scenario("added").expect("it was added")))
 }
 
-/// The first run that violates `rule`, or any rule, and the number of earlier runs that broke an assumption.
-fn search(base: Scenario, runs: u64, rule: Option<&str>) -> (Option<FailingRun>, u64) {
-    let (mut search, mut batch, mut outside_count) = (Search::new(base), Vec::new(), 0);
-    for number in 0..runs {
+/// The runs of a search, made on demand.
+fn search(base: Scenario, runs: u64) -> impl Iterator<Item = RunResult> {
+    let mut search = None;
+    let mut batch = Vec::new();
+    (0..runs).map(move |number| {
+        let search = search.get_or_insert_with(|| Search::new(base.clone()));
         let result = search.attempt(number);
-        if result.found.as_ref().is_some_and(|found| rule.is_none_or(|rule| found.violation.rule == rule)) {
-            return (result.found, outside_count);
-        }
-        outside_count += u64::from(result.is_outside_assumptions);
-        batch.push(result);
+        batch.push(result.clone());
         if batch.len() as u64 == BATCH_SIZE {
             search.merge_batch(std::mem::take(&mut batch));
         }
-    }
-    (None, outside_count)
+        result
+    })
+}
+
+fn find_violations(base: Scenario, rule: &str) -> impl Iterator<Item = Scenario> {
+    let failing = search(base, SEARCH_RUNS).filter_map(|result| result.found);
+    failing.filter(move |found| found.violation.rule == rule).map(|found| found.scenario)
+}
+
+fn find_switch(lab: &'static dyn Lab, switch: &Switch) -> impl Iterator<Item = Scenario> {
+    let mut base = Scenario::empty(lab);
+    base.setup.toggle_switch(switch.name);
+    find_violations(base, switch.rule)
+}
+
+/// Looks where the Test button does: in the scenarios that should pass, and then in a search.
+fn find_mistake(lab: &'static dyn Lab, rule: &str) -> impl Iterator<Item = Scenario> {
+    let passing = test_cases(lab).into_iter().filter(|case| case.options.violated_rules.is_empty());
+    let scenarios = passing.filter_map(|case| case.scenario.ok()).map(parse);
+    let is_caught = move |scenario: &Scenario| violated_rules(&run_and_settle(scenario.clone())).contains(&rule);
+    scenarios.filter(is_caught).chain(find_violations(Scenario::empty(lab), rule))
 }
 
 fn check_text(source: &str) {
@@ -155,50 +181,81 @@ fn check_exercise(source: &str, exercise: &Exercise) {
     }
 }
 
-fn check_mistake(source: &str, Mistake { name, edits, violates, scenario }: &Mistake) {
-    assert_ne!(violates, NO_ERRORS, "{name}");
+fn plant_mistake(source: &str, Mistake { name, edits, .. }: &Mistake) -> String {
     let edit = |source: String, (old, new): &(String, String)| {
         assert_eq!(source.matches(old).count(), 1, "{name}: occurrences of {old}");
         source.replace(old, new)
     };
-    let wrong = edits.iter().fold(source.to_string(), edit);
-    let is_caught = |run: Run| violated_rules(&run).contains(&violates.as_str());
+    edits.iter().fold(source.to_string(), edit)
+}
+
+fn replay_mistake(source: &str, mistake: &Mistake, runs: &mut FailingRuns) {
+    let Mistake { name, edits, violates, scenario } = mistake;
+    assert_ne!(violates, NO_ERRORS, "{name}");
+    let wrong = plant_mistake(source, mistake);
     if let Some(body) = scenario {
+        let is_caught = |run: Run| violated_rules(&run).contains(&violates.as_str());
         assert!(is_caught(run_added_scenario(&wrong, body)), "{name} is not caught");
         assert!(edits.is_empty() || !is_caught(run_added_scenario(source, body)), "{name}: the original fails too");
-        return;
-    }
-    let lab = load_valid(&wrong);
-    let passing = test_cases(lab).into_iter().filter(|case| case.options.violated_rules.is_empty());
-    let is_found = passing.filter_map(|case| case.scenario.ok()).map(parse).map(run_and_settle).any(is_caught)
-        || search(Scenario::empty(lab), SEARCH_RUNS, Some(violates)).0.is_some();
-    assert!(is_found, "{name} is not caught");
-}
-
-fn check_searches(source: &str) {
-    let (lab, runs) = (load_valid(source), scaled_cases(100));
-    let (found, outside_count) = search(Scenario::empty(lab), runs, None);
-    assert_eq!(found.map(|found| (found.number, found.violation.explain)), None, "a random run violates a rule");
-    assert!(3 * outside_count <= 2 * runs, "{outside_count} of {runs} runs break an assumption");
-    for switch in lab.spec().switches {
-        let (name, mut base) = (switch.name, Scenario::empty(lab));
-        base.setup.toggle_switch(name);
-        let found = search(base, SEARCH_RUNS, Some(switch.rule)).0.unwrap_or_else(|| panic!("{name} is not found"));
-        let actions = shrink(&found.scenario, 2_000).expect("the run fails").scenario.acts.len();
-        assert!(actions <= MINIMISED_ACTIONS_MAX, "{name} needs {actions} actions");
+    } else {
+        let bug = Bug { name, rule: Some(violates), broken_lab: load_valid(&wrong), correct_lab: load_valid(source) };
+        runs.replay(&bug, find_mistake(bug.broken_lab, violates));
     }
 }
 
-fn check(id: &str) {
-    let source = read(&format!("../../../programs/{id}.py"));
-    let checks: Checks = toml::from_str(&read(&format!("tests/gallery/{id}.toml"))).unwrap_or_else(|e| panic!("{e}"));
+fn read_algorithm(id: &str) -> (String, Checks) {
+    let checks = toml::from_str(&read(&format!("tests/gallery/{id}.toml"))).unwrap_or_else(|e| panic!("{e}"));
+    (read(&format!("../../../programs/{id}.py")), checks)
+}
+
+fn check_examples(id: &str) {
+    let (source, checks) = read_algorithm(id);
     assert!(!checks.exercises.is_empty() && checks.mistakes.len() >= 3, "it needs an exercise and three mistakes");
     check_text(&source);
     check_scenarios(&source);
     checks.sizes.iter().for_each(|size| check_size(&source, size));
     checks.exercises.iter().for_each(|exercise| check_exercise(&source, exercise));
-    checks.mistakes.iter().for_each(|mistake| check_mistake(&source, mistake));
-    check_searches(&source);
+}
+
+fn check_stored_runs(id: &str) {
+    let (source, checks) = read_algorithm(id);
+    let lab = load_valid(&source);
+    let mut runs = FailingRuns::open(crate_path(&format!("tests/failing_runs/{id}.json")));
+    for switch in lab.spec().switches {
+        let bug = Bug { name: switch.name, rule: Some(switch.rule), broken_lab: lab, correct_lab: lab };
+        assert_eq!(runs.replay(&bug, find_switch(lab, switch)).setup.broken, [switch.name]);
+    }
+    checks.mistakes.iter().for_each(|mistake| replay_mistake(&source, mistake, &mut runs));
+    runs.finish();
+}
+
+/// A run that breaks an assumption proves nothing, so the search continues until a third of `runs` have kept them all.
+fn check_random_runs(id: &str) {
+    let lab = load_valid(&read_algorithm(id).0);
+    let runs = scaled_cases(RANDOM_RUNS);
+    let mut valid_count = 0;
+    for result in search(Scenario::empty(lab), runs.max(RANDOM_RUNS)) {
+        assert_eq!(result.found.map(|found| found.violation.explain), None, "random run {}", result.number);
+        valid_count += u64::from(!result.is_outside_assumptions);
+        if result.number + 1 >= runs && 3 * valid_count >= runs {
+            break;
+        }
+    }
+    assert!(3 * valid_count >= runs, "only {valid_count} runs keep the assumptions");
+}
+
+fn check_searches(id: &str) {
+    let (source, checks) = read_algorithm(id);
+    let lab = load_valid(&source);
+    for switch in lab.spec().switches {
+        let found = find_switch(lab, switch).next().unwrap_or_else(|| panic!("{} is not found", switch.name));
+        let actions = shrink(&found, 2_000).expect("the run fails").scenario.acts.len();
+        assert!(actions <= MINIMISED_ACTIONS_MAX, "{} needs {actions} actions", switch.name);
+    }
+    for mistake in checks.mistakes.iter().filter(|mistake| mistake.scenario.is_none()) {
+        let wrong = load_valid(&plant_mistake(&source, mistake));
+        assert!(find_mistake(wrong, &mistake.violates).next().is_some(), "{} is not found", mistake.name);
+    }
 }
 
 #[test]
@@ -227,9 +284,22 @@ macro_rules! algorithms {
         $(
             #[test]
             fn $name() {
-                check(&stringify!($name).replace('_', "-"));
+                let id = stringify!($name).replace('_', "-");
+                check_examples(&id);
+                check_stored_runs(&id);
+                check_random_runs(&id);
             }
         )+
+
+        mod searches {
+            $(
+                #[test]
+                #[ignore = "slow"]
+                fn $name() {
+                    super::check_searches(&stringify!($name).replace('_', "-"));
+                }
+            )+
+        }
 
         #[test]
         fn every_algorithm_has_a_test() {

@@ -5,7 +5,7 @@ use crate::spec::SPEC;
 use lightcone_engine::explore::{BATCH_SIZE, Search, run_and_settle, scenario_variant};
 use lightcone_scenario::Scenario;
 use lightcone_spec::Value;
-use lightcone_test_support::cases_percent;
+use lightcone_test_support::scaled_cases;
 use lightcone_trace::{Action, RecordKind};
 
 /// Uses a single queue and a low delivery limit, so that dead letters are common.
@@ -41,9 +41,8 @@ fn busy_scenario(seed: u64) -> Scenario {
 
 #[test]
 fn random_runs_with_faults_satisfy_all_rules() {
-    let percent = cases_percent().unwrap_or(2);
     let mut counts = [("returned", 0), ("extended", 0), ("1 dead letter moved", 0)];
-    for seed in 0..20 * percent {
+    for seed in 0..scaled_cases(100).max(10) {
         let run = run_and_settle(busy_scenario(seed));
         assert_eq!(run.violations(), [], "{}", busy_scenario(seed).to_json());
         for id in (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply) {
@@ -56,6 +55,7 @@ fn random_runs_with_faults_satisfy_all_rules() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_search_finds_each_switch_within_two_hundred_runs() {
     let is_found = |switch| {
         let mut base = Scenario::empty(&LAB);

@@ -5,6 +5,7 @@ use crate::spec::SPEC;
 use lightcone_engine::Run;
 use lightcone_engine::explore::run_and_settle;
 use lightcone_scenario::Scenario;
+use lightcone_test_support::scaled_cases;
 use lightcone_test_support::valid_scenario;
 use lightcone_trace::frame::Panel;
 use lightcone_trace::{ActionTime, PlannedAction, RecordKind};
@@ -219,7 +220,8 @@ fn a_removed_server_deposes_the_leader_only_without_check_quorum() {
 fn each_broken_scenario_passes_without_its_switch_and_can_be_minimised() {
     for switch in SPEC.switches.iter().skip_while(|switch| switch.name != "no-joint-consensus") {
         let mut scenario = builtin_scenario(switch.scenario);
-        let minimised = lightcone_engine::shrink::shrink(&scenario, 120).expect(switch.name);
+        let minimised =
+            lightcone_engine::shrink::shrink(&scenario, scaled_cases(120).max(10) as u32).expect(switch.name);
         assert_eq!(crate::parse(&minimised.scenario.to_json()), Ok(minimised.scenario));
         scenario.setup.broken.clear();
         run_without_violations(scenario);

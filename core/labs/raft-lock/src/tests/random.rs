@@ -45,7 +45,7 @@ fn random_membership_scenario(seed: u64) -> Scenario {
 
 #[test]
 fn random_changes_with_faults_violate_no_rule() {
-    let (runs, mut changes, mut never_idle) = (scaled_cases(40), 0, 0);
+    let (runs, mut changes, mut never_idle) = (scaled_cases(40).max(5), 0, 0);
     for seed in 0..runs {
         let run = run_and_settle(random_membership_scenario(seed));
         assert!(
@@ -60,10 +60,11 @@ fn random_changes_with_faults_violate_no_rule() {
         never_idle += u64::from(run.now_us() > 100_000_000);
     }
     println!("{runs} runs, {changes} configurations committed, {never_idle} runs never became idle");
-    assert!(runs < 20 || changes > runs);
+    assert!(changes > runs);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_search_finds_each_membership_switch_within_200_runs() {
     let mut missed = Vec::new();
     for switch in SPEC.switches.iter().skip_while(|switch| switch.name != "no-joint-consensus") {

@@ -67,6 +67,7 @@ fn random_faults_break_no_rule_and_no_mix_of_switches_panics() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_search_finds_each_switch_within_two_hundred_runs() {
     for (switch, rule) in TotalOrder::spec().switches.iter().map(|switch| (switch.name, switch.rule)) {
         let mut base = Scenario::empty(&crate::LAB);

@@ -172,7 +172,7 @@ fn random_reentrant_scenario(seed: u64) -> Scenario {
 #[test]
 fn random_faults_break_no_rule() {
     let (mut nested, mut downgrades) = (0, 0);
-    let runs = scaled_cases(100);
+    let runs = scaled_cases(100).max(5);
     for seed in 0..runs {
         let run = run_and_settle(random_reentrant_scenario(seed));
         assert_eq!(run.violations(), [], "seed {seed}: {}", run.scenario().to_json());
@@ -183,10 +183,11 @@ fn random_faults_break_no_rule() {
         }
     }
     println!("{runs} runs: {nested} nested grants, {downgrades} read locks under a write lock");
-    assert!(runs < 20 || nested > 0 && downgrades > 0);
+    assert!(nested > 0 && downgrades > 0);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_search_finds_each_switch_within_two_hundred_runs() {
     for (switch, rule) in [("no-hold-count", "balanced-unlock"), ("downgrade-requeues", "mutual-exclusion")] {
         let mut base = Scenario::empty(&crate::LAB);

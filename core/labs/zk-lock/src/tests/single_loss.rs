@@ -3,7 +3,7 @@
 use super::trace_lines;
 use lightcone_engine::Run;
 use lightcone_engine::explore::run_and_settle;
-use lightcone_test_support::valid_scenario;
+use lightcone_test_support::{sampled_cases, valid_scenario};
 use serde_json::Value;
 
 /// Covers an election, sessions, two increments, an explicit lock and a follower's restart.
@@ -33,7 +33,7 @@ fn the_protocol_recovers_from_any_single_lost_message() {
         messages.extend(line["messages"].as_array().into_iter().flatten().map(|m| (id(line), id(m))));
     }
     assert!(messages.len() > 200, "{} messages", messages.len());
-    for (record, message) in messages {
+    for (record, message) in sampled_cases(messages) {
         let run = run_with_extra_actions(&format!(
             ",{{\"after_event\":{record},\"act\":{{\"message\":{{\"id\":{message},\"drop\":true}}}}}}"
         ));

@@ -1,0 +1,49 @@
+//! How many cases a test runs.
+//!
+//! A test names the number of cases for the full suite, and `LIGHTCONE_CASES` is the percentage of them to run. Cases
+//! are seeded, so a smaller share is always the same. A test that asserts something about its whole sample adds a
+//! minimum, as in `scaled_cases(500).max(20)`.
+
+/// Enough to catch a gross mistake. Stored runs cover the rare failures that are known.
+const DEFAULT_PERCENT: u64 = 5;
+/// The cases of a fixed list differ more than random ones, so a larger share of them runs.
+const LIST_SHARE_FACTOR: u64 = 4;
+
+fn cases_percent() -> u64 {
+    let Ok(text) = std::env::var("LIGHTCONE_CASES") else { return DEFAULT_PERCENT };
+    let percent = text.parse().ok().filter(|percent| *percent > 0);
+    percent.unwrap_or_else(|| panic!("LIGHTCONE_CASES must be a whole percentage above 0, not {text:?}"))
+}
+
+/// The share of `full_count` cases to run, rounded up.
+pub fn scaled_cases(full_count: u64) -> u64 {
+    (full_count * cases_percent()).div_ceil(100)
+}
+
+/// The share of a fixed list of cases to run, evenly spaced: a fifth by default, and all in the full suite.
+pub fn sampled_cases<T>(cases: impl IntoIterator<Item = T>) -> Vec<T> {
+    evenly_spaced(cases, LIST_SHARE_FACTOR * cases_percent())
+}
+
+fn evenly_spaced<T>(cases: impl IntoIterator<Item = T>, percent: u64) -> Vec<T> {
+    let kept = (0u64..).zip(cases).filter(|(index, _)| index * percent % 100 < percent);
+    kept.map(|(_, case)| case).collect()
+}
+
+/// Whether more than the full suite is requested. Exhaustive tests then raise their bounds.
+pub fn exceeds_full_suite() -> bool {
+    cases_percent() > 100
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sample_has_at_least_one_case_and_at_most_all() {
+        assert_eq!(evenly_spaced(0..50, 1), [0]);
+        assert_eq!(evenly_spaced(0..50, 5), [0, 20, 40]);
+        assert_eq!(evenly_spaced(0..3, 100), [0, 1, 2]);
+        assert_eq!(evenly_spaced(0..3, 1_000), [0, 1, 2]);
+    }
+}
