@@ -95,7 +95,7 @@ pub fn open(page: &mut Page, files: Vec<FileId>) {
         return;
     }
     let on_done = move |head: Option<Vec<u8>>| {
-        if head.is_some_and(|head: Option<Vec<u8>>| looks_like_trace(&head)) {
+        if head.is_some_and(|head| looks_like_trace(&head)) {
             platform.send(Message::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
         } else {
             open_text_files(&platform, files);

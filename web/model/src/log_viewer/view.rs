@@ -153,6 +153,7 @@ impl ExecutionView {
         (self.scroll.0 / self.step_px.max(1.0), self.plot_width(execution) / self.step_px.max(1.0))
     }
 
+    #[expect(clippy::too_many_lines, reason = "it names every command, so that a new one needs a handler")]
     pub(super) fn handle(&mut self, execution: &Execution, command: LogCommand) {
         match command {
             LogCommand::Select(event) => {
@@ -215,7 +216,7 @@ impl ExecutionView {
                 self.scroll_to_first_hit(execution);
             }
             LogCommand::NextHit { forward } => self.go_to_next_hit(execution, forward),
-            // These concern the whole log. They are listed so that a new command needs a handler.
+            // These concern the whole log.
             LogCommand::Open(_)
             | LogCommand::Restore(_)
             | LogCommand::Close

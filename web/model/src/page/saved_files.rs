@@ -36,7 +36,7 @@ impl Page {
 }
 
 /// A file that was stored with its text.
-pub struct RestoredFile {
+pub(crate) struct RestoredFile {
     pub name: String,
     pub settings: String,
     pub text: String,

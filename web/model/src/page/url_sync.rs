@@ -26,7 +26,7 @@ const ENTRIES_MAX: usize = 50;
 
 /// Where a run is kept for a reload.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum RunStorage {
+pub(crate) enum RunStorage {
     InLink,
     /// Too long for a link; only in this browser's storage.
     InBrowser,

@@ -188,7 +188,7 @@ mod tests {
     #[test]
     fn a_long_seek_in_slices_equals_a_direct_seek() {
         let mut sliced = long_session(300_000);
-        let _ = sliced.handle(SessionCommand::SeekEdge { end: true });
+        sliced.handle(SessionCommand::SeekEdge { end: true });
         assert!(sliced.long_seek_progress().is_some() && sliced.run().trace().len() <= SYNCHRONOUS_RECORDS_MAX + 100);
         let mut frames = 0;
         while sliced.continue_long_seek(|| true) == SeekProgress::InProgress {
@@ -205,16 +205,16 @@ mod tests {
     #[test]
     fn a_long_seek_stops_when_cancelled_or_at_the_record_limit() {
         let mut session = long_session(3_600_000_000);
-        let _ = session.handle(SessionCommand::SeekEdge { end: true });
+        session.handle(SessionCommand::SeekEdge { end: true });
         session.continue_long_seek(|| true);
         session.cancel_long_seek();
         assert_eq!(session.long_seek_progress(), None);
         assert_eq!(session.view_us(), session.run().now_us() as f64);
         // Going somewhere else stops it, too.
-        let _ = session.handle(SessionCommand::SeekEdge { end: true });
-        let _ = session.handle(SessionCommand::Seek(1000.0));
+        session.handle(SessionCommand::SeekEdge { end: true });
+        session.handle(SessionCommand::Seek(1000.0));
         assert_eq!((session.long_seek_progress(), session.view_us()), (None, 1000.0));
-        let _ = session.handle(SessionCommand::SeekEdge { end: true });
+        session.handle(SessionCommand::SeekEdge { end: true });
         assert_eq!(session.continue_long_seek(|| false), SeekProgress::RecordLimitReached);
         assert!(session.run().trace().len() >= RECORDS_MAX);
     }

@@ -1,12 +1,11 @@
 //! The views and charts of the Raft and MESI labs, and helpers that read any lab's.
 
-use crate::helpers::{pause_at_ms, records};
+use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_core::diagram::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};
 use lightcone_model::command::Command;
 use lightcone_model::export::QuickExport;
-use serde_json::Value;
 
 pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
     let mut tab = Tab::at_start(lab, scenario);

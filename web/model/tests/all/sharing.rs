@@ -17,3 +17,13 @@ fn a_shared_link_has_the_actions_that_were_not_undone() {
     assert_eq!(crashes.map(|record| record["node"].clone()).collect::<Vec<_>>(), ["P1"]);
     assert_eq!(recipient.hash(), tab.hash());
 }
+
+#[test]
+fn a_pasted_scenario_opens_and_other_text_is_ignored() {
+    let scenario = Tab::at_start("mesi", "intro").scenario();
+    let mut tab = Tab::open("");
+    tab.paste("See you on Friday");
+    assert_eq!((tab.page.on_start_screen, tab.notice()), (true, ""));
+    tab.paste(&scenario.to_string());
+    assert_eq!((tab.page.on_start_screen, tab.scenario()), (false, scenario));
+}

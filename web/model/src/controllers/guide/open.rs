@@ -219,6 +219,7 @@ fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
         None => return,
     };
     let platform = Rc::clone(&page.platform);
+    let clipboard_text = link.clone();
     let on_done = move |succeeded: bool| {
         let text = if !succeeded {
             platform.download_text(&link, "link.txt", "text/plain");
@@ -230,5 +231,5 @@ fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
         };
         platform.send(Message::Notice { text: text.into(), is_error: false });
     };
-    page.platform.copy_to_clipboard(&link.clone(), Box::new(on_done));
+    page.platform.copy_to_clipboard(&clipboard_text, Box::new(on_done));
 }

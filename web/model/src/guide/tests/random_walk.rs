@@ -136,7 +136,7 @@ impl RandomWalker {
             0 => self.session.apply_action(Action::Crash(node)),
             1 => self.session.apply_action(Action::Restart(node)),
             2 => drop(self.session.undo()),
-            i => drop(self.session.handle(commands[i - 3].clone())),
+            i => self.session.handle(commands[i - 3]),
         }
     }
 
