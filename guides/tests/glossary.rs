@@ -231,6 +231,8 @@ fn every_entry_is_used() {
     for folder in ["../web/src", "../web/model/src"] {
         collect_string_literals(&lightcone_guides::guides_folder().join(folder), &mut on_the_page);
     }
+    on_the_page.sort();
+    on_the_page.dedup();
     let mut seen = vec![BTreeSet::new(); glossary.entries.len()];
     for lab in LABS {
         let id = lab.spec().id;

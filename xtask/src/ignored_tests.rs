@@ -9,6 +9,8 @@ use crate::tools::typst;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+const SLOW: &str = "slow";
+
 /// A test that libtest reported as ignored.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct IgnoredTest {
@@ -18,7 +20,7 @@ pub(crate) struct IgnoredTest {
 
 impl IgnoredTest {
     pub(crate) fn is_slow(&self) -> bool {
-        self.reason == "slow"
+        self.reason == SLOW
     }
 
     /// Reads libtest's line `test NAME ... ignored, REASON`.
@@ -101,7 +103,7 @@ mod tests {
         for file in ["cli/tests/all/export.rs", "guides/tests/logs.rs"] {
             let text = std::fs::read_to_string(project_root().join(file)).unwrap_or_else(|e| panic!("{file}: {e}"));
             let reasons = text.lines().filter_map(|line| line.strip_prefix("#[ignore = \"")?.strip_suffix("\"]"));
-            let reasons: Vec<&str> = reasons.collect();
+            let reasons: Vec<&str> = reasons.filter(|reason| *reason != SLOW).collect();
             assert!(reasons.len() >= 4, "{file}: {reasons:?}");
             for reason in reasons {
                 assert_eq!(has_tool(reason, &|_| false), Some(false), "{file}: {reason}");

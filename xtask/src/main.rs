@@ -39,7 +39,7 @@ cargo xtask <command>
             --port N      port to use instead of 8080 (the next free one if it is busy)
             --release     the optimised page that `dist` makes (builds more slowly)
   test    Run every check; the last line gives the totals
-            --quick             only fmt, rust and clippy, with fewer random cases
+            --quick             only fmt, rust and clippy, with fewer cases; unit tests only of changed crates
             --full              all random cases, searches and sweeps, on the release build of the page
             --without-browser   skip the browser tests
             [stage...]          only these: fmt rust tools wasm browser clippy

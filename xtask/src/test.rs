@@ -68,6 +68,15 @@ impl Depth {
         }
     }
 
+    /// Arguments for the native build. Only the full suite runs long enough to repay optimising all of core.
+    fn cargo_args(self, selection: &[&'static str]) -> Vec<&'static str> {
+        let profile: &[&str] = match self {
+            Depth::Full => &["--config=profile.suite.opt-level=1", "--config=profile.suite.incremental=false"],
+            Depth::Quick | Depth::Normal => &[],
+        };
+        [profile, selection].concat()
+    }
+
     /// The value for `LIGHTCONE_CASES`; `None` leaves the user's.
     fn cases_percent(self) -> Option<&'static str> {
         let percent = std::env::var(CASES).ok().and_then(|text| text.parse::<u64>().ok());
@@ -254,6 +263,9 @@ fn summary(suite: &Suite<'_>, all: &[StageResult]) -> ExitCode {
     if !skipped.is_empty() && data(root).is_none() {
         println!("Skipped the tests on public data: no data folder was found in {DATA} or next to the project.");
     }
+    if options.depth == Depth::Quick && options.stages.contains(&Stage::Rust) {
+        println!("Skipped the unit tests of crates without uncommitted changes, and all ignored tests (--quick).");
+    }
     if options.without_browser && options.stages.contains(&Stage::Browser) {
         println!("Skipped the browser tests (--without-browser).");
     }
@@ -318,7 +330,8 @@ impl Suite<'_> {
         let scripts = self.lint_python(count).and(self.lint_scripts(count));
         let is_full = self.options.depth == Depth::Full;
         let targets: &[&str] = if is_full { &["--tests", "--bench", "*"] } else { &[] };
-        let native = TestBuild::run(self.root, targets).and_then(|build| build.deny_warnings());
+        let native =
+            TestBuild::run(self.root, &self.options.depth.cargo_args(targets)).and_then(|build| build.deny_warnings());
         count.passed += u64::from(native.is_ok());
         count.failed += u64::from(native.is_err());
         let others = if is_full { self.clippy_for_wasm(count).and(self.lint_anysystem_ring(count)) } else { Ok(()) };
@@ -378,7 +391,11 @@ impl Suite<'_> {
 
     /// Runs the Rust tests, and then the ignored ones whose tools or data are present.
     fn rust(&mut self, count: &mut TestCounts) -> Result<(), String> {
-        let build = TestBuild::run(self.root, &[])?;
+        let depth = self.options.depth;
+        let mut build = TestBuild::run(self.root, &depth.cargo_args(&[]))?;
+        if depth == Depth::Quick {
+            build.programs.retain(|program| !program.tests_only_unchanged_crate());
+        }
         let mut result = Ok(());
         let mut second_pass = Vec::new();
         for program in &build.programs {
@@ -387,8 +404,11 @@ impl Suite<'_> {
             second_pass.push((program, ignored));
         }
         // Only doctests have this in their names. `--doc` would also start rustdoc for crates with `doctest = false`.
-        let mut doctests = cargo_test(self.root, &["--quiet", "--", "(line"])?;
+        let mut doctests = cargo_test(self.root, &depth.cargo_args(&["--quiet", "--", "(line"]))?;
         result = result.and(run_libtest(&mut doctests, count, |_| {}));
+        if depth == Depth::Quick {
+            return result;
+        }
         self.wait_for_installer();
         for (program, ignored) in second_pass {
             result = result.and(self.run_ignored(program, ignored, count));
@@ -526,7 +546,7 @@ impl Suite<'_> {
         playwright.env("LIGHTCONE_SITE", site);
         playwright.env("LIGHTCONE_CHROMIUM_PATH", browser);
         // Use the command line of the Rust tests, which saves a build of the interpreter and has assertions enabled.
-        TestBuild::run(self.root, &["--test", "all"])?;
+        TestBuild::run(self.root, &self.options.depth.cargo_args(&["--test", "all"]))?;
         playwright.env("LIGHTCONE_CLI", suite_program(self.root, "lightcone"));
         self.set_cases(&mut playwright);
         let result = run_command(&mut playwright);

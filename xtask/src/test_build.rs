@@ -4,7 +4,7 @@
 //! dependency through the compiler once more. Clippy does not promise the same code as rustc, so nothing from this build
 //! is published.
 
-use crate::process::{cargo, command, command_line, target_folder};
+use crate::process::{cargo, command, command_line, output, target_folder};
 use crate::tools;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -32,9 +32,16 @@ pub(crate) fn suite_program(root: &Path, name: &str) -> PathBuf {
 pub(crate) struct TestProgram {
     pub(crate) package_folder: PathBuf,
     executable: PathBuf,
+    is_integration_test: bool,
 }
 
 impl TestProgram {
+    /// Whether these are the unit tests of a crate without uncommitted changes. Without Git, every crate counts as changed.
+    pub(crate) fn tests_only_unchanged_crate(&self) -> bool {
+        let mut status = command(&self.package_folder, "git", &["status", "--porcelain", "--", "."]);
+        !self.is_integration_test && output(&mut status).is_some_and(|changes| changes.is_empty())
+    }
+
     /// Runs the tests as cargo would, but with the time of each.
     pub(crate) fn command(&self) -> Command {
         let mut test = command(&self.package_folder, &self.executable, &["-Zunstable-options", "--report-time"]);
@@ -77,7 +84,11 @@ impl TestBuild {
                 && let Some(executable) = message["executable"].as_str()
                 && let Some(folder) = message["manifest_path"].as_str().and_then(|path| Path::new(path).parent())
             {
-                build.programs.insert(TestProgram { package_folder: folder.into(), executable: executable.into() });
+                build.programs.insert(TestProgram {
+                    package_folder: folder.into(),
+                    executable: executable.into(),
+                    is_integration_test: message["target"]["kind"][0] == "test",
+                });
             }
         }
         build
@@ -100,13 +111,31 @@ mod tests {
     const ARTIFACTS: &str = r#"
         {"manifest_path":"/a/Cargo.toml","profile":{"test":false},"executable":"/target/tool"}
         {"manifest_path":"/a/Cargo.toml","profile":{"test":false},"executable":null}
-        {"manifest_path":"/a/Cargo.toml","profile":{"test":true},"executable":"/target/all-1"}
+        {"manifest_path":"/a/Cargo.toml","profile":{"test":true},"executable":"/target/all-1","target":{"kind":["test"]}}
     "#;
 
     #[test]
     fn only_test_programs_are_run() {
-        let expected = TestProgram { package_folder: "/a".into(), executable: "/target/all-1".into() };
+        let expected =
+            TestProgram { package_folder: "/a".into(), executable: "/target/all-1".into(), is_integration_test: true };
         assert_eq!(Vec::from_iter(TestBuild::parse(ARTIFACTS).programs), [expected]);
+    }
+
+    #[test]
+    fn unit_tests_count_as_unchanged_only_while_git_sees_no_change() {
+        let folder = std::env::temp_dir().join(format!("lightcone-unchanged-{}", std::process::id()));
+        std::fs::create_dir_all(&folder).expect("the temporary folder is writable");
+        let has_git = output(&mut command(&folder, "git", &["init"])).is_some();
+        let program = |is_integration_test| TestProgram {
+            package_folder: folder.clone(),
+            executable: PathBuf::new(),
+            is_integration_test,
+        };
+        assert_eq!(program(false).tests_only_unchanged_crate(), has_git);
+        assert!(!program(true).tests_only_unchanged_crate());
+        std::fs::write(folder.join("lib.rs"), "").expect("the folder is writable");
+        assert!(!program(false).tests_only_unchanged_crate());
+        std::fs::remove_dir_all(&folder).expect("the folder is ours");
     }
 
     #[test]

@@ -155,8 +155,9 @@ mod tests {
     #[test]
     fn only_the_name_of_an_oversized_log_is_saved() {
         let mut viewer = LogViewerState::default();
-        let long = "a {\"a\":1}\nx\n".repeat(SAVED_TEXT_BYTES_MAX / 12 + 1);
-        viewer.handle(LogCommand::Open(vec![("long.log".into(), long)]));
+        viewer.handle(LogCommand::Open(vec![("long.log".into(), "a {\"a\":1}\nx\n".into())]));
+        // Only the length matters here, and parsing that much would take seconds.
+        viewer.text.push_str(&"x".repeat(SAVED_TEXT_BYTES_MAX));
         let saved = viewer.to_saved_json(true).expect("a log is open");
         assert!(saved.len() < 300);
         assert_eq!(SavedLog::parse(&saved), Ok(SavedLog::TooLong("long.log".into())));
