@@ -148,6 +148,7 @@ test('the wait-for graph highlights only a cycle and its victim, without overlap
   await expect(graph.locator('.edge')).not.toHaveCount(0);
   await expect(graph.locator('.edge.wrong')).toHaveCount(0);
 
+  await at(page, 'load', 2500);
   await openTool(page, 'Metrics');
   const titles = page.locator('.chart h3');
   for (const title of ['Time without a leader', 'from append to commit', 'Time to acquire a lock', 'Deadlocks found', 'per command', 'majority following']) {

@@ -139,7 +139,7 @@ const SIZES = [
   { width: 300, height: 650 },
 ];
 // Core sweeps the diagram of every scenario in label_overlap.rs. The HTML around it is swept only in the full suite.
-const TESTED_SIZES = IS_FULL ? SIZES : SIZES.filter((size) => [1024, 300].includes(size.width));
+const TESTED_SIZES = IS_FULL ? SIZES : SIZES.filter((size) => [1440, 1024, 300].includes(size.width));
 
 for (const lab of LABS) {
   test(`nothing is cut off in the scenarios of ${lab}`, async ({ page }) => {
