@@ -288,7 +288,7 @@ test('each drawn line partitions the cluster further, until it is healed', async
   expect(await records(page, 'partition')).toHaveLength(2);
 });
 
-test('a process can be moved by dragging or arrow keys, and Tidy up resets it', async ({ page }) => {
+test('a process can be moved by dragging or arrow keys, and Tidy up resets it', { tag: '@phone' }, async ({ page }) => {
   await empty(page);
   await showView(page, 'Cluster');
   const p1 = node(page, 'P1');

@@ -85,6 +85,11 @@ pub(crate) enum Msg {
     ResetPositions,
 }
 
+/// The user's positions hold as long as the lab and its number of processes stay the same.
+fn positions_key(s: &Session) -> (&'static str, usize) {
+    (s.lab().spec().id, s.frame().processes.len())
+}
+
 impl Component for Cluster {
     type Message = Msg;
     type Properties = Props;
@@ -93,12 +98,11 @@ impl Component for Cluster {
         ctx.props().animation.set_cluster_scope(ctx.link().clone());
         let scope = ctx.link().clone();
         platform::add_window_listener("resize", move |_: web_sys::Event| scope.send_message(Msg::Redraw));
-        Cluster::default()
+        Cluster { positions_key: positions_key(&ctx.props().model.get()), ..Cluster::default() }
     }
 
     fn changed(&mut self, ctx: &Context<Self>, _old: &Props) -> bool {
-        let s = ctx.props().model.get();
-        let key = (s.lab().spec().id, s.frame().processes.len());
+        let key = positions_key(&ctx.props().model.get());
         if key != self.positions_key {
             (self.positions_key, self.user_positions, self.drag, self.partition_line) = (key, Vec::new(), None, None);
         }
