@@ -315,8 +315,7 @@ impl Suite<'_> {
     /// Runs a command and counts it as one test.
     fn check(&self, command: &mut Command, count: &mut TestCounts) -> Result<(), String> {
         let result = run_command(command);
-        count.passed += u64::from(result.is_ok());
-        count.failed += u64::from(result.is_err());
+        count.record(&result);
         result
     }
 
@@ -332,8 +331,7 @@ impl Suite<'_> {
         let targets: &[&str] = if is_full { &["--tests", "--bench", "*"] } else { &[] };
         let native =
             TestBuild::run(self.root, &self.options.depth.cargo_args(targets)).and_then(|build| build.deny_warnings());
-        count.passed += u64::from(native.is_ok());
-        count.failed += u64::from(native.is_err());
+        count.record(&native);
         let others = if is_full { self.clippy_for_wasm(count).and(self.lint_anysystem_ring(count)) } else { Ok(()) };
         scripts.and(native).and(others)
     }

@@ -13,6 +13,14 @@ pub(crate) struct TestCounts {
     pub(crate) skipped: u64,
 }
 
+impl TestCounts {
+    /// Counts a check as one test.
+    pub(crate) fn record(&mut self, result: &Result<(), String>) {
+        self.passed += u64::from(result.is_ok());
+        self.failed += u64::from(result.is_err());
+    }
+}
+
 impl AddAssign for TestCounts {
     fn add_assign(&mut self, other: Self) {
         self.passed += other.passed;
