@@ -61,7 +61,7 @@ pub(crate) fn select(root: &Path, tests: Vec<IgnoredTest>, has_data: bool) -> Se
     })
 }
 
-/// Any other reason than a tool or `slow` stands for the external data.
+/// If the reason is neither a tool nor `slow`, the test needs the external data.
 fn select_with(tests: Vec<IgnoredTest>, has_data: bool, succeeds: Probe<'_>) -> Selection {
     let mut by_reason = BTreeMap::new();
     let (runnable, skipped) = tests.into_iter().partition(|test| {
