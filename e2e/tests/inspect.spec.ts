@@ -66,7 +66,8 @@ test('the inspector shows the clocks of a hovered or selected event, and links a
   await expect(page.locator('.inspector .facts')).toHaveText(resting!);
 
   await choose(page, receive.id);
-  // A second click keeps it selected.
+  // The lane's drag handle moves under the pointer. A second click, now on the handle, keeps the event selected.
+  await expect.poll(() => page.evaluate((at) => document.elementFromPoint(at.x, at.y)?.matches('.hand'), { x, y })).toBe(true);
   await choose(page, receive.id);
   await lookAway(page);
   await expect(hint(page)).toHaveText(ONE_SELECTED);

@@ -580,6 +580,7 @@ impl Diagram {
             html! {
                 <div class="hand" {style} aria-hidden="true" title="Drag to another lane to send a message, or click for options"
                     onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
+                    onpointerleave={link.callback(|_| Msg::PointerLeave)}
                     onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
                     onwheel={wheel_callback(link)} oncontextmenu={context_menu_callback(link)} />
             }
