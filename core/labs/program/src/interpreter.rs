@@ -107,7 +107,10 @@ impl ProgramSource {
     /// Loads the program into this thread's interpreter and returns its description.
     pub(crate) fn load(&self) -> Result<String, Failure> {
         // The page waits for a slow module by showing it in the editor, which is no place for a tests file.
-        into_result(decode_answer(&self.send_load(!self.is_tests())), &Interrupt::default())
+        // The gallery's modules always finish, however busy the machine is.
+        let is_from_gallery = crate::examples::ALL.iter().any(|example| example.source == self.text);
+        let can_wait = !self.is_tests() && !is_from_gallery;
+        into_result(decode_answer(&self.send_load(can_wait)), &Interrupt::default())
     }
 
     fn is_tests(&self) -> bool {

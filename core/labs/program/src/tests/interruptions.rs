@@ -11,12 +11,14 @@ thread_local! {
     static CALLS: Cell<u32> = const { Cell::new(0) };
     /// The total length of all requests and answers.
     pub(super) static TRANSFERRED_BYTES: Cell<usize> = const { Cell::new(0) };
+    static IS_LOADING_SLOW: Cell<bool> = const { Cell::new(false) };
     static YIELDING: Cell<bool> = const { Cell::new(false) };
 }
 
 /// The interpreter of all tests. It only stops calls on a thread that asks for it.
 pub(super) fn interruptible_call(request: &[u8]) -> Option<Vec<u8>> {
-    let can_wait = Request::header(request).is_some_and(|header| header.can_wait && !header.is_load);
+    let can_wait =
+        Request::header(request).is_some_and(|header| header.can_wait && header.is_load == IS_LOADING_SLOW.get());
     CALLS.set(CALLS.get() + u32::from(can_wait));
     match STOPPING.get() {
         Some((stop, every)) if can_wait && CALLS.get().is_multiple_of(every) => {
@@ -78,4 +80,17 @@ fn a_stopped_run_has_no_violation_and_no_rule_that_holds() {
     assert_eq!(interruption.kind, InterruptionKind::Stopped);
     assert_eq!(interruption.message, "Stopped: line 7 exceeded the limit of 3 s for one operation");
     assert_eq!(run.unchecked_rules().len(), run.scenario().lab.spec().rules.len());
+}
+
+#[test]
+fn a_gallery_program_loads_on_a_busy_machine() {
+    unique_scenario("installs the interpreter");
+    IS_LOADING_SLOW.set(true);
+    STOPPING.set(Some((StopReason::Pending, 1)));
+    let loads = |text: &str| {
+        let role = lightcone_python_rpc::Role::Standalone { processes: None };
+        crate::interpreter::ProgramSource::new(text, role).load().is_ok()
+    };
+    assert!(loads(crate::examples::STARTER_PROGRAM));
+    assert!(!loads(&format!("{}# edited", crate::examples::STARTER_PROGRAM)));
 }
