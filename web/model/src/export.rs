@@ -18,6 +18,7 @@ use lightcone_core::engine::Run;
 use lightcone_core::export::picture::{caption_words, lay_out_with_caption, tex, typst};
 use lightcone_core::export::{ExportFormat, ExportSource};
 use lightcone_core::labs;
+use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::RecordId;
 
 /// Formats of the one-click exports.
@@ -65,6 +66,8 @@ pub struct ExportOptions {
     pub link: bool,
     /// Animates an SVG.
     pub animated: bool,
+    /// Keeps the speaker notes in the scenario that an SVG file contains.
+    pub speaker_notes: bool,
 }
 
 impl ExportOptions {
@@ -80,6 +83,7 @@ impl ExportOptions {
             caption: false,
             link: false,
             animated: false,
+            speaker_notes: false,
         }
     }
 
@@ -234,9 +238,10 @@ impl ExportPicture {
         match options.format {
             ExportFormat::Svg => {
                 let (run, index) = self.source.run_and_index(s);
+                let scenario = if options.speaker_notes { s.scenario() } else { without_speaker_notes(s.scenario()) };
                 Some(match options.animated {
                     true => svg::write_animated(scene, run, index, theme, &title, ANIMATION_SECONDS),
-                    false => svg::write(scene, run, index, theme, &title, &s.scenario().to_json()),
+                    false => svg::write(scene, run, index, theme, &title, &scenario.to_json()),
                 })
             }
             ExportFormat::Tex => Some(tex::write(scene, theme, &title)),
@@ -244,6 +249,21 @@ impl ExportPicture {
             _ => None,
         }
     }
+}
+
+fn without_speaker_notes(mut scenario: Scenario) -> Scenario {
+    scenario.steps.iter_mut().for_each(|step| step.notes.clear());
+    scenario
+}
+
+/// Says whether the file will contain the run's speaker notes. `None` if there are none, or the format never has them.
+pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'static str> {
+    let contains_scenario = options.format == ExportFormat::Svg && !options.animated;
+    let has_notes = s.run().scenario().steps.iter().any(|step| !step.notes.is_empty());
+    (contains_scenario && has_notes).then_some(match options.speaker_notes {
+        true => "The file contains your speaker notes. Anyone who has it can read them.",
+        false => "Your speaker notes are left out of the file.",
+    })
 }
 
 /// Minimum fraction of the window that is exported, even early in a run.
@@ -353,7 +373,8 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
     options.format.write_records(run, &select_records(s, options).ids(run)).unwrap_or_default()
 }
 
-/// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.
+/// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run. It is for
+/// readers, so it has no speaker notes.
 pub fn short_link(s: &Session) -> String {
     let (lab, mut current) = (s.lab().spec().id, s.scenario());
     if let Some(builtin) = s.builtin().filter(|_| s.program().is_none())
@@ -365,7 +386,7 @@ pub fn short_link(s: &Session) -> String {
             return format!("lab={lab}&scenario={}", builtin.id);
         }
     }
-    share_link::write_fragment(lab, &s.scenario().to_json_line(), &[])
+    share_link::write_fragment(lab, &without_speaker_notes(s.scenario()).to_json_line(), &[])
 }
 
 /// The link for a caption, if it is short enough. `base_url` is the page's URL without the fragment.

@@ -103,3 +103,19 @@ fn invalid_files_show_a_short_error_and_leave_the_run_unchanged() {
         assert_eq!(tab.notice(), "");
     }
 }
+
+#[test]
+fn an_svg_file_has_speaker_notes_only_on_request() {
+    let mut tab = Tab::with_scenario(&json!({
+        "format": "lightcone/1", "lab": "vector-clocks",
+        "acts": [{"at_ms": 5, "act": {"crash": {"node": "P1"}}}],
+        "steps": [{"event": "crash P1", "says": "P1 crashes.", "notes": "This is in the exam."}],
+    }));
+    let default = ExportOptions { format: ExportFormat::Svg, ..ExportOptions::figure() };
+    for (options, has_notes) in [(default, false), (ExportOptions { speaker_notes: true, ..default }, true)] {
+        tab.run(Command::ExportDialog(ExportCommand::Save(options)));
+        assert_eq!(tab.take_download().1.contains("in the exam"), has_notes);
+        let status = lightcone_model::export::speaker_notes_status(&tab.session(), &options);
+        assert_eq!(status.map(|status| status.starts_with("The file contains")), Some(has_notes));
+    }
+}

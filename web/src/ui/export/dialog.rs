@@ -14,7 +14,7 @@ use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
     CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, caption_link, lay_out_picture, records_text,
-    select_records,
+    select_records, speaker_notes_status,
 };
 use lightcone_model::session::{Session, parse_millis_as_us};
 use web_sys::HtmlCanvasElement;
@@ -172,6 +172,12 @@ fn appearance_controls(s: &Session, options: ExportOptions, on_change: &Callback
             <div class="row"><span>{ "Motion" }</span><div class="ticks">
                 { checkbox("Animated", options.animated, None, |c, animated| ExportOptions { animated, ..c }) }
             </div></div>
+        }
+        if let Some(status) = speaker_notes_status(s, &options) {
+            <div class="row"><span>{ "Notes" }</span><div class="ticks">
+                { checkbox("Include speaker notes", options.speaker_notes, None, |c, speaker_notes| ExportOptions { speaker_notes, ..c }) }
+            </div></div>
+            <p class="says" role="status">{ status }</p>
         }
     </> }
 }
