@@ -4,8 +4,8 @@ use crate::font::text_width;
 use crate::marks::{arrowhead, cross, mark_shapes, rounded_rect};
 use crate::painter::{FAINT_ALPHA, MARK_RADIUS, SMALL_FONT, TextStyle};
 use crate::scene::{Rect, Scene, SceneItem, Shape, TextAnchor};
-use crate::tear_edges;
 use crate::theme::ColourRole;
+use crate::{DiagramIndex, tear_edges};
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;
 
@@ -52,6 +52,8 @@ pub(crate) const EVENT_MEANINGS: [(RecordKind, &str); 14] = [
     (RecordKind::Drop, "Lost"),
 ];
 
+pub(crate) const VIOLATION_MEANING: &str = "Violates the rule";
+
 /// How to read a diagram, and what it hides.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DiagramNote {
@@ -81,6 +83,21 @@ impl DiagramNote {
 }
 
 impl LegendSymbol {
+    /// Every symbol that a lab's diagram can have on screen, with its meaning.
+    pub fn all(index: &DiagramIndex) -> Vec<(LegendSymbol, &'static str)> {
+        let hints = &index.hints.run;
+        let marks = EVENT_MEANINGS.map(|(kind, meaning)| {
+            (LegendSymbol::Event(kind), if kind == RecordKind::Deliver { hints.chip_meaning } else { meaning })
+        });
+        let others = [
+            (LegendSymbol::Routine, hints.faint_meaning),
+            (LegendSymbol::Notification, hints.dashed_meaning),
+            (LegendSymbol::Violation, VIOLATION_MEANING),
+        ];
+        let bands = hints.band_keys.iter().map(|key| (LegendSymbol::Band(*key), key.meaning));
+        marks.into_iter().chain(others).chain(bands).filter(|(_, meaning)| !meaning.is_empty()).collect()
+    }
+
     /// A small picture of the symbol alone.
     pub fn icon(self) -> Scene {
         let (width, items) = self.shapes();

@@ -60,7 +60,7 @@ impl Component for App {
                 <div class="page start" ondragover={|e: DragEvent| e.prevent_default()} ondrop={open_files::drop_handler(page)}>
                     <StartScreen last_run={last_run_hash_and_title(&*page.platform)} theme={page.theme} on_command={on_command.clone()} />
                     { program::view(page, &model, &on_command) }{ self.run_dialog_view(&on_command) }{ notice_view(page, &on_command) }
-                    if page.dialogs.help_open { <HelpDialog on_command={on_command.clone()} /> }
+                    if page.dialogs.help_open { <HelpDialog model={model.clone()} theme={page.theme} on_command={on_command.clone()} /> }
                 </div>
             };
         }
@@ -81,7 +81,7 @@ impl Component for App {
                 { self.phone_bar_view(&on_command) }
                 <PlaybackBar {model} shows_steps={page.guide.player.is_none()} on_command={on_command.clone()} />
                 { self.exit_control_view(&on_command) }{ self.run_dialog_view(&on_command) }
-                if page.dialogs.help_open { <HelpDialog on_command={on_command.clone()} /> }
+                if page.dialogs.help_open { <HelpDialog model={model.clone()} theme={page.theme} on_command={on_command.clone()} /> }
                 if let Some(options) = page.export.dialog_options { <ExportDialog model={page.store.model()} initial_options={options} screen_size={page.canvases.diagram_size()} on_command={on_command.clone()} /> }
                 { documents::view(page, &on_command) }{ progress_view(page, &on_command) }{ notice_view(page, &on_command) }
             </div>

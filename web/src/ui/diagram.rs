@@ -14,7 +14,7 @@ mod wheel;
 pub(crate) use canvas::Diagram;
 pub(crate) use cut::CutBar;
 pub(crate) use drawing::DrawingBar;
-pub(crate) use legend::Legend;
+pub(crate) use legend::{Legend, SymbolIcon};
 pub(crate) use lightcone_model::canvas_state::SceneRef;
 pub(crate) use search::SearchField;
 pub(crate) use tooltip::EventTooltip;

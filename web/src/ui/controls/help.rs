@@ -2,14 +2,19 @@
 
 use crate::platform;
 use crate::ui::controls::scroll_into_view;
+use crate::ui::diagram::SymbolIcon;
 use crate::ui::glossary::GlossaryContext;
-use lightcone_core::trace::RecordKind;
+use lightcone_core::diagram::legend::LegendSymbol;
+use lightcone_core::diagram::theme::Theme;
 use lightcone_guides::glossary::GlossaryEntry;
+use lightcone_model::Model;
 use lightcone_model::command::Command;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
+    pub model: Model,
+    pub theme: Theme,
     pub on_command: Callback<Command>,
 }
 
@@ -50,28 +55,13 @@ const SHORTCUTS: [(&str, &str); 30] = [
     ("?", "show this help"),
 ];
 
-/// The legend: symbol, meaning and record kinds.
-pub(crate) const EVENT_SYMBOLS: [(&str, &str, &[RecordKind]); 13] = [
-    ("◉", "local event", &[RecordKind::Local]),
-    ("●", "send", &[RecordKind::Send]),
-    ("○", "receive", &[RecordKind::Receive]),
-    ("⚐", "external request", &[RecordKind::Request]),
-    ("◆", "delivery", &[RecordKind::Deliver]),
-    ("⚑", "reply to a request", &[RecordKind::Reply]),
-    ("◷", "timer expires", &[RecordKind::Timeout]),
-    ("□", "state change", &[RecordKind::State]),
-    ("■", "write to disk", &[RecordKind::Persist]),
-    ("✕", "crash or lost message", &[RecordKind::Crash, RecordKind::Drop]),
-    ("↻", "restart", &[RecordKind::Restart]),
-    ("▬", "hatched: paused or partitioned", &[RecordKind::Pause, RecordKind::Partition]),
-    ("- -", "dashed: lost or duplicate message", &[RecordKind::Drop]),
-];
-
 #[component]
 pub(crate) fn HelpDialog(props: &Props) -> Html {
     let dialog_ref = use_node_ref();
     platform::use_focus(dialog_ref.clone(), ".close");
     let row = |(key, text): &(&str, &str)| html! { <><dt>{ *key }</dt><dd>{ *text }</dd></> };
+    let symbols = LegendSymbol::all(props.model.get().index());
+    let symbol_row = |(symbol, meaning): (LegendSymbol, &str)| html! { <><dt><SymbolIcon {symbol} theme={props.theme} /></dt><dd>{ meaning }</dd></> };
     let glossary = use_context::<GlossaryContext>();
     let glossary_row = |entry: &GlossaryEntry| html! { <><dt>{ &entry.term }</dt><dd>{ &entry.text }</dd></> };
     let mut entries: Vec<&GlossaryEntry> = glossary.iter().flat_map(GlossaryContext::entries).collect();
@@ -107,7 +97,7 @@ pub(crate) fn HelpDialog(props: &Props) -> Html {
                 </nav>
                 <div class="columns">
                     <div><h3 class="of-keys">{ "Shortcuts" }</h3><dl>{ for SHORTCUTS.iter().map(row) }</dl></div>
-                    <div><h3 class="of-marks">{ "Symbols" }</h3><dl>{ for EVENT_SYMBOLS.iter().map(|(mark, text, _)| row(&(*mark, *text))) }</dl></div>
+                    <div><h3 class="of-marks">{ "Symbols" }</h3><dl class="symbols">{ for symbols.into_iter().map(symbol_row) }</dl></div>
                 </div>
                 if !glossary_rows.is_empty() {
                     <h3 class="of-words">{ "Glossary for this lab" }</h3>

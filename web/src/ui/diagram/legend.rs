@@ -35,13 +35,13 @@ pub(crate) fn Legend(Props { footer, theme, on_command }: &Props) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct SymbolIconProps {
-    symbol: LegendSymbol,
-    theme: Theme,
+pub(crate) struct SymbolIconProps {
+    pub symbol: LegendSymbol,
+    pub theme: Theme,
 }
 
 #[component]
-fn SymbolIcon(props: &SymbolIconProps) -> Html {
+pub(crate) fn SymbolIcon(props: &SymbolIconProps) -> Html {
     let canvas = use_node_ref();
     use_effect_with((props.symbol, props.theme, canvas.clone()), |(symbol, theme, canvas)| {
         let icon = symbol.icon();
