@@ -138,6 +138,17 @@ impl ScenarioOptions {
         Ok(scenario)
     }
 
+    /// Reads a scenario to play it to its end. A saved scenario keeps the end that it has.
+    pub(crate) fn read_to_play(&self, name: &str) -> Result<Scenario, Failure> {
+        let scenario = self.read(name)?;
+        if language_of(name).is_none() {
+            return Ok(scenario);
+        }
+        let mut run = lightcone_core::engine::Run::new(scenario);
+        run.extend_until_settled();
+        Ok(run.scenario().clone())
+    }
+
     /// The options as they were typed, each after a space, for suggested commands.
     pub(crate) fn to_arguments(&self) -> String {
         let scenario = self.scenario_id.iter().map(|id| format!(" --scenario {}", shell_quote(id)));

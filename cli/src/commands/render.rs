@@ -113,7 +113,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             "{option}: cannot be used with --preset, which sets the size and orientation"
         )));
     }
-    let run = run(options.scenario_options.read(name)?);
+    let run = run(options.scenario_options.read_to_play(name)?);
     let index = match &options.story_of {
         Some(selector) => DiagramIndex::filtered(
             &run,
@@ -131,6 +131,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     let scene = build_scene(&run, &index, options)?;
     let (theme, title) = (options.theme, run.scenario().name());
+    let has_notes = run.scenario().steps.iter().any(|step| !step.notes.is_empty());
+    if has_notes && format == ExportFormat::Svg && options.animation_seconds.is_none() {
+        crate::output::warn("the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not");
+    }
     let svg = || match options.animation_seconds {
         Some(seconds) => svg::write_animated(&scene, &run, &index, theme, title, seconds as f32),
         None => svg::write(&scene, &run, &index, theme, title, &run.scenario().to_json()),

@@ -78,7 +78,7 @@ impl Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let outputs = [&options.trace, &options.history, &options.table].map(Option::as_ref);
     let stream = check_outputs([&options.scenario], &outputs)?;
-    let mut scenario = options.scenario_options.read(&options.scenario)?;
+    let mut scenario = options.scenario_options.read_to_play(&options.scenario)?;
     scenario.until_us = options.until_us.unwrap_or(scenario.until_us);
     let mut run = Run::new(scenario);
     if let Some(advice) = run.timing_advice().filter(|advice| advice.mark == Highlight::Bad) {

@@ -298,3 +298,14 @@ fn output_never_contains_the_none_sentinel() {
         }
     }
 }
+
+#[test]
+#[cfg(feature = "python")]
+fn a_programs_scenario_without_an_end_runs_until_it_has_settled() {
+    let scenario =
+        "def scenario_late():\n configure(processes=[1, 'new3', 6], bits=3)\n at(10, 'new3', 'join')\n settle(200)\n";
+    let file = temp_file("late.py", &format!("{}\n{scenario}", include_str!("../../../programs/chord.py")));
+    let result = stdout_json(&lightcone(&["run", &file, "--scenario", "late"]));
+    assert!(result["state"]["new3"].to_string().contains("[6, 6, 1]"), "{}", result["state"]["new3"]);
+    assert_eq!(result["not_checked"], serde_json::json!([]));
+}

@@ -11,12 +11,14 @@ mod messages;
 mod projection;
 mod ruler;
 mod steps;
+mod upcoming;
 
 pub use background::tear_edges;
 pub use history::{HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements};
 pub use log::{
     LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogGeometry, LogViewport, lay_out_log,
 };
+pub use upcoming::ring_upcoming_event;
 
 use crate::content::Content;
 use crate::lanes::{Lane, Lanes};

@@ -20,6 +20,7 @@ pub mod legend;
 pub mod marks;
 mod message_kinds;
 mod painter;
+mod play_out;
 mod scale;
 pub mod scene;
 pub mod search;
@@ -36,10 +37,11 @@ pub use compat::{fit_highlights, key_events_view};
 pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
 pub use layout::{
     HistoryGeometry, HistoryViewport, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport,
-    LogGeometry, LogViewport, is_dense, lay_out, lay_out_history, lay_out_log, tear_edges, trim_judgements,
-    visible_records,
+    LogGeometry, LogViewport, is_dense, lay_out, lay_out_history, lay_out_log, ring_upcoming_event, tear_edges,
+    trim_judgements, visible_records,
 };
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
+pub use play_out::played_out_us;
 pub use scale::AxisScale;
 pub use selection::{
     DefaultView, FIT_TOLERANCE, FigurePreset, FigureRequest, FigureSize, Framing, Highlights, KeyEvent, RecordFilter,

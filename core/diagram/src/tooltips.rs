@@ -47,7 +47,7 @@ pub fn format_event_time(run: &Run, id: RecordId) -> String {
 
 /// The protocol's own clock as "before → after", if it keeps one.
 pub fn format_own_clock(run: &Run, id: RecordId) -> Option<String> {
-    let (before, after) = run.own_clock(id)?;
+    let (before, after) = run.protocol_clock(id)?;
     let name = run.scenario().lab.spec().own_clock.map_or_else(String::new, |name| format!("{name} "));
     Some(format!("{name}{} → {}", clock::format_compact(&before), clock::format_compact(&after)))
 }

@@ -84,9 +84,23 @@ fn merge_into_one_sentence(run: &Run, text: &str) -> String {
     }
 }
 
+/// Whether `start` is a crash or a pause that still lasts at `event`. Its sentence may name the later recovery.
+fn is_during_outage(run: &Run, start: RecordId, event: RecordId) -> bool {
+    let (trace, outage) = (run.trace(), run.trace().record(start));
+    let mut later = (start..event).map(|id| trace.record(id)).filter(|record| record.node == outage.node);
+    matches!(outage.kind, RecordKind::Crash | RecordKind::Pause)
+        && !later.any(|record| matches!(record.kind, RecordKind::Restart | RecordKind::Resume))
+}
+
 fn join_explanations(run: &Run, first: &Explanation, second: &Explanation) -> Explanation {
     let at_us = |fact: &Explanation| run.trace().record(fact.event).at_us;
-    let link = if at_us(first) == at_us(second) { ", and" } else { "; then" };
+    let link = if at_us(first) == at_us(second) {
+        ", and"
+    } else if is_during_outage(run, first.event, second.event) {
+        "; meanwhile,"
+    } else {
+        "; then"
+    };
     let sentence = format!("{}{link} {}", first.sentence.trim_end_matches('.'), as_clause(run, &second.sentence));
     let arrows: Vec<_> = second.arrows.iter().chain(&first.arrows).copied().map(Some).collect();
     Explanation::new(second.event, sentence, &arrows)

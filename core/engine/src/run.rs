@@ -312,7 +312,26 @@ impl Run {
         let end_us = self.head.now_us;
         while self.advance_head(end_us) {}
         self.scenario.until_us = self.scenario.until_us.max(self.head.now_us);
-        !matches!(self.head.settling, SettleState::Done { still_active: true })
+        !matches!(self.head.settling, SettleState::Done { still_active: true, .. })
+    }
+
+    /// Whether anything will happen after the cursor without another action.
+    pub fn has_pending_events(&self) -> bool {
+        self.cursor().has_pending_events(&self.plan)
+    }
+
+    /// If this is a program's scenario that calls `settle` and sets no end, moves the end to where the run has settled. The
+    /// cursor stays where it is.
+    pub fn extend_until_settled(&mut self) {
+        if !self.scenario.ends_when_settled() {
+            return;
+        }
+        let mut ahead = self.fork();
+        ahead.advance_head_to(self.scenario.until_us, u32::MAX);
+        while ahead.head.settling.is_in_progress() && ahead.interruption.is_none() && ahead.advance_head(u64::MAX) {}
+        if let SettleState::Done { checked_us, .. } = ahead.head.settling {
+            self.extend(checked_us);
+        }
     }
 
     /// Number of calls to [`Run::apply_action`] so far.
@@ -485,7 +504,8 @@ impl Run {
         ActionTime::At(at_us)
     }
 
-    fn discard_future(&mut self) {
+    /// Forgets the records after the cursor. Seeking forward simulates them again.
+    pub fn discard_future(&mut self) {
         self.interruption = None;
         let Some(world) = self.cursor_world.take() else { return };
         let position = world.record_count;

@@ -338,6 +338,16 @@ impl World {
         self.timed_actions_done
     }
 
+    /// Whether a message, a timer, a retransmission or an action is still to come.
+    pub(crate) fn has_pending_events(&self, plan: &ActionPlan) -> bool {
+        let mut running = self.processes.iter().filter(|process| process.status == Status::Up);
+        running.any(|process| process.armed_timers().next().is_some())
+            || self.in_flight().next().is_some()
+            || self.has_unacknowledged_frames()
+            || self.workloads.iter().any(|active| active.issued_count < active.workload.count)
+            || self.timed_actions_done < plan.timed.len()
+    }
+
     fn is_down(&self, node: NodeId) -> bool {
         self.processes[usize::from(node)].status == Status::Crashed
     }

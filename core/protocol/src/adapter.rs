@@ -375,6 +375,10 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::rule_for_event(&self.ctx, kind, node, self.note(note))
     }
 
+    fn clock_from_past(&self, records: RecordsView<'_>, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
+        P::clock_from_past(&PastSearch { ctx: &self.ctx, id, typed_trace: &self.check_context(records).history })
+    }
+
     fn explain(&self, records: RecordsView<'_>, id: RecordId) -> Option<Explanation> {
         P::explain_event(&PastSearch { ctx: &self.ctx, id, typed_trace: &self.check_context(records).history })
     }

@@ -172,6 +172,10 @@ pub trait DynProtocol: DynClone {
     fn observed(&self, node: NodeId, stamp: Vec<u32>) -> Vec<u32>;
     /// An explanation of an event's outcome, and a literature reference.
     fn why(&self, kind: RecordKind, node: NodeId, note: NoteId) -> Option<(String, &'static str)>;
+    /// See [`Presentation::clock_from_past`](crate::Presentation::clock_from_past).
+    fn clock_from_past(&self, _records: RecordsView<'_>, _id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
+        None
+    }
     /// See [`Presentation::explain_event`](crate::Presentation::explain_event).
     fn explain(&self, records: RecordsView<'_>, id: RecordId) -> Option<Explanation>;
     /// Answers a question about `protocol_state`, the state after record `id`.

@@ -67,6 +67,11 @@ pub trait Presentation: Protocol {
         Self::why(ctx, kind, node, note)
     }
 
+    /// The protocol's clock before and after the search's record, if its note alone does not have both.
+    fn clock_from_past(_past: &PastSearch<'_, Self>) -> Option<(Vec<u32>, Vec<u32>)> {
+        None
+    }
+
     /// Says in one sentence why something waits, or is rejected, elected or lost, at the search's record, and names
     /// the messages behind it. `None` for other records. The engine explains lost messages itself.
     fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {

@@ -102,6 +102,20 @@ impl Scenario {
         retitled
     }
 
+    /// Whether this has the actions and the default end of a program's scenario that calls `settle` but not `until`.
+    pub fn ends_when_settled(&self) -> bool {
+        let is_open_ended = |builtin: &BuiltinScenario| -> Result<bool, InputError> {
+            let json = builtin.json();
+            let has_end = JsonValue::parse(&json)?.object()?.take("until_ms").is_some();
+            let original = Scenario::parse(&json, &[self.lab])?;
+            Ok(!has_end && original.acts == self.acts && original.until_us == self.until_us)
+        };
+        let spec = self.lab.spec();
+        spec.program.is_some()
+            && self.acts.iter().any(|planned| planned.act == Action::Settle)
+            && spec.scenarios.iter().any(|builtin| is_open_ended(builtin).unwrap_or(false))
+    }
+
     /// Whether the two differ at most in their titles.
     pub fn equals_ignoring_title(&self, other: &Scenario) -> bool {
         *self == Scenario { title: self.title.clone(), ..other.clone() }

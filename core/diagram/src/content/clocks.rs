@@ -59,10 +59,13 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
     let size = if is_featured && has_room { LARGE_SIZES[usize::from(fits_largest)] } else { PLAIN_SIZE };
     for mark in marks {
         let record = run.trace().record(mark.id);
-        // A delivery does not tick, but it may change the protocol's own clock.
-        let changes_own =
-            || view.labels == ClockLabels::Own && run.own_clock(mark.id).is_some_and(|(before, after)| before != after);
-        if !(record.kind.ticks() || record.kind == RecordKind::Deliver && changes_own()) {
+        // Deliveries and replies do not tick, but they may change the protocol's own clock.
+        let changes_own = |id: &RecordId| {
+            view.labels == ClockLabels::Own
+                && matches!(run.trace().record(*id).kind, RecordKind::Deliver | RecordKind::Reply)
+                && run.protocol_clock(*id).is_some_and(|(before, after)| before != after)
+        };
+        if !(record.kind.ticks() || changes_own(&mark.id)) {
             continue;
         }
         let name = match view.numbers_events {
@@ -70,13 +73,14 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
             false => index.hints.record(mark.id).and_then(|hints| hints.name.clone()).filter(|_| is_featured),
         };
         let mut clock = Clock { name: name.unwrap_or_default(), runs: Vec::new(), size, is_wrong: false };
-        write_timestamp(run, view, mark.id, is_featured, &mut clock);
+        let shared = mark.shared.iter().copied().find(changes_own).filter(|_| run.protocol_clock(mark.id).is_none());
+        write_timestamp(run, view, shared.unwrap_or(mark.id), is_featured, &mut clock);
         mark.clock = Some(clock).filter(|clock| clock.width() > 0.0);
     }
 }
 
 fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: bool, clock: &mut Clock) {
-    let (lamport, protocol_clock) = (run.trace().record(id).lamport, run.own_clock(id));
+    let (lamport, protocol_clock) = (run.trace().record(id).lamport, run.protocol_clock(id));
     let vector = run.observer_clock(id).unwrap_or_default();
     let text = match (view.labels, &protocol_clock) {
         (ClockLabels::None, _) | (ClockLabels::Own, None) => return,

@@ -66,7 +66,9 @@ impl RowLayout<'_> {
         };
         let (mut idle_count, mut from) = (0, starts.first().map_or(0.0, |start| x_of(start.record)));
         for (i, start) in starts.iter().enumerate() {
-            let to = starts.get(i + 1).map_or(self.plot_end(), |next| x_of(next.record)).min(self.plot_end()).max(from);
+            let end = starts.get(i + 1).map(|next| x_of(next.record));
+            let end = end.or_else(|| self.end_of_unfinished_box(start.band.as_ref()?, from));
+            let to = end.unwrap_or(self.plot_end()).min(self.plot_end()).max(from);
             let (left, is_idle) =
                 (from.max(self.plot.x), start.band.as_ref().is_some_and(|band| band.hue == Hue::Grey));
             if let Some(hint) = start.band.as_ref().filter(|_| to - left >= 1.5) {
@@ -82,6 +84,13 @@ impl RowLayout<'_> {
             }
             from = to;
         }
+    }
+
+    /// A state lasts until it changes, but a transaction in progress is drawn only as far as it has got, with room for its name.
+    fn end_of_unfinished_box(&self, band: &BandHint, from: f32) -> Option<f32> {
+        let name = band.wordings.first().filter(|_| band.shape == BandShape::Solid)?;
+        let known = self.x_of_now()?.max(self.projection.x_of(self.trace.len() - 1));
+        Some(known.max(from + crate::font::text_width(name, SMALL_FONT, true) + SMALL_FONT))
     }
 
     /// Adds bands for the causal past and future of an event.

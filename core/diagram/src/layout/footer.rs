@@ -3,7 +3,7 @@
 use super::RowLayout;
 use crate::Axis;
 use crate::content::WITHIN_GROUP;
-use crate::legend::{EVENT_MEANINGS, LegendSymbol};
+use crate::legend::{EVENT_MEANINGS, LegendSymbol, VIOLATION_MEANING};
 use crate::painter::{ArrowEnd, ArrowLine};
 use lightcone_base::format::pluralize;
 use lightcone_trace::hints::Stroke;
@@ -43,7 +43,7 @@ impl RowLayout<'_> {
             (has_stroke(Stroke::Faint) && self.index.hints.is_from_lab(), LegendSymbol::Routine, hints.faint_meaning),
             (has_stroke(Stroke::Dashed), LegendSymbol::Notification, hints.dashed_meaning),
             (self.painter.scene.is_torn, LegendSymbol::Tear, tear),
-            (has_highlight, LegendSymbol::Violation, "Violates the rule"),
+            (has_highlight, LegendSymbol::Violation, VIOLATION_MEANING),
         ];
         let others = others.into_iter().filter(|(applies, _, meaning)| *applies && !meaning.is_empty());
         let legend =
@@ -60,7 +60,7 @@ impl RowLayout<'_> {
         if self.view.axis == Axis::Story && !is_to_scale {
             remarks.push("Not to scale.".into());
         }
-        remarks.extend(self.explain_clocks());
+        remarks.extend(self.explain_clocks().or_else(|| self.name_clocks()));
         if self.painter.scene.clockless > 0 && !self.content.is_dense {
             remarks.push(format!("No room for {}.", pluralize(self.painter.scene.clockless, "clock", "clocks")));
         }
@@ -68,6 +68,11 @@ impl RowLayout<'_> {
         let name = |&plural: &&str| between.clone().filter(|_| plural == WITHIN_GROUP).unwrap_or_else(|| plural.into());
         let hidden = self.idle_lanes().into_iter().chain(self.content.hidden.iter().map(name)).collect();
         (self.painter.scene.note.remarks, self.painter.scene.note.hidden) = (remarks, hidden);
+    }
+
+    fn name_clocks(&self) -> Option<String> {
+        self.content.marks.iter().filter_map(|mark| mark.clock.as_ref()).find(|clock| !clock.runs.is_empty())?;
+        self.index.clock_title(self.view.labels).map(|title| format!("{title}."))
     }
 
     /// Says how to read vectors in which changes are marked.

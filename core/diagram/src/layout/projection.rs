@@ -63,6 +63,14 @@ impl<'a> Projection<'a> {
         })
     }
 
+    /// The position of a record that is not in the trace yet. A scale is made for the whole run, and has room for it.
+    pub(super) fn x_of_upcoming(&self, id: RecordId, at_us: u64) -> f32 {
+        match self.scale {
+            Some(scale) => self.to_screen(scale.px_of_cursor(self.trace, Some(id), at_us)),
+            None => self.x_of_time(at_us as f64),
+        }
+    }
+
     pub(super) fn x_of_time(&self, us: f64) -> f32 {
         self.to_screen(
             self.scale

@@ -111,6 +111,20 @@ impl DiagramView {
 }
 
 impl DiagramIndex {
+    /// Says whose clocks these are. Where clocks are the lab's subject, its own and the simulator's are the same.
+    pub fn clock_title(&self, labels: ClockLabels) -> Option<&'static str> {
+        Some(match (labels, self.hints.run.features_clocks) {
+            (ClockLabels::None, _) => return None,
+            (ClockLabels::Own, _) => "The protocol's clocks",
+            (ClockLabels::Lamport, true) => "Lamport clocks",
+            (ClockLabels::Vector, true) => "Vector clocks",
+            (ClockLabels::Both, true) => "Lamport and vector clocks",
+            (ClockLabels::Lamport, false) => "The simulator's Lamport clocks",
+            (ClockLabels::Vector, false) => "The simulator's vector clocks",
+            (ClockLabels::Both, false) => "The simulator's Lamport and vector clocks",
+        })
+    }
+
     /// The clocks that a summary starts with. A lab with hints says more with its labels, unless clocks are its subject.
     pub fn summary_clocks(&self, run: &Run) -> ClockLabels {
         let is_plain = self.hints.is_from_lab() && !self.hints.run.features_clocks;

@@ -20,7 +20,12 @@ impl Run {
         self.store.timer_name(record)
     }
 
-    /// The protocol's own clock before and after a record, if it keeps one.
+    /// The protocol's clock before and after a record, for display.
+    pub fn protocol_clock(&self, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
+        self.own_clock(id).or_else(|| self.store.machine.clock_from_past(self.store.records(), id))
+    }
+
+    /// The clock before and after a record, if its note has both. The answers of guides and exercises depend on it.
     pub fn own_clock(&self, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
         let note = self.store.note(self.store.trace.record(id))?;
         self.store.machine.own_clock(note).map(|(before, after)| (before.to_vec(), after.to_vec()))

@@ -25,8 +25,9 @@ pub(crate) enum SettleState {
     Off,
     /// Faults ended at `since_us`; the last progress was at `last_progress_us`. It is not quiet before `grace_end_us`.
     On { since_us: u64, last_progress_us: u64, grace_end_us: u64 },
-    /// Liveness was checked. `still_active` is true if the deadline was reached first.
-    Done { still_active: bool },
+    /// Liveness was checked. `still_active` is true if the deadline was reached first. A run that ends before
+    /// `checked_us` does not get that far.
+    Done { still_active: bool, checked_us: u64 },
 }
 
 impl SettleState {
@@ -107,7 +108,7 @@ impl World {
                 !is_quiet
             }
         };
-        self.settling = SettleState::Done { still_active };
+        self.settling = SettleState::Done { still_active, checked_us: event_us.unwrap_or(self.now_us) };
         self.check_liveness(shared, still_active.then(|| self.now_us.saturating_sub(since_us)));
         true
     }

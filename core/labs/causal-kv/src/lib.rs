@@ -26,6 +26,7 @@
 mod anti_entropy;
 mod checks;
 mod client;
+mod clocks;
 mod explain;
 mod hints;
 mod labels;
@@ -373,6 +374,10 @@ impl Presentation for CausalKv {
 
     fn rule_for_event(ctx: &Ctx, kind: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, kind, node, note)
+    }
+
+    fn clock_from_past(past: &PastSearch<'_, Self>) -> Option<(Vec<u32>, Vec<u32>)> {
+        clocks::before_and_after(past)
     }
 
     fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {

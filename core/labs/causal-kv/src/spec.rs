@@ -221,6 +221,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
     scenarios: SCENARIOS,
     timers: &TIMERS,
     http: &HTTP,
+    own_clock: Some("clock"),
     buffers_on_disk: false,
     moments: &["replication"],
     exercises: lightcone_spec::ExerciseSettings {

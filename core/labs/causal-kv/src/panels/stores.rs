@@ -57,7 +57,11 @@ fn value_cell(nodes: &[ProcessView<'_, CausalKv>], hues: &ItemHues, me: NodeId, 
         let text = format!("{} loses", loser.value_label());
         chips.push(Chip::new(text, ChipStyle::Dashed, hues.of(loser.id())).with_question(question));
     }
-    let mut elsewhere = nodes.iter().filter_map(|node| node.durable.replica.store.get(key));
-    chips.extend(elsewhere.any(|other| other.winner.rank() > winner.rank()).then(|| Chip::muted("outdated")));
+    let elsewhere = nodes.iter().filter_map(|node| Some(&node.durable.replica.store.get(key)?.winner));
+    if let Some(best) = elsewhere.filter(|other| other.rank() > winner.rank()).max_by_key(|other| other.rank()) {
+        // Of two concurrent writes, neither is older.
+        let is_overwritten = best.deps[usize::from(winner.origin)] >= winner.seq;
+        chips.push(Chip::muted(if is_overwritten { "outdated" } else { "will lose" }));
+    }
     chips
 }
